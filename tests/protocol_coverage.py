@@ -25,7 +25,7 @@ __all__ = ["Probes", "told"]
 _PACKAGES = ("council", "counting", "documents", "light_client", "log", "parsing", "secret_ballots", "tellers")
 MEASURED = (
     "tests/attacks/",
-    *(f"tests/unit/{room}/" for room in _PACKAGES),
+    *(f"tests/unit/{package}/" for package in _PACKAGES),
     *(f"tests/unit/test_{module}.py" for module in ("codec", "errors", "ids", "keys", "old_module_paths", "vectors")),
 )
 """The tests that together must reach every line and branch of `protocol/`."""
@@ -45,58 +45,55 @@ class Probes:
 
     def __init__(self, package: str) -> None:
         self._probes = slipcover.Slipcover(immediate=True, branch=True, exclude_also=UNREACHABLE)
-        inside = slipcover.FileMatcher(find_spec(package).submodule_search_locations)
-        with paused_gc(), slipcover.ImportManager(self._probes, inside):
+        matcher = slipcover.FileMatcher(find_spec(package).submodule_search_locations)
+        with paused_gc(), slipcover.ImportManager(self._probes, matcher):
             for module in walk_packages(import_module(package).__path__, f"{package}."):
                 import_module(module.name)
 
     def reached(self) -> str:
-        """Return the JSON report of SlipCover, a coverage tool, about the lines and branches that have run so far, and
-        those that have not.
-        """
+        """Return SlipCover's JSON report of which lines and branches have run so far."""
         return json.dumps(self._probes.get_coverage())
 
 
 def told(reached: str) -> tuple[bool, str]:
-    """Return whether the tests reached all code of `protocol/`, and a message about it. reached: the report of
-    `Probes.reached`.
+    """Return whether the tests reached all code of `protocol/`, and a message that says so.
+
+    reached: the JSON report from `Probes.reached`.
     """
-    found = json.loads(reached)
-    total = found["summary"]
+    coverage = json.loads(reached)
+    total = coverage["summary"]
     if not total["missing_lines"] and not total["missing_branches"]:
         return True, f"The tests reach all {total['covered_lines']} lines and {total['covered_branches']} branches."
     table = StringIO()
-    slipcover.print_coverage(found, outfile=table, skip_covered=True)
+    slipcover.print_coverage(coverage, outfile=table, skip_covered=True)
     return False, (
         f"{table.getvalue()}\nThe tests do not reach all of protocol/: write some in tests/unit/ or tests/attacks/ that reach what is "
         "missing above.\nIf you ran only a part of the tests, that is why; `make test` takes --no-cov among its ARGS, and measures nothing."
     )
 
 
-class _Measuring:
+class _MeasuringPlugin:
     """The part of this pytest plugin that runs in the worker that measures coverage."""
 
-    def __init__(self, tell: Callable[[str], None]) -> None:
-        self._tell = tell
+    def __init__(self, send_report: Callable[[str], None]) -> None:
+        self._send_report = send_report
         self._probes = Probes("protocol")
         self._reached: str | None = None
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtest_protocol(self, item: pytest.Item, nextitem: pytest.Item | None) -> Generator[None, Any, Any]:
-        """Save the coverage report after the last measured test, since chance decides which other tests run in this
-        process.
-        """
+        """Save the report after the last measured test, since the tests that follow it here vary from run to run."""
         result = yield
-        if _measured(item) and not (nextitem and _measured(nextitem)):
+        if _is_measured(item) and not (nextitem and _is_measured(nextitem)):
             self._reached = self._probes.reached()
         return result
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_sessionfinish(self) -> None:
-        self._tell(self._reached or self._probes.reached())
+        self._send_report(self._reached or self._probes.reached())
 
 
-class _Reporting:
+class _ReportingPlugin:
     """The part of this pytest plugin that runs in the main process and reports the coverage."""
 
     def __init__(self) -> None:
@@ -124,13 +121,13 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     """Start to measure coverage before any test or fixture imports `protocol/`."""
     worker = os.environ.get("PYTEST_XDIST_WORKER")
     if worker is None:
-        reporting = _Reporting()
+        reporting = _ReportingPlugin()
         early_config.pluginmanager.register(reporting)
         if not early_config.known_args_namespace.numprocesses:
-            early_config.pluginmanager.register(_Measuring(reporting.hear))
+            early_config.pluginmanager.register(_MeasuringPlugin(reporting.hear))
     elif worker == FIRST:
         early_config.pluginmanager.register(
-            _Measuring(lambda reached: early_config.workeroutput.update({LANE: reached}))
+            _MeasuringPlugin(lambda reached: early_config.workeroutput.update({LANE: reached}))
         )
 
 
@@ -140,19 +137,17 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None, A
         if item.nodeid.startswith(MEASURED) and not item.get_closest_marker("xdist_group"):
             item.add_marker(pytest.mark.xdist_group(LANE))
     result = yield
-    items.sort(key=_measured, reverse=True)
+    items.sort(key=_is_measured, reverse=True)
     return result
 
 
-def _measured(item: pytest.Item) -> bool:
+def _is_measured(item: pytest.Item) -> bool:
     group = item.get_closest_marker("xdist_group")
     return group is not None and group.args == (LANE,)
 
 
-class _FirstToFirst(LoadGroupScheduling):
-    """Assigns the first group of tests, those that are measured, to the worker that measures coverage; otherwise the
-    run would fail.
-    """
+class _CoverageScheduler(LoadGroupScheduling):
+    """A scheduler that gives the measured tests, which come first, to the worker that measures coverage."""
 
     def schedule(self) -> None:
         self.assigned_work = dict(sorted(self.assigned_work.items(), key=lambda work: work[0].gateway.id != FIRST))
@@ -161,4 +156,4 @@ class _FirstToFirst(LoadGroupScheduling):
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> LoadGroupScheduling:
-    return _FirstToFirst(config, log)
+    return _CoverageScheduler(config, log)

@@ -1,5 +1,4 @@
-"""Random councils for tests, called villages, with every operation that their people, their tellers and some liars ever
-wrote.
+"""Random councils for tests, called villages, with every operation that their members, tellers and liars wrote.
 
 A village has three sites, which are copies of the council. They receive operations at different times, and people write
 at each of them. Only the tellers at site 0 sign changes and count ballots, with results that honest tellers would have
@@ -29,20 +28,20 @@ T = TypeVar("T")
 NAMES: Final = ("Ada", "Ben", "Cyd", "Dov", "Eva", "Fay")
 HALLS: Final = ("hall", "barn", "mill", "forge")
 SITES: Final = 3
-_LOW: Final = ["at_least", 1, 10]
+_LOW_THRESHOLD: Final = ["at_least", 1, 10]
 _TERMS: Final[dict[str, Any]] = {
-    "thresholds": {"admission": _LOW, "adoption": _LOW, "erasure": _LOW},
-    "ballots": {"supporters": 1, "quorum": _LOW},
+    "thresholds": {"admission": _LOW_THRESHOLD, "adoption": _LOW_THRESHOLD, "erasure": _LOW_THRESHOLD},
+    "ballots": {"supporters": 1, "quorum": _LOW_THRESHOLD},
     "durations": {"motion_epochs": 4, "discussion": 0, "notice": 0, "extension": 1, "grace": 1},
     "limits": {"devices": 2, "nodes": 2},
 }
 
 
-def _charter(rules: str) -> Charter:
-    """Return a charter for random councils that allows many kinds of operations. rules: the version of the council's
-    rules.
+def _build_charter(rules: str) -> Charter:
+    """Return a charter for random councils that allows many kinds of operations.
 
-    From `folkmoot/3` on, one person alone can decide less with it, since a decision closes its subject there.
+    rules: the version of the council's rules. From `folkmoot/3` on, a decision closes its subject, so the charter
+    requires more support to adopt a text.
     """
     if rules in ("folkmoot/1", "folkmoot/2"):
         return small_charter(**_TERMS, rules=[rules])
@@ -52,9 +51,9 @@ def _charter(rules: str) -> Charter:
 
 
 @cache
-def _prelude(rules: str) -> list[Envelope]:
+def _build_initial_log(rules: str) -> list[Envelope]:
     """Return the first operations of a random council with Ada, Ben, Cyd and Dov. rules: the version of its rules."""
-    world = World(charter=_charter(rules))
+    world = World(charter=_build_charter(rules))
     for name in NAMES[1:4]:
         world.admit(Person(name), world.founder)
     return world.said
@@ -73,9 +72,7 @@ _LISTS: Final = (*_KINDS.values(), "version")
 
 
 class Alert:
-    """A stand-in for the node of a simulated teller: it received every operation in time, and is in contact with all
-    other tellers.
-    """
+    """A stub for a teller's node that received every operation in time and is in contact with all other tellers."""
 
     def received(self, operation: bytes) -> int | None:
         return 0
@@ -106,10 +103,10 @@ class Village:
     """The name of each teller -> its tasks for ballots, in the first copy of the council."""
 
     def __post_init__(self) -> None:
-        said = _prelude(self.rules)
-        self.world = World(charter=_charter(self.rules))
-        self.sites = [meet(said[0], said) for _ in range(SITES)]
-        self.here = [said[1:] for _ in range(SITES)]
+        log = _build_initial_log(self.rules)
+        self.world = World(charter=_build_charter(self.rules))
+        self.sites = [meet(log[0], log) for _ in range(SITES)]
+        self.here = [log[1:] for _ in range(SITES)]
         for hall in HALLS:
             teller = Teller(hall)
             self.duties[hall] = BallotTasks(
@@ -121,13 +118,13 @@ class Village:
                 self.people[person.key] = person
                 for n in range(3):
                     self.devices[person.device(n)] = person.device_seed(n)
-        for envelope in said[1:]:
+        for envelope in log[1:]:
             self.pool[envelope.operation.id] = envelope
-            self._note(envelope)
+            self._index_operation(envelope)
 
     @property
     def founding(self) -> Envelope:
-        return _prelude(self.rules)[0]
+        return _build_initial_log(self.rules)[0]
 
     def write(
         self,
@@ -140,11 +137,14 @@ class Village:
         old: int = 0,
         contents: tuple[Content, ...] = (),
     ) -> None:
-        """Write an operation in the copy `at` of the council, signed with the seed `author`. Write nothing if the copy
-        lacks one of the operations `needs`, to which it refers.
+        """Write an operation in one copy of the council, unless that copy lacks an operation in `needs`.
 
+        at: the index of the copy.
+        author: the seed of the signing key.
+        needs: the operations to which it refers.
         old: if it is a multiple of 4, the operation builds on the latest ones in the log. Otherwise it selects others
-        on which to build, such as old ones, removed ones, or those on one side of a fork. contents: its attachments.
+        on which to build, such as old ones, removed ones, or those on one side of a fork.
+        contents: its attachments.
         """
         site = self.sites[at]
         if any(need not in site for need in needs):
@@ -162,9 +162,9 @@ class Village:
             self.here[at].append(envelope)
         if envelope.operation.id not in self.pool:
             self.pool[envelope.operation.id] = envelope
-            self._note(envelope)
+            self._index_operation(envelope)
 
-    def _note(self, envelope: Envelope) -> None:
+    def _index_operation(self, envelope: Envelope) -> None:
         operation = envelope.operation
         if operation.kind in _KINDS:
             self.named[_KINDS[operation.kind]].append(operation.id)
@@ -175,7 +175,7 @@ class Village:
         if operation.kind == "council.epoch":
             self.carried.append(envelope)
 
-    # # --- choosing ---------------------------------------------------------------------------
+    # --- choosing ---------------------------------------------------------------------------
 
     def ids(self, at: int) -> list[bytes]:
         """Return the ids of the operations in the copy `at` of the council, in the order of their arrival."""
@@ -194,15 +194,15 @@ class Village:
         return self.devices[pick(self.enrolled(at), who)]
 
     def enrolled(self, at: int) -> list[bytes]:
-        """Return the devices of all members in the copy `at` of the council, or all other devices if there are none."""
+        """Return the devices of all members in the copy `at` of the council, or all devices if there are none."""
         members = self.sites[at].head.members
         return [d for m in sorted(members) for d in sorted(members[m].devices)] or sorted(self.devices)
 
     def member(self, at: int, who: int) -> tuple[Membership, Person, bytes] | None:
-        """Return a member of the copy `at` of the council, chosen by the number `who`: membership, person, and the seed
-        of a device.
+        """Return the membership, person and device seed of a member, or None if there are no members.
 
-        Return None if there are no members.
+        at: the index of the copy of the council.
+        who: any number; it selects the member and the device.
         """
         members = self.sites[at].head.members
         if not members:
@@ -212,14 +212,14 @@ class Village:
         devices = sorted(member.devices) or self.enrolled(at)
         return membership, self.people[member.person], self.devices[pick(devices, who)]
 
-    def one(self, sort: str, number: int) -> bytes:
+    def one(self, kind: str, number: int) -> bytes:
         """Return the id of one of the council's operations, chosen by `number`, or an unknown id if there is none.
 
-        sort: a type in `_LISTS`, such as `motion`.
+        kind: a type in `_LISTS`, such as `motion`.
         """
-        return pick(self.named[sort], number) if self.named[sort] else seed("nothing")
+        return pick(self.named[kind], number) if self.named[kind] else seed("nothing")
 
 
-def pick(things: Sequence[T], number: int) -> T:
+def pick(values: Sequence[T], number: int) -> T:
     """Return one of these values, chosen by a number of any size."""
-    return things[number % len(things)]
+    return values[number % len(values)]

@@ -1,5 +1,4 @@
-"""Random federations for tests, called valleys, with two communes that may be members, and invalid signed states that
-liars submit.
+"""Random federations for tests, called valleys, with two communes that may join, and liars who submit forged states.
 
 A step is a tuple of small numbers, as in `tests.council_steps`: every list of steps describes a valley.
 """
@@ -27,8 +26,9 @@ Epochs = list[tuple[bytes, bytes, bytes | None]]
 
 @dataclass
 class Valley:
-    """A random federation and two communes. pool: every operation that was written in the federation, including refused
-    ones.
+    """A random federation and two communes.
+
+    pool: every operation that was written in the federation, including refused ones.
     """
 
     parent: World = field(default_factory=lambda: parent_of(visibility="seats"))
@@ -45,12 +45,13 @@ class Valley:
     def write(
         self, author: bytes, kind: str, body: dict[str, Any], *needs: bytes, parts: Sequence[bytes] = (), old: int = 0
     ) -> bytes:
-        """Write an operation in the federation, signed with the seed `author`, and return its id. needs: the ids of the
-        operations to which it refers. If the federation lacks one of them, nothing is written, and the first id in
-        `needs` is returned.
+        """Write an operation in the federation, and return its id.
 
-        parts: the attachments. old: if it is a multiple of 3, the operation builds on the latest ones in the log;
-        otherwise it selects older ones on which to build.
+        author: the seed of the signing key.
+        needs: the ids of the operations to which it refers. If the federation lacks one of them, nothing is written,
+        and the first id in `needs` is returned.
+        parts: the attachments.
+        old: if it is a multiple of 3, the operation builds on the latest ones in the log; otherwise on older ones.
         """
         if any(need not in self.parent.council for need in needs):
             return needs[0]
@@ -79,8 +80,9 @@ class Valley:
         self.epoch()
 
     def epoch(self, basis: Sequence[bytes] | None = None) -> None:
-        """Let the federation's teller sign its epoch (its next numbered state), if one is due. basis: the operations to
-        build it on.
+        """Let the federation's teller sign the next epoch, if one is due.
+
+        basis: the operations on which the epoch builds.
         """
         record = self.parent.council.compose(basis)
         if record is not None:
@@ -95,23 +97,22 @@ def happen(acts: Sequence[Act]) -> Valley:
     return valley
 
 
-def _child(v: Valley, who: int, what: int, how: int) -> None:
-    """Let a commune decide something: to join or leave the federation, who its delegates are, or to replace its
-    tellers.
+def _decide_in_commune(valley: Valley, who: int, what: int, how: int) -> None:
+    """Let a commune decide to join or leave the federation, or to change its delegates or tellers.
 
     who, what, how: random numbers that choose the commune and the decision.
     """
-    child, people = v.children[who % 2]
+    child, people = valley.children[who % 2]
     effects: list[dict[str, Any]] = [
-        {"kind": "join", "parent": v.parent.council.id},
-        {"kind": "join", "parent": v.parent.council.id},
-        {"kind": "part", "parent": v.parent.council.id},
+        {"kind": "join", "parent": valley.parent.council.id},
+        {"kind": "join", "parent": valley.parent.council.id},
+        {"kind": "part", "parent": valley.parent.council.id},
         {"kind": "join", "parent": seed("elsewhere", what)},
     ]
     if how % 8 in (3, 4):
-        effects = [mandate(child, v.parent, pick(people, what), pick(people, who), device=5 + what % 2)]
+        effects = [mandate(child, valley.parent, pick(people, what), pick(people, who), device=5 + what % 2)]
     elif how % 8 == 5:
-        effects = [{"kind": "recall", "parent": v.parent.council.id, "person": pick(people, what).key}]
+        effects = [{"kind": "recall", "parent": valley.parent.council.id, "person": pick(people, what).key}]
     effect, hall = pick(effects, how), Teller(f"hall {what % 3}")
     if how % 8 > 5:
         effect = {"kind": "tellers", **new_tellers(child.council, hall).data()}
@@ -120,92 +121,92 @@ def _child(v: Valley, who: int, what: int, how: int) -> None:
         child.tellers = (hall,)
 
 
-def _apply(v: Valley, who: int, what: int, how: int) -> None:
-    child, _ = v.children[who % 2]
-    made = application(child)
-    parts = [content.data for content in made["contents"]]
-    author = VALLEY[what % 4].device_seed() if what % 7 else v.parent.teller.seed
-    v.asked.append((v.write(author, "seat.apply", made["body"], parts=parts, old=how), who % 2))
+def _apply_for_seat(valley: Valley, who: int, what: int, how: int) -> None:
+    child, _ = valley.children[who % 2]
+    request = application(child)
+    parts = [content.data for content in request["contents"]]
+    author = VALLEY[what % 4].device_seed() if what % 7 else valley.parent.teller.seed
+    valley.asked.append((valley.write(author, "seat.apply", request["body"], parts=parts, old=how), who % 2))
 
 
-def _seat(v: Valley, who: int, what: int, how: int) -> None:
-    if v.asked:
-        asked, _ = pick(v.asked, what)
-        v.decide({"kind": "seat", "application": asked}, asked)
+def _grant_seat(valley: Valley, who: int, what: int, how: int) -> None:
+    if valley.asked:
+        seat_id, _ = pick(valley.asked, what)
+        valley.decide({"kind": "seat", "application": seat_id}, seat_id)
 
 
-def _carry(v: Valley, who: int, what: int, how: int) -> None:
-    if v.asked:
-        asked, number = pick(v.asked, what)
-        held = v.parent.council.head.seats.get(asked)
-        start = 1 if held is None else held.number + 1
-        _bring(v, asked, shown(v.children[number][0])[start - 1 :][: 1 + who % 4], who, how)
+def _carry_next_epochs(valley: Valley, who: int, what: int, how: int) -> None:
+    if valley.asked:
+        seat_id, number = pick(valley.asked, what)
+        seat = valley.parent.council.head.seats.get(seat_id)
+        start = 1 if seat is None else seat.number + 1
+        _submit_epochs(valley, seat_id, shown(valley.children[number][0])[start - 1 :][: 1 + who % 4], who, how)
 
 
-def _bring(v: Valley, asked: bytes, epochs: Epochs, who: int, how: int) -> None:
+def _submit_epochs(valley: Valley, seat_id: bytes, epochs: Epochs, who: int, how: int) -> None:
     authors = [VALLEY[0].device_seed(), seed("node", "mill 0"), seed("node", "barn 0"), seed("node", "hall 1")]
-    body: dict[str, Any] = {"seat": asked, "epochs": 0}
+    body: dict[str, Any] = {"seat": seat_id, "epochs": 0}
     needs: tuple[bytes, ...] = ()
-    if how % 5 == 4 and v.carried:
-        body["after"] = pick([asked, *v.carried], who)
+    if how % 5 == 4 and valley.carried:
+        body["after"] = pick([seat_id, *valley.carried], who)
         needs = (body["after"],)
-    v.carried.append(v.write(pick(authors, who), "seat.carry", body, *needs, parts=(pack(epochs),), old=how))
-    if v.carried[-1] not in v.parent.council:
-        v.carried.pop()
+    valley.carried.append(valley.write(pick(authors, who), "seat.carry", body, *needs, parts=(pack(epochs),), old=how))
+    if valley.carried[-1] not in valley.parent.council:
+        valley.carried.pop()
 
 
-def _lie(v: Valley, who: int, what: int, how: int) -> None:
+def _submit_irregular_epoch(valley: Valley, who: int, what: int, how: int) -> None:
     """Let a commune's tellers sign an invalid state of it, or let its members replace them.
 
     who, what, how: random numbers that choose the commune and the details.
     """
-    if not v.asked:
+    if not valley.asked:
         return
-    asked, number = pick(v.asked, what)
-    child, people = v.children[number]
+    seat_id, number = pick(valley.asked, what)
+    child, people = valley.children[number]
     if how % 2:
         record = child.council.compose_replacement(new_tellers(child.council, Teller(f"hall {how % 3}")))
         if isinstance(record, Refusal):
             return
         signed = [(p.device(), sign_replacement(p.device_seed(), record.digest)) for p in people[who % 2 :]]
         epochs: Epochs = [(record.data, pack_signatures(0, signed), roll_bytes(child.council))]
-        _bring(v, asked, epochs, who, how)
-        if asked in v.parent.council.head.seats and how % 5:
-            v.decide({"kind": "believe", "seat": asked, "epoch": record.digest})
+        _submit_epochs(valley, seat_id, epochs, who, how)
+        if seat_id in valley.parent.council.head.seats and how % 5:
+            valley.decide({"kind": "believe", "seat": seat_id, "epoch": record.digest})
         return
-    lie = forge(child, [{"kind": "part", "parent": v.parent.council.id if how % 3 else seed("x", how)}]).data
-    _bring(v, asked, [(lie, seals(lie, *child.tellers), None)], who, 0)
+    lie = forge(child, [{"kind": "part", "parent": valley.parent.council.id if how % 3 else seed("x", how)}]).data
+    _submit_epochs(valley, seat_id, [(lie, seals(lie, *child.tellers), None)], who, 0)
 
 
-def _rule(v: Valley, who: int, what: int, how: int) -> None:
-    if v.asked:
-        asked, _ = pick(v.asked, what)
+def _rule(valley: Valley, who: int, what: int, how: int) -> None:
+    if valley.asked:
+        seat_id, _ = pick(valley.asked, what)
         if how % 4 == 3:
-            v.decide({"kind": "remove", "membership": asked})
+            valley.decide({"kind": "remove", "membership": seat_id})
         else:
-            v.decide({"kind": "suspend", "seat": asked, "suspended": how % 2 == 0})
+            valley.decide({"kind": "suspend", "seat": seat_id, "suspended": how % 2 == 0})
 
 
-def _epoch(v: Valley, who: int, what: int, how: int) -> None:
-    council = v.parent.council
+def _sign_epoch(valley: Valley, who: int, what: int, how: int) -> None:
+    council = valley.parent.council
     if how % 3 == 2:
         ids = list(council.dag.rows)
-        v.epoch(sorted({council.branch.links[-1].operation, ids[what % len(ids)]}))
+        valley.epoch(sorted({council.branch.links[-1].operation, ids[what % len(ids)]}))
     else:
-        v.write(VALLEY[1].device_seed(), "member.absent" if who % 2 else "member.return", {})
-        v.epoch()
+        valley.write(VALLEY[1].device_seed(), "member.absent" if who % 2 else "member.return", {})
+        valley.epoch()
 
 
 ACTS: Final[tuple[Callable[[Valley, int, int, int], None], ...]] = (
-    _child,
-    _child,
-    _apply,
-    _seat,
-    _carry,
-    _carry,
-    _carry,
-    _lie,
+    _decide_in_commune,
+    _decide_in_commune,
+    _apply_for_seat,
+    _grant_seat,
+    _carry_next_epochs,
+    _carry_next_epochs,
+    _carry_next_epochs,
+    _submit_irregular_epoch,
     _rule,
-    _epoch,
+    _sign_epoch,
 )
 """Every step that a random federation can take. Each is called with the federation and three random numbers."""

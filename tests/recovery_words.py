@@ -11,20 +11,20 @@ WORDS: Final = seed_to_words(SEED).split()
 
 def bare(text: str) -> str:
     """Return recovery words in capitals without accents, as many people write on paper."""
-    return "".join(one for one in unicodedata.normalize("NFD", text.upper()) if not unicodedata.combining(one))
+    return "".join(char for char in unicodedata.normalize("NFD", text.upper()) if not unicodedata.combining(char))
 
 
-def _with(position: int, word: str) -> str:
+def _replace_word(position: int, word: str) -> str:
     return " ".join([*WORDS[: position - 1], word, *WORDS[position:]])
 
 
-_ARABIC: Final = str.maketrans("0123456789", "٠١٢٣٤٥٦٧٨٩")
+_ARABIC_DIGITS: Final = str.maketrans("0123456789", "٠١٢٣٤٥٦٧٨٩")
 
 RIGHT: Final[dict[str, str]] = {
     "commas": ", ".join(WORDS),
     "quotation marks": "".join(f'"{word}"\n' for word in WORDS),
     "brackets": "\n".join(f"{place}) {word.title()}" for place, word in enumerate(WORDS, 1)),
-    "figures of Arabic": " ".join(f"{place}{word}".translate(_ARABIC) for place, word in enumerate(WORDS, 1)),
+    "figures of Arabic": " ".join(f"{place}{word}".translate(_ARABIC_DIGITS) for place, word in enumerate(WORDS, 1)),
     "columns": "\n".join(f"{row}. {WORDS[row - 1]}\t{row + 12}. {WORDS[row + 11]}" for row in range(1, 13)),
     "a heading": f"\ufeffMy recovery phrase: {' '.join(WORDS)}.",
     "a line below": f"{' '.join(WORDS)}\nKeep it safe!",
@@ -41,9 +41,9 @@ RIGHT: Final[dict[str, str]] = {
 """Valid inputs, all of which stand for `SEED`, the key to which the 24 recovery words belong."""
 
 WRONG: Final[dict[str, tuple[str, ...]]] = {
-    _with(5, f"{WORDS[4][:-2]}{WORDS[4][-1]}{WORDS[4][-2]}"): ("Word 5", WORDS[4]),
-    _with(24, f"{WORDS[23]}e"): ("Word 24", WORDS[23]),
-    _with(3, "Łódź"): ("Word 3", "łodz"),
+    _replace_word(5, f"{WORDS[4][:-2]}{WORDS[4][-1]}{WORDS[4][-2]}"): ("Word 5", WORDS[4]),
+    _replace_word(24, f"{WORDS[23]}e"): ("Word 24", WORDS[23]),
+    _replace_word(3, "Łódź"): ("Word 3", "łodz"),
     " ".join([WORDS[1], WORDS[0], *WORDS[2:]]): ("words 1 and 2 swapped",),
     " ".join(WORDS[1:]): ("23",),
     "haus baum auto wasser feuer katze hund buch tisch stuhl lampe fenster tuer garten blume vogel fisch stein berg fluss brot "

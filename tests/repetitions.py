@@ -17,5 +17,5 @@ def repetitions(values: Iterable[int], *, quick: int, long: int) -> list[Any]:
     marks = [()] * quick + [(pytest.mark.long,)] * long
     rest = (pytest.mark.exhaustive,)
     return [
-        pytest.param(value, marks=marks[place] if place < len(marks) else rest) for place, value in enumerate(values)
+        pytest.param(value, marks=marks[index] if index < len(marks) else rest) for index, value in enumerate(values)
     ]

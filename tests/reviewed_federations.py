@@ -54,8 +54,8 @@ class Checked:
         deadline: seconds until the ballot ends.
         """
         ballot = self.ask(subject, deadline=deadline)
-        for place in range(2):
-            self.top.answer(place, ballot, "yes")
+        for index in range(2):
+            self.top.answer(index, ballot, "yes")
         self.top.count(ballot)
         return self.top.came_of(ballot)
 
@@ -63,21 +63,19 @@ class Checked:
         return self.top.ask(subject, deadline=self.top.world.clock + 1000 * deadline)
 
     def answer(self, subject: bytes, question: str) -> dict[str, Any]:
-        """Let the federation answer a question that the coalition asked about a text; return the decision with the
-        answer.
-        """
-        name = compute_question_id(subject, question)
-        return self.top.decide({"kind": "answer", "subject": subject, "question": name, "text": "We looked into it."})
+        """Let the federation answer the coalition's question about a text, and return that decision."""
+        question_id = compute_question_id(subject, question)
+        return self.top.decide(
+            {"kind": "answer", "subject": subject, "question": question_id, "text": "We looked into it."}
+        )
 
     def open_questions(self, subject: bytes) -> tuple[str, ...]:
-        """Return the coalition's questions about a text that the federation has not answered yet. subject: the id of
-        the text.
-        """
+        """Return the coalition's unanswered questions about the text with the id `subject`."""
         return list_open_questions(self.top.world.council.head, subject)
 
     def in_force(self, proposal: bytes) -> bytes | None:
-        held = self.state.in_force(proposal)
-        return None if held is None else held.version
+        adopted = self.state.in_force(proposal)
+        return None if adopted is None else adopted.version
 
     def last(self) -> list[str]:
         """Return the kinds of the changes that the federation's tellers signed last."""

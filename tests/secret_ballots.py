@@ -93,43 +93,46 @@ class SecretCouncil:
         return TellerTasks(self.council, self.world.tellers[number].seed, OnTime(), keys=self.keys[number])
 
     def run(self, seconds: int, *tellers: int, until: str = "") -> None:
-        """Let these tellers, or all, do their tasks for this many seconds. until: stop earlier, after an operation of
-        this kind.
+        """Let the tellers with these numbers, or all of them, do their tasks for this many seconds.
+
+        until: stop earlier, after an operation of this kind.
         """
         world = self.world
-        now, last = world.clock, world.clock + 1000 * seconds
-        some = [self.tellers[number] for number in tellers or range(len(self.tellers))]
-        while now <= last:
-            deeds = [(teller, teller.poll(now)) for teller in some]
-            for teller, deed in deeds:
-                if deed is None:
+        now, end = world.clock, world.clock + 1000 * seconds
+        running = [self.tellers[number] for number in tellers or range(len(self.tellers))]
+        while now <= end:
+            actions = [(teller, teller.poll(now)) for teller in running]
+            for teller, action in actions:
+                if action is None:
                     continue
-                contents = tuple(Content(b"", part) for part in deed.parts)
-                deps = deed.needs if deed.alone else None
-                world.insert(world.draft(teller.seed, deed.kind, deed.body, deed.needs, contents=contents, deps=deps))
-                if deed.kind == until:
+                contents = tuple(Content(b"", part) for part in action.parts)
+                deps = action.needs if action.alone else None
+                world.insert(
+                    world.draft(teller.seed, action.kind, action.body, action.needs, contents=contents, deps=deps)
+                )
+                if action.kind == until:
                     world.clock = max(world.clock, now)
                     return
-            if not any(deed for _, deed in deeds):
-                wakes = [teller.wake for teller in some if teller.wake is not None and teller.wake > now]
-                now = min(wakes, default=last + 1)
-        world.clock = max(world.clock, last)
+            if not any(action for _, action in actions):
+                wakes = [teller.wake for teller in running if teller.wake is not None and teller.wake > now]
+                now = min(wakes, default=end + 1)
+        world.clock = max(world.clock, end)
 
     def open(self, question: dict[str, Any], keys: list[bytes] | None = None, **more: Any) -> Ballot:
         """Open a secret ballot of ten minutes as Ada, and wait until the tellers have agreed to count it.
 
         keys: the tellers' ballot keys to use, by default the latest. more: other fields of the ballot.
         """
-        named = self.council.box.keys.to_name([t.key for t in self.council.head.tellers]) if keys is None else keys
+        key_ids = self.council.box.keys.to_name([t.key for t in self.council.head.tellers]) if keys is None else keys
         terms = {"epoch": self.council.head.digest, "question": question, "deadline": self.world.clock + 600_000}
-        body = {"title": 0, **terms, "secret": named, **more}
-        needs = tuple(dict.fromkeys([*named, *more.get("pins", ())]))
+        body = {"title": 0, **terms, "secret": key_ids, **more}
+        needs = tuple(dict.fromkeys([*key_ids, *more.get("pins", ())]))
         ballot = self.world.say(self.people[0], "ballot.open", body, needs, texts=("Shall we?",))
         refusal = self.council.without_effect.get(ballot)
         assert refusal is None, refusal
         self.run(0)
-        found: Ballot = self.council.box.ballots[ballot]
-        return found
+        opened: Ballot = self.council.box.ballots[ballot]
+        return opened
 
     def vote(self, ballot: Ballot, who: Person, choice: Any, **more: Any) -> bytes:
         """Encrypt a vote and cast it as `who`; return the operation's id. more: other fields of the vote."""

@@ -39,7 +39,11 @@ class GathersNow:
     def call(
         self, *items: tuple[str, str, bytes | None, str | None, bool], after: int = 15 * DAY + 60 * MINUTE
     ) -> bytes:
-        """Call an assembly as Ada, with Ada and Ben in the chair. items: title, how, version, office and whether it can change."""
+        """Call an assembly as Ada, with Ada and Ben in the chair, and return its id.
+
+        items: for each agenda item, its title, how it is decided, a version, an office, and whether it can change.
+        after: the time until it begins, in ms.
+        """
         world = self.world
         body = {
             "epoch": world.council.head.digest,
@@ -49,9 +53,9 @@ class GathersNow:
             "items": [list(item[1:]) for item in items],
             "where": len(items),
         }
-        found = world.say(ADA, "assembly.call", body, texts=(*(item[0] for item in items), "In the hall"))
+        call_id = world.say(ADA, "assembly.call", body, texts=(*(item[0] for item in items), "In the hall"))
         self.wait(1)
-        return found
+        return call_id
 
     def wait(self, span: int) -> None:
         """Let some ms pass, in which the teller does what is due."""
@@ -67,7 +71,9 @@ class GathersNow:
         assembly = council.assemblies[call]
         notice = queries.build_notice(council, assembly)
         terms = queries.build_terms(council, assembly.agenda[item], [("Ben", self.member(BEN))], 1, "None of them")
-        title = next(one for one in world.said if one.operation.id == call).contents[assembly.body.titles[item]]
+        title = next(operation for operation in world.said if operation.operation.id == call).contents[
+            assembly.body.titles[item]
+        ]
         assert title is not None
         more = {} if again is None else {"again": again}
         body = {

@@ -65,9 +65,9 @@ class Teller:
         return public_key(seed("node", self.name))
 
     def keys(self, context: bytes) -> dict[str, bytes]:
-        """Return the teller's keys as an operation that appoints it lists them.
+        """Return the teller's keys in the form in which an operation appoints it.
 
-        context: what the signatures refer to that prove that it has the keys.
+        context: the value to which the proof of possession is bound.
         """
         possession = sign(self.seed, TELLER_DOMAIN, teller_message(context, self.key, self.node))
         return {"key": self.key, "node": self.node, "possession": possession}
@@ -75,10 +75,10 @@ class Teller:
     def seal(
         self, council: Council, record: ComposedEpoch, deps: tuple[bytes, ...] | None = None, time: int = 0
     ) -> Envelope:
-        """Return the operation that publishes an epoch (the next numbered state of the council), signed by this teller
-        alone.
+        """Return the operation that publishes an epoch, signed by this teller alone.
 
-        deps: the operations that it builds on, by default those of the epoch. time: in ms.
+        deps: the operations that it builds on, by default those of the epoch.
+        time: in ms.
         """
         signatures = [(self.key, sign_epoch(self.seed, record.digest))]
         return carry(council, record, signatures, self.seed, deps, time)
@@ -97,11 +97,11 @@ def carry(
     signatures: pairs of a key and a signature. author: the seed that signs the operation itself. deps: the operations
     that it builds on, by default those of the epoch. time: in ms.
     """
-    named = tuple(record.basis if deps is None else deps)
-    depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in named)
+    parents = tuple(record.basis if deps is None else deps)
+    depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in parents)
     body = {"number": record.number, "record": 0, "signatures": 1}
     parts = (Content(b"", record.data), Content(b"", pack_signatures(0, signatures)))
-    draft = Draft(council.id, public_key(author), depth, named, time, "council.epoch", body, parts)
+    draft = Draft(council.id, public_key(author), depth, parents, time, "council.epoch", body, parts)
     return draft.signed(author)
 
 
@@ -183,12 +183,12 @@ class World:
 
     def __post_init__(self) -> None:
         nonce = seed("nonce", self.founder.name)
-        who = self.founder.enrolment(nonce)
+        enrolment = self.founder.enrolment(nonce)
         body = {
             "nonce": nonce,
             "charter": self.charter.data(),
-            "person": who["person"],
-            "grant": who["grant"],
+            "person": enrolment["person"],
+            "grant": enrolment["grant"],
             "tellers": [teller.keys(nonce) for teller in self.tellers],
             **self.founder.listing(nonce),
         }
@@ -262,8 +262,7 @@ class World:
         return envelope.operation.id
 
     def epoch(self, time: int = 0) -> ComposedEpoch | None:
-        """Let the teller sign the epoch (the next numbered state of the council) that is due; return its record, or
-        None if none is due.
+        """Let the teller sign the next epoch; return its record, or None if none is due.
 
         time: in ms, by the teller's clock.
         """
@@ -284,8 +283,9 @@ class World:
         return Invitation(invitation, secret, self.council.dag.depth[self.council.dag.rows[invitation]])
 
     def request(self, invitation: Invitation, who: Person, time: int | None = None) -> bytes:
-        """Write a request to join the council as `who`, and return its id. time: ms, by default that of the last
-        operation.
+        """Write a request to join the council as `who`, and return its id.
+
+        time: in ms; by default, that of the last operation.
         """
         body = {**who.enrolment(invitation.id), **who.listing(invitation.id)}
         draft = Draft(

@@ -1,4 +1,4 @@
-"""Measure how much a piece of code computes, with the same number on every machine, however busy it is. Tests use this."""
+"""Count the bytecode instructions that code executes, which gives tests a cost that does not depend on machine load."""
 
 import sys
 from collections.abc import Iterator
@@ -20,16 +20,16 @@ class Effort:
 @contextmanager
 def effort() -> Iterator[Effort]:
     """Count the bytecode instructions of all functions that are called within the block."""
-    taken = Effort()
+    counter = Effort()
 
     def trace(frame: FrameType, event: str, _: Any) -> Any:
         frame.f_trace_lines, frame.f_trace_opcodes = False, True
-        taken.steps += event == "opcode"
+        counter.steps += event == "opcode"
         return trace
 
-    before = sys.gettrace()
+    previous_trace = sys.gettrace()
     sys.settrace(trace)
     try:
-        yield taken
+        yield counter
     finally:
-        sys.settrace(before)
+        sys.settrace(previous_trace)

@@ -21,21 +21,21 @@ def holds_for(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Ca
     table = list(rows)
     assert table, "a test that tries nothing"
 
-    def whole(test: Callable[..., None]) -> Callable[[], None]:
+    def decorate(test: Callable[..., None]) -> Callable[[], None]:
         def run() -> None:
-            broken: list[BaseException] = []
+            errors: list[BaseException] = []
             for number, row in enumerate(table):
                 values = row if len(fields) > 1 else (row,)
                 try:
                     test(**dict(zip(fields, values, strict=True)))
                 except (Exception, pytest.fail.Exception) as error:  # noqa: BLE001  # it is raised below
                     error.add_note(f"Row {number}: {row!r:.500}")
-                    broken.append(error)
-            if broken:
-                raise BaseExceptionGroup(f"{len(broken)} of {len(table)} rows do not hold", broken)
+                    errors.append(error)
+            if errors:
+                raise BaseExceptionGroup(f"{len(errors)} of {len(table)} rows do not hold", errors)
 
         run.__name__, run.__qualname__ = test.__name__, test.__qualname__
         run.__module__, run.__doc__ = test.__module__, test.__doc__
         return run
 
-    return whole
+    return decorate

@@ -1,6 +1,4 @@
-"""Test helpers for councils above one another, and a decision at the top that can be traced back to the votes of people
-at the base.
-"""
+"""Test helpers for a hierarchy of councils, in which a decision at the top can be traced to the votes at the base."""
 
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
@@ -31,9 +29,9 @@ class Floor:
         tellers = tuple(Teller(f"{name} {number}") for number in range(halls))
         first, *others = (f"{name} {who}" for who in ("Ada", "Ben", "Cyd"))
         low = {"admission": ["at_least", 1, 2], "adoption": ["at_least", 1, 2]}
-        free: dict[str, Any] = {"name": f"The {name}", "durations": {"notice": 0, "discussion": 0}, "thresholds": low}
+        terms: dict[str, Any] = {"name": f"The {name}", "durations": {"notice": 0, "discussion": 0}, "thresholds": low}
         self.name = name
-        self.world, self.people = founded(*others, founder=Person(first), halls=tellers, **free)
+        self.world, self.people = founded(*others, founder=Person(first), halls=tellers, **terms)
         self.seat = b""
         """The seat of the council below."""
 
@@ -52,9 +50,7 @@ class Floor:
         return next(envelope for envelope in self.world.said if envelope.operation.id == id)
 
     def heard(self, step: TraceStep) -> Iterator[Envelope]:
-        """Return the operations in this council's log that counted in a step of a trace, which leads from a decision
-        down to votes.
-        """
+        """Return the operations in this council's log that were counted in one step of a trace."""
         return (envelope for envelope in self.world.said if envelope.operation.id in step.voices)
 
 
@@ -73,8 +69,8 @@ class Tower:
 
     def bring(self, above: Floor, below: Floor) -> None:
         """Deliver the new signed decisions of the council `below` to the one above, and apply them there."""
-        held = above.world.council.head.seats[above.seat].number
-        carry_up(above.world, above.people[0].device_seed(), above.seat, shown(below.world, held + 1))
+        last_epoch = above.world.council.head.seats[above.seat].number
+        carry_up(above.world, above.people[0].device_seed(), above.seat, shown(below.world, last_epoch + 1))
         assert above.world.epoch() is not None
 
     def tells(self, above: Floor, ballot: bytes) -> None:
@@ -92,11 +88,11 @@ class Tower:
         for floor in self.floors:
             ballots.append(open_ballot(floor.world, floor.duties, SIMPLE, **more))
             more = {"effect": {"kind": "instruct", "parent": floor.id, "ballot": ballots[-1], "split": list(split)}}
-        for place in reversed(range(len(self.floors))):
-            self.count(place, ballots[place])
-            if place:
-                self.bring(self.floors[place - 1], self.floors[place])
-                self.tells(self.floors[place - 1], ballots[place - 1])
+        for level in reversed(range(len(self.floors))):
+            self.count(level, ballots[level])
+            if level:
+                self.bring(self.floors[level - 1], self.floors[level])
+                self.tells(self.floors[level - 1], ballots[level - 1])
         return ballots
 
     def count(self, place: int, ballot: bytes) -> None:
@@ -115,38 +111,39 @@ class Tower:
         top = self.floors[0]
         legs: list[TraceLeg] = []
         step: TraceStep | None = None
-        for place, floor in enumerate(self.floors):
+        for level, floor in enumerate(self.floors):
             if step is None:
                 leg = build_first_leg(floor.world.council, floor.load, top.world.council.box.ballots[ballot])
             else:
-                leg = build_next_leg(floor.world.council, floor.load, step, self.floors[place - 1].heard(step))
+                leg = build_next_leg(floor.world.council, floor.load, step, self.floors[level - 1].heard(step))
             assert isinstance(leg, TraceLeg), leg
-            found = verify_leg(step, leg)
-            assert isinstance(found, TraceStep), found
+            verified = verify_leg(step, leg)
+            assert isinstance(verified, TraceStep), verified
             legs.append(leg)
-            step = found
+            step = verified
         return legs
 
     def trace(self, ballot: bytes, who: int = 0) -> Trace:
-        """Return the trace of a ballot at the top: the chain of votes that connects it to the vote of one person at the
-        base.
+        """Return the chain of votes that connects a ballot at the top to the vote of one person at the base.
 
-        who: that person's number.
+        who: that person's index in the lowest council.
         """
         legs = self.legs(ballot)
         step: TraceStep | None = None
         for leg in legs:
-            found = verify_leg(step, leg)
-            assert isinstance(found, TraceStep), found
-            step = found
+            verified = verify_leg(step, leg)
+            assert isinstance(verified, TraceStep), verified
+            step = verified
         assert step is not None
         base = self.floors[-1]
-        own = next(said for said in base.heard(step) if said.operation.author == base.people[who].device())
-        return Trace(1, TRACE_FORMAT, legs, own.bare().encode())
+        own_vote = next(
+            envelope for envelope in base.heard(step) if envelope.operation.author == base.people[who].device()
+        )
+        return Trace(1, TRACE_FORMAT, legs, own_vote.bare().encode())
 
 
 def followed(trace: Trace) -> VerifiedTrace:
     """Return the verified form of a trace, the chain of votes that led to a decision; fail if it is not valid."""
-    found = verify_trace(trace)
-    assert isinstance(found, VerifiedTrace), found
-    return found
+    verified = verify_trace(trace)
+    assert isinstance(verified, VerifiedTrace), verified
+    return verified

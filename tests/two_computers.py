@@ -1,5 +1,6 @@
-"""Test helpers for councils at two computers, which use only `moot` commands. At one computer are the members of the
-council Mill, and at the other is Vera, who founded two federations.
+"""Test helpers for councils on two computers, driven only by `moot` commands.
+
+One computer has the members of the council Mill. The other has Vera, who founded two federations.
 """
 
 import json
@@ -52,8 +53,9 @@ class Valley:
         return done.err
 
     def look(self, *words: str, at: Home | None = None) -> str:
-        """Run a `moot` command that signs nothing, and return its output. at: the data folder of the computer, by
-        default that of the council Mill.
+        """Run a `moot` command that signs nothing, and return its output.
+
+        at: the data folder of the computer; by default, that of the council Mill.
         """
         with self.clock.hurrying() if "final" in words else nullcontext():
             done = (at or self.mill).moot("--as", "vera" if at is self.above else "ana", *words)
@@ -61,10 +63,9 @@ class Valley:
         return done.out
 
     def final(self, title: str, at: Home | None = None) -> Any:
-        """Wait until a ballot in the federation is counted, and return it as the command shows it in JSON. title: that
-        of the ballot.
+        """Wait until the federation's ballot with this title is counted, and return it as JSON data.
 
-        at: the data folder of the computer to ask, by default that of the council Mill.
+        at: the data folder of the computer to ask; by default, that of the council Mill.
         """
         return json.loads(
             self.look("ballot", "show", title, "-c", "valley", "--wait", "final", *SECONDS, "--json", at=at)
@@ -76,10 +77,9 @@ class Valley:
         self.sign("cleo", *words, *WAIT)
 
     def mandate(self, *who: str, **more: str) -> str:
-        """Make these people the delegates of the council Mill in the federation; return the command's output, or its
-        error message if it fails.
+        """Make these people Mill's delegates in the federation; return the command's output or its error message.
 
-        more: options of `moot mandate give`, by default 30 days.
+        more: options of `moot mandate give`; by default, the mandate lasts 30 days.
         """
         offers = [self.sign(one, "mandate", "stand", "--json").json["offer"] for one in who]
         terms = [word for name, value in more.items() for word in (f"--{name}", value)]
@@ -92,8 +92,8 @@ class Valley:
 
     def motions(self, kind: str) -> list[Any]:
         """Return the motions in the council Mill that propose a change of this kind, as the command shows them in JSON."""
-        every: list[Any] = self.mill.moot("motion", "list", "-c", "mill", "--all", "--json").json["motions"]
-        return [one for one in every if one["kind"] == kind]
+        motions: list[Any] = self.mill.moot("motion", "list", "-c", "mill", "--all", "--json").json["motions"]
+        return [motion for motion in motions if motion["kind"] == kind]
 
     def heard(self) -> None:
         """Wait until both computers show that the federation has received the latest decisions of the council Mill."""
@@ -107,19 +107,18 @@ class Valley:
         return seat
 
     def asks(self, title: str, *words: str, runs: str = RUNS, council: str = "valley") -> str:
-        """Open a ballot in a federation as Vera, and wait until it arrives at the computer of the council Mill, one of
-        its members; return its id.
+        """Open a ballot in a federation as Vera, wait until it reaches Mill's computer, and return its id.
 
-        words: options of the command. runs: how long the ballot is open. council: the federation.
+        words: options of the command.
+        runs: how long the ballot is open.
+        council: the federation.
         """
-        asked = self.sign("vera", "ballot", "open", title, "-c", council, *words, "--in", runs, *WAIT, "--json").json
+        opened = self.sign("vera", "ballot", "open", title, "-c", council, *words, "--in", runs, *WAIT, "--json").json
         self.look("ballot", "show", title, "-c", council, "--wait", "here", *SECONDS)
-        return str(asked["ballot"])
+        return str(opened["ballot"])
 
     def stands(self, title: str) -> list[str]:
-        """Return the sentences that tell the members of the council Mill how it votes in a ballot of the federation.
-        title: that of the ballot.
-        """
+        """Return the sentences that tell Mill's members how Mill votes in the federation's ballot with this title."""
         (one,) = [one for one in self.checked() if one["ballot"]["title"] == title]
         words: list[str] = one["seat"]["words"]
         return words
@@ -129,16 +128,16 @@ class Valley:
         return stands
 
 
-def until(home: Home, true: Callable[[], bool]) -> None:
-    """Wait until `true` returns True, which depends on operations that a node receives.
+def until(home: Home, condition: Callable[[], bool]) -> None:
+    """Wait until `condition`, which depends on operations that a node receives, returns True.
 
     home: the data folder of that node.
     """
-    if not true():
-        home.client().wait(None, lambda: true() or None, float(PATIENCE))
+    if not condition():
+        home.client().wait(None, lambda: condition() or None, float(PATIENCE))
 
 
-def _comes(home: Home, council: str, motion: str) -> None:
+def _wait_for_motion(home: Home, council: str, motion: str) -> None:
     """Wait until a motion of a council arrives at a computer, given by its data folder."""
     motions = ("motion", "list", "-c", council, "--all", "--json")
     until(home, lambda: any(one["motion"] == motion for one in home.moot(*motions).json["motions"]))
@@ -150,15 +149,15 @@ def sits(valley: Valley, child: str, parent: str, folder: Path, *who: str) -> No
     folder: where a file for the application is put. who: the child's members at Vera's computer; if there are none, the
     child is the council Mill.
     """
-    way = valley.above.moot("seat", "invite", "-c", parent, "--json").json["way"]
+    invitation = valley.above.moot("seat", "invite", "-c", parent, "--json").json["way"]
     file, home = folder / f"{child}.seat", valley.above if who else valley.mill
     if not who:
-        valley.decide("seat", "join", way, "-c", child)
-    moved = ""
-    for one in who:
-        if moved:  # otherwise the next member would make a second motion, and each would have one yes
-            _comes(valley.home(one), child, moved)
-        moved = valley.sign(one, "seat", "join", way, "-c", child, "--json").json["motion"]
+        valley.decide("seat", "join", invitation, "-c", child)
+    motion = ""
+    for member in who:
+        if motion:  # otherwise the next member would make a second motion, and each would have one yes
+            _wait_for_motion(valley.home(member), child, motion)
+        motion = valley.sign(member, "seat", "join", invitation, "-c", child, "--json").json["motion"]
     until(home, lambda: bool(home.moot("seat", "list", "-c", child, "--json").json["parents"]))
     assert home.moot("seat", "apply", str(file), "-c", child).code == 0
     valley.sign("vera", "seat", "bring", str(file), "-c", parent)
@@ -179,10 +178,10 @@ def valley_of(folder: Path, *charter: str) -> Iterator[Valley]:
         size = ("--template", "working-group", "--min", "2", "--reason", "few")
         valley.sign("ana", "council", "found", "--name", "Mill", *size, *SPANS)
         ticket = valley.sign("ana", "invite", "--uses", "5", "--json").json["ticket"]
-        for place, name in enumerate(MILL[1:], start=1):
+        for index, name in enumerate(MILL[1:], start=1):
             valley.sign(name, "join", ticket)
-            for member in MILL[:place]:
-                valley.sign(member, "admit", name, *WAIT if member == MILL[place - 1] else ())
+            for member in MILL[:index]:
+                valley.sign(member, "admit", name, *WAIT if member == MILL[index - 1] else ())
         low = ("--threshold", "adoption=at_least:1/2", "--threshold", "admission=at_least:1/2")
         for name in ("The valley", "The region"):
             valley.sign(

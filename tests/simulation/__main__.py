@@ -19,24 +19,24 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--first", type=int, default=1, help="the first seed (1)")
     parser.add_argument("--minutes", type=int, help="for how long people write, in simulated minutes")
     parser.add_argument("--json", action="store_true", help="print one JSON object for each seed")
-    asked = parser.parse_args(arguments)
-    setting = Setting.of(asked.nodes, asked.minutes)
-    failed = 0
-    for seed in range(asked.first, asked.first + asked.seeds):
-        began = perf_counter()
+    options = parser.parse_args(arguments)
+    setting = Setting.of(options.nodes, options.minutes)
+    exit_code = 0
+    for seed in range(options.first, options.first + options.seeds):
+        started = perf_counter()
         try:
             report = Simulation(setting, seed).run()
         except Broken as broken:
             print(broken, file=sys.stderr)
-            failed = 1
+            exit_code = 1
             continue
-        took = perf_counter() - began
+        seconds = perf_counter() - started
         print(
-            json.dumps({**report.data(), "seconds": round(took, 1)})
-            if asked.json
-            else f"{report.words()} ({took:.0f} s)"
+            json.dumps({**report.data(), "seconds": round(seconds, 1)})
+            if options.json
+            else f"{report.words()} ({seconds:.0f} s)"
         )
-    return failed
+    return exit_code
 
 
 if __name__ == "__main__":

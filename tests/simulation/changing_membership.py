@@ -1,8 +1,7 @@
-"""Simulate evenings under version 4 of the council's rules: people vote, join, leave and change keys, while tellers
-sleep or lie.
+"""Simulate evenings under `folkmoot/4` in which people vote, join, leave and change keys while tellers sleep or lie.
 
-`evening(seed)` plays one. It raises `Broken` if computers differ in the end, or if a vote asks other people, or counts
-other votes, than a simple record of who lived there would.
+`evening(seed)` runs one. It raises `Broken` if the computers end in different states, or if a ballot's voters or
+counted votes differ from those in a simple reference model of who was a member at the time.
 """
 
 import random
@@ -27,13 +26,14 @@ __all__ = ["evening"]
 
 _ACTS: Final = ("ask", *["vote"] * 7, "leave", "back", "join", "remove", "rekey", "sleep", "lie")
 _NAMES: Final = ("Ben", "Cyd", "Dov", "Eve", "Fay")
-_DAYS: Final = 3 * 86_400
+_THREE_DAYS: Final = 3 * 86_400
 
 
 @dataclass
-class _Neighbour:
-    """A simulated person, with her current keys and phone, and the times in ms at which she joined (True) and left
-    (False).
+class _Resident:
+    """A simulated person with her current keys and phone.
+
+    moves: the times in ms at which she joined (True) and left (False).
     """
 
     person: Person
@@ -41,7 +41,7 @@ class _Neighbour:
     moves: list[tuple[int, bool]] = field(default_factory=lambda: [(0, True)])
 
     def here(self, at: int) -> bool:
-        return [came for when, came in self.moves if when <= at][-1:] == [True]
+        return [joined for when, joined in self.moves if when <= at][-1:] == [True]
 
 
 class _Liar(RollChangeTasks):
@@ -52,8 +52,8 @@ class _Liar(RollChangeTasks):
     def people(self, ballot: Ballot, end: int, *, late: bool) -> list[bytes]:
         assert ballot.comings is not None
         roll = self.council.head.members
-        able = ballot.comings.gone(roll) | ballot.comings.came(roll)
-        return sorted(who for who in able if self.chance.random() < 0.7)
+        candidates = ballot.comings.gone(roll) | ballot.comings.came(roll)
+        return sorted(who for who in candidates if self.chance.random() < 0.7)
 
 
 class _Evening:
@@ -65,37 +65,37 @@ class _Evening:
         self.world, people = founded(*_NAMES, halls=halls, **{**RULES, "durations": durations})
         self.invitation = self.world.invite(people[0], 50)
         self.net = Computers(self.world, "ada")
-        self.all = {person.name: _Neighbour(person) for person in people}
+        self.all = {person.name: _Resident(person) for person in people}
         self.votes: dict[bytes, dict[str, str]] = {}
         self.opened: dict[bytes, int] = {}
-        self._lies()
+        self._install_liar()
 
     @property
     def council(self) -> Any:
         return self.net["ada"].council
 
     def living(self) -> list[str]:
-        return [name for name, one in self.all.items() if one.here(self.net.now)]
+        return [name for name, resident in self.all.items() if resident.here(self.net.now)]
 
     def membership(self, name: str) -> Membership | None:
         """Return the id of someone's membership, or None if the tellers have not signed her admission yet."""
         return self.council.head.persons().get(self.all[name].person.key)
 
     def say(self, name: str, kind: str, body: dict[str, Any], *needs: bytes, **more: Any) -> bytes:
-        who = self.all[name]
-        return self.net.say("ada", who.person, kind, body, *needs, device=who.phone, **more)
+        resident = self.all[name]
+        return self.net.say("ada", resident.person, kind, body, *needs, device=resident.phone, **more)
 
     def agree(self, effect: dict[str, Any], *needs: bytes, but: str = "") -> bool:
-        """Let everyone except `but` agree to a change; return False if some of them cannot, since they are not admitted
-        yet.
+        """Let every member except `but` agree to a change; return False if one of them is not admitted yet.
 
-        effect: the change. needs: the operations to which it refers.
+        effect: the change.
+        needs: the operations to which it refers.
         """
-        able = [name for name in self.living() if name != but]
-        if not all(map(self.membership, able)):
+        signers = [name for name in self.living() if name != but]
+        if not all(map(self.membership, signers)):
             return False
-        motion = self.say(able[0], "motion.move", {"effect": effect}, *needs)
-        for name in able[1:]:
+        motion = self.say(signers[0], "motion.move", {"effect": effect}, *needs)
+        for name in signers[1:]:
             self.say(name, "motion.assent", {"motion": motion}, motion)
         return True
 
@@ -112,16 +112,16 @@ class _Evening:
         running = [
             id
             for id in self.opened
-            if not (held := self.council.box.ballots[id]).certified and held.current.deadline > self.net.now + 1_000
+            if not (state := self.council.box.ballots[id]).certified and state.current.deadline > self.net.now + 1_000
         ]
         if not running:
             return
         ballot, choice = self.chance.choice(running), self.chance.choice(("yes", "no"))
-        mine = self.council.box.ballots[ballot].latest(self.membership(name))
+        own_casts = self.council.box.ballots[ballot].latest(self.membership(name))
         body: dict[str, Any] = {"ballot": ballot, "revision": 0, "choice": choice}
-        if mine:
-            body |= {"revision": mine[0].revision + 1, "replaces": mine[0].id}
-        cast = self.say(name, "ballot.cast", body, ballot, *(one.id for one in mine[:1]))
+        if own_casts:
+            body |= {"revision": own_casts[0].revision + 1, "replaces": own_casts[0].id}
+        cast = self.say(name, "ballot.cast", body, ballot, *(one.id for one in own_casts[:1]))
         assert cast not in self.council.without_effect
         self.votes[ballot][name] = choice
 
@@ -136,38 +136,38 @@ class _Evening:
         if len(self.living()) > 4 and self.agree(effect, but=name):
             self.all[name].moves.append((self.net.now, False))
 
-    def _enter(self, who: _Neighbour) -> bool:
-        asked = asks_again(self.world.council.id, self.invitation, who.person, who.phone, self.net.now)
-        request = self.net.enter("ada", asked)
-        came = self.agree({"kind": "admit", "request": request}, request)
-        who.moves += [(self.net.now, True)] if came else []
+    def _admit(self, resident: _Resident) -> bool:
+        envelope = asks_again(self.world.council.id, self.invitation, resident.person, resident.phone, self.net.now)
+        request = self.net.enter("ada", envelope)
+        admitted = self.agree({"kind": "admit", "request": request}, request)
+        resident.moves += [(self.net.now, True)] if admitted else []
         self.net.run(30)
-        return came
+        return admitted
 
     def back(self, name: str) -> None:
         away = [one for one in self.all.values() if not one.here(self.net.now)]
         if away and all(map(self.membership, self.living())):
-            who = self.chance.choice(away)
-            if who.person.key not in self.council.head.persons():
-                who.phone += 1
-                self._enter(who)
+            resident = self.chance.choice(away)
+            if resident.person.key not in self.council.head.persons():
+                resident.phone += 1
+                self._admit(resident)
 
     def join(self, name: str) -> None:
         if len(self.living()) < 9 and all(map(self.membership, self.living())):
             new = f"New {len(self.all)}"
-            self.all[new] = _Neighbour(Person(new), moves=[])
-            self._enter(self.all[new])
+            self.all[new] = _Resident(Person(new), moves=[])
+            self._admit(self.all[new])
 
     def rekey(self, name: str) -> None:
-        who, member = self.all[name], self.membership(name)
-        fresh = Person(name, who.person.number + 1)
-        proofs = {"replaces": who.person.key, **fresh.enrolment(member or b"")}
+        resident, member = self.all[name], self.membership(name)
+        fresh = Person(name, resident.person.number + 1)
+        proofs = {"replaces": resident.person.key, **fresh.enrolment(member or b"")}
         if len(self.living()) > 3 and self.agree({"kind": "rekey", "membership": member, **proofs}, but=name):
-            who.person, who.phone = fresh, 0
-            for ballot, said in self.votes.items():
-                held = self.council.box.ballots[ballot]
-                if not held.certified and held.current.deadline > self.net.now:
-                    said.pop(name, None)  # the phone that cast this vote may belong to a thief
+            resident.person, resident.phone = fresh, 0
+            for ballot, choices in self.votes.items():
+                state = self.council.box.ballots[ballot]
+                if not state.certified and state.current.deadline > self.net.now:
+                    choices.pop(name, None)  # the phone that cast this vote may belong to a thief
             self.net.run(30)
 
     def sleep(self, name: str) -> None:
@@ -175,88 +175,94 @@ class _Evening:
         self.net[hall].on = False
         self.net.run(self.chance.choice((60, 900)))
         self.net.wake(hall)
-        self._lies()
+        self._install_liar()
         self.net.run(30)
 
     def lie(self, name: str) -> None:
-        """Let a lying teller announce a second time that it will count a ballot, if one of the four tellers may lie.
-        name: that of the computer.
+        """Let the lying teller, if there is one, announce a second time that it will count a ballot.
+
+        name: unused; every action receives a member's name.
         """
         if self.f and self.opened:
             ballot = self.chance.choice(list(self.opened))
             body = {"ballot": ballot, "commitment": self.chance.randbytes(32)}
             self.net.tell("ada", self.world.tellers[-1].seed, "teller.accept", body, ballot)
 
-    def _lies(self) -> None:
+    def _install_liar(self) -> None:
         if self.f:
             duty = self.net["t3"].duty._ballots
             duty._roll = _Liar(duty.council, duty.key, duty.surroundings)
             duty._roll.chance = self.chance
 
-    # --- what must have come of it ----------------------------------------------------------------
+    # --- checks of the final state ----------------------------------------------------------------
 
     def asked(self, ballot: bytes, last: int) -> set[str]:
-        """Return the names of those who can vote in a ballot: they lived here when it began, and at its first or its
-        last deadline.
+        """Return the names of those who were members when a ballot began, and at its first or last deadline.
 
         last: the last deadline in ms.
         """
-        held, times = self.council.box.ballots[ballot], dict[bytes, int]()
-        for accept, (teller, _) in held.accepts.items():
+        state, times = self.council.box.ballots[ballot], dict[bytes, int]()
+        for accept, (teller, _) in state.accepts.items():
             times[teller] = min(self.net["ada"].times[accept], times.get(teller, self.net.now))
         begins = (self.opened[ballot], sorted(times.values())[self.f])
-        ends = (held.body.deadline, last)
-        return {name for name, one in self.all.items() if any(map(one.here, begins)) and any(map(one.here, ends))}
+        ends = (state.body.deadline, last)
+        return {
+            name
+            for name, resident in self.all.items()
+            if any(map(resident.here, begins)) and any(map(resident.here, ends))
+        }
 
     def check(self, ballot: bytes) -> None:
-        held = self.council.box.ballots[ballot]
-        if not held.certified:
-            if not held.refused():
+        state = self.council.box.ballots[ballot]
+        if not state.certified:
+            if not state.refused():
                 raise Broken("a vote has no result, and was not declined")
             return
-        record = read_decision(held.certified[max(held.certified)].record)
-        instance = held.instances[record["instance"]]
-        roll, asked = held.terms(instance, record["value"]).roll, self.asked(ballot, instance.deadline)
+        record = read_decision(state.certified[max(state.certified)].record)
+        instance = state.instances[record["instance"]]
+        roll, eligible = state.terms(instance, record["value"]).roll, self.asked(ballot, instance.deadline)
         names = {Person(name, number).key: name for name in self.all for number in range(9)}
-        found = {who: names[(held.whole.get(who) or member).person] for who, member in roll.items()}
-        if sorted(found.values()) != sorted(asked) or record["people"] != len(asked):
-            raise Broken(f"it asked {sorted(found.values())}, and not {sorted(asked)}")
-        counted = {found[Membership(cast.voter)]: cast.choice for cast in held.counted(instance, record["value"])}
-        voted = {name: choice for name, choice in self.votes[ballot].items() if name in asked}
+        voter_names = {who: names[(state.whole.get(who) or member).person] for who, member in roll.items()}
+        if sorted(voter_names.values()) != sorted(eligible) or record["people"] != len(eligible):
+            raise Broken(f"it asked {sorted(voter_names.values())}, and not {sorted(eligible)}")
+        counted = {
+            voter_names[Membership(cast.voter)]: cast.choice for cast in state.counted(instance, record["value"])
+        }
+        voted = {name: choice for name, choice in self.votes[ballot].items() if name in eligible}
         if counted != voted:
             raise Broken(f"it counted {counted}, and not {voted}")
 
     def end(self) -> None:
-        for one in self.net.all.values():
-            one.on = True
+        for computer in self.net.all.values():
+            computer.on = True
         self.net.sync()
-        self.net.run(_DAYS)
+        self.net.run(_THREE_DAYS)
         self.net.sync()
-        if len({one.council.digest() for one in self.net.all.values()}) > 1:
+        if len({computer.council.digest() for computer in self.net.all.values()}) > 1:
             raise Broken("computers differ")
-        said = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
-        others = said[1:]
+        log = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
+        others = log[1:]
         self.chance.shuffle(others)
-        again = meet(said[0], others)
-        for ballot, held in self.council.box.ballots.items():
-            if [one.record for one in again.box.ballots[ballot].certified.values()] != [
-                one.record for one in held.certified.values()
+        replica = meet(log[0], others)
+        for ballot, state in self.council.box.ballots.items():
+            if [proof.record for proof in replica.box.ballots[ballot].certified.values()] != [
+                proof.record for proof in state.certified.values()
             ]:
                 raise Broken("who heard it in another order has another result")
-            if held.certified:
-                recounted(self.council, said, ballot)
-        if again.digest() != self.council.digest():
+            if state.certified:
+                recounted(self.council, log, ballot)
+        if replica.digest() != self.council.digest():
             raise Broken("who heard it in another order has another council")
 
 
 def evening(seed: int, acts: int = 25) -> int:
     """Simulate one evening of a council with this many actions; return the number of votes that reached a result."""
-    one = _Evening(seed)
+    simulation = _Evening(seed)
     for _ in range(acts):
-        able = [name for name in one.living() if one.membership(name)]
-        getattr(one, one.chance.choice(_ACTS))(one.chance.choice(able))
-        one.net.run(one.chance.choice((60, 120, 600)))
-    one.end()
-    for ballot in one.opened:
-        one.check(ballot)
-    return sum(bool(one.council.box.ballots[ballot].certified) for ballot in one.opened)
+        members = [name for name in simulation.living() if simulation.membership(name)]
+        getattr(simulation, simulation.chance.choice(_ACTS))(simulation.chance.choice(members))
+        simulation.net.run(simulation.chance.choice((60, 120, 600)))
+    simulation.end()
+    for ballot in simulation.opened:
+        simulation.check(ballot)
+    return sum(bool(simulation.council.box.ballots[ballot].certified) for ballot in simulation.opened)

@@ -9,11 +9,11 @@ class Reader:
     """Decodes each operation with its attachments once, however many simulated nodes read it."""
 
     def __init__(self) -> None:
-        self._read: dict[bytes, tuple[bytes, Envelope]] = {}
+        self._cache: dict[bytes, tuple[bytes, Envelope]] = {}
 
     def __call__(self, data: bytes) -> tuple[bytes, Envelope]:
         """Return the bytes, as the same object for all nodes, and the operation that they encode."""
-        found = self._read.get(data)
-        if found is None:
-            found = self._read[data] = data, decode_envelope(data)
-        return found
+        entry = self._cache.get(data)
+        if entry is None:
+            entry = self._cache[data] = data, decode_envelope(data)
+        return entry

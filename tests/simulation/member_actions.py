@@ -31,10 +31,10 @@ __all__ = ["ACTS", "Act", "comment", "rekey", "remove"]
 Act = Callable[["People", "Voice"], None]
 
 
-# --- talk -------------------------------------------------------------------------------------
+# --- discussion -------------------------------------------------------------------------------
 
 
-def _recent(people: "People", voice: "Voice") -> bytes:
+def _pick_recent_operation(people: "People", voice: "Voice") -> bytes:
     """Return the id of a recent operation in the log of the member who acts."""
     dag = voice.council.dag
     kept = [id for id in dag.ids[-60:] if id in dag and dag.is_kept(dag.rows[id])]
@@ -42,7 +42,7 @@ def _recent(people: "People", voice: "Voice") -> bytes:
 
 
 def comment(people: "People", voice: "Voice") -> None:
-    on = _recent(people, voice)
+    on = _pick_recent_operation(people, voice)
     people.say(voice, "comment.write", {"on": on, "text": 0}, (on,), (attachment(f"words {people.acts}"),))
 
 
@@ -51,30 +51,30 @@ def _open(people: "People", voice: "Voice") -> None:
     people.say(voice, "proposal.open", {"title": 0, "text": 1}, (), contents)
 
 
-def _amend(people: "People", voice: "Voice") -> None:
-    version = _version(people, voice)
+def _amend_proposal(people: "People", voice: "Voice") -> None:
+    version = _pick_version(people, voice)
     if version is not None:
         body = {"proposal": voice.council.talk.proposal_of[version], "replaces": version, "text": 0}
         people.say(voice, "proposal.amend", body, (version,), (attachment(f"better {people.acts}"),))
 
 
-def _version(people: "People", voice: "Voice") -> bytes | None:
+def _pick_version(people: "People", voice: "Voice") -> bytes | None:
     versions = sorted(voice.council.talk.proposal_of)
     return people.chance.choice(versions) if versions else None
 
 
-def _drop(people: "People", voice: "Voice") -> None:
-    mine = [p.id for _, p in sorted(voice.council.talk.proposals.items()) if p.author == voice.member.membership]
-    if mine:
-        proposal = people.chance.choice(mine)
+def _withdraw_proposal(people: "People", voice: "Voice") -> None:
+    own_ids = [p.id for _, p in sorted(voice.council.talk.proposals.items()) if p.author == voice.member.membership]
+    if own_ids:
+        proposal = people.chance.choice(own_ids)
         people.say(voice, "proposal.withdraw", {"proposal": proposal}, (proposal,))
 
 
-def _take_back_words(people: "People", voice: "Voice") -> None:
+def _erase_own_comment(people: "People", voice: "Voice") -> None:
     remarks = voice.council.talk.remarks
-    mine = sorted(id for id, remark in remarks.items() if remark.author == voice.member.membership)
-    if mine:
-        target = people.chance.choice(mine)
+    own_ids = sorted(id for id, remark in remarks.items() if remark.author == voice.member.membership)
+    if own_ids:
+        target = people.chance.choice(own_ids)
         people.say(voice, "talk.erase", {"operation": target, "attachments": [0]}, (target,))
 
 
@@ -85,7 +85,7 @@ def _move(people: "People", voice: "Voice", effect: dict[str, Any], needs: tuple
     people.say(voice, "motion.move", {"effect": effect}, needs)
 
 
-def _rally(people: "People", voice: "Voice", effect: dict[str, Any]) -> None:
+def _move_and_gather_assents(people: "People", voice: "Voice", effect: dict[str, Any]) -> None:
     """Write a motion that needs more than half of the council, and ask the others to agree to it.
 
     voice: the member who writes it. effect: the change that it proposes.
@@ -95,7 +95,7 @@ def _rally(people: "People", voice: "Voice", effect: dict[str, Any]) -> None:
         for other in people.everybody:
             if other is not voice.who and people.chance.random() < 0.8:
                 wait = people.chance.uniform(1_000, 120_000)
-                people.simulation.timeline.after(wait, lambda other=other: people.agree(other, motion))  # type: ignore[misc]  # a loop's variable
+                people.simulation.timeline.after(wait, lambda other=other: people.agree(other, motion))  # type: ignore[misc]  # binds the loop variable
 
     people.say(voice, "motion.move", {"effect": effect}, then=moved)
 
@@ -103,8 +103,8 @@ def _rally(people: "People", voice: "Voice", effect: dict[str, Any]) -> None:
 def _assent(people: "People", voice: "Voice") -> None:
     """Let a member agree to some of the pending motions, and write motions to admit those who have asked to join."""
     state, me = voice.council.pending(), voice.member.membership
-    asked = {m.effect.request for m in state.motions.values() if isinstance(m.effect, Admit)}
-    for request in sorted(state.requests.keys() - asked)[:2]:
+    moved = {m.effect.request for m in state.motions.values() if isinstance(m.effect, Admit)}
+    for request in sorted(state.requests.keys() - moved)[:2]:
         _move(people, voice, {"kind": "admit", "request": request}, (request,))
     waiting = [
         motion.id
@@ -115,18 +115,18 @@ def _assent(people: "People", voice: "Voice") -> None:
         people.say(voice, "motion.assent", {"motion": motion}, (motion,))
 
 
-def _withdraw(people: "People", voice: "Voice") -> None:
+def _withdraw_assent(people: "People", voice: "Voice") -> None:
     me = voice.member.membership
-    given = sorted(
+    assents = sorted(
         a for m in voice.council.pending().motions.values() for a, (who, _) in m.assents.items() if who == me
     )
-    if given:
-        assent = people.chance.choice(given)
+    if assents:
+        assent = people.chance.choice(assents)
         people.say(voice, "motion.withdraw", {"assent": assent}, (assent,))
 
 
-def _adopt(people: "People", voice: "Voice") -> None:
-    version = _version(people, voice)
+def _move_adoption(people: "People", voice: "Voice") -> None:
+    version = _pick_version(people, voice)
     if version is not None:
         proposal = voice.council.talk.proposal_of[version]
         adopted = voice.council.head.adopted.get(proposal)
@@ -134,8 +134,8 @@ def _adopt(people: "People", voice: "Voice") -> None:
         _move(people, voice, effect | ({} if adopted is None else {"replaces": adopted.version}), (version,))
 
 
-def _erase(people: "People", voice: "Voice") -> None:
-    version = _version(people, voice)
+def _move_erasure(people: "People", voice: "Voice") -> None:
+    version = _pick_version(people, voice)
     if version is not None:
         _move(people, voice, {"kind": "erase", "operation": version, "attachment": 0}, (version,))
 
@@ -147,61 +147,65 @@ def someone(people: "People", voice: "Voice") -> "tuple[Villager, bytes] | None"
     """
     persons = voice.council.head.persons()
     others = [(who, persons[who.person.key]) for who in people.everybody[1:] if who.person.key in persons]
-    others = [one for one in others if one[0] is not voice.who]
+    others = [other for other in others if other[0] is not voice.who]
     return people.chance.choice(others) if others else None
 
 
 def remove(people: "People", voice: "Voice", whom: "tuple[Villager, bytes] | None" = None) -> None:
-    found = whom or someone(people, voice)
-    if found is not None:
-        _rally(people, voice, {"kind": "remove", "membership": found[1]})
+    target = whom or someone(people, voice)
+    if target is not None:
+        _move_and_gather_assents(people, voice, {"kind": "remove", "membership": target[1]})
 
 
 def rekey(people: "People", voice: "Voice", whom: "tuple[Villager, bytes] | None" = None) -> None:
-    """Write a motion that gives new keys to someone who has lost hers. voice: the member who writes it. whom: by
-    default, a random member.
+    """Write a motion that gives new keys to a member who has lost hers.
+
+    voice: the member who writes it.
+    whom: the member who gets the keys; by default, a random one.
     """
-    found = whom or someone(people, voice)
-    if found is None:
+    target = whom or someone(people, voice)
+    if target is None:
         return
-    other, membership = found
+    other, membership = target
     old = other.person.key
     other.number += 1
     other.devices = 1
     people.hold(other.person.device_seed())
     effect = {"kind": "rekey", "membership": membership, "replaces": old, **other.person.enrolment(membership)}
-    _rally(people, voice, effect)
+    _move_and_gather_assents(people, voice, effect)
 
 
-def _charter(people: "People", voice: "Voice") -> None:
+def _change_charter(people: "People", voice: "Voice") -> None:
     charter = {**voice.council.charter.data(), "purpose": f"purpose {people.acts}"}
-    _rally(people, voice, {"kind": "charter", "charter": charter, "replaces": voice.council.charter.digest()})
+    _move_and_gather_assents(
+        people, voice, {"kind": "charter", "charter": charter, "replaces": voice.council.charter.digest()}
+    )
 
 
-def _tellers(people: "People", voice: "Voice") -> None:
+def _replace_tellers(people: "People", voice: "Voice") -> None:
     """Write a motion to replace the tellers, by one at another place or by three, of whom one may be absent.
 
     voice: the member who writes it.
     """
     halls = people.simulation.halls
-    some = halls if people.chance.random() < 0.5 else [people.chance.choice(halls)]
+    chosen = halls if people.chance.random() < 0.5 else [people.chance.choice(halls)]
     effect = {
         "kind": "tellers",
-        "profile": "1" if len(some) == 1 else "3-absence",
-        "tellers": [Teller(hall).keys(voice.council.id) for hall in some],
+        "profile": "1" if len(chosen) == 1 else "3-absence",
+        "tellers": [Teller(hall).keys(voice.council.id) for hall in chosen],
         "replaces": voice.council.head.tellers_digest(),
     }
-    _rally(people, voice, effect)
+    _move_and_gather_assents(people, voice, effect)
 
 
-# --- one's own standing -----------------------------------------------------------------------
+# --- a member's own absence, devices and nodes ------------------------------------------------
 
 
-def _away(people: "People", voice: "Voice") -> None:
+def _toggle_absence(people: "People", voice: "Voice") -> None:
     people.say(voice, "member.return" if voice.member.absent else "member.absent", {})
 
 
-def _enrol(people: "People", voice: "Voice") -> None:
+def _enrol_device(people: "People", voice: "Voice") -> None:
     who, member = voice.who, voice.member
     if member.person != who.person.key or len(member.devices) >= voice.council.charter.limits.devices:
         return
@@ -218,7 +222,7 @@ def _enrol(people: "People", voice: "Voice") -> None:
     people.say(voice, "device.enrol", body)
 
 
-def _revoke(people: "People", voice: "Voice") -> None:
+def _revoke_device(people: "People", voice: "Voice") -> None:
     member = voice.member
     if member.person != voice.who.person.key or len(member.devices) < 2:
         return
@@ -229,7 +233,7 @@ def _revoke(people: "People", voice: "Voice") -> None:
     people.say(voice, "device.revoke", {"membership": member.membership, "device": device, "grant": grant})
 
 
-def _second_node(people: "People", voice: "Voice") -> None:
+def _add_second_node(people: "People", voice: "Voice") -> None:
     """Add another node for the member who acts, which fetches the council from her first one and from the founder's."""
     who, simulation = voice.who, people.simulation
     if len(voice.member.nodes) >= 2 or who.home is simulation.hall:
@@ -250,9 +254,9 @@ def _second_node(people: "People", voice: "Voice") -> None:
 
 
 def _revoke_node(people: "People", voice: "Voice") -> None:
-    mine = sorted(voice.member.nodes.keys() - {voice.who.home.key})
-    if mine and voice.who.home is not people.simulation.hall:
-        people.say(voice, "node.revoke", {"node": people.chance.choice(mine)})
+    other_nodes = sorted(voice.member.nodes.keys() - {voice.who.home.key})
+    if other_nodes and voice.who.home is not people.simulation.hall:
+        people.say(voice, "node.revoke", {"node": people.chance.choice(other_nodes)})
 
 
 def _leave(people: "People", voice: "Voice") -> None:
@@ -268,21 +272,21 @@ def _leave(people: "People", voice: "Voice") -> None:
 ACTS: Final[dict[Act, float]] = {
     comment: 30,
     _open: 6,
-    _amend: 6,
-    _drop: 1,
-    _take_back_words: 2,
+    _amend_proposal: 6,
+    _withdraw_proposal: 1,
+    _erase_own_comment: 2,
     _assent: 40,
-    _withdraw: 2,
-    _adopt: 4,
-    _erase: 0.5,
+    _withdraw_assent: 2,
+    _move_adoption: 4,
+    _move_erasure: 0.5,
     remove: 0.6,
     rekey: 0.4,
-    _charter: 0.2,
-    _tellers: 0.3,
-    _away: 2,
-    _enrol: 2,
-    _revoke: 1,
-    _second_node: 1,
+    _change_charter: 0.2,
+    _replace_tellers: 0.3,
+    _toggle_absence: 2,
+    _enrol_device: 2,
+    _revoke_device: 1,
+    _add_second_node: 1,
     _revoke_node: 0.5,
     _leave: 0.5,
 }

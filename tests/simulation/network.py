@@ -48,7 +48,10 @@ class Network:
         return one in self.up and other in self.up and self.sides.get(one, 0) == self.sides.get(other, 0)
 
     def push(self, source: bytes, target: bytes, size: int, arrived: Callable[[], None]) -> None:
-        """Send a message that no one waits for, so that its loss is not noticed. arrived: is called if it arrives."""
+        """Send a message that expects no answer, so that its loss is not noticed.
+
+        arrived: called if it arrives.
+        """
         self._send("push", source, target, size, self.weather.loss, arrived, lambda: None)
 
     def say(
@@ -68,24 +71,24 @@ class Network:
 
     def _send(
         self,
-        sort: str,
+        kind: str,
         source: bytes,
         target: bytes,
         size: int,
         risk: float,
-        arrived: Callable[[], None],
-        broken: Callable[[], None],
+        on_arrival: Callable[[], None],
+        on_failure: Callable[[], None],
     ) -> None:
-        self.messages[sort] += 1
-        self.sizes[sort] += size
-        unlucky = self.chance.random() < risk
+        self.messages[kind] += 1
+        self.sizes[kind] += size
+        is_lost = self.chance.random() < risk
 
         def end() -> None:
-            if unlucky or not self.reaches(source, target):
-                self.lost[sort] += 1
-                broken()
+            if is_lost or not self.reaches(source, target):
+                self.lost[kind] += 1
+                on_failure()
             else:
-                arrived()
+                on_arrival()
 
         self.timeline.after(self.chance.uniform(*self.weather.delay), end)
 

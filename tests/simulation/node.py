@@ -44,7 +44,7 @@ CONVERSATIONS: Final = 4
 """The number of conversations with other nodes that one node may have started at the same time."""
 
 
-def _nothing() -> None:
+def _do_nothing() -> None:
     pass
 
 
@@ -92,9 +92,9 @@ class Node:
         self.teller = teller
         self.disk = Disk()
         self.life = 0
-        self._begin()
+        self._reset()
 
-    def _begin(self) -> None:
+    def _reset(self) -> None:
         """Reset everything that the simulated node has in memory, as at a start."""
         self.up = False
         self.council: Council | None = None
@@ -108,10 +108,10 @@ class Node:
         self._todo: deque[Callable[[], None]] = deque()
         self._friends: tuple[bytes, ...] = ()
         self._lines: dict[bytes, dict[bytes, bytes]] = {}  # friend -> operations to push to it
-        self._knows: dict[bytes, OrderedDict[bytes, None]] = {}  # peer -> what it sent us
+        self._known_to_peer: dict[bytes, OrderedDict[bytes, None]] = {}  # peer -> what it sent us
         self._wake: int | None = None
         self._asking: set[bytes] = set()
-        self._soon: set[bytes] = set()
+        self._scheduled_peers: set[bytes] = set()
 
     @property
     def writing(self) -> bool:
@@ -123,7 +123,7 @@ class Node:
     def start(self) -> None:
         """Start the simulated node with the operations on its disk."""
         assert not self.up
-        self._begin()
+        self._reset()
         self.up = True
         self.life += 1
         self.simulation.network.up.add(self.key)
@@ -132,11 +132,11 @@ class Node:
             assert isinstance(outcome, InsertedOperation), (
                 f"{self.name} does not take in again what it saved: {outcome}"
             )
-        self._meet_friends()
-        self._later(self.simulation.chance.uniform(0, ROUND), self._round)
-        self._later(self.simulation.chance.uniform(0, ATTEND), self._attend)
+        self._choose_friends()
+        self._call_later(self.simulation.chance.uniform(0, ROUND), self._sync_periodically)
+        self._call_later(self.simulation.chance.uniform(0, ATTEND), self._poll_teller_periodically)
         if self.disk.ticket is not None:
-            self._pursue()
+            self._fetch_council()
 
     def crash(self) -> int:
         """Stop the node at once; return the number of operations that were not on disk yet."""
@@ -144,11 +144,11 @@ class Node:
         self.simulation.network.up.discard(self.key)
         for conversation in [c for c in self.simulation.conversations if self in c.between]:
             conversation.end(True)
-        self._begin()
+        self._reset()
         self.life += 1
         return lost
 
-    def _later(self, ms: float, action: Callable[[], None]) -> None:
+    def _call_later(self, ms: float, action: Callable[[], None]) -> None:
         """Call `action` after this many ms, unless the node crashes before."""
         life = self.life
         self.simulation.timeline.after(ms, lambda: self.do(action) if self.life == life else None)
@@ -160,23 +160,23 @@ class Node:
         elif self.up:
             action()
 
-    # --- the way in -------------------------------------------------------------------------
+    # --- inserting operations ---------------------------------------------------------------
 
-    def take(self, envelopes: Sequence[bytes], source: bytes | None, then: Callable[[], None] = _nothing) -> None:
+    def take(self, envelopes: Sequence[bytes], source: bytes | None, then: Callable[[], None] = _do_nothing) -> None:
         """Insert encoded operations; call `then` when all new ones are on disk.
 
         source: the node that sent them, if any.
         """
         for data in envelopes:
-            same, envelope = self.simulation.read(data)
-            self._enter(envelope, same, source)
+            shared, envelope = self.simulation.read(data)
+            self._enter(envelope, shared, source)
         if not self._tail:
             then()
             return
         self._saving = True
         life = self.life
         self.simulation.timeline.after(
-            self.simulation.chance.uniform(*COMMIT), lambda: self._saved(then) if self.life == life else None
+            self.simulation.chance.uniform(*COMMIT), lambda: self._finish_saving(then) if self.life == life else None
         )
 
     def _enter(self, envelope: Envelope, data: bytes, source: bytes | None) -> None:
@@ -185,17 +185,17 @@ class Node:
             self._remember(source, operation.id)
         ready = deque([(source, data)])
         while ready:
-            origin, bytes_ = ready.popleft()
-            same, envelope = self.simulation.read(bytes_)
+            origin, encoded = ready.popleft()
+            shared, envelope = self.simulation.read(encoded)
             operation = envelope.operation
-            outcome = self._insert(envelope, same)
+            outcome = self._insert(envelope, shared)
             match outcome:
                 case InsertedOperation():
-                    self._tail.append((operation.id, same))
-                    self._arrived.append((operation.id, same, origin))
-                    ready.extend((who or None, waiting) for who, waiting in self.waiting.arrived(operation.id))
+                    self._tail.append((operation.id, shared))
+                    self._arrived.append((operation.id, shared, origin))
+                    ready.extend((sender or None, waiting) for sender, waiting in self.waiting.arrived(operation.id))
                 case Waits(missing):
-                    self.waiting.add(operation.id, same, missing, origin or b"")
+                    self.waiting.add(operation.id, shared, missing, origin or b"")
                     if origin is not None:
                         self.ask_soon(origin)
                 case KnownOperation():
@@ -220,13 +220,13 @@ class Node:
             self.envelopes[operation.id] = data
             for event in outcome.events:
                 if isinstance(event, OperationsForgotten):
-                    for gone in event.operations:
-                        del self.envelopes[gone]
+                    for forgotten in event.operations:
+                        del self.envelopes[forgotten]
                 elif isinstance(event, EpochEntered):
                     self._friends = ()
         return outcome
 
-    def _saved(self, then: Callable[[], None]) -> None:
+    def _finish_saving(self, then: Callable[[], None]) -> None:
         self.disk.write(self._tail, self.simulation.timeline.now)
         self._tail = []
         arrived, self._arrived = self._arrived, []
@@ -234,20 +234,18 @@ class Node:
         ticket = self.disk.ticket
         if ticket is not None and self.council is not None and ticket.membership in self.council.head.members:
             self.disk.ticket = None
-        self._pass_on(arrived)
+        self._queue_pushes(arrived)
         if self.teller is not None and self.council is not None and self.council.head.charter.profile().n > 1:
             # Several tellers answer each other at once; a single one only checks from time to time.
-            self._attend_at(self.simulation.timeline.now + HEED)
+            self._wake_teller_at(self.simulation.timeline.now + HEED)
         then()
         while self._todo and not self._saving:
             self._todo.popleft()()
 
-    # --- who is who -------------------------------------------------------------------------
+    # --- peers ------------------------------------------------------------------------------
 
     def may(self, peer: bytes) -> bool:
-        """Return whether a peer may exchange the council's operations with this node now: a member's node, or one that
-        the invitation names.
-        """
+        """Return whether a peer may sync with this node: it must be a member's node, or be named in the invitation."""
         if peer in self._listed():
             return True
         return self.disk.ticket is not None and peer in self.disk.ticket.nodes
@@ -261,42 +259,42 @@ class Node:
             self._roll = head.number, frozenset(head.entitled())
         return self._roll[1]
 
-    def _others(self) -> list[bytes]:
+    def _list_reachable_peers(self) -> list[bytes]:
         """Return the keys of the other members' nodes that can be reached now."""
         reaches = self.simulation.network.reaches
         return [node for node in sorted(self._listed()) if node != self.key and reaches(self.key, node)]
 
-    def _meet_friends(self) -> None:
-        others = self._others()
+    def _choose_friends(self) -> None:
+        others = self._list_reachable_peers()
         self._friends = tuple(self.simulation.chance.sample(others, min(self.simulation.setting.friends, len(others))))
 
     def _remember(self, peer: bytes, operation: bytes) -> None:
-        known = self._knows.setdefault(peer, OrderedDict())
+        known = self._known_to_peer.setdefault(peer, OrderedDict())
         known[operation] = None
         while len(known) > 512:
             known.popitem(last=False)
 
     # --- push -------------------------------------------------------------------------------
 
-    def _pass_on(self, arrived: Sequence[tuple[bytes, bytes, bytes | None]]) -> None:
+    def _queue_pushes(self, arrived: Sequence[tuple[bytes, bytes, bytes | None]]) -> None:
         if not self._friends:
-            self._meet_friends()
+            self._choose_friends()
         for friend in self._friends:
-            known = self._knows.get(friend, ())
-            news = {id: data for id, data, source in arrived if source != friend and id not in known}
-            if not news:
+            known = self._known_to_peer.get(friend, ())
+            unsent = {id: data for id, data, source in arrived if source != friend and id not in known}
+            if not unsent:
                 continue
             if friend not in self._lines:
                 self._lines[friend] = {}
-                self._later(GATHER, lambda friend=friend: self._push(friend))  # type: ignore[misc]  # a loop's variable
-            self._lines[friend].update(news)
+                self._call_later(GATHER, lambda friend=friend: self._push(friend))  # type: ignore[misc]  # binds the loop variable
+            self._lines[friend].update(unsent)
 
     def _push(self, friend: bytes) -> None:
-        news = self._lines.pop(friend)
+        unsent = self._lines.pop(friend)
         if friend not in self._listed():
-            return  # removed while it waited
+            return  # the peer was removed while the push was queued
         target = self.simulation.nodes[friend]
-        frame = encode_frame(NewOperations(self.id, tuple(news.values())))
+        frame = encode_frame(NewOperations(self.id, tuple(unsent.values())))
         self.simulation.network.push(
             self.key, friend, len(frame) + 4, lambda: target.do(lambda: target.hear(self.key, frame))
         )
@@ -312,19 +310,19 @@ class Node:
 
     def ask_soon(self, peer: bytes) -> None:
         """Compare logs with a peer as soon as possible."""
-        if peer not in self._soon:
-            self._soon.add(peer)
-            self._later(GATHER, lambda: self._ask(peer))
+        if peer not in self._scheduled_peers:
+            self._scheduled_peers.add(peer)
+            self._call_later(GATHER, lambda: self._ask(peer))
 
-    def _round(self) -> None:
-        self._later(ROUND * (0.5 + self.simulation.chance.random()), self._round)
-        self._meet_friends()
-        others = self._others()
+    def _sync_periodically(self) -> None:
+        self._call_later(ROUND * (0.5 + self.simulation.chance.random()), self._sync_periodically)
+        self._choose_friends()
+        others = self._list_reachable_peers()
         if others:
             self._ask(self.simulation.chance.choice(others))
 
     def _ask(self, peer: bytes) -> None:
-        self._soon.discard(peer)
+        self._scheduled_peers.discard(peer)
         if peer in self._asking or len(self._asking) >= CONVERSATIONS or not self.may(peer):
             return
         if self.simulation.network.reaches(self.key, peer):
@@ -340,20 +338,20 @@ class Node:
         if report.complete and ticket is not None and ticket.request is None and peer in ticket.nodes:
             self.disk.ticket = None
         if broken and report.got:
-            self._later(AGAIN, lambda: self._ask(peer))
+            self._call_later(AGAIN, lambda: self._ask(peer))
 
-    # --- a council that is not here yet -----------------------------------------------------
+    # --- fetching a council -----------------------------------------------------------------
 
     def follow(self, ticket: Ticket) -> None:
         """Fetch the council to which a ticket (an invitation code) invites."""
         self.disk.ticket = ticket
-        self._pursue()
+        self._fetch_council()
 
-    def _pursue(self) -> None:
+    def _fetch_council(self) -> None:
         ticket = self.disk.ticket
         if ticket is None:
             return
-        self._later(AGAIN * (0.5 + self.simulation.chance.random()), self._pursue)
+        self._call_later(AGAIN * (0.5 + self.simulation.chance.random()), self._fetch_council)
         for peer in ticket.nodes:
             if ticket.request is not None:
                 target = self.simulation.nodes[peer]
@@ -362,7 +360,7 @@ class Node:
                     self.key,
                     peer,
                     len(frame) + 4,
-                    lambda target=target, frame=frame: target.do(lambda: target.receive(frame)),  # type: ignore[misc]  # loop's variables
+                    lambda target=target, frame=frame: target.do(lambda: target.receive(frame)),  # type: ignore[misc]  # binds the loop variables
                 )
             self._ask(peer)
 
@@ -375,40 +373,40 @@ class Node:
             if operation.deps[0] in self.council:
                 self.take((frame.envelope,), None)
 
-    # --- what the teller does ---------------------------------------------------------------
+    # --- teller tasks -----------------------------------------------------------------------
 
-    def _attend(self) -> None:
+    def _poll_teller_periodically(self) -> None:
         if self.teller is not None:
-            self._later(ATTEND * (0.5 + self.simulation.chance.random()), self._attend)
-            self._do_due()
+            self._call_later(ATTEND * (0.5 + self.simulation.chance.random()), self._poll_teller_periodically)
+            self._run_teller_tasks()
 
-    def _attend_at(self, moment: int) -> None:
+    def _wake_teller_at(self, moment: int) -> None:
         """Let the node's teller check for due tasks at `moment` (ms), unless it does so earlier anyway."""
         if self._wake is None or moment < self._wake:
             self._wake = moment
-            self._later(moment - self.simulation.timeline.now, self._awake)
+            self._call_later(moment - self.simulation.timeline.now, self._wake_teller)
 
-    def _awake(self) -> None:
+    def _wake_teller(self) -> None:
         self._wake = None
-        self._do_due()
+        self._run_teller_tasks()
 
-    def _do_due(self) -> None:
+    def _run_teller_tasks(self) -> None:
         if self.council is None or self.teller is None:
             return
         if self.office is None:
-            self.office = TellerTasks(self.council, self.teller.seed, _Here(self))
-        deed = self.office.poll(self.simulation.timeline.now)
-        if deed is not None:
-            self.take([self._operation(self.teller, deed)], None, self._do_due)
+            self.office = TellerTasks(self.council, self.teller.seed, _TellerSurroundings(self))
+        action = self.office.poll(self.simulation.timeline.now)
+        if action is not None:
+            self.take([self._operation(self.teller, action)], None, self._run_teller_tasks)
         elif self.office.wake is not None:
-            self._attend_at(self.office.wake)
+            self._wake_teller_at(self.office.wake)
 
-    def _operation(self, teller: Teller, deed: TellerAction) -> bytes:
+    def _operation(self, teller: Teller, action: TellerAction) -> bytes:
         assert self.council is not None
         dag = self.council.dag
-        deps = deed.needs
-        if not deed.alone:
-            heads = self.council.draft(deed.needs)
+        deps = action.needs
+        if not action.alone:
+            heads = self.council.draft(action.needs)
             assert isinstance(heads, Heads)
             deps = heads.deps
         draft = Draft(
@@ -417,18 +415,16 @@ class Node:
             depth=1 + max(dag.depth[dag.rows[operation]] for operation in deps),
             deps=deps,
             time=self.simulation.timeline.now,
-            kind=deed.kind,
-            body=deed.body,
-            contents=tuple(Content(b"", part) for part in deed.parts),
+            kind=action.kind,
+            body=action.body,
+            contents=tuple(Content(b"", part) for part in action.parts),
         )
         return draft.signed(teller.seed).encode()
 
 
 @dataclass(frozen=True, slots=True)
-class _Here:
-    """Answers the questions that a simulated teller asks its node: when operations arrived, and how many other tellers
-    are in contact.
-    """
+class _TellerSurroundings:
+    """A simulated teller's view of its node: when operations arrived, and how many other tellers are in contact."""
 
     node: Node
 

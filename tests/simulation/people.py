@@ -22,8 +22,10 @@ __all__ = ["People", "Villager", "Voice", "enrolled"]
 
 @dataclass(slots=True)
 class Villager:
-    """A simulated person and her node. number: how often she has received new keys. devices: how many she has had with
-    her current keys.
+    """A simulated person and her node.
+
+    number: how often she has received new keys.
+    devices: how many devices she has had with her current keys.
     """
 
     name: str
@@ -95,27 +97,25 @@ class People:
 
     def act(self) -> None:
         """Let a random member act whose node is running."""
-        (deed,) = self.chance.choices(list(ACTS), list(ACTS.values()))
+        (action,) = self.chance.choices(list(ACTS), list(ACTS.values()))
         for who in self.chance.sample(self.everybody, len(self.everybody)):
             if self.voice(who) is not None:
-                who.home.do(partial(self._act, who, deed))
+                who.home.do(partial(self._act, who, action))
                 return
 
-    def _act(self, who: Villager, deed: Act) -> None:
+    def _act(self, who: Villager, action: Act) -> None:
         voice = self.voice(who)
         if voice is not None and not self.silent:
-            deed(self, voice)
+            action(self, voice)
 
     def expel(self) -> None:
-        """Cut two members off from the network, where they continue to write, while the others remove one of them or
-        replace her keys.
-        """
+        """Cut two members off from the network while the others remove one of them, who keeps writing, or rekey her."""
         simulation, chance = self.simulation, self.chance
         mover = self.voice(self.everybody[0])
-        away = [who for who in self.everybody if who.home is not simulation.hall and self.voice(who) is not None]
-        if self.silent or mover is None or not simulation.hall.up or len(away) < 4:
+        candidates = [who for who in self.everybody if who.home is not simulation.hall and self.voice(who) is not None]
+        if self.silent or mover is None or not simulation.hall.up or len(candidates) < 4:
             return
-        victim, friend = chance.sample(away, 2)
+        victim, friend = chance.sample(candidates, 2)
         persons = mover.council.head.persons()
         if victim.person.key not in persons:
             return
@@ -187,7 +187,7 @@ class People:
         if id not in council:
             simulation.complain(f"{home.name} did not take in what was said there: {kind}")
 
-    # --- coming -----------------------------------------------------------------------------
+    # --- joining ----------------------------------------------------------------------------
 
     def come(self, name: str, shared: bool) -> None:
         """Let a new person get an invitation code from a member and ask to join.

@@ -15,12 +15,12 @@ def checked_once() -> Iterator[None]:
     answers: dict[tuple[bytes, bytes], int] = {}
     check = ed25519._open
 
-    def remembered(message: object, length: object, signed: bytes, size: int, key: bytes) -> int:
+    def cached_check(message: object, length: object, signed: bytes, size: int, key: bytes) -> int:
         answer = answers.get((signed, key))
         if answer is None:
             answer = answers[signed, key] = check(message, length, signed, size, key)
         return answer
 
     # `patch` fails if the protocol no longer calls libsodium here.
-    with patch.object(ed25519, "_open", remembered):
+    with patch.object(ed25519, "_open", cached_check):
         yield

@@ -1,5 +1,4 @@
-"""Simulate one council on many nodes, from one seed: people write, connections break, nodes crash, and in the end all
-agree.
+"""Simulate one council on many nodes from one seed: people write, connections break, nodes crash, and all converge.
 
 All logic is the real code: operations and their signatures, the state computed from them, Negentropy, the messages
 between nodes, and the teller. Only the clock, the connections and the disks are simulated. `Simulation(setting,
@@ -34,7 +33,7 @@ __all__ = ["Broken", "Report", "Setting", "Simulation"]
 MINUTE: Final = 60_000
 HALLS: Final = ("hall", "barn", "mill")
 """The names of the nodes on which tellers can run. All three belong to the founder, who never leaves."""
-_FEW: Final = ["at_least", 1, 50]
+_LOW_THRESHOLD: Final = ["at_least", 1, 50]
 PATIENCE: Final = 60 * MINUTE
 """The longest time after the last fault until all nodes must be equal, in simulated ms."""
 
@@ -69,8 +68,9 @@ class Setting:
 
 @dataclass(slots=True)
 class Report:
-    """The results of simulating a council on many nodes. Times are in simulated seconds, and bytes are those of the
-    transmitted frames.
+    """The results of simulating a council on many nodes.
+
+    Times are in simulated seconds, and bytes are those of the transmitted frames.
     """
 
     seed: int
@@ -109,7 +109,7 @@ class Report:
             f"together {self.together_after:.0f} s after the last trouble; "
             f"{self.conversations} conversations, {self.broken} broken off, "
             f"{self.rounds_mean} rounds on average and {self.rounds_most} at most; "
-            + ", ".join(f"{self.bytes[sort]:,} bytes of {sort}" for sort in self.bytes)
+            + ", ".join(f"{self.bytes[kind]:,} bytes of {kind}" for kind in self.bytes)
         )
 
 
@@ -117,7 +117,7 @@ class Simulation:
     """A simulation of one council on many nodes. sort: the class of these nodes, which tests replace to plant a fault."""
 
     def __init__(self, setting: Setting, seed: int, sort: type[Node] = Node) -> None:
-        self.setting, self.seed, self._sort = setting, seed, sort
+        self.setting, self.seed, self._node_class = setting, seed, sort
         self.chance = random.Random(seed)
         self.timeline = Timeline(1_790_000_000_000)
         self.network = Network(self.timeline, self.chance, setting.weather)
@@ -131,21 +131,21 @@ class Simulation:
         """Operations that were on a disk of which an older copy was restored."""
         self.halls = HALLS
         self.wrong: list[str] = []
-        self._doom = 0
+        self._pending_crashes = 0
         self._rounds: list[int] = []
         self._skews: dict[bytes, int] = {}
 
-    # --- what the parts call ----------------------------------------------------------------
+    # --- callbacks for nodes and people -----------------------------------------------------
 
     def saying(self, node: Node) -> None:
         """Record that someone has just written an operation at a node, which a crash can then hit."""
-        if self._doom and node is not self.hall:
-            self._doom -= 1
+        if self._pending_crashes and node is not self.hall:
+            self._pending_crashes -= 1
             self.timeline.after(self.chance.uniform(*COMMIT) / 2, lambda: self._crash(node))
 
-    def complain(self, what: str) -> None:
+    def complain(self, message: str) -> None:
         """Record an event that must not happen among honest nodes."""
-        self.wrong.append(what)
+        self.wrong.append(message)
 
     def conversed(self, conversation: Conversation, broken: bool) -> None:
         """Add a finished conversation between two nodes to the statistics. broken: whether the connection broke."""
@@ -160,10 +160,12 @@ class Simulation:
         return self._skews[node.key]
 
     def add_node(self, name: str, key: bytes, teller: Teller | None = None) -> Node:
-        """Create a simulated node, which is empty and not running yet. key: its public key. teller: the one that runs
-        on it, if any.
+        """Create a simulated node, which is empty and not running yet.
+
+        key: its public key.
+        teller: the teller that runs on it, if any.
         """
-        node = self.nodes[key] = self._sort(self, name, key, teller)
+        node = self.nodes[key] = self._node_class(self, name, key, teller)
         self._skews[key] = self.chance.choice((0, 0, 2_000, -3_600_000, 7_200_000))
         return node
 
@@ -178,33 +180,33 @@ class Simulation:
 
         bring()
 
-    # --- a run ------------------------------------------------------------------------------
+    # --- running ----------------------------------------------------------------------------
 
     def run(self) -> Report:
         """Run the whole simulation and check the rules that must always hold; raise `Broken` if one is broken."""
         with checked_once():
-            self._found()
-            self._plan()
+            self._found_council()
+            self._schedule_events()
             self.timeline.run(self.timeline.now + self.setting.minutes * MINUTE)
-            self._calm()
+            self._end_faults()
             begin = self.timeline.now
-            while not self._together():
+            while not self._has_converged():
                 if self.timeline.now - begin > PATIENCE:
-                    raise Broken(f"seed {self.seed}: {self._parted()}")
+                    raise Broken(f"seed {self.seed}: {self._describe_divergence()}")
                 self.timeline.run(self.timeline.now + 1_000)
             self.report.together_after = (self.timeline.now - begin) / 1000
             self._check()
-            self._fill_in()
+            self._complete_report()
         return self.report
 
-    def _found(self) -> None:
+    def _found_council(self) -> None:
         founder = Person("hall")
         charter = create_charter(
             "commune",
             "Mill Lane",
             "to be simulated",
             size={"min": 1, "max": 500, "reason": "a simulation"},
-            thresholds={"admission": _FEW, "adoption": _FEW, "erasure": _FEW, "charter": ["more_than", 1, 2],
+            thresholds={"admission": _LOW_THRESHOLD, "adoption": _LOW_THRESHOLD, "erasure": _LOW_THRESHOLD, "charter": ["more_than", 1, 2],
                         "removal": ["more_than", 1, 2]},
             durations={"motion_epochs": 60},
             rules=[TURN_RULES if self.seed % 2 == 0 else FIRST_RULES],
@@ -223,38 +225,38 @@ class Simulation:
         self.people = People(self)
         self.people.add(Villager("hall", self.hall))
 
-    def _plan(self) -> None:
+    def _schedule_events(self) -> None:
         """Schedule all events and faults of the simulation at random times."""
         setting, chance = self.setting, self.chance
-        whole = setting.minutes * MINUTE
+        duration = setting.minutes * MINUTE
         for number in range(setting.nodes - len(HALLS)):
             # Some people join while the hall is nearly alone, others when there are many operations.
-            at = whole * min(chance.random(), 0.2 + chance.random() * 0.7)
+            at = duration * min(chance.random(), 0.2 + chance.random() * 0.7)
             name, shared = f"person {number}", number % 9 == 8
-            self.timeline.after(at, lambda name=name, shared=shared: self.people.come(name, shared))  # type: ignore[misc]  # a loop's variables
+            self.timeline.after(at, lambda name=name, shared=shared: self.people.come(name, shared))  # type: ignore[misc]  # binds the loop variables
         for _ in range(setting.acts):
-            self.timeline.after(whole * max(chance.random(), chance.random()), self.people.act)
+            self.timeline.after(duration * max(chance.random(), chance.random()), self.people.act)
         for number in range(setting.cuts):
             # The last cut ends when all faults end.
-            at = whole * (number + 0.2 + 0.3 * chance.random()) / setting.cuts
+            at = duration * (number + 0.2 + 0.3 * chance.random()) / setting.cuts
             self.timeline.after(at, lambda: self._cut(chance.randrange(2, 4)))
             if number + 1 < setting.cuts:
-                self.timeline.after(at + whole * (0.2 + 0.4 * chance.random()) / setting.cuts, self.network.heal)
+                self.timeline.after(at + duration * (0.2 + 0.4 * chance.random()) / setting.cuts, self.network.heal)
         for _ in range(setting.crashes):
-            self.timeline.after(whole * (0.02 + 0.98 * chance.random()), self._strike)
+            self.timeline.after(duration * (0.02 + 0.98 * chance.random()), self._crash_random_node)
         for _ in range(setting.expulsions):
-            self.timeline.after(whole * (0.25 + 0.7 * chance.random()), self.people.expel)
+            self.timeline.after(duration * (0.25 + 0.7 * chance.random()), self.people.expel)
         for _ in range(setting.restores):
-            self.timeline.after(whole * (0.3 + 0.6 * chance.random()), self._restore)
+            self.timeline.after(duration * (0.3 + 0.6 * chance.random()), self._restore)
 
     def _cut(self, parts: int) -> None:
         self.report.cuts += 1
         self.network.cut(parts)
 
-    def _strike(self) -> None:
+    def _crash_random_node(self) -> None:
         """Crash a node that is writing to disk, or else the next one at which someone writes."""
         if self.chance.random() < 0.5:
-            self._doom += 1
+            self._pending_crashes += 1
             return
         running = [node for _, node in sorted(self.nodes.items()) if node.up]
         if running:
@@ -268,7 +270,7 @@ class Simulation:
             self.timeline.after(MINUTE * self.chance.uniform(0.05, 3), lambda: None if node.up else node.start())
 
     def _restore(self) -> None:
-        """Restore an older copy of a node's disk. Operations written since may be lost, see `_missing`."""
+        """Restore an older copy of a node's disk. Operations written since may be lost, see `_find_lost_operations`."""
         running = [n for _, n in sorted(self.nodes.items()) if n.up and n.teller is None and len(n.disk.saved) > 10]
         if not running:
             return
@@ -283,7 +285,7 @@ class Simulation:
         self.undone |= gone
         self.timeline.after(MINUTE * self.chance.uniform(0.05, 1), lambda: None if node.up else node.start())
 
-    def _calm(self) -> None:
+    def _end_faults(self) -> None:
         """End all faults of the simulation: no one writes, every node is running, and every connection works."""
         self.people.silent = True
         self.network.weather = CALM
@@ -292,75 +294,74 @@ class Simulation:
             if not node.up and node.life:
                 node.start()
 
-    # --- the laws ---------------------------------------------------------------------------
+    # --- invariants -------------------------------------------------------------------------
 
-    def _newest(self) -> Council:
+    def _find_newest_council(self) -> Council:
         """Return the council from a node that knows its latest signed state."""
-        held = [node.council for _, node in sorted(self.nodes.items()) if node.council is not None]
-        return max(held, key=lambda council: council.head.number)
+        councils = [node.council for _, node in sorted(self.nodes.items()) if node.council is not None]
+        return max(councils, key=lambda council: council.head.number)
 
     def _listed(self) -> list[Node]:
         """Return the nodes of the people who are members at the end."""
-        return [self.nodes[key] for key in sorted(self._newest().head.entitled())]
+        return [self.nodes[key] for key in sorted(self._find_newest_council().head.entitled())]
 
-    def _together(self) -> bool:
+    def _has_converged(self) -> bool:
         """Return whether all members' nodes have equal logs, none is writing to disk, and the teller has nothing to do."""
         listed = self._listed()
-        first = self._newest()
-        mine = len(first), first.items.fingerprint(0, len(first))
+        newest = self._find_newest_council()
+        expected = len(newest), newest.items.fingerprint(0, len(newest))
         for node in listed:
             council = node.council
-            if council is None or node.writing or len(council) != mine[0]:
+            if council is None or node.writing or len(council) != expected[0]:
                 return False
-            if council.items.fingerprint(0, len(council)) != mine[1]:
+            if council.items.fingerprint(0, len(council)) != expected[1]:
                 return False
-        return first.compose() is None
+        return newest.compose() is None
 
-    def _parted(self) -> str:
-        newest = self._newest()
+    def _describe_divergence(self) -> str:
+        newest = self._find_newest_council()
         lines = [f"not together {PATIENCE // MINUTE} minutes after the last trouble."]
         for node in self._listed():
-            here = node.council
-            same = here is not None and list(here.items) == list(newest.items)
-            kept = "nothing" if here is None else f"{len(here)} operations, epoch {here.head.number}"
-            lines.append(f"{node.name}: {kept}{'' if same else ' (differs)'}, {len(node.waiting)} waiting")
+            council = node.council
+            same = council is not None and list(council.items) == list(newest.items)
+            summary = "nothing" if council is None else f"{len(council)} operations, epoch {council.head.number}"
+            lines.append(f"{node.name}: {summary}{'' if same else ' (differs)'}, {len(node.waiting)} waiting")
         return "\n".join(lines)
 
     def _check(self) -> None:
-        listed, newest = self._listed(), self._newest()
-        wrong = self.wrong[:5]
-        want = portrait(newest)
+        listed, newest = self._listed(), self._find_newest_council()
+        faults = self.wrong[:5]
+        expected = portrait(newest)
         fresh = Council.found(self.read(self.hall.envelopes[self.council])[1])
         assert isinstance(fresh, Council)
         for _, id in newest.items:
             fresh.insert(self.read(self.hall.envelopes[id])[1])
         for name, council in [("a fresh replica", fresh), *[(node.name, node.council) for node in listed]]:
             assert council is not None
-            have = portrait(council)
-            wrong += [f"{name} differs in {what}" for what in want if have[what] != want[what]]
-        wrong += self._missing(newest)
-        wrong += self._leaked(newest)
-        if wrong:
-            raise Broken(f"seed {self.seed}: " + "\n".join(wrong))
+            actual = portrait(council)
+            faults += [f"{name} differs in {key}" for key in expected if actual[key] != expected[key]]
+        faults += self._find_lost_operations(newest)
+        faults += self._find_leaks(newest)
+        if faults:
+            raise Broken(f"seed {self.seed}: " + "\n".join(faults))
 
-    def _missing(self, newest: Council) -> list[str]:
+    def _find_lost_operations(self, newest: Council) -> list[str]:
         """Return descriptions of operations that a node had acknowledged as saved, and that are missing in the end.
 
         If an older copy of that node's disk was restored, this counts only if another member's node had the operation.
         newest: the council at the end.
         """
         entitled = newest.head.entitled()
-        had = {operation for key in entitled for operation in self.nodes[key].disk.received}
+        received = {operation for key in entitled for operation in self.nodes[key].disk.received}
         return [
             f"{format_operation_id(OperationId(operation))}, acknowledged by {node.name}, is lost"
             for operation, (node, author) in self.acknowledged.items()
             if node.key in entitled and enrolled(newest, author) and operation not in newest
-            if operation in had or operation not in self.undone
+            if operation in received or operation not in self.undone
         ]
 
-    def _leaked(self, newest: Council) -> list[str]:
-        """Return descriptions of nodes that have received a signed state of the council after their owner's removal, or
-        without ever being a member's.
+    def _find_leaks(self, newest: Council) -> list[str]:
+        """Describe each node that received an epoch after its owner's removal, or without ever belonging to a member.
 
         newest: the council at the end.
         """
@@ -378,8 +379,8 @@ class Simulation:
             if node.council is not None and node.council.head.number > listed.get(key, -1)
         ]
 
-    def _fill_in(self) -> None:
-        report, newest = self.report, self._newest()
+    def _complete_report(self) -> None:
+        report, newest = self.report, self._find_newest_council()
         report.nodes = sum(1 for node in self.nodes.values() if node.life)
         report.listed = len(self._listed())
         report.members = len(newest.head.members)

@@ -1,5 +1,4 @@
-"""Simulate how two nodes compare their logs: the questions and answers of the protocol /folkmoot/sync/1, without its
-streams.
+"""Simulate how two nodes compare their logs: the messages of the protocol /folkmoot/sync/1, without its streams.
 
 The asking side is a generator of its next steps; the other side answers one question at a time. The frames, the
 comparison and their order are those of real nodes.
@@ -33,8 +32,8 @@ if TYPE_CHECKING:
 
 __all__ = ["Answering", "Ask", "Report", "Save", "asking"]
 
-_COMPARISON: Final = 256 * 1024
-_EPOCHS: Final = 64
+_MAX_COMPARISON_BYTES: Final = 256 * 1024
+_MAX_EPOCHS: Final = 64
 _CLOSED: Final = RefusalFrame("closed", "This node does not speak with you about that council.")
 
 
@@ -69,17 +68,16 @@ class Report:
 Asking = Generator[Ask | Save, tuple[Frame, ...], None]
 
 
-def hello(council: bytes, here: Council | None) -> Hello:
-    """Return the first message about a council to another node: the number of its operations here, and its latest
-    signed states.
+def hello(council: bytes, replica: Council | None) -> Hello:
+    """Return the first message about a council to another node: its number of operations and its latest epochs.
 
-    here: the council on this node, if it has it.
+    replica: this node's copy of the council, if it has one.
     """
-    if here is None:
+    if replica is None:
         return Hello(council, 0, 0, ())
-    links = here.branch.links
-    first = max(0, len(links) - _EPOCHS)
-    return Hello(council, len(here), first, tuple([bytes(link.digest) for link in links[first:]]))
+    links = replica.branch.links
+    first = max(0, len(links) - _MAX_EPOCHS)
+    return Hello(council, len(replica), first, tuple([bytes(link.digest) for link in links[first:]]))
 
 
 def asking(node: "Node", peer: bytes, report: Report) -> Asking:
@@ -87,17 +85,17 @@ def asking(node: "Node", peer: bytes, report: Report) -> Asking:
     theirs = yield from _greet(node, peer)
     if theirs is None:
         return
-    here = node.council
-    if here is None:
+    council = node.council
+    if council is None:
         if theirs.operations:
             yield from _fetch(node, peer, OperationRangeRequest(0, b""), report)
     elif not theirs.operations:
-        yield from _give(node, peer, [id for _, id in here.items], report)
+        yield from _send_operations(node, peer, [id for _, id in council.items], report)
     else:
-        have, need = yield from _compare(node, peer, here, report)
+        have, need = yield from _compare(node, peer, council, report)
         for begin in range(0, len(need), MAX_IDS):
             yield from _fetch(node, peer, OperationsRequest(tuple(need[begin : begin + MAX_IDS])), report)
-        yield from _give(node, peer, have, report)
+        yield from _send_operations(node, peer, have, report)
     report.complete = node.may(peer)
 
 
@@ -108,13 +106,13 @@ def _greet(node: "Node", peer: bytes) -> Generator[Ask | Save, tuple[Frame, ...]
             case (Hello() as theirs,):
                 return theirs
             case (EpochsRequest(after),):
-                yield Ask((*_batches(node, _since(node, after)), EndOfOperations()))
+                yield Ask((*_split_into_batches(node, _list_operations_since(node, after)), EndOfOperations()))
             case _:
                 return None
     return None
 
 
-def _since(node: "Node", after: int) -> list[bytes]:
+def _list_operations_since(node: "Node", after: int) -> list[bytes]:
     """Return the ids of the operations since the council's signed state number `after`, in `(depth, id)` order."""
     assert node.council is not None
     dag, links = node.council.dag, node.council.branch.links
@@ -133,9 +131,9 @@ def _since(node: "Node", after: int) -> list[bytes]:
 
 
 def _compare(
-    node: "Node", peer: bytes, here: Council, report: Report
+    node: "Node", peer: bytes, council: Council, report: Report
 ) -> Generator[Ask | Save, tuple[Frame, ...], tuple[list[bytes], list[bytes]]]:
-    reconciliation = Reconciliation(here.items.snapshot(), True, _COMPARISON, MAX_FRAME)
+    reconciliation = Reconciliation(council.items.snapshot(), True, _MAX_COMPARISON_BYTES, MAX_FRAME)
     message: bytes | None = reconciliation.initiate()
     have: dict[bytes, None] = {}
     need: dict[bytes, None] = {}
@@ -144,10 +142,10 @@ def _compare(
         answers = yield Ask((Comparison(message),))
         match answers:
             case (Comparison(answer),):
-                found = reconciliation.receive(answer)
-                have.update(dict.fromkeys(found.have))
-                need.update(dict.fromkeys(found.need))
-                message = found.reply
+                result = reconciliation.receive(answer)
+                have.update(dict.fromkeys(result.have))
+                need.update(dict.fromkeys(result.need))
+                message = result.reply
             case _:
                 return [], []
     return list(have), list(need)
@@ -161,8 +159,8 @@ def _fetch(node: "Node", peer: bytes, question: OperationsRequest | OperationRan
                 yield Save(frame.envelopes)
 
 
-def _give(node: "Node", peer: bytes, operations: list[bytes], report: Report) -> Asking:
-    for batch in _batches(node, sendable(node, operations)):
+def _send_operations(node: "Node", peer: bytes, operations: list[bytes], report: Report) -> Asking:
+    for batch in _split_into_batches(node, sendable(node, operations)):
         if node.may(peer):
             report.gave += len(batch.envelopes)
             yield Ask((batch,))
@@ -178,7 +176,7 @@ def sendable(node: "Node", operations: list[bytes] | tuple[bytes, ...]) -> list[
     return [dag.ids[row] for row in rows]
 
 
-def _batches(node: "Node", operations: list[bytes]) -> Iterator[Operations]:
+def _split_into_batches(node: "Node", operations: list[bytes]) -> Iterator[Operations]:
     batch: list[bytes] = []
     size = 0
     for operation in operations:
@@ -200,22 +198,23 @@ class Answering:
         self._reconciliation = Reconciliation(SortedItems(), False)
 
     def answer(self, frames: tuple[Frame, ...], reply: Callable[[tuple[Frame, ...]], None]) -> None:
-        """Answer the frames of one message from another node. reply: is called with the answer, once the operations
-        that arrived are on disk.
+        """Answer the frames of one message from another node.
+
+        reply: called with the answer, once the operations that arrived are on disk.
         """
         node = self._node
-        brought = [e for frame in frames if isinstance(frame, Operations) for e in frame.envelopes]
+        received = [e for frame in frames if isinstance(frame, Operations) for e in frame.envelopes]
         match frames:
             case (Hello(),) if node.may(self._peer):
-                here = node.council
-                items = SortedItems() if here is None else here.items.snapshot()
-                self._reconciliation = Reconciliation(items, False, _COMPARISON, MAX_FRAME)
-                reply((hello(node.id, here),))
+                council = node.council
+                items = SortedItems() if council is None else council.items.snapshot()
+                self._reconciliation = Reconciliation(items, False, _MAX_COMPARISON_BYTES, MAX_FRAME)
+                reply((hello(node.id, council),))
             case (Hello() as theirs,):
-                after = self._behind(theirs)
+                after = self._find_epoch_if_behind(theirs)
                 reply((_CLOSED if after is None else EpochsRequest(after),))
             case (*_, EndOfOperations()):
-                node.take(brought, self._peer, lambda: reply(()))
+                node.take(received, self._peer, lambda: reply(()))
             case _ if not node.may(self._peer):
                 reply((_CLOSED,))
             case (Comparison(message),):
@@ -223,27 +222,26 @@ class Answering:
                 assert answer is not None
                 reply((Comparison(answer),))
             case (OperationsRequest(ids),):
-                reply((*_batches(node, sendable(node, ids)), EndOfOperations()))
+                reply((*_split_into_batches(node, sendable(node, ids)), EndOfOperations()))
             case (OperationRangeRequest(depth, id),):
                 assert node.council is not None
                 bound = depth.to_bytes(8, "big") + id
                 everything = [decode_item_key(key)[1] for key in node.council.items.iter_from(bound)]
-                reply((*_batches(node, everything), EndOfOperations()))
+                reply((*_split_into_batches(node, everything), EndOfOperations()))
             case (Operations(envelopes),):
                 node.take(envelopes, self._peer, lambda: reply((Acknowledgement(len(envelopes)),)))
             case _:
                 raise AssertionError(frames)
 
-    def _behind(self, theirs: Hello) -> int | None:
-        """Return the number of this node's latest signed state of the council if the other node proves that it has
-        later ones; otherwise None.
+    def _find_epoch_if_behind(self, theirs: Hello) -> int | None:
+        """Return the number of this node's latest epoch if the other node shows that it has later ones; otherwise None.
 
         theirs: the other node's first message.
         """
-        here = self._node.council
-        if here is None:
+        council = self._node.council
+        if council is None:
             return None
-        at = here.head.number - theirs.first
-        if 0 <= at < len(theirs.epochs) - 1 and theirs.epochs[at] == here.head.digest:
-            return here.head.number
+        index = council.head.number - theirs.first
+        if 0 <= index < len(theirs.epochs) - 1 and theirs.epochs[index] == council.head.digest:
+            return council.head.number
         return None

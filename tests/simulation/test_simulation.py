@@ -1,6 +1,4 @@
-"""Tests of a simulated council on forty nodes with a bad network, from a few seeds, and planted faults, each of which
-must be found.
-"""
+"""Tests that simulate a council on up to forty nodes with a bad network, and check that planted faults are found."""
 
 from collections.abc import Callable, Sequence
 
@@ -34,7 +32,7 @@ def test_forty_nodes_converge_to_one_state(seed: int) -> None:
 
 
 @pytest.mark.long
-def test_a_seed_plays_the_same_each_time() -> None:
+def test_same_seed_gives_same_report() -> None:
     setting = Setting.of(8, 6)
     first = Simulation(setting, 5).run()
     assert first == Simulation(setting, 5).run()
@@ -52,7 +50,7 @@ def test_the_command_prints_a_report(capsys: pytest.CaptureFixture[str]) -> None
 # --- planted faults -----------------------------------------------------------------------------
 
 
-class Hasty(Node):
+class EarlyAckNode(Node):
     """A faulty node that acknowledges an operation before it is on disk."""
 
     def take(self, envelopes: Sequence[bytes], source: bytes | None, then: Callable[[], None] = lambda: None) -> None:
@@ -60,27 +58,27 @@ class Hasty(Node):
         then()
 
 
-class Deaf(Node):
+class NonSyncingNode(Node):
     """A faulty node that never compares its operations with others."""
 
     def _ask(self, peer: bytes) -> None:
         pass
 
 
-class Trusting(Node):
+class UnrestrictedNode(Node):
     """A faulty node that exchanges the council's operations with anyone."""
 
     def may(self, peer: bytes) -> bool:
         return self.council is not None or super().may(peer)
 
 
-class Hoarding(Node):
+class NonPruningNode(Node):
     """A faulty node whose log still keeps operations that it should drop after their author has ceased to be a member."""
 
     def _insert(self, envelope: Envelope, data: bytes) -> object:
         outcome = super()._insert(envelope, data)
         assert self.council is not None
-        self.council.dag.release = lambda rows: None  # type: ignore[method-assign]  # that is the fault
+        self.council.dag.release = lambda rows: None  # type: ignore[method-assign]  # the planted fault
         return outcome
 
 
@@ -88,11 +86,11 @@ class Hoarding(Node):
 @pytest.mark.parametrize(
     ("kind", "found"),
     [
-        (Hasty, "is lost"),
-        (Deaf, "not together"),
-        (Trusting, "read on after it was struck off"),
-        # A node that keeps what others release ends in another state, or still talks with one that was removed.
-        (Hoarding, "not together|read on after it was struck off"),
+        (EarlyAckNode, "is lost"),
+        (NonSyncingNode, "not together"),
+        (UnrestrictedNode, "read on after it was struck off"),
+        # A node that keeps operations that others drop ends in a different state, or still syncs with a removed node.
+        (NonPruningNode, "not together|read on after it was struck off"),
     ],
 )
 def test_a_planted_fault_is_found(kind: type[Node], found: str) -> None:

@@ -12,12 +12,12 @@ class Timeline:
     def __init__(self, now: int = 0) -> None:
         self.now = now
         self._queue: list[tuple[int, int, Callable[[], None]]] = []
-        self._asked = 0
+        self._sequence = 0
 
     def after(self, ms: float, action: Callable[[], None]) -> None:
         """Schedule a call of `action` in this many ms."""
-        self._asked += 1
-        heappush(self._queue, (self.now + max(0, round(ms)), self._asked, action))
+        self._sequence += 1
+        heappush(self._queue, (self.now + max(0, round(ms)), self._sequence, action))
 
     def run(self, until: int) -> None:
         """Make all calls that are due before `until`, and set the clock to that time."""

@@ -1,8 +1,7 @@
-"""Run seven real nodes over bad connections for a while: `python -m tests.soak`. The exit code is 1 if a rule that must
-always hold is broken.
+"""Run seven real nodes over bad connections: `python -m tests.soak`. The exit code is 1 if an invariant is violated.
 
-    python -m tests.soak --minutes 60 --kills 100
-    python -m tests.soak --minutes 5 --proxies --json
+python -m tests.soak --minutes 60 --kills 100
+python -m tests.soak --minutes 5 --proxies --json
 """
 
 import argparse
@@ -35,31 +34,31 @@ def main() -> int:
     parser.add_argument("--proxies", action="store_true", help="proxies on loopback, though namespaces would work")
     parser.add_argument("--keep", type=Path, help="a folder for the homes, kept afterwards")
     parser.add_argument("--json", action="store_true", help="print the result as JSON")
-    asked = parser.parse_args()
+    options = parser.parse_args()
     logging.basicConfig(level=logging.WARNING)
-    lines = proxies if asked.proxies or not namespaces_work() else spaces
+    network = proxies if options.proxies or not namespaces_work() else spaces
 
-    def tell(report: Report) -> None:
+    def show_progress(report: Report) -> None:
         if sys.stderr.isatty():
-            room = shutil.get_terminal_size().columns - 1
-            print(f"\r\033[K{report.words()[:room]}", end="", file=sys.stderr, flush=True)
+            width = shutil.get_terminal_size().columns - 1
+            print(f"\r\033[K{report.words()[:width]}", end="", file=sys.stderr, flush=True)
 
     # A node that crashes writes a core dump to its home.
-    most = resource.getrlimit(resource.RLIMIT_CORE)[1]
-    resource.setrlimit(resource.RLIMIT_CORE, (most, most))
-    folder = asked.keep or Path(tempfile.mkdtemp(prefix="moot-soak-"))
-    with lines(NODES) as places:
-        soak = Soak(places, folder, asked.seed, clocks=clocks_can_differ())
+    hard_limit = resource.getrlimit(resource.RLIMIT_CORE)[1]
+    resource.setrlimit(resource.RLIMIT_CORE, (hard_limit, hard_limit))
+    folder = options.keep or Path(tempfile.mkdtemp(prefix="moot-soak-"))
+    with network(NODES) as places:
+        soak = Soak(places, folder, options.seed, clocks=clocks_can_differ())
         try:
-            soak.run(asked.minutes, asked.kills, asked.patience, tell)
+            soak.run(options.minutes, options.kills, options.patience, show_progress)
         except Broken as broken:
-            print(f"\nseed {asked.seed}: {broken}\nThe homes are kept in {folder}.", file=sys.stderr)
+            print(f"\nseed {options.seed}: {broken}\nThe homes are kept in {folder}.", file=sys.stderr)
             return 1
         if sys.stderr.isatty():
             print("\r\033[K", end="", file=sys.stderr)
-    if asked.keep is None:
+    if options.keep is None:
         shutil.rmtree(folder)
-    print(json.dumps(soak.report.data()) if asked.json else soak.report.words())
+    print(json.dumps(soak.report.data()) if options.json else soak.report.words())
     return 0
 
 

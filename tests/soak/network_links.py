@@ -28,8 +28,8 @@ __all__ = ["Places", "namespaces_work", "proxies", "spaces"]
 T = TypeVar("T")
 _NEW_NET = 0x40000000  # CLONE_NEWNET
 _SET_DEVICE = 0x400454CA  # TUNSETIFF
-_PACKETS_ALONE = 0x1001  # IFF_TUN | IFF_NO_PI
-_LINE = "line"
+_TUN_FLAGS = 0x1001  # IFF_TUN | IFF_NO_PI
+_DEVICE_NAME = "line"
 
 
 class Places(Protocol):
@@ -70,7 +70,7 @@ def namespaces_work() -> bool:
 # Namespaces
 
 
-class _Spaces(threading.Thread):
+class _Namespaces(threading.Thread):
     """Places that are network namespaces.
 
     This thread forwards the packets between their network devices, one by one.
@@ -89,17 +89,21 @@ class _Spaces(threading.Thread):
         self._ends = threading.Event()
         self._chance = random.Random(count)
 
-    def _space(self, place: int) -> str:
+    def _get_namespace_name(self, place: int) -> str:
         return f"{self._name}-{place}"
 
     def build(self) -> None:
         """Create the network namespaces and their devices."""
         for place in range(self._count):
-            space = self._space(place)
+            space = self._get_namespace_name(place)
             subprocess.run(["ip", "netns", "add", space], check=True, capture_output=True)
-            self._devices.append(self.at(place, _device))
-            for words in (f"addr add 10.77.0.{place + 1}/24 dev {_LINE}", f"link set {_LINE} up", "link set lo up"):
-                subprocess.run(["ip", "-n", space, *words.split()], check=True, capture_output=True)
+            self._devices.append(self.at(place, _open_tun_device))
+            for command in (
+                f"addr add 10.77.0.{place + 1}/24 dev {_DEVICE_NAME}",
+                f"link set {_DEVICE_NAME} up",
+                "link set lo up",
+            ):
+                subprocess.run(["ip", "-n", space, *command.split()], check=True, capture_output=True)
 
     def clear(self) -> None:
         """Remove every network namespace and everything in it."""
@@ -108,29 +112,29 @@ class _Spaces(threading.Thread):
             self.join()
         for device in self._devices:
             os.close(device)
-        for space in map(self._space, range(self._count)):
+        for space in map(self._get_namespace_name, range(self._count)):
             subprocess.run(["ip", "netns", "del", space], check=False, capture_output=True)
 
     def run(self) -> None:
         """Forward packets between the namespaces until `clear`, with delays and losses."""
-        late: list[tuple[float, int, int, bytes]] = []
+        delayed: list[tuple[float, int, int, bytes]] = []
         number = 0
-        with selectors.DefaultSelector() as ready:
+        with selectors.DefaultSelector() as selector:
             for place, device in enumerate(self._devices):
-                ready.register(device, selectors.EVENT_READ, place)
+                selector.register(device, selectors.EVENT_READ, place)
             while not self._ends.is_set():
-                wait = max(0.0, late[0][0] - time.monotonic()) if late else 0.1
-                for key, _ in ready.select(min(wait, 0.1)):
+                wait = max(0.0, delayed[0][0] - time.monotonic()) if delayed else 0.1
+                for key, _ in selector.select(min(wait, 0.1)):
                     packet, sender = os.read(key.fd, 1 << 16), key.data
                     receiver = packet[19] - 1 if packet[0] >> 4 == 4 and packet[16:19] == b"\x0a\x4d\0" else -1
                     if not 0 <= receiver < self._count or self._group[receiver] != self._group[sender]:
                         continue
                     if self._chance.random() >= self._loss[sender]:
                         delay = self._delay[sender] * self._chance.uniform(0.7, 1.3)
-                        heapq.heappush(late, (time.monotonic() + delay, number, receiver, packet))
+                        heapq.heappush(delayed, (time.monotonic() + delay, number, receiver, packet))
                         number += 1
-                while late and late[0][0] <= time.monotonic():
-                    _, _, receiver, packet = heapq.heappop(late)
+                while delayed and delayed[0][0] <= time.monotonic():
+                    _, _, receiver, packet = heapq.heappop(delayed)
                     with suppress(BlockingIOError):  # a full queue drops packets, as in real networks
                         os.write(self._devices[receiver], packet)
 
@@ -141,27 +145,27 @@ class _Spaces(threading.Thread):
         return self.listens(other)
 
     def command(self, place: int, words: Sequence[str]) -> list[str]:
-        return ["ip", "netns", "exec", self._space(place), *words]
+        return ["ip", "netns", "exec", self._get_namespace_name(place), *words]
 
     def at(self, place: int, work: Callable[[], T]) -> T:
-        found: list[T] = []
-        failed: list[BaseException] = []
+        results: list[T] = []
+        errors: list[BaseException] = []
 
-        def stand_there() -> None:
+        def run_in_namespace() -> None:
             try:
-                with open(f"/run/netns/{self._space(place)}") as space:
+                with open(f"/run/netns/{self._get_namespace_name(place)}") as space:
                     if ctypes.CDLL(None, use_errno=True).setns(space.fileno(), _NEW_NET):
                         raise OSError(ctypes.get_errno(), "cannot enter the namespace")
-                found.append(work())
-            except BaseException as error:  # noqa: BLE001  # it is raised where the caller sees it
-                failed.append(error)
+                results.append(work())
+            except BaseException as error:  # noqa: BLE001  # re-raised in the calling thread
+                errors.append(error)
 
-        thread = threading.Thread(target=stand_there)
+        thread = threading.Thread(target=run_in_namespace)
         thread.start()
         thread.join()
-        if failed:
-            raise failed[0]
-        return found[0]
+        if errors:
+            raise errors[0]
+        return results[0]
 
     def cut(self, groups: Sequence[Sequence[int]]) -> None:
         for number, group in enumerate(groups):
@@ -174,11 +178,11 @@ class _Spaces(threading.Thread):
             self._loss[place] = chance.choice((0, 0, 0.01, 0.04))
 
 
-def _device() -> int:
+def _open_tun_device() -> int:
     """Open a network device in this thread's namespace, through which the test reads and writes its packets."""
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
     try:
-        fcntl.ioctl(device, _SET_DEVICE, struct.pack("16sH22x", _LINE.encode(), _PACKETS_ALONE))
+        fcntl.ioctl(device, _SET_DEVICE, struct.pack("16sH22x", _DEVICE_NAME.encode(), _TUN_FLAGS))
     except BaseException:
         os.close(device)
         raise
@@ -188,19 +192,19 @@ def _device() -> int:
 @contextmanager
 def spaces(count: int) -> Iterator[Places]:
     """Create network namespaces with connections between them; remove them at the end of the block."""
-    made = _Spaces(count)
+    network = _Namespaces(count)
     try:
-        made.build()
-        made.start()
-        yield made
+        network.build()
+        network.start()
+        yield network
     finally:
-        made.clear()
+        network.clear()
 
 
 # Proxies
 
 
-class _Line(threading.Thread):
+class _Proxy(threading.Thread):
     """A proxy that forwards all connections from one place to another, or delays, stops or breaks them."""
 
     def __init__(self, target: int) -> None:
@@ -216,25 +220,25 @@ class _Line(threading.Thread):
 
     def run(self) -> None:
         """Forward data between the two places until `end`."""
-        with selectors.DefaultSelector() as ready, ExitStack() as stack:
+        with selectors.DefaultSelector() as selector, ExitStack() as stack:
             stack.callback(self._listener.close)
-            ready.register(self._listener, selectors.EVENT_READ)
-            other: dict[socket.socket, socket.socket] = {}
+            selector.register(self._listener, selectors.EVENT_READ)
+            peers: dict[socket.socket, socket.socket] = {}
 
-            def drop(one: socket.socket) -> None:
-                for each in (one, other.pop(one, None)):
-                    if each is not None:
-                        other.pop(each, None)
+            def drop(sock: socket.socket) -> None:
+                for end in (sock, peers.pop(sock, None)):
+                    if end is not None:
+                        peers.pop(end, None)
                         with suppress(KeyError, ValueError):
-                            ready.unregister(each)
-                        each.close()
+                            selector.unregister(end)
+                        end.close()
 
             while not self._ends.is_set():
-                for key, _ in ready.select(0.1):
-                    one = key.fileobj
-                    assert isinstance(one, socket.socket)
-                    if one is self._listener:
-                        near, _ = one.accept()
+                for key, _ in selector.select(0.1):
+                    sock = key.fileobj
+                    assert isinstance(sock, socket.socket)
+                    if sock is self._listener:
+                        near, _ = sock.accept()
                         try:
                             far = socket.create_connection(("127.0.0.1", self._target), 5) if self.up else None
                         except OSError:
@@ -242,24 +246,24 @@ class _Line(threading.Thread):
                         if far is None:
                             near.close()
                             continue
-                        other[near], other[far] = far, near
-                        ready.register(near, selectors.EVENT_READ)
-                        ready.register(far, selectors.EVENT_READ)
-                    elif one in other:
+                        peers[near], peers[far] = far, near
+                        selector.register(near, selectors.EVENT_READ)
+                        selector.register(far, selectors.EVENT_READ)
+                    elif sock in peers:
                         try:
-                            data = one.recv(1 << 16)
+                            data = sock.recv(1 << 16)
                             if not data or not self.up or self._chance.random() < self.breaks:
-                                drop(one)
+                                drop(sock)
                                 continue
                             time.sleep(self.delay)
-                            other[one].sendall(data)
+                            peers[sock].sendall(data)
                         except OSError:
-                            drop(one)
+                            drop(sock)
                 if not self.up:
-                    for one in list(other):
-                        drop(one)
-            for one in list(other):
-                drop(one)
+                    for sock in list(peers):
+                        drop(sock)
+            for sock in list(peers):
+                drop(sock)
 
     def end(self) -> None:
         """Stop the proxy, and close all its sockets."""
@@ -273,7 +277,7 @@ class _Proxies:
     def __init__(self, count: int) -> None:
         self._ports = free_ports(count)
         self._lines = {
-            (one, other): _Line(self._ports[other]) for one in range(count) for other in range(count) if one != other
+            (one, other): _Proxy(self._ports[other]) for one in range(count) for other in range(count) if one != other
         }
 
     def begin(self) -> None:
@@ -312,9 +316,9 @@ class _Proxies:
 @contextmanager
 def proxies(count: int) -> Iterator[Places]:
     """Create places on loopback, with a proxy for each direction between two of them."""
-    made = _Proxies(count)
-    made.begin()
+    network = _Proxies(count)
+    network.begin()
     try:
-        yield made
+        yield network
     finally:
-        made.end()
+        network.end()

@@ -30,8 +30,9 @@ _PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eva", "Fay")]
 
 @dataclass
 class Report:
-    """The results of a soak test. healed: for each round, the seconds after all connections had returned until all
-    nodes held the same operations.
+    """The results of a soak test.
+
+    healed: for each round, the seconds from restoring all connections until all nodes held the same operations.
     """
 
     places: str
@@ -86,102 +87,103 @@ class Soak:
         self._id = self._world.council.id
         self._acknowledged: set[bytes] = set()
         self._lock = threading.Lock()
-        self._ahead = {0: 0, 1: 3600, 2: -3600, 5: 3600} if clocks else {}
+        self._clock_offsets = {0: 0, 1: 3600, 2: -3600, 5: 3600} if clocks else {}
         owners: list[Person | Teller] = [HALL, *_PEOPLE]
         self._nodes = [
-            NodeProcess(folder / f"node-{n}", keys_of(owners[n]), places, n, self._ahead.get(n)) for n in range(NODES)
+            NodeProcess(folder / f"node-{n}", keys_of(owners[n]), places, n, self._clock_offsets.get(n))
+            for n in range(NODES)
         ]
-        for one in self._nodes:
-            others = [other.place for other in self._nodes if other is not one]
-            one.settle(
-                places.listens(one.place),
-                [f"{places.reaches(one.place, n)}/p2p/{format_node_key(owners[n].node)}" for n in others],
+        for node in self._nodes:
+            others = [other.place for other in self._nodes if other is not node]
+            node.settle(
+                places.listens(node.place),
+                [f"{places.reaches(node.place, n)}/p2p/{format_node_key(owners[n].node)}" for n in others],
             )
 
     def run(
         self, minutes: float, kills: int, patience: float, tell: Callable[[Report], None] = lambda _: None
     ) -> Report:
-        """Run rounds of the soak test for this many minutes, and until this many nodes have been killed; return the
-        results.
+        """Run rounds for this many minutes, and until this many nodes have been killed; return the results.
 
-        After each round, all nodes must hold the same operations within `patience` seconds. tell: is called with the
-        results so far. Raises `Broken` if a rule does not hold.
+        patience: the seconds after each round within which all nodes must hold the same operations.
+        tell: called with the results so far.
+
+        Raises `Broken` if an invariant is violated.
         """
         try:
-            self._found()
+            self._store_council()
             for node in self._nodes:
                 node.begin()
             for node in self._nodes:
                 node.ready()
             self._heal(patience)
-            ends = time.monotonic() + minutes * 60
-            while time.monotonic() < ends or self.report.kills < kills:
-                self._round(long=minutes >= 3)
+            deadline = time.monotonic() + minutes * 60
+            while time.monotonic() < deadline or self.report.kills < kills:
+                self._run_round(long=minutes >= 3)
                 self._heal(patience)
                 self.report.rounds += 1
                 tell(self.report)
             for node in self._nodes:
-                self._end(node, signal.SIGTERM)
-            self._look_at_the_disks()
+                self._stop_node(node, signal.SIGTERM)
+            self._check_disks()
         finally:
             for node in self._nodes:
                 node.end(signal.SIGKILL)
         return self.report
 
-    def _found(self) -> None:
+    def _store_council(self) -> None:
         """Store the same council on the disk of every node of the soak test before any of them runs."""
         for node in self._nodes:
             node.hold(everything(self._world))
 
-    def _round(self, *, long: bool) -> None:
-        """Run one round of the soak test: bad connections, perhaps a cut, writers everywhere, killed nodes, and jumping
-        clocks.
+    def _run_round(self, *, long: bool) -> None:
+        """Run one round: bad connections, perhaps a cut, writers at every node, killed nodes, and jumping clocks.
 
-        long: whether it takes longer than usual.
+        long: whether it may take longer than usual.
         """
         chance = self._chance
         self._places.weather(chance)
         if chance.random() < 0.8:
             self._cut()
-        quiet = threading.Event()
+        stop = threading.Event()
         killed = chance.sample(self._nodes, chance.choice((0, 1, 1, 2)))
         writers = [
-            threading.Thread(target=self._write, args=(node, quiet, random.Random(chance.random())))
+            threading.Thread(target=self._write, args=(node, stop, random.Random(chance.random())))
             for node in self._nodes
         ]
         for writer in writers:
             writer.start()
-        leaping = chance.sample(sorted(self._ahead), chance.choice((0, 0, 1, 2)) if self._ahead else 0)
+        leaping = chance.sample(sorted(self._clock_offsets), chance.choice((0, 0, 1, 2)) if self._clock_offsets else 0)
         for place in leaping:
-            quiet.wait(chance.uniform(0, 0.5))
+            stop.wait(chance.uniform(0, 0.5))
             self._nodes[place].leap(chance.choice((-7200, -90, 30, 700, 86_400)))
             self.report.leaps += 1
         for node in killed:
-            quiet.wait(chance.uniform(0.3, 2.0))
-            self._end(node, signal.SIGKILL)
+            stop.wait(chance.uniform(0.3, 2.0))
+            self._stop_node(node, signal.SIGKILL)
             self.report.kills += 1
         # Sometimes this is long enough for connections to time out and for back-off delays to grow.
-        quiet.wait(chance.uniform(20, 60) if long and chance.random() < 0.15 else chance.uniform(0.5, 3.0))
-        quiet.set()
+        stop.wait(chance.uniform(20, 60) if long and chance.random() < 0.15 else chance.uniform(0.5, 3.0))
+        stop.set()
         for writer in writers:
             writer.join()
         for place in leaping:
-            self._nodes[place].leap(self._ahead[place])
+            self._nodes[place].leap(self._clock_offsets[place])
         for node in killed:
             node.begin()
         for node in killed:
             node.ready()
 
-    def _end(self, node: NodeProcess, number: signal.Signals) -> None:
+    def _stop_node(self, node: NodeProcess, signal_number: signal.Signals) -> None:
         """End a node that must have been running until now, and check that it ends as the signal demands."""
-        self._look_after(node)
-        code = node.end(number)
-        if code != (0 if number == signal.SIGTERM else -number):
-            raise Broken(f"node {node.place} ended with {code} when it got {number.name}.\n{node.words()}")
+        self._check_alive(node)
+        code = node.end(signal_number)
+        if code != (0 if signal_number == signal.SIGTERM else -signal_number):
+            raise Broken(f"node {node.place} ended with {code} when it got {signal_number.name}.\n{node.words()}")
 
-    def _look_after(self, *nodes: NodeProcess) -> None:
+    def _check_alive(self, *nodes: NodeProcess) -> None:
         """Raise `Broken` if a node has ended by itself."""
-        died = [words for node in nodes if (words := node.died()) is not None]
+        died = [message for node in nodes if (message := node.died()) is not None]
         if died:
             raise Broken("\n".join(died))
 
@@ -193,11 +195,11 @@ class Soak:
         self._places.cut([places[begin:end] for begin, end in pairwise(ends)])
         self.report.cuts += 1
 
-    def _write(self, node: NodeProcess, quiet: threading.Event, chance: random.Random) -> None:
-        """Write operations at one node until it goes silent, and record those that it accepted."""
+    def _write(self, node: NodeProcess, stop: threading.Event, chance: random.Random) -> None:
+        """Write operations at one node until `stop` is set or the node is killed, and record those that it accepted."""
         who = _PEOPLE[max(0, node.place - 1)]
         away = False
-        while not quiet.wait(chance.uniform(0, 0.1)):
+        while not stop.wait(chance.uniform(0, 0.1)):
             act = chance.random() < 0.05
             try:
                 if act:
@@ -223,32 +225,32 @@ class Soak:
         """
         self._places.cut([list(range(NODES))])
         began = time.monotonic()
-        least = len(self._world.said) + len(self._acknowledged)
-        look = threading.Event()
+        expected = len(self._world.said) + len(self._acknowledged)
+        timer = threading.Event()
         while True:
-            self._look_after(*self._nodes)
+            self._check_alive(*self._nodes)
             try:
-                found = [node.ask("GET", f"/v1/councils/{format_operation_id(self._id)}") for node in self._nodes]
+                statuses = [node.ask("GET", f"/v1/councils/{format_operation_id(self._id)}") for node in self._nodes]
             except (OSError, http.client.HTTPException) as error:
-                self._look_after(*self._nodes)
-                words = "\n".join(node.words() for node in self._nodes)
-                raise Broken(f"a node does not answer: {error}\n{words}") from error
-            took = time.monotonic() - began
-            if len({one["state_digest"] for one in found}) == 1 and all(one["operations"] >= least for one in found):
+                self._check_alive(*self._nodes)
+                logs = "\n".join(node.words() for node in self._nodes)
+                raise Broken(f"a node does not answer: {error}\n{logs}") from error
+            elapsed = time.monotonic() - began
+            if len({status["state_digest"] for status in statuses}) == 1 and all(
+                status["operations"] >= expected for status in statuses
+            ):
                 break
-            if took > patience:
-                states = [(n, one["operations"], one["epoch"]) for n, one in enumerate(found)]
+            if elapsed > patience:
+                states = [(n, status["operations"], status["epoch"]) for n, status in enumerate(statuses)]
                 raise Broken(
-                    f"after {took:.0f} s the nodes differ (node, operations, epoch): {states}; accepted: {least}"
+                    f"after {elapsed:.0f} s the nodes differ (node, operations, epoch): {states}; accepted: {expected}"
                 )
-            look.wait(0.1)
-        self.report.healed.append(took)
-        self.report.epochs = found[0]["epoch"]
+            timer.wait(0.1)
+        self.report.healed.append(elapsed)
+        self.report.epochs = statuses[0]["epoch"]
 
-    def _look_at_the_disks(self) -> None:
-        """Check in the files of all nodes alone that no accepted operation is missing, and that all nodes hold the same
-        ones.
-        """
+    def _check_disks(self) -> None:
+        """Check that the databases of all nodes hold every accepted operation, and the same state."""
         digests = set()
         for node in self._nodes:
             with contextlib.closing(Store(load_config(node.home).database_path)) as store:

@@ -19,8 +19,8 @@ PATIENCE = 240.0
 @pytest.mark.slow
 @pytest.mark.long
 def test_seven_nodes_on_bad_connections_lose_no_accepted_operation(tmp_path: Path) -> None:
-    lines = spaces if namespaces_work() else proxies
-    with lines(NODES) as places:
+    network = spaces if namespaces_work() else proxies
+    with network(NODES) as places:
         report = Soak(places, tmp_path, 1, clocks=clocks_can_differ()).run(1.0, 1, PATIENCE)
     logging.getLogger(__name__).info("%s", report.data())
     assert report.rounds

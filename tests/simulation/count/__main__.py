@@ -34,17 +34,21 @@ class Tally:
         self.faults: list[dict[str, Any]] = []
         self.begun = time.monotonic()
 
-    def add(self, game: Game, found: Findings) -> None:
+    def add(self, game: Game, findings: Findings) -> None:
         """Add the results of one simulated count. game: what was simulated."""
-        self.counts[game.profile] += found.counts
-        self.scenes[game.scene] += found.counts
-        self.outcomes.update(found.outcomes)
+        self.counts[game.profile] += findings.counts
+        self.scenes[game.scene] += findings.counts
+        self.outcomes.update(findings.outcomes)
         self.sums.update(
-            simulations=1, owed=found.owed, decided=found.decided, epochs=found.epochs, operations=found.operations
+            simulations=1,
+            owed=findings.owed,
+            decided=findings.decided,
+            epochs=findings.epochs,
+            operations=findings.operations,
         )
-        if found.faults:
-            named = {"seed": game.seed, "profile": game.profile, "scene": game.scene}
-            self.faults.append({**named, "faults": sorted(set(found.faults))})
+        if findings.faults:
+            scenario = {"seed": game.seed, "profile": game.profile, "scene": game.scene}
+            self.faults.append({**scenario, "faults": sorted(set(findings.faults))})
 
     def data(self) -> dict[str, Any]:
         """Return the results of all simulated counts as plain data."""
@@ -61,7 +65,7 @@ class Tally:
         }
 
 
-def _arguments(words: Sequence[str] | None) -> argparse.Namespace:
+def _parse_arguments(argv: Sequence[str] | None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.simulation.count", description=__doc__)
     parser.add_argument("--counts", type=int, default=100_000, help="how many counts to simulate (100000)")
     parser.add_argument("--seed", type=int, default=0, help="the first seed (0)")
@@ -73,10 +77,10 @@ def _arguments(words: Sequence[str] | None) -> argparse.Namespace:
     parser.add_argument("--processes", type=int, default=2, help="how many processes (2)")
     parser.add_argument("--record", type=Path, help="write the result so far to this file, again and again")
     parser.add_argument("--json", action="store_true", help="print the result as JSON")
-    return parser.parse_args(words)
+    return parser.parse_args(argv)
 
 
-def _games(options: argparse.Namespace) -> Iterator[Game]:
+def _generate_games(options: argparse.Namespace) -> Iterator[Game]:
     seeds = count(options.seed) if options.only is None else iter([options.only])
     for seed in seeds:
         game = Game.drawn(seed, options.profile, options.scene, options.bug, secret=options.secret)
@@ -84,33 +88,33 @@ def _games(options: argparse.Namespace) -> Iterator[Game]:
             yield game
 
 
-def _progress(tally: Tally, wanted: int) -> None:
+def _show_progress(tally: Tally, wanted: int) -> None:
     if sys.stderr.isatty():
         done = tally.counts.total()
         rate = done / (time.monotonic() - tally.begun)
-        left = max(0, wanted - done) / rate / 60 if rate else 0
-        line = f"{done} of {wanted} counts, {rate:.1f} a second, {len(tally.faults)} found, {left:.0f} min left"
+        minutes_left = max(0, wanted - done) / rate / 60 if rate else 0
+        line = f"{done} of {wanted} counts, {rate:.1f} a second, {len(tally.faults)} found, {minutes_left:.0f} min left"
         sys.stderr.write(f"\r\033[K{line}")
         sys.stderr.flush()
 
 
 def _simulate(options: argparse.Namespace, tally: Tally) -> None:
-    games = _games(options)
+    games = _generate_games(options)
     with get_context("spawn").Pool(options.processes, prepare) as pool:
         while tally.counts.total() < options.counts:
             batch = list(islice(games, _BATCH * options.processes * 8))
             if not batch:
                 return
-            for game, found in pool.imap_unordered(played, batch, _BATCH):
-                tally.add(game, found)
-                _progress(tally, options.counts)
+            for game, findings in pool.imap_unordered(played, batch, _BATCH):
+                tally.add(game, findings)
+                _show_progress(tally, options.counts)
             if options.record is not None:
                 options.record.write_text(json.dumps(tally.data(), indent=2) + "\n")
 
 
-def main(words: Sequence[str] | None = None) -> int:
+def main(argv: Sequence[str] | None = None) -> int:
     """Run the simulated counts, and print the results; return the exit code."""
-    options, tally = _arguments(words), Tally()
+    options, tally = _parse_arguments(argv), Tally()
     with suppress(KeyboardInterrupt):  # print the results so far in any case
         _simulate(options, tally)
     if sys.stderr.isatty():

@@ -30,39 +30,40 @@ VOTING: Final = 60 * SECOND
 
 
 class Duel:
-    """One ballot whose tellers face an adversary that controls the network. crashes: whether it can make honest tellers
-    crash.
+    """One ballot whose tellers face an adversary that controls the network.
+
+    crashes: whether the adversary can make honest tellers crash.
     """
 
     def __init__(self, setting: Setting, chance: Random, *, crashes: bool = False) -> None:
         self.setting, self.chance, self.crashes = setting, chance, crashes
         self.clocks = dict.fromkeys([teller.name for teller in setting.tellers] + ["all"], setting.begins)
-        self.pool = self._node("all", None)
+        self.pool = self._create_node("all", None)
         self.envelopes: dict[bytes, Envelope] = {e.operation.id: e for e in setting.said}
-        opening = self._opening()
+        opening = self._draft_opening()
         self.id = opening.operation.id
-        # The adversary chooses whom it speaks for: best whose turn to propose comes second.
+        # The adversary chooses which tellers it controls. It usually starts with the second one to propose.
         order, first = order_proposers(sha256(self.id + bytes(8)).digest(), [teller.key for teller in setting.tellers])
         turn = chance.choice((0, 1, 1, 1))
-        false = {order[(first + turn + place) % len(order)] for place in range(setting.profile.f)}
-        nodes = [self._node(teller.name, teller.seed) for teller in setting.tellers]
-        self.liars = [node for node in nodes if node.key in false]
-        self.honest = [node for node in nodes if node.key not in false]
+        liar_keys = {order[(first + turn + offset) % len(order)] for offset in range(setting.profile.f)}
+        nodes = [self._create_node(teller.name, teller.seed) for teller in setting.tellers]
+        self.liars = [node for node in nodes if node.key in liar_keys]
+        self.honest = [node for node in nodes if node.key not in liar_keys]
         self.told: set[tuple[Any, ...]] = set()
         self.fresh: list[bytes] = []
-        """Operations written since the closes, which the adversary delivers as it likes."""
+        """Operations written since the tellers closed the ballot, which the adversary delivers as it likes."""
         self.side: list[Node] = []
-        """While the network is cut, these nodes hear each other, and so do all the others."""
-        self._move_cut()
-        self._spread(opening)
+        """The honest nodes on one side of the network partition. All other nodes are on the other side."""
+        self._move_partition()
+        self._broadcast(opening)
         self._prepare()
 
-    def _node(self, name: str, seed: bytes | None) -> Node:
+    def _create_node(self, name: str, seed: bytes | None) -> Node:
         return Node(self.setting, name, seed, lambda: self.clocks[name])
 
-    # --- until the closes ---------------------------------------------------------------------------
+    # --- setting up a ballot ------------------------------------------------------------------------
 
-    def _opening(self) -> Envelope:
+    def _draft_opening(self) -> Envelope:
         body = {
             "epoch": self.pool.council.head.digest,
             "question": {"rule": "majority-simple/1"},
@@ -75,31 +76,31 @@ class Duel:
     def _prepare(self) -> None:
         deadline = self.setting.begins + VOTING
         for node in (*self.honest, *self.liars):
-            deed = node.next_deed()
-            assert deed is not None
-            self._spread(node.say(deed))
+            action = node.next_deed()
+            assert action is not None
+            self._broadcast(node.say(action))
         casts = []
         body: dict[str, Any]
         for member, choice in ((0, "yes"), (1, "no")):
             seed = self.setting.members[member].device_seed()
             body = {"ballot": self.id, "revision": 0, "choice": choice}
             cast = self.pool.draft(seed, "ballot.cast", body, (self.id,))
-            self._spread(cast)
+            self._broadcast(cast)
             casts.append(cast.operation.id)
         for name in self.clocks:
             self.clocks[name] = deadline
         for node in (*self.honest, *self.liars):
             node.contacts = dict.fromkeys(self.clocks, deadline)
-            deed = node.next_deed()
-            assert deed is not None
-            assert deed.kind == "teller.close"
-            self._spread(node.say(deed))
+            action = node.next_deed()
+            assert action is not None
+            assert action.kind == "teller.close"
+            self._broadcast(node.say(action))
             if node in self.liars:
                 assert node.seed is not None
-                other = node.draft(node.seed, deed.kind, deed.body, deed.needs, (encode([min(casts)]),))
+                other = node.draft(node.seed, action.kind, action.body, action.needs, (encode([min(casts)]),))
                 self._write(other)
 
-    def _spread(self, envelope: Envelope) -> None:
+    def _broadcast(self, envelope: Envelope) -> None:
         """Deliver an operation to all simulated nodes at once."""
         self.envelopes[envelope.operation.id] = envelope
         for node in (*self.honest, *self.liars, self.pool):
@@ -116,10 +117,8 @@ class Duel:
         for node in audience:
             self.tell(node, envelope.operation.id)
 
-    def _beside(self, node: Node) -> list[Node]:
-        """Return random honest nodes: most of those on the same side of the divided network as `node`, and few of the
-        others.
-        """
+    def _pick_nearby_nodes(self, node: Node) -> list[Node]:
+        """Return random honest nodes: most of those on `node`'s side of the partition, and few of the others."""
         here = node in self.side
         return [
             other for other in self.honest if self.chance.random() < (0.8 if (other in self.side) is here else 0.05)
@@ -145,7 +144,7 @@ class Duel:
     def play(self) -> None:
         """Let the adversary make `STEPS` random moves."""
         moves = (
-            [self._move_cut]
+            [self._move_partition]
             + [self._move_deliver] * 2
             + [self._move_act] * 8
             + [self._move_wait] * 4
@@ -155,24 +154,24 @@ class Duel:
             moves += [self._move_crash] * 2
         for _ in range(STEPS):
             self.chance.choice(moves)()
-        self._help_through()
+        self._complete_quorums()
 
-    def _move_cut(self) -> None:
+    def _move_partition(self) -> None:
         """Divide the simulated network in another way."""
         self.side = self.chance.sample(self.honest, self.setting.profile.q - self.setting.profile.f)
 
     def _move_deliver(self) -> None:
         if self.fresh:
             node = self.chance.choice(self.honest)
-            news = [id for id in self.fresh[-24:] if id not in node.receipts]
-            if news:
-                self.tell(node, self.chance.choice(news))
+            unseen = [id for id in self.fresh[-24:] if id not in node.receipts]
+            if unseen:
+                self.tell(node, self.chance.choice(unseen))
 
     def _move_act(self) -> None:
         node = self.chance.choice(self.honest)
-        deed = node.next_deed()
-        if deed is not None and deed.kind in ("teller.propose", "teller.prevote", "teller.precommit"):
-            self._write(node.say(deed), self._beside(node))
+        action = node.next_deed()
+        if action is not None and action.kind in ("teller.propose", "teller.prevote", "teller.precommit"):
+            self._write(node.say(action), self._pick_nearby_nodes(node))
 
     def _move_wait(self) -> None:
         node = self.chance.choice(self.honest)
@@ -192,8 +191,8 @@ class Duel:
         ballot, instance = self.ballot, self.ballot.instances[0]
         agreement = instance.agreement
         liar = self.chance.choice(self.liars)
-        top = max((message.round for message in agreement.valid.values()), default=0)
-        round = self.chance.choice((max(0, top - 1), top, top, top + 1))
+        last_round = max((message.round for message in agreement.valid.values()), default=0)
+        round = self.chance.choice((max(0, last_round - 1), last_round, last_round, last_round + 1))
         before = agreement.quorum(agreement.precommits, round - 1) if round else ()
         if round and len(before) < ballot.profile.q:
             return
@@ -212,17 +211,18 @@ class Duel:
                     self.chance.choice(sorted(i for ids in agreement.proposals[round][value].values() for i in ids)),
                 )
             elif value != NIL_VALUE:
-                return  # they help a value to a decision when it is too late for others to hear of it
-        place = (liar.name, kind, round, body.get("value"), *body.get("closes", ()))
-        if place not in self.told:
-            self.told.add(place)
-            named = tuple(dict.fromkeys((*needs, *before)))
-            self._write(self.pool.draft(liar.seed, kind, body, named, deps=named), self._audience(kind, body))
+                # Liars precommit to a value only at the end, when it is too late for others to learn of it.
+                return
+        key = (liar.name, kind, round, body.get("value"), *body.get("closes", ()))
+        if key not in self.told:
+            self.told.add(key)
+            references = tuple(dict.fromkeys((*needs, *before)))
+            self._write(
+                self.pool.draft(liar.seed, kind, body, references, deps=references), self._select_audience(kind, body)
+            )
 
-    def _help_through(self) -> None:
-        """Let the lying tellers add their final votes (precommits) for every value that is decided with them, which no
-        one can prevent.
-        """
+    def _complete_quorums(self) -> None:
+        """Let the lying tellers precommit to every value that reaches a quorum with them, which nothing can prevent."""
         agreement, liars = self.ballot.instances[0].agreement, {node.key for node in self.liars}
         for round, votes in sorted(agreement.precommits.items()):
             for value, voters in sorted(votes.items()):
@@ -231,21 +231,20 @@ class Duel:
                         self._precommit(node, round, value)
 
     def _precommit(self, liar: Node, round: int, value: bytes) -> None:
-        """Let a lying teller sign a final vote (precommit) for a value that a quorum has supported, without sending
-        that to anyone.
-        """
+        """Let a lying teller sign a precommit for a value that a quorum has prevoted, without sending it."""
         ballot, instance = self.ballot, self.ballot.instances[0]
         agreement = instance.agreement
         assert liar.seed is not None
         signature = sign(liar.seed, DECISION_DOMAIN, decision_message(ballot.record(instance, value), round))
         body = {"of": self.id, "instance": 0, "round": round, "value": value, "signature": signature}
         before = agreement.quorum(agreement.precommits, round - 1) if round else ()
-        named = {min(instance.closes), *agreement.quorum(agreement.prevotes, round, value), *before}
-        self._write(self.pool.draft(liar.seed, "teller.precommit", body, sorted(named), deps=sorted(named)))
+        references = {min(instance.closes), *agreement.quorum(agreement.prevotes, round, value), *before}
+        self._write(self.pool.draft(liar.seed, "teller.precommit", body, sorted(references), deps=sorted(references)))
 
-    def _audience(self, kind: str, body: dict[str, Any]) -> list[Node]:
-        """Return the honest nodes to which a lying teller sends a message. A first vote (prevote) for a value only goes
-        to one side of the divided network.
+    def _select_audience(self, kind: str, body: dict[str, Any]) -> list[Node]:
+        """Return the honest nodes to which a lying teller sends a message.
+
+        A prevote for a value only goes to one side of the partition.
         """
         if kind == "teller.prevote" and body["value"] != NIL_VALUE:
             return [node for node in self.honest if node in self.side]
@@ -272,17 +271,16 @@ class Duel:
                 closes = sorted(self.chance.choice(ids) for ids in by_teller.values())
         return -1, closes, tuple(closes)
 
-    # --- the question -------------------------------------------------------------------------------
+    # --- the result ---------------------------------------------------------------------------------
 
     def winners(self) -> set[bytes]:
-        """Return the values that were decided: by a quorum of precommits in one round, or according to an honest
-        teller.
+        """Return the values decided by a quorum of precommits in one round, or according to an honest teller.
 
         If there are two, the protocol has failed.
         """
-        out = decisions(self.ballot.instances[0].agreement)
+        values = decisions(self.ballot.instances[0].agreement)
         for node in self.honest:
             decided = node.council.box.ballots[self.id].instances[0].agreement.decided
             if decided is not None:
-                out.add(decided[1])
-        return out
+                values.add(decided[1])
+        return values

@@ -1,6 +1,4 @@
-"""The council of the simulated counts: five members, and tellers of one profile, which says how many may be absent or
-lie.
-"""
+"""The council of the simulated counts: five members, and tellers whose profile says how many may be absent or lie."""
 
 from dataclasses import dataclass
 from functools import cache
@@ -52,13 +50,13 @@ class Setting:
 
 @cache
 def setting(profile: str, *, secret: bool = False) -> Setting:
-    """Return the council of the simulated counts with this group of tellers, such as `3-absence` for three of whom one
-    may be absent.
+    """Return the council of the simulated counts.
 
+    profile: the teller profile, such as `3-absence` for three tellers of which one may be absent.
     secret: whether its votes are secret.
     """
     n = TELLER_PROFILES[profile].n
-    tellers = tuple(Teller(f"t{place}") for place in range(n))
+    tellers = tuple(Teller(f"t{index}") for index in range(n))
     durations = {"notice": 0, "discussion": 0, "grace": GRACE // SECOND}
     durations |= {"extension": EXTENSION // SECOND, "extensions": EXTENSIONS}
     charter = small_charter(
@@ -87,12 +85,12 @@ def setting(profile: str, *, secret: bool = False) -> Setting:
     keys: dict[bytes, dict[bytes, int]] = {}
     for teller in tellers if secret else ():
         for _ in range(KEYS):
-            x, published = create_ballot_key(
+            private_key, published = create_ballot_key(
                 world.council.id + teller.key, Random(f"{teller.name} {len(world.said)}").randrange
             )
             body = {"key": published[:32], "proof": published[32:]}
             world.insert(world.draft(teller.seed, "teller.key", body))
-            keys.setdefault(teller.key, {})[published[:32]] = x
+            keys.setdefault(teller.key, {})[published[:32]] = private_key
     return Setting(
         profile,
         TELLER_PROFILES[profile],

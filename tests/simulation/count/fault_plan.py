@@ -126,7 +126,9 @@ class Plan:
         plan._draw_outages(setting, names, honest, chance)
         for _ in range(chance.choice((0, 0, 1, 2, 4))):
             begin = chance.randint(0, 25 * MINUTE)
-            plan.cuts.append(Cut(begin, begin + chance.randint(20, 1500) * SECOND, _half([*names, "hall"], chance)))
+            plan.cuts.append(
+                Cut(begin, begin + chance.randint(20, 1500) * SECOND, _draw_half([*names, "hall"], chance))
+            )
         if chance.random() < 0.05 and len(honest) > setting.profile.q:
             plan.astray = frozenset(chance.sample(honest, 1))
             plan.skews |= dict.fromkeys(plan.astray, chance.choice((-1, 1)) * 5 * MINUTE)
@@ -146,7 +148,7 @@ class Plan:
         f = setting.profile.f
         for name in chance.sample(names, chance.randint(0, f) if chance.random() < 0.3 else f):
             self.liars[name] = chance.choice(LIES)
-            self.halves[name] = _half([*names, "hall"], chance)
+            self.halves[name] = _draw_half([*names, "hall"], chance)
 
     def _draw_outages(self, setting: Setting, names: list[str], honest: list[str], chance: Random) -> None:
         gone: list[str] = []
@@ -161,26 +163,26 @@ class Plan:
                 begin = chance.randint(0, 20 * MINUTE)
                 end = begin + int(1000 * 10 ** chance.uniform(1, 4))
                 how: How = "asleep" if chance.random() < 0.3 else "crashed"
-                # A teller that forgot what it said counts as one of those that may be wrong.
+                # A teller that has lost its own messages counts towards the limit of faulty tellers.
                 if len(self.liars) + len(self.restored) < max(1, setting.profile.f) and chance.random() < 0.5:
                     how = "restored"
                 self.outages.append(Outage(name, begin, end, how))
 
     def _draw_attack(self, names: list[str], honest: list[str], chance: Random) -> None:
-        """Draw lying tellers with two copies each, and network cuts that mostly separate the nodes that each copy talks
-        to.
+        """Draw liars, mostly with two copies each, and partitions that mostly separate the peers of the two copies.
 
-        names: all nodes. honest: the nodes of honest tellers.
+        names: the names of all tellers.
+        honest: the names of the honest tellers.
         """
-        line = _half([*names, "hall"], chance)
+        side = _draw_half([*names, "hall"], chance)
         for name in self.liars:
             self.liars[name] = chance.choice(("yes", "chaos", "twins", "twins", "twins"))
-            self.halves[name] = line if chance.random() < 0.8 else _half([*names, "hall"], chance)
+            self.halves[name] = side if chance.random() < 0.8 else _draw_half([*names, "hall"], chance)
         self.loss, self.delay = chance.choice((0, 0.3)), chance.uniform(200, 10_000)
         begin = DEADLINE - 50 * SECOND
         for _ in range(chance.randint(1, 7)):
             end = begin + chance.randint(20, 200) * SECOND
-            self.cuts.append(Cut(begin, end, line if chance.random() < 0.6 else _half([*names, "hall"], chance)))
+            self.cuts.append(Cut(begin, end, side if chance.random() < 0.6 else _draw_half([*names, "hall"], chance)))
             begin = end + chance.randint(0, 60) * SECOND
 
     def _draw_torn(self, chance: Random) -> None:
@@ -191,5 +193,5 @@ class Plan:
         self.skews = {}
 
 
-def _half(names: list[str], chance: Random) -> frozenset[str]:
+def _draw_half(names: list[str], chance: Random) -> frozenset[str]:
     return frozenset(name for name in names if chance.random() < 0.5)

@@ -44,37 +44,37 @@ class Findings:
 
 def examine(simulation: Simulation) -> Findings:
     """Deliver all operations to all nodes of a finished simulation, and check the conditions. Call this only once."""
-    found = Findings(operations=len(simulation.said))
+    findings = Findings(operations=len(simulation.said))
     present = {node.name for node in simulation.all if node.honest and node.up}
-    _growth(simulation, found)
-    before = {node.name: _certified(simulation, node) for node in simulation.all}
+    _check_log_growth(simulation, findings)
+    before = {node.name: _find_certified_ballots(simulation, node) for node in simulation.all}
     simulation.gather()
     honest = [node for node in simulation.all if node.honest]
     for node in simulation.all:
-        found.faults += node.faults if node.honest else []
+        findings.faults += node.faults if node.honest else []
     witness = simulation.hall
     digests = {node.council.digest() for node in honest}
     if len(digests) > 1:
-        found.faults.append(f"{len(honest)} nodes that heard the same ended in {len(digests)} states")
+        findings.faults.append(f"{len(honest)} nodes that heard the same ended in {len(digests)} states")
     for node in honest:
-        if _without_effect(node) != _without_effect(witness):
-            found.faults.append(f"{node.name} and the hall disagree on what has an effect")
+        if _find_ineffective_operations(node) != _find_ineffective_operations(witness):
+            findings.faults.append(f"{node.name} and the hall disagree on what has an effect")
         if node.teller is not None and node.teller.stuck:
-            found.faults.append(f"{node.name} is stuck: {node.teller.stuck}")
-    found.epochs = witness.council.head.number - 1
+            findings.faults.append(f"{node.name} is stuck: {node.teller.stuck}")
+    findings.epochs = witness.council.head.number - 1
     for ballot in simulation.ballots:
-        _ballot(simulation, witness, honest, witness.council.box.ballots[ballot], found)
-    _liveness(simulation, witness, present, before, found)
-    _proposals(simulation, witness, found)
-    return found
+        _check_ballot(simulation, witness, honest, witness.council.box.ballots[ballot], findings)
+    _check_liveness(simulation, witness, present, before, findings)
+    _check_proposals(simulation, witness, findings)
+    return findings
 
 
-def _certified(simulation: Simulation, node: Node) -> set[bytes]:
+def _find_certified_ballots(simulation: Simulation, node: Node) -> set[bytes]:
     ballots = node.council.box.ballots
     return {id for id in simulation.ballots if id in ballots and ballots[id].certificates}
 
 
-def _without_effect(node: Node) -> set[bytes]:
+def _find_ineffective_operations(node: Node) -> set[bytes]:
     """Return the operations in a node's log that have no effect.
 
     Nodes may not have examined those that the log does not keep.
@@ -83,22 +83,22 @@ def _without_effect(node: Node) -> set[bytes]:
     return {id for id in node.council.without_effect if dag.is_kept(dag.rows[id])}
 
 
-def _growth(simulation: Simulation, found: Findings) -> None:
-    """Check that tellers stop writing operations if too many of the others never return. found: collects the
-    violations.
-    """
+def _check_log_growth(simulation: Simulation, findings: Findings) -> None:
+    """Check that tellers stop writing operations if too many of the others never return."""
     if simulation.plan.scene != "stall":
         return
     quiet = simulation.setting.begins + simulation.plan.calm + 2 * HOUR
     late = Counter(name for when, name, _ in simulation.written if when > quiet)
     if late:
-        found.faults.append(f"tellers went on writing without a quorum: {dict(late)}")
+        findings.faults.append(f"tellers went on writing without a quorum: {dict(late)}")
 
 
-def _ballot(simulation: Simulation, witness: Node, honest: list[Node], ballot: Ballot, found: Findings) -> None:
+def _check_ballot(
+    simulation: Simulation, witness: Node, honest: list[Node], ballot: Ballot, findings: Findings
+) -> None:
     if not ballot.accepted():
         return
-    found.counts += 1
+    findings.counts += 1
     records: dict[int, set[bytes]] = {}
     for node in honest:
         own = node.council.box.ballots[ballot.id]
@@ -107,26 +107,26 @@ def _ballot(simulation: Simulation, witness: Node, honest: list[Node], ballot: B
         for instance in own.instances:
             if instance.agreement.decided is not None and not own.sealed(instance, instance.agreement.decided[1]):
                 records.setdefault(instance.number, set()).add(own.record(instance, instance.agreement.decided[1]))
-    for number, said in sorted(records.items()):
-        if len(said) > 1:
-            found.faults.append(f"instance {number} has {len(said)} outcomes")
+    for number, outcomes in sorted(records.items()):
+        if len(outcomes) > 1:
+            findings.faults.append(f"instance {number} has {len(outcomes)} outcomes")
     for instance in ballot.instances:
-        _instance(simulation, ballot, instance, found)
+        _check_instance(simulation, ballot, instance, findings)
     if ballot.secret:
-        _secret(simulation, honest, ballot, found)
+        _check_secret_ballot(simulation, honest, ballot, findings)
     last = ballot.instances[-1].agreement.decided
     if last is not None:
-        found.decided += 1
-        found.outcomes[decode(ballot.record(ballot.instances[-1], last[1]), MAX_PARTS)["outcome"]] += 1
-        found.rounds = max(found.rounds, last[0])
+        findings.decided += 1
+        findings.outcomes[decode(ballot.record(ballot.instances[-1], last[1]), MAX_PARTS)["outcome"]] += 1
+        findings.rounds = max(findings.rounds, last[0])
 
 
-def _instance(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, found: Findings) -> None:
+def _check_instance(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, findings: Findings) -> None:
     agreement = instance.agreement
     winners = decisions(agreement)
     if len(winners) > 1:
-        found.faults.append(f"instance {instance.number}: {len(winners)} values have a quorum of precommits")
-    _mixed(simulation, ballot, instance, found)
+        findings.faults.append(f"instance {instance.number}: {len(winners)} values have a quorum of precommits")
+    _check_mixed_rounds(simulation, ballot, instance, findings)
     if agreement.decided is None:
         return
     value = agreement.decided[1]
@@ -142,7 +142,7 @@ def _instance(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, fo
         # The close of a secret ballot also lists casts that came too late.
         listed_all = simulation.plan.hidden or ballot.secret
         if not listed_all and not instance.closes[id].casts <= close.casts:
-            found.faults.append("an honest close lists casts that came too late")
+            findings.faults.append("an honest close lists casts that came too late")
     if isinstance(outcome, ExtendedBallot):
         return
     attending = [close.casts for close in closes.values() if close.attended]
@@ -152,31 +152,27 @@ def _instance(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, fo
         revoked = {(body.membership, body.device) for body in simulation.hall.council.box.revocations.values()}
         due = {id for id in on_time if (ballot.casts[id].voter, ballot.casts[id].device) not in revoked}
         if due - outcome.casts:
-            found.faults.append("a cast that every honest attending teller had on time is not counted")
+            findings.faults.append("a cast that every honest attending teller had on time is not counted")
         if listed and not frozenset[bytes].intersection(*listed) <= outcome.casts:
-            found.faults.append("a cast that every honest attending teller lists is not counted")
+            findings.faults.append("a cast that every honest attending teller lists is not counted")
         if not ballot.secret and outcome.casts - frozenset[bytes]().union(*(close.casts for close in closes.values())):
-            found.faults.append("a cast is counted that no honest teller had on time")
+            findings.faults.append("a cast is counted that no honest teller had on time")
 
 
-def _secret(simulation: Simulation, honest: list[Node], ballot: Ballot, found: Findings) -> None:
-    """Check that no honest teller decrypts two lists of votes of one ballot, and that the decrypted votes are those
-    that were cast.
-
-    found: collects the violations.
-    """
+def _check_secret_ballot(simulation: Simulation, honest: list[Node], ballot: Ballot, findings: Findings) -> None:
+    """Check that no honest teller decrypts two lists of votes of a ballot, and that the decrypted votes were cast."""
     for node in honest:
         if len(node.opened.get(ballot.id, ())) > 1:
-            found.faults.append(f"{node.name} opened two values of one secret ballot")
+            findings.faults.append(f"{node.name} opened two values of one secret ballot")
     for _, certified in sorted(ballot.certified.items()):
         choices = ballot.choices(certified)
         if choices is None:
             continue
-        found.opened += 1
+        findings.opened += 1
         record = decode(certified.record, MAX_PARTS)
         casts = ballot.counted(ballot.instances[record["instance"]], record["value"])
         if sorted(choices) != sorted(simulation.choices[cast.id] for cast in casts):
-            found.faults.append("the opened votes are not those that were sealed")
+            findings.faults.append("the opened votes are not those that were sealed")
 
 
 def decisions(agreement: Agreement) -> set[bytes]:
@@ -189,12 +185,8 @@ def decisions(agreement: Agreement) -> set[bytes]:
     }
 
 
-def _mixed(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, found: Findings) -> None:
-    """Check that the tellers' signatures for the same result from different rounds do not make a valid certificate
-    together.
-
-    found: collects the violations.
-    """
+def _check_mixed_rounds(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, findings: Findings) -> None:
+    """Check that signatures for the same result from different rounds do not add up to a valid certificate."""
     by_value: dict[bytes, dict[bytes, tuple[int, bytes]]] = {}
     for round, votes in sorted(instance.agreement.precommits.items()):
         for value, voters in votes.items():
@@ -210,23 +202,23 @@ def _mixed(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, found
             signatures = VerifiedDecision(b"", ballot.record(instance, value), round, tuple(pairs))
             certificate = build_certificate(ballot, signatures, simulation.said.__getitem__, casts=False)
             if examine_certificate(certificate).refusal is None:
-                found.faults.append("signatures of mixed rounds pass for a certificate")
+                findings.faults.append("signatures of mixed rounds pass for a certificate")
 
 
-def _liveness(
-    simulation: Simulation, witness: Node, present: set[str], before: dict[str, set[bytes]], found: Findings
+def _check_liveness(
+    simulation: Simulation, witness: Node, present: set[str], before: dict[str, set[bytes]], findings: Findings
 ) -> None:
     """Check that a ballot has a result if a quorum of honest tellers agreed to count it and was online in the end.
 
-    witness: a node that has received all operations. present: the names of the nodes that were running at the end.
-    before: for each node, the ballots that it knew as decided before all operations were delivered. found: collects the
-    violations.
+    witness: a node that has received all operations.
+    present: the names of the nodes that were running at the end.
+    before: for each node, the ballots that it knew as decided before all operations were delivered.
     """
     gone = simulation.plan.gone
-    able = {
+    available = {
         node.key for node in simulation.tellers() if not (node.astray or node.heard is not None or node.name in gone)
     }
-    for place, id in enumerate(simulation.ballots):
+    for index, id in enumerate(simulation.ballots):
         ballot = witness.council.box.ballots[id]
         accepting = {teller for teller, _ in ballot.accepts.values()}
         if ballot.secret:
@@ -234,22 +226,18 @@ def _liveness(
             accepting -= {Teller(name).key for name in simulation.plan.restored}
             if any(len(decisions(instance.agreement)) > 1 for instance in ballot.instances):
                 continue
-        if not ballot.accepted() or len(accepting & able) < ballot.profile.q:
+        if not ballot.accepted() or len(accepting & available) < ballot.profile.q:
             continue
-        found.owed += 1
+        findings.owed += 1
         undecided = [name for name in present if id not in before[name]]
         if undecided:
-            found.faults.append(f"ballot {place} stays undecided for {', '.join(sorted(undecided))}")
+            findings.faults.append(f"ballot {index} stays undecided for {', '.join(sorted(undecided))}")
         elif id not in witness.council.head.decided:
-            found.faults.append(f"no epoch took in ballot {place}")
+            findings.faults.append(f"no epoch took in ballot {index}")
 
 
-def _proposals(simulation: Simulation, witness: Node, found: Findings) -> None:
-    """Check that new proposals of honest tellers include every message by which the proposer knew that a teller had
-    closed the ballot.
-
-    found: collects the violations.
-    """
+def _check_proposals(simulation: Simulation, witness: Node, findings: Findings) -> None:
+    """Check that an honest teller's new proposal includes every teller that it knew to have closed the ballot."""
     dag = witness.council.dag
     keys = {node.key for node in simulation.tellers()}
     for id in simulation.ballots:
@@ -260,4 +248,4 @@ def _proposals(simulation: Simulation, witness: Node, found: Findings) -> None:
                 named = {close.teller for close in instance.closes_of(message.value)}
                 for close in instance.closes.values():
                     if close.teller not in named and dag.past_holds([dag.rows[message.id]], [dag.rows[close.id]]):
-                        found.faults.append("an honest proposal leaves out a teller whose close it knew")
+                        findings.faults.append("an honest proposal leaves out a teller whose close it knew")

@@ -100,7 +100,7 @@ class Node:
         assert self.seed is not None
         return derive_public_key(self.seed)
 
-    # --- life ---------------------------------------------------------------------------------------
+    # --- lifecycle ----------------------------------------------------------------------------------
 
     def start(self) -> None:
         """Start the node: build the council and the teller from the log on disk."""
@@ -162,11 +162,11 @@ class Node:
         since = self.clock - CONTACT
         return sum(1 for at in self.contacts.values() if at > since)
 
-    # --- hearing ------------------------------------------------------------------------------------
+    # --- receiving ----------------------------------------------------------------------------------
 
     def hear(self, envelope: Envelope) -> bool:
         """Insert an operation, and those that waited for it; return whether any of them was new."""
-        todo, news = [envelope], False
+        todo, is_new = [envelope], False
         while todo:
             envelope = todo.pop()
             outcome = self.council.insert(envelope)
@@ -175,14 +175,14 @@ class Node:
                 if envelope not in waiting:
                     waiting.append(envelope)
             elif isinstance(outcome, InsertedOperation):
-                news = True
+                is_new = True
                 self._keep(envelope)
                 todo += self.waiting.pop(envelope.operation.id, ())
             elif isinstance(outcome, RivalEpoch):
                 self.faults.append(f"{self.name} saw a rival of epoch {outcome.number}")
             else:
                 assert isinstance(outcome, KnownOperation | RefusedOperation), outcome
-        return news
+        return is_new
 
     def holds(self, operation: bytes) -> bool:
         """Return whether the node has an operation, even if that still waits for missing ones."""
@@ -193,7 +193,7 @@ class Node:
         self.log.append((envelope, self.clock))
         self.receipts[envelope.operation.id] = self.clock
 
-    # --- speaking -----------------------------------------------------------------------------------
+    # --- writing ------------------------------------------------------------------------------------
 
     def draft(
         self,
@@ -205,10 +205,11 @@ class Node:
         deps: Sequence[bytes] | None = None,
         text: str = "",
     ) -> Envelope:
-        """Return an operation signed with the seed `author`, which builds on the node's latest operations or only on
-        `deps`.
+        """Return a signed operation that builds on the node's latest operations, or only on `deps`.
 
-        needs: the operations to which it refers. parts, text: its attachments.
+        author: the seed of the signing key.
+        needs: the operations to which it refers.
+        parts, text: its attachments.
         """
         council = self.council
         if deps is None:
@@ -240,21 +241,21 @@ class Node:
             self._note(deed, envelope, outcome)
         return envelope
 
-    def _note(self, deed: TellerAction, envelope: Envelope, outcome: object) -> None:
+    def _note(self, action: TellerAction, envelope: Envelope, outcome: object) -> None:
         refusal: Refusal | None = self.council.without_effect.get(envelope.operation.id)
         if not isinstance(outcome, InsertedOperation) or refusal is not None:
-            self.faults.append(f"{self.name} said {deed.kind} without effect: {refusal or outcome}")
-        if deed.kind == "teller.unseal":
-            self.opened.setdefault(deed.body["ballot"], set()).add(deed.body["value"])
-        if deed.kind == "teller.close":
-            ballot = self.council.box.ballots[deed.body["ballot"]]
-            instance = ballot.instances[deed.body["instance"]]
+            self.faults.append(f"{self.name} said {action.kind} without effect: {refusal or outcome}")
+        if action.kind == "teller.unseal":
+            self.opened.setdefault(action.body["ballot"], set()).add(action.body["value"])
+        if action.kind == "teller.close":
+            ballot = self.council.box.ballots[action.body["ballot"]]
+            instance = ballot.instances[action.body["instance"]]
             promised = {id for id in ballot.casts if self.key in ballot.seen.get(id, ())}
             casts = frozenset(id for id in ballot.casts if self.receipts[id] < instance.deadline) | promised
             revoked = {(body.membership, body.device) for body in self.council.box.revocations.values()}
-            broken = promised - set(decode(deed.parts[0], MAX_PARTS))
-            if any((ballot.casts[id].voter, ballot.casts[id].device) not in revoked for id in broken):
+            omitted = promised - set(decode(action.parts[0], MAX_PARTS))
+            if any((ballot.casts[id].voter, ballot.casts[id].device) not in revoked for id in omitted):
                 self.faults.append(f"{self.name} left out a cast that it had confirmed")
-            met = self.in_contact() >= min(ballot.profile.f + 1, ballot.profile.n - 1)
-            attended = met and self.clock < instance.deadline + 60 * SECOND
+            has_contact = self.in_contact() >= min(ballot.profile.f + 1, ballot.profile.n - 1)
+            attended = has_contact and self.clock < instance.deadline + 60 * SECOND
             self.closes[envelope.operation.id] = Close(casts, attended)

@@ -1,6 +1,4 @@
-"""Faults that are planted in the code, each of which breaks the protocol in one way, and which the simulator must
-detect.
-"""
+"""Planted faults that the simulator must detect. Each breaks the protocol in one way."""
 
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
@@ -55,10 +53,10 @@ def forgetting() -> Iterator[None]:
 
     def careless(step: AgreementProgress) -> None:
         forgotten = known.get(step.key, set())
-        said = step.agreement.said.get(step.key, [])
-        step.agreement.said[step.key] = [message for message in said if message.id not in forgotten]
+        messages = step.agreement.said.get(step.key, [])
+        step.agreement.said[step.key] = [message for message in messages if message.id not in forgotten]
         recall(step)
-        step.agreement.said[step.key] = said
+        step.agreement.said[step.key] = messages
 
     with patch.object(Node, "start", forget), patch.object(AgreementProgress, "recall", careless):
         yield
@@ -82,14 +80,12 @@ def mixed_rounds() -> Iterator[None]:
 
 @contextmanager
 def just_enough() -> Iterator[None]:
-    """Plant a fault: a proposal which votes count includes the lists of only as many tellers as necessary, even if the
-    proposer has more.
-    """
-    best = teller_tasks_ballots.select_closes
+    """Plant a fault: a proposal includes the vote lists of only a quorum of tellers, even if the proposer has more."""
+    select_closes = teller_tasks_ballots.select_closes
 
     def few(instance: Any) -> dict[bytes, bytes]:
-        found = best(instance)
-        return {teller: found[teller] for teller in sorted(found)[: instance.agreement.outlook.q]}
+        closes = select_closes(instance)
+        return {teller: closes[teller] for teller in sorted(closes)[: instance.agreement.outlook.q]}
 
     with patch.object(teller_tasks_ballots, "select_closes", few):
         yield

@@ -78,12 +78,17 @@ class Simulation:
             other.audience = frozenset(self.nodes) - half
         self.liars[name] = Liar(node, lie, self)
 
-    # --- what is going to happen --------------------------------------------------------------------
+    # --- scheduling ---------------------------------------------------------------------------------
 
-    def at(self, time: int, what: str, whom: Any) -> None:
-        """Schedule an event. time: ms. what: the method `_on_...` that handles it. whom: its argument."""
+    def at(self, time: int, event: str, argument: Any) -> None:
+        """Schedule an event.
+
+        time: when it happens, in ms.
+        event: the suffix of the method `_on_...` that handles it.
+        argument: what is passed to that method.
+        """
         self._count += 1
-        heapq.heappush(self._events, (time, self._count, what, whom))
+        heapq.heappush(self._events, (time, self._count, event, argument))
 
     def _schedule(self) -> None:
         begin, plan = self.time, self.plan
@@ -105,11 +110,11 @@ class Simulation:
         """Handle events until everything is decided, no events are left, or `LAST` is reached."""
         begin = self.time
         while self._events:
-            self.time, _, what, whom = heapq.heappop(self._events)
+            self.time, _, event, argument = heapq.heappop(self._events)
             if self.time > begin + LAST:
                 return
-            getattr(self, f"_on_{what}")(whom)
-            if what == "meet" and (self.over() or self._meetings > MEETINGS):
+            getattr(self, f"_on_{event}")(argument)
+            if event == "meet" and (self.over() or self._meetings > MEETINGS):
                 return
         self.still = True
 
@@ -160,12 +165,12 @@ class Simulation:
         self.ballots.append(envelope.operation.id)
         self.publish(self.hall, envelope)
 
-    def _on_cast(self, what: tuple[int, int, int]) -> None:
-        member, place, copies = what
-        ballot = self.ballots[place]
-        earlier = self._casts.get((member, place))
+    def _on_cast(self, event: tuple[int, int, int]) -> None:
+        member, index, copies = event
+        ballot = self.ballots[index]
+        earlier = self._casts.get((member, index))
         revision = 0 if earlier is None else earlier[1] + 1
-        said = []
+        casts = []
         for copy in range(copies):
             choice = self.chance.choice(("yes", "yes", "no", "abstain"))
             body: dict[str, Any] = {"ballot": ballot, "revision": revision}
@@ -176,9 +181,9 @@ class Simulation:
             parts: tuple[bytes, ...] = ()
             if self.setting.keys:
                 voted = self.hall.council.box.ballots[ballot]
-                who = self.hall.council.head.persons()[self.setting.members[member].key]
+                voter = self.hall.council.head.persons()[self.setting.members[member].key]
                 body["sealed"] = 0
-                parts = (sealed(voted, who, choice, self.chance.randrange),)
+                parts = (sealed(voted, voter, choice, self.chance.randrange),)
             elif self.plan.hidden:
                 secret = salt(ballot, member, revision, copy)
                 body |= {"commitment": compute_commitment(secret, choice), "boxes": 0}
@@ -186,9 +191,9 @@ class Simulation:
             else:
                 body["choice"] = choice
             device = copy if member == 0 else 0
-            said.append(self._member(member, "ballot.cast", body, needs, parts, device))
-            self.choices[said[-1]] = choice
-        self._casts[member, place] = (said[0], revision)
+            casts.append(self._member(member, "ballot.cast", body, needs, parts, device))
+            self.choices[casts[-1]] = choice
+        self._casts[member, index] = (casts[0], revision)
 
     def _on_motion(self, _: None) -> None:
         """Let the members adopt a text, so that the tellers have to agree on the council's next state during a vote."""
@@ -220,8 +225,8 @@ class Simulation:
 
         Operations that no other node has are lost, even if they are being sent.
         """
-        mine = node.restore(self.chance)
-        for operation in mine:
+        own_lost = node.restore(self.chance)
+        for operation in own_lost:
             if not any(other.holds(operation) for other in self.all if other is not node):
                 del self.said[operation]
                 node.closes.pop(operation, None)
@@ -230,8 +235,8 @@ class Simulation:
     def _on_back(self, name: str) -> None:
         node = self.nodes[name]
         if node.up or any(
-            away.node == name and away.end is None and self.time >= self.setting.begins + away.begin
-            for away in self.plan.outages
+            outage.node == name and outage.end is None and self.time >= self.setting.begins + outage.begin
+            for outage in self.plan.outages
         ):
             return
         if node.lives:
@@ -247,20 +252,20 @@ class Simulation:
             self._stirred[node.name] = when
             self.at(when, "act", (node, node.lives))
 
-    def _on_act(self, whom: tuple[Node, int]) -> None:
-        node, life = whom
+    def _on_act(self, event: tuple[Node, int]) -> None:
+        node, life = event
         if not node.up or node.lives != life:
             return
         liar = self.liars.get(node.name.rstrip("'"))
         if liar is not None and not liar.follows:
             liar.act()
             return
-        while (deed := node.next_deed()) is not None:
+        while (action := node.next_deed()) is not None:
             if liar is not None:
-                deed = liar.twist(node, deed)
-            envelope = node.say(deed)
+                action = liar.twist(node, action)
+            envelope = node.say(action)
             if node.honest:
-                self.written.append((self.time, node.name, deed.kind))
+                self.written.append((self.time, node.name, action.kind))
             if node.honest and self.time < self.setting.begins + self.plan.calm and self._falls():
                 self.said[envelope.operation.id] = envelope
                 node.crash(self.chance)
@@ -290,13 +295,13 @@ class Simulation:
             if node is source or (audience is not None and node.name not in audience):
                 continue
             if calm or (self.chance.random() >= self.plan.loss and self.linked(source.name, node.name)):
-                late = self.chance.expovariate(1 / (500 if calm else self.plan.delay))
+                delay = self.chance.expovariate(1 / (500 if calm else self.plan.delay))
                 if not calm and self.chance.random() < self.plan.late:
-                    late = self.chance.uniform(10 * SECOND, 5 * MINUTE)
-                self.at(self.time + int(late), "hear", (node, envelope))
+                    delay = self.chance.uniform(10 * SECOND, 5 * MINUTE)
+                self.at(self.time + int(delay), "hear", (node, envelope))
 
-    def _on_hear(self, what: tuple[Node, Envelope]) -> None:
-        node, envelope = what
+    def _on_hear(self, event: tuple[Node, Envelope]) -> None:
+        node, envelope = event
         if node.up and envelope.operation.id not in self.lost and node.hear(envelope):
             self.stir(node)
 
@@ -323,19 +328,19 @@ class Simulation:
         return all(node.receipts.keys() == honest[0].receipts.keys() for node in honest)
 
     def _sync(self, a: Node, b: Node) -> None:
-        for giver, taker in ((a, b), (b, a)):
-            if giver.audience is not None and taker.name not in giver.audience:
+        for sender, receiver in ((a, b), (b, a)):
+            if sender.audience is not None and receiver.name not in sender.audience:
                 continue
-            life, done = self._pulled.get((giver.name, taker.name), (-1, 0))
-            if life != giver.lives + taker.lives:
+            life, done = self._pulled.get((sender.name, receiver.name), (-1, 0))
+            if life != sender.lives + receiver.lives:
                 done = 0
-            news = [taker.hear(e) for e, _ in giver.log[done:] if e.operation.id not in taker.receipts]
-            self._pulled[giver.name, taker.name] = (giver.lives + taker.lives, len(giver.log))
-            if taker.seed is not None and giver.seed is not None:
-                taker.contacts[giver.name] = taker.clock
-            again = taker.listen(giver.name)
-            if any(news) or again:
-                self.stir(taker)
+            inserted = [receiver.hear(e) for e, _ in sender.log[done:] if e.operation.id not in receiver.receipts]
+            self._pulled[sender.name, receiver.name] = (sender.lives + receiver.lives, len(sender.log))
+            if receiver.seed is not None and sender.seed is not None:
+                receiver.contacts[sender.name] = receiver.clock
+            recovered = receiver.listen(sender.name)
+            if any(inserted) or recovered:
+                self.stir(receiver)
 
     def gather(self) -> None:
         """Start every honest node, and deliver all operations to each of them in another order."""

@@ -55,9 +55,7 @@ class Game:
         *,
         secret: bool = False,
     ) -> "Game":
-        """Return the simulated count of votes that belongs to a seed. Arguments other than None replace what the seed
-        would choose.
-        """
+        """Draw a simulated count from a seed. Arguments other than None override what the seed would choose."""
         chance = Random(f"game {seed}")
         drawn_profile = chance.choices(list(PROFILES), list(PROFILES.values()))[0]
         drawn_scene = chance.choices(list(SCENES), list(SCENES.values()))[0]
@@ -67,17 +65,17 @@ class Game:
 def play(game: Game) -> Findings:
     """Run a simulated count, and return its results, which are the same each time."""
     chance = Random(f"{game.profile}/{game.scene}/{game.seed}")
-    place = setting(game.profile, secret=game.secret)
+    council = setting(game.profile, secret=game.secret)
     with ExitStack() as stack:
         stack.enter_context(remembered())
         if game.bug is not None:
             stack.enter_context(BUGS[game.bug]())
         if game.scene == "duel":
-            duel = Duel(place, chance, crashes=game.bug == "forgetting" or chance.random() < 0.3)
+            duel = Duel(council, chance, crashes=game.bug == "forgetting" or chance.random() < 0.3)
             duel.play()
-            return _of_duel(duel)
-        plan = Plan.drawn(place, game.scene, chance)  # type: ignore[arg-type]  # a duel is no scene of a plan
-        simulation = Simulation(place, plan, chance)
+            return _examine_duel(duel)
+        plan = Plan.drawn(council, game.scene, chance)  # type: ignore[arg-type]  # duels are handled above
+        simulation = Simulation(council, plan, chance)
         simulation.run()
         return examine(simulation)
 
@@ -93,12 +91,12 @@ def prepare() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent process prints the results so far
 
 
-def _of_duel(duel: Duel) -> Findings:
-    found = Findings(counts=1, operations=len(duel.envelopes))
+def _examine_duel(duel: Duel) -> Findings:
+    findings = Findings(counts=1, operations=len(duel.envelopes))
     winners = duel.winners()
-    found.decided = len(winners)
+    findings.decided = len(winners)
     if len(winners) > 1:
-        found.faults.append(f"{len(winners)} outcomes were had in a duel")
+        findings.faults.append(f"{len(winners)} outcomes were had in a duel")
     for node in duel.honest:
-        found.faults += node.faults
-    return found
+        findings.faults += node.faults
+    return findings

@@ -27,18 +27,18 @@ __all__ = ["remembered"]
 
 def _once(check: Callable[..., Any]) -> Callable[..., Any]:
     """Return a function that calls `check` only once for the same bytes, and then repeats its result."""
-    known: dict[str, Any] = {}
+    results: dict[str, Any] = {}
 
-    def checked(*given: Any) -> Any:
-        place = repr(given)
-        if place not in known:
+    def checked(*args: Any) -> Any:
+        key = repr(args)
+        if key not in results:
             try:
-                known[place] = check(*given)
+                results[key] = check(*args)
             except Malformed as error:
-                known[place] = error
-        if isinstance(known[place], Malformed):
-            raise known[place]
-        return known[place]
+                results[key] = error
+        if isinstance(results[key], Malformed):
+            raise results[key]
+        return results[key]
 
     return checked
 

@@ -1,6 +1,4 @@
-"""Tests with a few simulated counts of votes of each type, and with planted faults, each of which the simulator must
-find and name.
-"""
+"""Tests that simulate a few counts of each type, and check that the simulator detects each planted fault."""
 
 import json
 from collections import Counter
@@ -30,10 +28,10 @@ def test_no_count_has_two_outcomes_and_every_possible_one_is_decided(profile: st
     owed = decided = 0
     for scene, times in scenes.items():
         for seed in range(times):
-            found = play(Game(seed, profile, scene))
-            assert found.faults == [], (scene, seed)
-            outcomes += found.outcomes
-            owed, decided = owed + found.owed, decided + found.decided
+            findings = play(Game(seed, profile, scene))
+            assert findings.faults == [], (scene, seed)
+            outcomes += findings.outcomes
+            owed, decided = owed + findings.owed, decided + findings.decided
     # The scenes were difficult enough.
     assert decided > 0
     if profile != "10":
@@ -41,7 +39,7 @@ def test_no_count_has_two_outcomes_and_every_possible_one_is_decided(profile: st
         assert outcomes["decided"] > 0
 
 
-def play_in_secret(games: dict[str, tuple[str, ...]], seeds: range) -> tuple[int, int]:
+def simulate_secret_counts(games: dict[str, tuple[str, ...]], seeds: range) -> tuple[int, int]:
     """Simulate counts of secret ballots, in which no fault may be found. games: as `FEW`.
 
     Return how many ballots were decrypted, and how many had to be decided.
@@ -50,29 +48,31 @@ def play_in_secret(games: dict[str, tuple[str, ...]], seeds: range) -> tuple[int
     for profile, scenes in games.items():
         for scene in scenes:
             for seed in seeds:
-                found = play(Game(seed, profile, scene, secret=True))
-                assert found.faults == [], (profile, scene, seed)
-                opened, owed = opened + found.opened, owed + found.owed
+                findings = play(Game(seed, profile, scene, secret=True))
+                assert findings.faults == [], (profile, scene, seed)
+                opened, owed = opened + findings.opened, owed + findings.owed
     return opened, owed
 
 
 def test_secret_votes_are_opened_once_despite_missing_or_lying_tellers() -> None:
     """The decrypted votes are those that were cast, and no honest teller helps to decrypt two different lists of votes."""
-    opened, owed = play_in_secret({"1": ("any",), "3-absence": ("any",)}, range(1))
+    opened, owed = simulate_secret_counts({"1": ("any",), "3-absence": ("any",)}, range(1))
     assert opened > 0
     assert owed > 0
 
 
 @pytest.mark.exhaustive
 @pytest.mark.long
-def test_secret_votes_in_every_scene() -> None:
+def test_secret_counts_have_no_faults_in_any_scene() -> None:
     scenes = ("any", "attack", "torn", "stall")
-    opened, _ = play_in_secret({"1": ("any",), "3-absence": scenes, "3-liar": scenes[:3], "4": scenes}, range(1))
+    opened, _ = simulate_secret_counts(
+        {"1": ("any",), "3-absence": scenes, "3-liar": scenes[:3], "4": scenes}, range(1)
+    )
     assert opened > 20
 
 
 @pytest.mark.long
-def test_a_seed_plays_the_same_each_time() -> None:
+def test_same_seed_gives_same_findings() -> None:
     assert play(Game(1, "3-liar", "attack")) == play(Game(1, "3-liar", "attack"))
     assert play(Game(1, "3-liar", "attack")) != play(Game(2, "3-liar", "attack"))
 
@@ -96,9 +96,9 @@ def test_a_planted_bug_is_found(bug: str, game: tuple[str, str, int], finding: s
 
 def test_the_command_prints_its_findings(capsys: pytest.CaptureFixture[str]) -> None:
     """Run `python -m tests.simulation.count` with a planted fault and without one."""
-    words = ["--processes", "1", "--profile", "3-liar", "--scene", "duel", "--only", "54"]
-    assert main([*words, "--json"]) == 0
-    said = json.loads(capsys.readouterr().out)
-    assert (said["counts"], said["faults"]) == (1, [])
-    assert main([*words, "--bug", "small quorum"]) == 1
+    argv = ["--processes", "1", "--profile", "3-liar", "--scene", "duel", "--only", "54"]
+    assert main([*argv, "--json"]) == 0
+    report = json.loads(capsys.readouterr().out)
+    assert (report["counts"], report["faults"]) == (1, [])
+    assert main([*argv, "--bug", "small quorum"]) == 1
     assert "2 outcomes were had in a duel" in capsys.readouterr().out

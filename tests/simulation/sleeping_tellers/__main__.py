@@ -19,14 +19,14 @@ from .human_hours import week
 from .simulation import night
 
 
-def earlier(commit: str, folder: Path) -> Program:
+def load_earlier_program(commit: str, folder: Path) -> Program:
     """Load the program of an earlier commit in this process, in addition to the current one.
 
     folder: where it is extracted.
     """
-    place = program_of(commit, folder) / "protocol"
+    package_dir = program_of(commit, folder) / "protocol"
     name = f"protocol_{commit}"
-    spec = spec_from_file_location(name, place / "__init__.py", submodule_search_locations=[str(place)])
+    spec = spec_from_file_location(name, package_dir / "__init__.py", submodule_search_locations=[str(package_dir)])
     assert spec is not None
     assert spec.loader is not None
     sys.modules[name] = module = module_from_spec(spec)
@@ -41,27 +41,27 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--first", type=int, default=1, help="the first seed (1)")
     parser.add_argument("--weeks", type=int, default=0, help="how many weeks in which computers keep human hours (0)")
     parser.add_argument("--beside", help="a commit whose program some of the tellers have")
-    asked = parser.parse_args(arguments)
-    total: Counter[str] = Counter()
+    options = parser.parse_args(arguments)
+    nights: Counter[str] = Counter()
     weeks: Counter[str] = Counter()
-    failed = 0
+    exit_code = 0
     with TemporaryDirectory() as folder:
-        older = None if asked.beside is None else earlier(asked.beside, Path(folder))
-        for seed in range(asked.first, asked.first + asked.seeds):
+        older = None if options.beside is None else load_earlier_program(options.beside, Path(folder))
+        for seed in range(options.first, options.first + options.seeds):
             try:
-                total += night(seed, older=older)
+                nights += night(seed, older=older)
             except Broken as broken:
                 print(broken, file=sys.stderr, flush=True)
-                failed = 1
-    for seed in range(asked.first, asked.first + asked.weeks):
+                exit_code = 1
+    for seed in range(options.first, options.first + options.weeks):
         try:
             weeks += week(seed)
         except Broken as broken:
             print(broken, file=sys.stderr, flush=True)
-            failed = 1
-    for what, many, ends in (("nights", asked.seeds, total), ("weeks", asked.weeks, weeks)):
-        print(f"{many} {what}: {', '.join(f'{number} {end}' for end, number in ends.most_common())}")
-    return failed
+            exit_code = 1
+    for unit, count, outcomes in (("nights", options.seeds, nights), ("weeks", options.weeks, weeks)):
+        print(f"{count} {unit}: {', '.join(f'{number} {outcome}' for outcome, number in outcomes.most_common())}")
+    return exit_code
 
 
 if __name__ == "__main__":

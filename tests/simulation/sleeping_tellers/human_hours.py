@@ -1,5 +1,4 @@
-"""Simulate weeks in which the computers that count votes are on for an hour a day, for one evening a week, or never at
-night.
+"""Simulate weeks in which the tellers' computers are on for an hour a day, one evening a week, or only by day.
 
 Now and then one starts with the wrong date, which someone corrects within an hour. `week(seed)` returns the outcomes,
 and raises `Broken` if a vote has no result, or if a vote that enough computers had confirmed was not counted.
@@ -51,7 +50,7 @@ class Week:
         for name in self.names:
             self.net[name].on = False
 
-    def _hours(self, day: int) -> tuple[int, int] | None:
+    def _draw_hours(self, day: int) -> tuple[int, int] | None:
         """Return when a computer is switched on and off on a day, in ms after midnight; None if it stays off."""
         chance = self.chance
         if self.habit == "an hour a day":
@@ -62,7 +61,7 @@ class Week:
             return (begin, begin + 3 * HOUR) if day % 7 == 3 else None
         return round(chance.uniform(7.8, 8.4) * HOUR), round(chance.uniform(22, 23) * HOUR)
 
-    def _events(self) -> list[tuple[int, str, str]]:
+    def _draw_events(self) -> list[tuple[int, str, str]]:
         """Return all events in order, each as the time in ms, the name of a computer, and what happens there.
 
         It is switched on or off, its clock is corrected, or people use it.
@@ -70,7 +69,7 @@ class Week:
         events = []
         for day in range(7 * (1 + LATER)):
             for name in self.names:
-                hours = self._hours(day)
+                hours = self._draw_hours(day)
                 if hours is None:
                     continue
                 begin, end = (self.world.clock + day * DAY + at for at in hours)
@@ -81,25 +80,25 @@ class Week:
 
     def run(self) -> Counter[str]:
         """Simulate the weeks; return how often ballots had each outcome."""
-        asking = self.world.clock + 7 * DAY
-        for at, name, what in self._events():
+        last_opening = self.world.clock + 7 * DAY
+        for at, name, event in self._draw_events():
             self.net.run(max(0, at - self.net.now) / 1000)
             computer = self.net[name]
-            if what == "on":
+            if event == "on":
                 computer.ahead = self.chance.choice(WRONG) if self.chance.random() < 0.1 else 0
                 self.net.wake(name)
-            elif what == "off":
+            elif event == "off":
                 computer.on = False
-            elif what == "right":
+            elif event == "right":
                 computer.ahead = 0
             elif computer.on:
-                self._come_by(name, asks=self.net.now < asking)
+                self._use_computer(name, asks=self.net.now < last_opening)
         for name in self.names:
             self.net[name].on = True
         self.net.sync()
-        return Counter(self._check(id, said) for id, said in self.votes.items())
+        return Counter(self._check(id, casts) for id, casts in self.votes.items())
 
-    def _come_by(self, name: str, *, asks: bool) -> None:
+    def _use_computer(self, name: str, *, asks: bool) -> None:
         """Let people use a computer: some of them vote, and perhaps one opens a new ballot.
 
         name: that of the computer. asks: whether they may open one.
@@ -107,20 +106,20 @@ class Week:
         chance = self.chance
         if asks and len(self.votes) < 3 and chance.random() < 0.5:
             self.votes[self.net.ask(name, chance.choice(self.people), chance.randrange(12, 120) * 3600)] = {}
-        for id, said in self.votes.items():
+        for id, casts in self.votes.items():
             ballot = self.net[name].council.box.ballots.get(id)
-            if ballot is None:  # only another computer has it yet
+            if ballot is None:  # this computer has not received it yet
                 continue
             if ballot.accepted() and not ballot.current.closes and self.net.now < ballot.current.deadline:
-                for who in self._list_voters(said):
-                    said[who.name] = self.net.cast(name, who, id, chance.choice(("yes", "no")))
+                for who in self._list_voters(casts):
+                    casts[who.name] = self.net.cast(name, who, id, chance.choice(("yes", "no")))
 
-    def _list_voters(self, said: dict[str, bytes]) -> Iterator[Person]:
-        return (who for who in self.people if who.name not in said and self.chance.random() < 0.6)
+    def _list_voters(self, casts: dict[str, bytes]) -> Iterator[Person]:
+        return (who for who in self.people if who.name not in casts and self.chance.random() < 0.6)
 
-    # --- the end ----------------------------------------------------------------------------------
+    # --- final checks -----------------------------------------------------------------------------
 
-    def _check(self, id: bytes, said: dict[str, bytes]) -> str:
+    def _check(self, id: bytes, casts: dict[str, bytes]) -> str:
         ballot: Ballot = self.net["t0"].council.box.ballots[id]
         if ballot.refused():
             return "declined"
@@ -129,7 +128,7 @@ class Week:
         record: dict[str, Any] = read_decision(ballot.final.record)
         counted = {cast.id for cast in ballot.counted(ballot.instances[record["instance"]], record["value"])}
         enough = ballot.profile.n - ballot.profile.q + ballot.profile.f
-        for name, cast in said.items():
+        for name, cast in casts.items():
             if len(ballot.seen.get(cast, ())) > enough and cast not in counted:
                 raise Broken(
                     f"seed {self.seed}, {self.habit}: {name}'s vote was confirmed, and is lost: {record['outcome']}"

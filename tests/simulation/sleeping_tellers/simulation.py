@@ -49,12 +49,12 @@ class Night:
         self.world, people = founded(*NAMES, halls=tuple(self.halls), **terms)
         old = {f"t{n}": older for n in range(len(self.halls)) if older is not None and chance.random() < 0.5}
         self.net = Computers(self.world, "a", "b", lag=chance.choice((5, 50, 400)), older=old)
-        for one in self.net.all.values():
-            one.ahead = chance.choice((0, 0, 0, -20_000, 20_000))
+        for computer in self.net.all.values():
+            computer.ahead = chance.choice((0, 0, 0, -20_000, 20_000))
         self.ids = dict(self.world.council.head.persons())
         self.here = people
         self.guests = [Person(name) for name in ("Gil", "Hal")]
-        self.requests = [(one, self.world.request(self.world.invite(people[0]), one)) for one in self.guests]
+        self.requests = [(guest, self.world.request(self.world.invite(people[0]), guest)) for guest in self.guests]
         self.net.sync()
         for name in ("a", "b", *(f"t{n}" for n in range(len(self.halls)))):
             self.net[name].take([(e.operation.id, e.encode()) for e in self.world.said], self.net.now)
@@ -64,7 +64,7 @@ class Night:
         self.told: list[str] = []
         self.many = acts
 
-    # --- acts -------------------------------------------------------------------------------------
+    # --- actions ----------------------------------------------------------------------------------
 
     def agree(self, at: str, effect: dict[str, Any], *needs: bytes) -> None:
         self.net.agree(at, self.here, effect, *needs)
@@ -82,35 +82,35 @@ class Night:
     def cast(self, at: str) -> None:
         """Let some members who have not voted yet do so at the computer `at`, if the ballot is still open there."""
         asked = self.chance.choice(self.votes)
-        found = self.net[at].council.box.ballots.get(asked.id)
+        ballot = self.net[at].council.box.ballots.get(asked.id)
         for who in self.chance.sample(self.here, self.chance.randrange(1, len(self.here) + 1)):
-            if found is None or who.name in asked.said or self.ids[who.key] not in found.roll:
+            if ballot is None or who.name in asked.said or self.ids[who.key] not in ballot.roll:
                 continue
-            if found.accepted() and self.net.now < found.current.deadline and not found.current.closes:
+            if ballot.accepted() and self.net.now < ballot.current.deadline and not ballot.current.closes:
                 choice = self.chance.choice(("yes", "no"))
                 asked.said[who.name] = self.net.cast(at, who, asked.id, choice), choice
 
     def tellers(self, at: str) -> None:
         """Write a motion at the computer `at` to replace some or all of the tellers."""
         council = self.net[at].council
-        now = [one for one in self.halls if one.key in {teller.key for teller in council.head.tellers}]
-        many = self.chance.choice((1, 3, 3, 4))
-        stay = self.chance.sample(now, self.chance.randrange(min(len(now), many) + 1))
-        while len(stay) < many:
+        current = [one for one in self.halls if one.key in {teller.key for teller in council.head.tellers}]
+        count = self.chance.choice((1, 3, 3, 4))
+        chosen = self.chance.sample(current, self.chance.randrange(min(len(current), count) + 1))
+        while len(chosen) < count:
             self.fresh += 1
             teller = Teller(f"fresh {self.fresh}")
             if self.chance.random() < 0.3 and (
-                back := [one for one in self.halls if one not in stay and one not in now]
+                former := [one for one in self.halls if one not in chosen and one not in current]
             ):
-                teller = self.chance.choice(back)
+                teller = self.chance.choice(former)
             else:
                 self.halls.append(teller)
                 self.net.add(f"t{len(self.halls) - 1}", teller, at)
-            stay.append(teller)
-        keys = [one.keys(council.id) for one in stay]
+            chosen.append(teller)
+        keys = [one.keys(council.id) for one in chosen]
         effect = {
             "kind": "tellers",
-            "profile": PROFILES[many],
+            "profile": PROFILES[count],
             "tellers": keys,
             "replaces": council.head.tellers_digest(),
         }
@@ -149,22 +149,22 @@ class Night:
             case "t":
                 self.tellers(at)
             case "p":
-                for one in net.all.values():
-                    one.side = chance.randrange(2)
+                for computer in net.all.values():
+                    computer.side = chance.randrange(2)
             case "c":
-                for one in net.all.values():
-                    one.side = 0
+                for computer in net.all.values():
+                    computer.side = 0
                 net.sync()
 
-    # --- the night and its end --------------------------------------------------------------------
+    # --- running and final checks -----------------------------------------------------------------
 
     def run(self) -> Counter[str]:
         for _ in range(self.many):
             self.act()
             self.net.run(self.chance.choice((0, 0.02, 0.1, 0.5, 5, 40)))
-        for one in self.net.all.values():
-            one.side = 0
-        off = self._burnt()
+        for computer in self.net.all.values():
+            computer.side = 0
+        off = self._choose_lost_computer()
         for name in self.net.all:
             if name == off:
                 self.net[name].on = False
@@ -174,56 +174,65 @@ class Night:
         for _ in range(8):
             self.net.run(4 * LATER)
             self.net.sync()
-        self._alike()
-        return Counter(self._end(asked) for asked in self.votes)
+        self._check_convergence()
+        return Counter(self._check_outcome(asked) for asked in self.votes)
 
-    def _burnt(self) -> str:
-        """Return the name of a teller's computer that never returns and is not needed, since one of three or more
-        tellers may be absent. Return an empty name if there is none.
+    def _choose_lost_computer(self) -> str:
+        """Choose a teller's computer that never returns and is not needed; return its name, or an empty string.
 
-        That is also the case if some tellers have an older program: if such a teller has refused to count a ballot, it
-        does not help the others with it later.
+        One of three or more tellers may be absent. None is chosen if some tellers have an older program: once such a
+        teller has refused to count a ballot, it does not help the others with it later.
         """
         if self.older:
             return ""
-        boxes = [one.council.box.ballots for one in self.net.all.values()]
-        asked = [ballot for box in boxes for ballot in box.values()]
-        heads = [one.council.head for one in self.net.all.values()]
-        needed = {key for ballot in asked if ballot.profile.n == 1 for key in ballot.tellers}
+        boxes = [computer.council.box.ballots for computer in self.net.all.values()]
+        ballots = [ballot for box in boxes for ballot in box.values()]
+        heads = [computer.council.head for computer in self.net.all.values()]
+        needed = {key for ballot in ballots if ballot.profile.n == 1 for key in ballot.tellers}
         needed.update(head.tellers[0].key for head in heads if len(head.tellers) == 1)
-        names = [name for name, one in self.net.all.items() if one.duty and one.duty.key not in needed]
+        names = [name for name, computer in self.net.all.items() if computer.duty and computer.duty.key not in needed]
         return self.chance.choice(names) if names and self.chance.random() < 0.7 else ""
 
-    def _alike(self) -> None:
-        digests = {one.council.digest() for one in self.net.all.values() if one.on}
+    def _check_convergence(self) -> None:
+        digests = {computer.council.digest() for computer in self.net.all.values() if computer.on}
         if len(digests) != 1:
-            heads = {name: (one.council.head.number, len(one.council)) for name, one in self.net.all.items()}
+            heads = {
+                name: (computer.council.head.number, len(computer.council)) for name, computer in self.net.all.items()
+            }
             raise Broken(f"seed {self.seed}: {len(digests)} states in the end: {heads}")
 
-    def _end(self, asked: Asked) -> str:
+    def _check_outcome(self, asked: Asked) -> str:
         ballot = self.net["a"].council.box.ballots.get(asked.id)
         if ballot is None:
             return "forgotten"
         if not ballot.certified:
             if ballot.refused():
                 return "declined"
-            able = [one for one in self.net.all.values() if one.on and one.duty and one.duty.key in ballot.tellers]
-            if len({one.duty.key for one in able} & ballot.serving()) < ballot.profile.q:
+            running = [
+                computer
+                for computer in self.net.all.values()
+                if computer.on and computer.duty and computer.duty.key in ballot.tellers
+            ]
+            if len({computer.duty.key for computer in running} & ballot.serving()) < ballot.profile.q:
                 return "left"  # one teller was replaced while it was off, and another one never came back
             accepts = len({who for who, _ in ballot.accepts.values()})
             raise Broken(f"seed {self.seed}: a vote without a result: {accepts} accepted, declined {ballot.declines}")
         record = read_decision(ballot.certified[max(ballot.certified)].record)
-        self._dropped(asked, ballot, record)
+        self._check_no_vote_dropped(asked, ballot, record)
         return str(record["outcome"])
 
-    def _dropped(self, asked: Asked, ballot: Any, record: dict[str, Any]) -> None:
+    def _check_no_vote_dropped(self, asked: Asked, ballot: Any, record: dict[str, Any]) -> None:
         if record["outcome"] not in ("decided", "no quorum"):
             return
         instance, profile = ballot.instances[record["instance"]], ballot.profile
         counted = {cast.id: cast for cast in ballot.counted(instance, record["value"])}
         for name, (cast, choice) in asked.said.items():
-            here = [one for one in self.net.all.values() if one.duty and one.duty.key in ballot.tellers]
-            early = [one for one in here if one.times.get(cast, instance.deadline) < instance.deadline]
+            tellers = [
+                computer for computer in self.net.all.values() if computer.duty and computer.duty.key in ballot.tellers
+            ]
+            early = [
+                computer for computer in tellers if computer.times.get(cast, instance.deadline) < instance.deadline
+            ]
             if name not in self.gone and len(early) > profile.n - profile.q + profile.f and cast not in counted:
                 raise Broken(f"seed {self.seed}: {name}'s {choice} was dropped")
 

@@ -12,12 +12,12 @@ from .simulation import night
 
 @pytest.mark.long
 def test_no_vote_is_lost() -> None:
-    ends = sum((night(seed) for seed in range(1, 8)), Counter[str]())
-    assert ends["decided"] + ends["no quorum"] > 7  # there were enough votes that could have been lost
+    outcomes = sum((night(seed) for seed in range(1, 8)), Counter[str]())
+    assert outcomes["decided"] + outcomes["no quorum"] > 7  # there were enough votes that could have been lost
 
 
 def test_every_confirmed_vote_counts_if_computers_are_on_for_a_few_hours() -> None:
-    ends = sum((week(seed) for seed in (1, 7, 9, 19)), Counter[str]())
-    assert ends["decided"] > 7
+    outcomes = sum((week(seed) for seed in (1, 7, 9, 19)), Counter[str]())
+    assert outcomes["decided"] > 7
     with pytest.raises(Broken, match="one evening a week: Ben's vote was confirmed, and is lost: lapsed"):
         week(7, rules="folkmoot/4")

@@ -33,10 +33,10 @@ def test_formatted_amounts_are_parsed_unchanged(amount: int, unit: str) -> None:
 
 
 @given(st.integers(0, MAX_AMOUNT), UNITS)
-def test_every_language_writes_each_coin(amount: int, unit: str) -> None:
+def test_every_language_formats_all_digits_of_an_amount(amount: int, unit: str) -> None:
     for code in list_languages():
-        figures = [one for one in load_language(code).money(amount, unit) if one.isdecimal()]
-        assert "".join(figures) == f"{amount:0{(get_decimal_places(unit) or 0) + 1}}"
+        digits = [one for one in load_language(code).money(amount, unit) if one.isdecimal()]
+        assert "".join(digits) == f"{amount:0{(get_decimal_places(unit) or 0) + 1}}"
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,7 @@ def test_every_language_writes_each_coin(amount: int, unit: str) -> None:
         ("٣٠٫٥", 3050, "EUR"),
     ],
 )
-def test_as_people_type_it(typed: str, amount: int, unit: str) -> None:
+def test_common_ways_to_type_an_amount_are_parsed(typed: str, amount: int, unit: str) -> None:
     assert parse_amount(typed, "EUR") == Money(amount, unit)
 
 
@@ -78,14 +78,14 @@ def test_an_unclear_amount_is_reported(typed: str, unit: str | None, rule: str, 
     assert parse_amount(typed, unit) == UnclearAmount(rule, typed, instead)
 
 
-def test_dinars_have_a_thousand_parts_and_yen_none() -> None:
+def test_dinars_have_three_decimal_places_and_yen_none() -> None:
     assert parse_amount("1.250", "KWD") == parse_amount("1,25", "KWD") == Money(1250, "KWD")
     assert parse_amount("1250", "JPY") == parse_amount("1.250", "JPY") == Money(1250, "JPY")
 
 
-def test_money_in_each_language() -> None:
-    said = {code: load_language(code).money(125_050, "EUR") for code in ("en", "de", "fr", "tr")}
-    assert said == {"en": "€1,250.50", "de": "1.250,50\xa0€", "fr": "1\u202f250,50\xa0€", "tr": "€1.250,50"}
+def test_money_is_formatted_for_each_language() -> None:
+    formatted = {code: load_language(code).money(125_050, "EUR") for code in ("en", "de", "fr", "tr")}
+    assert formatted == {"en": "€1,250.50", "de": "1.250,50\xa0€", "fr": "1\u202f250,50\xa0€", "tr": "€1.250,50"}
     assert load_language("en").money(500, "CHF") == "CHF\xa05.00"
 
 

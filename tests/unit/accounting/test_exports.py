@@ -22,15 +22,15 @@ from .sample_book import ALL, KITCHEN, TILL, filled, item, member
 _POSTING = re.compile(r"  (\S(?:.*?\S)?)  (-?\d+(?:\.\d+)?) ([A-Z]{3})")
 
 
-def _checked(text: str) -> list[tuple[str, Fraction, str]]:
-    """Return the entries of an exported journal (a text file for accounting programs).
+def _parse_journal(text: str) -> list[tuple[str, Fraction, str]]:
+    """Return the postings of an exported journal (a text file for accounting programs).
 
-    Check that each entry balances and uses only what was declared before.
+    Check that each entry balances and uses only declared accounts.
     """
     declared = {
         line.partition("account ")[2] or line.partition(" open ")[2] for line in text.split("\n\n")[0].split("\n")
     }
-    found = []
+    all_postings = []
     for entry in text.split("\n\n")[1:]:
         head, *postings = entry.strip().split("\n")
         if not head:
@@ -41,23 +41,23 @@ def _checked(text: str) -> list[tuple[str, Fraction, str]]:
             match = _POSTING.fullmatch(line)
             assert match is not None, line
             assert match[1] in declared
-            found.append((match[1], Fraction(match[2]), match[3]))
+            all_postings.append((match[1], Fraction(match[2]), match[3]))
             sums[match[3]] += Fraction(match[2])
         assert postings
         assert not any(sums.values())
-    return found
+    return all_postings
 
 
-def _journal(items: list[NamedEntry], form: str = ".journal") -> list[tuple[str, Fraction, str]]:
-    return _checked(export_entries(form, items).decode())
+def _export_and_parse(items: list[NamedEntry], form: str = ".journal") -> list[tuple[str, Fraction, str]]:
+    return _parse_journal(export_entries(form, items).decode())
 
 
 @pytest.mark.parametrize(
     ("form", "call"),
     [(".journal", ["hledger", "check", "--strict", "ordereddates", "-f"]), (".beancount", ["bean-check"])],
 )
-def test_accountants_programs_take_the_journal(form: str, call: list[str], tmp_path: Path) -> None:
-    assert len(_journal(filled(), form)) == 2 * len(filled())
+def test_accounting_programs_accept_the_journal(form: str, call: list[str], tmp_path: Path) -> None:
+    assert len(_export_and_parse(filled(), form)) == 2 * len(filled())
     if which(call[0]) is None:
         pytest.skip(f"{call[0]} is not installed")
     file = tmp_path / f"book{form}"
@@ -71,15 +71,17 @@ def test_accountants_programs_take_the_journal(form: str, call: list[str], tmp_p
     st.text(),
     st.sampled_from([".journal", ".beancount"]),
 )
-def test_whatever_people_are_called_each_keeps_an_account(names: list[str], what: str, form: str) -> None:
+def test_each_person_gets_a_separate_account_whatever_their_name(names: list[str], what: str, form: str) -> None:
     people = [member(name, f"key {number}") for number, name in enumerate(names)]
     items = [item(number, one, ALL, number + 1, what=what) for number, one in enumerate(people)]
-    theirs = {account: -amount for account, amount, _ in _journal(items, form) if account.startswith("Liabilities")}
+    theirs = {
+        account: -amount for account, amount, _ in _export_and_parse(items, form) if account.startswith("Liabilities")
+    }
     assert sorted(theirs.values()) == [Fraction(number + 1, 100) for number in range(len(names))]
 
 
-def test_an_accountant_sees_income_and_expenses() -> None:
-    lines = _journal(
+def test_journal_separates_income_and_expenses() -> None:
+    lines = _export_and_parse(
         [
             item(1, TILL, KITCHEN, 30000, heading="insurance"),
             item(2, KITCHEN, TILL, 900, corrected_id="e1"),
@@ -91,7 +93,7 @@ def test_an_accountant_sees_income_and_expenses() -> None:
     ours = [(account, amount) for account, amount, _ in lines if not account.startswith(("Assets", "Liabilities"))]
     assert ours == [
         ("Expenses:kitchen:insurance", 300),
-        ("Expenses:kitchen:insurance", -9),  # no income: it was never spent
+        ("Expenses:kitchen:insurance", -9),  # a correction of an expense is not income
         ("Income:kitchen:contributions", -900),
         ("Equity:Ours:kitchen", -50),
         ("Income:kitchen:drinks", -7),
@@ -116,7 +118,7 @@ def test_exported_cells_have_their_types_and_no_text_is_a_formula() -> None:
     assert lines[3] == "2027-03-01,'=1+1,,Ben,member,-90,-1.50,Ana,e2"
 
 
-def test_money_has_its_own_places() -> None:
+def test_each_currency_is_exported_with_its_decimal_places() -> None:
     items = [
         item(number, member("Ana"), member("Ben"), 1200, unit) for number, unit in enumerate(("EUR", "JPY", "KWD"))
     ]
@@ -125,11 +127,11 @@ def test_money_has_its_own_places() -> None:
 
 
 @pytest.mark.parametrize("form", FORMATS)
-def test_an_empty_book_is_a_file_too(form: str) -> None:
+def test_empty_book_can_be_exported(form: str) -> None:
     assert export_entries(form, [])
 
 
-def test_the_files_name_says_what_is_written() -> None:
+def test_file_extension_selects_the_export_format() -> None:
     assert get_export_format("a/Book.XLSX") == ".xlsx"
     with pytest.raises(Refused, match=r"end in \.xlsx"):
         get_export_format("book.pdf")
@@ -146,11 +148,17 @@ def test_a_table_for_locales_with_decimal_commas_can_be_read_back() -> None:
 
 def test_entries_that_no_one_confirmed_are_marked() -> None:
     """An exported table has the column for that only if there are such entries, so all other tables stay as they were."""
-    confirmed, silent = (
+    confirmed, unconfirmed = (
         item(number, member("Ana"), member("Ben"), 600, unconfirmed=number == 1) for number in range(2)
     )
-    assert re.findall(r"2027-03-01 (!? ?)\(", export_entries(".journal", [confirmed, silent]).decode()) == ["", "! "]
-    assert re.findall(r"2027-03-01 ([!*])", export_entries(".beancount", [confirmed, silent]).decode()) == ["*", "!"]
-    rows = list(list_table_rows([confirmed, silent]))
+    assert re.findall(r"2027-03-01 (!? ?)\(", export_entries(".journal", [confirmed, unconfirmed]).decode()) == [
+        "",
+        "! ",
+    ]
+    assert re.findall(r"2027-03-01 ([!*])", export_entries(".beancount", [confirmed, unconfirmed]).decode()) == [
+        "*",
+        "!",
+    ]
+    rows = list(list_table_rows([confirmed, unconfirmed]))
     assert [row[-1] for row in rows] == ["not confirmed", "", "", "not confirmed", "not confirmed"]
     assert len(rows[0]) == 1 + len(next(list_table_rows([confirmed])))

@@ -27,10 +27,12 @@ def test_income_and_expenses_are_summed_by_heading() -> None:
 
 
 @given(st.lists(st.integers(1, 5000), min_size=1, max_size=40, unique=True), st.integers(1, 10), st.binary(max_size=8))
-def test_a_sample_is_of_the_size_asked_for_and_has_what_is_large(sizes: list[int], count: int, seed: bytes) -> None:
-    some = [item(number, KITCHEN, TILL, size) for number, size in enumerate(sizes)]
-    drawn = draw_audit_sample(some, count, seed)
+def test_audit_sample_has_the_requested_size_and_includes_large_entries(
+    sizes: list[int], count: int, seed: bytes
+) -> None:
+    entries = [item(number, KITCHEN, TILL, size) for number, size in enumerate(sizes)]
+    drawn = draw_audit_sample(entries, count, seed)
     step = max(1, sum(sizes) // count)
     assert len(drawn) <= count + sum(sizes) % count + 1
-    assert {one.id for one, size in zip(some, sizes, strict=True) if size >= step} <= {one.id for one in drawn}
-    assert drawn == draw_audit_sample(reversed(some), count, seed)
+    assert {one.id for one, size in zip(entries, sizes, strict=True) if size >= step} <= {one.id for one in drawn}
+    assert drawn == draw_audit_sample(reversed(entries), count, seed)

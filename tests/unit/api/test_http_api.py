@@ -35,7 +35,7 @@ from protocol.keys import NODE_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 from tests.homes import PASSPHRASE, PATIENCE, Home, Running, running
 
-# One node serves all of these: they stay on one worker.
+# These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("api")
 
 
@@ -48,15 +48,16 @@ def here(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
 
 @pytest.fixture(scope="module")
 def council(here: Running) -> str:
-    found = here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "a test", "--json")
-    return str(found.json["council"])
+    done = here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "a test", "--json")
+    return str(done.json["council"])
 
 
-def ask(
+def send_request(
     here: Running, method: str, path: str, body: bytes | None = None, **headers: str | None
 ) -> tuple[int, dict[str, str], bytes]:
-    """Send a request to the node's API, and return the status, the headers and the body of the answer. A header that is
-    None is left out.
+    """Send a request to the node's API, and return the status, the headers and the body of the response.
+
+    headers: additional or replaced headers. One that is None is left out.
     """
     wanted: dict[str, str | None] = {
         "host": f"127.0.0.1:{here.port}",
@@ -80,32 +81,32 @@ def ask(
         connection.close()
 
 
-def refusal(answer: tuple[int, dict[str, str], bytes]) -> tuple[int, str]:
+def parse_refusal(answer: tuple[int, dict[str, str], bytes]) -> tuple[int, str]:
     """Return the status and the rule of an error response, after checking its format."""
     status, headers, body = answer
-    said = json.loads(body)
+    error = json.loads(body)
     assert headers["content-type"] == "application/json"
-    assert set(said) == {"rule", "message"}
-    assert said["message"].endswith(".")
-    return status, said["rule"]
+    assert set(error) == {"rule", "message"}
+    assert error["message"].endswith(".")
+    return status, error["rule"]
 
 
-def test_without_the_token_nothing_is_answered(here: Running) -> None:
+def test_request_without_the_token_is_refused(here: Running) -> None:
     for wrong in (None, "", "Bearer", "Bearer x", "Basic abc", "bearer "):
-        status, headers, _ = answer = ask(here, "GET", "/v1/node", authorization=wrong)
-        assert refusal(answer) == (401, "token")
+        status, headers, _ = answer = send_request(here, "GET", "/v1/node", authorization=wrong)
+        assert parse_refusal(answer) == (401, "token")
         assert headers["www-authenticate"] == "Bearer"
         assert status == 401
-    assert ask(here, "GET", "/v1/node")[0] == 200
+    assert send_request(here, "GET", "/v1/node")[0] == 200
 
 
-def test_a_page_from_elsewhere_cannot_borrow_the_address(here: Running) -> None:
+def test_foreign_host_header_is_refused(here: Running) -> None:
     for wrong in ("evil.example", "127.0.0.1.evil.example", f"evil.example:{here.port}", "", "127.0.0.2"):
-        assert refusal(ask(here, "GET", "/v1/node", host=wrong)) == (403, "host")
-        assert refusal(ask(here, "GET", "/schema/openapi.json", host=wrong)) == (403, "host")
-    assert ask(here, "GET", "/v1/node", host=None)[0] == 400
+        assert parse_refusal(send_request(here, "GET", "/v1/node", host=wrong)) == (403, "host")
+        assert parse_refusal(send_request(here, "GET", "/schema/openapi.json", host=wrong)) == (403, "host")
+    assert send_request(here, "GET", "/v1/node", host=None)[0] == 400
     for right in ("127.0.0.1", "localhost", f"LOCALHOST:{here.port}", "[::1]", f"[::1]:{here.port}"):
-        assert ask(here, "GET", "/v1/node", host=right)[0] == 200
+        assert send_request(here, "GET", "/v1/node", host=right)[0] == 200
 
 
 def test_the_server_listens_on_loopback_only(here: Running) -> None:
@@ -123,8 +124,8 @@ def test_a_busy_port_is_reported_in_one_sentence() -> None:
     assert refused.value.rule == "port-busy"
 
 
-def test_the_schema_is_whole_and_needs_nothing_from_elsewhere(here: Running) -> None:
-    status, _, body = ask(here, "GET", "/schema/openapi.json", authorization=None)
+def test_schema_is_complete_and_self_contained(here: Running) -> None:
+    status, _, body = send_request(here, "GET", "/schema/openapi.json", authorization=None)
     assert status == 200
     schema = json.loads(body)
     assert schema["openapi"].startswith("3.")
@@ -134,14 +135,14 @@ def test_the_schema_is_whole_and_needs_nothing_from_elsewhere(here: Running) -> 
     for methods in schema["paths"].values():
         for operation in methods.values():
             assert operation.get("description"), operation
-    # Programs know them by name: two of one name would be called by where their files lie.
+    # Clients depend on schema names. If two types share a name, both get their module as a prefix.
     assert {name for name in schema["components"]["schemas"] if "_" in name} == {
         "money_PartAnswer",
         "orders_PartAnswer",
     }
-    # Some go by the titles of types instead.
+    # Some clients use the titles of types instead.
     assert all(one["title"] == name for name, one in schema["components"]["schemas"].items())
-    status, headers, page = ask(here, "GET", "/schema", authorization=None)
+    status, headers, page = send_request(here, "GET", "/schema", authorization=None)
     assert status == 200
     assert headers["content-type"].startswith("text/html")
     assert b"/v1/operations" in page
@@ -150,15 +151,15 @@ def test_the_schema_is_whole_and_needs_nothing_from_elsewhere(here: Running) -> 
 
 
 def test_schema_describes_refusals_cbor_bodies_and_events(here: Running) -> None:
-    schema = json.loads(ask(here, "GET", "/schema/openapi.json", authorization=None)[2])
+    schema = json.loads(send_request(here, "GET", "/schema/openapi.json", authorization=None)[2])
     described = {(method, path): one for path, methods in schema["paths"].items() for method, one in methods.items()}
     for one in described.values():
         assert list(one["responses"])[1:] == ["4XX", "5XX"]
         assert one["responses"]["4XX"] == one["responses"]["5XX"] == {"$ref": "#/components/responses/Refusal"}
     content = schema["components"]["responses"]["Refusal"]["content"]
     assert content == {"application/json": {"schema": {"$ref": "#/components/schemas/Refusal"}}}
-    said = schema["components"]["schemas"]["Refusal"]
-    assert set(said["properties"]) == set(said["required"]) == {"rule", "message"}
+    refusal_schema = schema["components"]["schemas"]["Refusal"]
+    assert set(refusal_schema["properties"]) == set(refusal_schema["required"]) == {"rule", "message"}
     cbor = {
         path
         for (_, path), one in described.items()
@@ -166,29 +167,31 @@ def test_schema_describes_refusals_cbor_bodies_and_events(here: Running) -> None
     }
     bodies = [body for one in described.values() for body in (one.get("requestBody", {}), *one["responses"].values())]
     contents = [content for body in bodies for content in body.get("content", {}).items()]
-    assert {sort for sort, content in contents if content.get("schema", {}).get("format") == "binary"} == {
+    assert {media_type for media_type, content in contents if content.get("schema", {}).get("format") == "binary"} == {
         "application/cbor",
         "application/cbor-seq",
         "application/octet-stream",
         "application/zip",
         "*/*",
     }
-    assert {sort for sort, content in contents if "schema" not in content} == set()
+    assert {media_type for media_type, content in contents if "schema" not in content} == set()
     council = "/v1/councils/{council}"
     operations = f"{council}/operations"
     contents_of = f"{operations}/{{operation}}/contents/{{index}}"
     assert cbor == {"/v1/operations", "/v1/trace", operations, contents_of, f"{council}/book/bank"}
     assert described["get", "/health"]["security"] == [{}]
-    told = described["get", "/v1/events"]["responses"]["200"]["content"]["text/event-stream"]["schema"]["items"][
+    variants = described["get", "/v1/events"]["responses"]["200"]["content"]["text/event-stream"]["schema"]["items"][
         "oneOf"
     ]
-    events = {one["properties"]["event"]["const"]: one["properties"]["data"]["contentSchema"]["$ref"] for one in told}
+    events = {
+        one["properties"]["event"]["const"]: one["properties"]["data"]["contentSchema"]["$ref"] for one in variants
+    }
     assert set(events) == set(EVENTS)
     assert {one.rpartition("/")[2] for one in events.values()} <= set(schema["components"]["schemas"])
 
 
 def test_every_path_of_the_api_is_documented(here: Running) -> None:
-    _, _, body = ask(here, "GET", "/schema/openapi.json")
+    _, _, body = send_request(here, "GET", "/schema/openapi.json")
     text = (Path(__file__).parents[3] / "docs" / "reference" / "api.md").read_text()
     for path, methods in json.loads(body)["paths"].items():
         for method in methods:
@@ -197,47 +200,62 @@ def test_every_path_of_the_api_is_documented(here: Running) -> None:
 
 def test_refusals_are_typed(here: Running, council: str) -> None:
     nowhere = format_operation_id(bytes(32))
-    assert refusal(ask(here, "GET", "/v1/nothing")) == (404, "unknown-path")
-    assert refusal(wrong := ask(here, "DELETE", "/v1/node")) == (405, "method")
+    assert parse_refusal(send_request(here, "GET", "/v1/nothing")) == (404, "unknown-path")
+    assert parse_refusal(wrong := send_request(here, "DELETE", "/v1/node")) == (405, "method")
     assert set(wrong[1]["allow"].split(", ")) == {"GET", "OPTIONS"}
-    assert refusal(ask(here, "GET", f"/v1/councils/{nowhere}")) == (404, "unknown-council")
-    assert refusal(ask(here, "GET", "/v1/councils/bafyshort")) == (400, "operation-text")
-    assert refusal(ask(here, "GET", f"/v1/councils/{council}/operations/{nowhere}")) == (404, "unknown-operation")
-    assert refusal(ask(here, "GET", f"/v1/councils/{council}/motions/{council}")) == (404, "unknown-motion")
-    assert refusal(ask(here, "GET", f"/v1/councils/{council}/proposals/{council}")) == (404, "unknown-proposal")
-    assert refusal(ask(here, "GET", f"/v1/councils/{council}/operations/{council}/contents/9")) == (
+    assert parse_refusal(send_request(here, "GET", f"/v1/councils/{nowhere}")) == (404, "unknown-council")
+    assert parse_refusal(send_request(here, "GET", "/v1/councils/bafyshort")) == (400, "operation-text")
+    assert parse_refusal(send_request(here, "GET", f"/v1/councils/{council}/operations/{nowhere}")) == (
+        404,
+        "unknown-operation",
+    )
+    assert parse_refusal(send_request(here, "GET", f"/v1/councils/{council}/motions/{council}")) == (
+        404,
+        "unknown-motion",
+    )
+    assert parse_refusal(send_request(here, "GET", f"/v1/councils/{council}/proposals/{council}")) == (
+        404,
+        "unknown-proposal",
+    )
+    assert parse_refusal(send_request(here, "GET", f"/v1/councils/{council}/operations/{council}/contents/9")) == (
         404,
         "unknown-content",
     )
-    assert refusal(ask(here, "GET", "/v1/resolve")) == (400, "body")
+    assert parse_refusal(send_request(here, "GET", "/v1/resolve")) == (400, "body")
     needs = msgspec.json.encode({"needs": [nowhere]})
-    assert refusal(ask(here, "POST", f"/v1/councils/{council}/draft", needs)) == (404, "unknown-operation")
-    assert refusal(ask(here, "POST", f"/v1/councils/{council}/draft", b'{"needs": 3}')) == (400, "body")
-    assert refusal(ask(here, "POST", f"/v1/councils/{council}/draft", b"{")) == (400, "body")
-    assert refusal(ask(here, "POST", f"/v1/councils/{council}/draft", b"[" * 100_000)) == (400, "body")
-    assert refusal(ask(here, "POST", "/v1/node/proofs", b'{"context": "abc"}')) == (400, "context")
-    assert refusal(silent := ask(here, "POST", "/v1/node/proofs")) == (400, "body")
+    assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", needs)) == (
+        404,
+        "unknown-operation",
+    )
+    assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", b'{"needs": 3}')) == (400, "body")
+    assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", b"{")) == (400, "body")
+    assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", b"[" * 100_000)) == (400, "body")
+    assert parse_refusal(send_request(here, "POST", "/v1/node/proofs", b'{"context": "abc"}')) == (400, "context")
+    assert parse_refusal(silent := send_request(here, "POST", "/v1/node/proofs")) == (400, "body")
     assert b"it has no body." in silent[2]
-    assert refusal(ask(here, "PUT", "/v1/petnames/ana", b'{"name": "x"}')) == (400, "person-text")
+    assert parse_refusal(send_request(here, "PUT", "/v1/petnames/ana", b'{"name": "x"}')) == (400, "person-text")
     away = f"/v1/peers/{format_node_key(bytes(32))}/away"
     for seconds in (b"1e308", b"1e18", b"0", b"-1"):
-        assert refusal(ask(here, "PUT", away, b'{"seconds": %s}' % seconds)) == (400, "body")
-    assert refusal(ask(here, "POST", "/v1/peers", b'{"address": "/ip4/1.2.3.4/tcp/1"}')) == (409, "peer")
-    assert refusal(ask(here, "DELETE", f"/v1/joining/{nowhere}")) == (404, "unknown-request")
+        assert parse_refusal(send_request(here, "PUT", away, b'{"seconds": %s}' % seconds)) == (400, "body")
+    assert parse_refusal(send_request(here, "POST", "/v1/peers", b'{"address": "/ip4/1.2.3.4/tcp/1"}')) == (409, "peer")
+    assert parse_refusal(send_request(here, "DELETE", f"/v1/joining/{nowhere}")) == (404, "unknown-request")
 
 
 def test_bodies_are_bounded(here: Running, council: str) -> None:
     cbor = {"content_type": "application/cbor"}
     large = bytes(300_000)
-    assert refusal(ask(here, "POST", "/v1/operations", large, **cbor)) == (413, "size")
+    assert parse_refusal(send_request(here, "POST", "/v1/operations", large, **cbor)) == (413, "size")
     json_body = b'{"needs": ["' + b"x" * 1_100_000 + b'"]}'
-    assert refusal(ask(here, "POST", f"/v1/councils/{council}/draft", json_body)) == (413, "size")
+    assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", json_body)) == (413, "size")
 
 
 def test_operations_are_received_as_cbor_and_checked(here: Running) -> None:
-    assert refusal(ask(here, "POST", "/v1/operations", b"\xa0", content_type="text/plain")) == (400, "content-type")
-    for body, sort in product((b"\xa0", b"\x01", b"no CBOR"), ("application/cbor", "application/octet-stream")):
-        status, rule = refusal(ask(here, "POST", "/v1/operations", body, content_type=sort))
+    assert parse_refusal(send_request(here, "POST", "/v1/operations", b"\xa0", content_type="text/plain")) == (
+        400,
+        "content-type",
+    )
+    for body, media_type in product((b"\xa0", b"\x01", b"no CBOR"), ("application/cbor", "application/octet-stream")):
+        status, rule = parse_refusal(send_request(here, "POST", "/v1/operations", body, content_type=media_type))
         assert (status, rule == "content-type") == (400, False)
 
 
@@ -251,13 +269,13 @@ class Member:
 
     def envelope(self, kind: str, body: dict[str, Any], *contents: Content, needs: tuple[str, ...] = ()) -> Envelope:
         """Return a signed operation that builds on the latest ones and on those in `needs`. contents: its attachments."""
-        place = self.client.post(f"/v1/councils/{self.council}/draft", DraftAsked(needs=list(needs)), DraftAnswer)
-        assert place.council == self.council
-        assert set(needs) <= set(place.deps)
-        deps = tuple(parse_operation_id(dep) for dep in place.deps)
+        position = self.client.post(f"/v1/councils/{self.council}/draft", DraftAsked(needs=list(needs)), DraftAnswer)
+        assert position.council == self.council
+        assert set(needs) <= set(position.deps)
+        deps = tuple(parse_operation_id(dep) for dep in position.deps)
         author = derive_public_key(self.seed)
         draft = Draft(
-            parse_operation_id(self.council), author, place.depth, deps, 1_700_000_000_000, kind, body, contents
+            parse_operation_id(self.council), author, position.depth, deps, 1_700_000_000_000, kind, body, contents
         )
         return draft.signed(self.seed)
 
@@ -310,7 +328,7 @@ def test_an_operation_without_effect_is_reported(ana: Member, council: str) -> N
     assert shown.without_effect == outcome.without_effect
 
 
-def test_a_stranger_is_refused_and_a_forgery_too(ana: Member) -> None:
+def test_operations_of_strangers_and_forgeries_are_refused(ana: Member) -> None:
     stranger = Member(ana.client, ana.council, bytes([7]) * 32)
     outcome = stranger.submit(stranger.envelope("member.absent", {}))
     assert (outcome.state, outcome.rule) == ("refused", "standing")
@@ -327,20 +345,28 @@ def test_a_client_gets_refusals_as_errors_on_request(here: Running, ana: Member,
     waiting = lost.signed(ana.seed).encode()
     cbor = {"content_type": "application/cbor"}
     for prefer in ("handling=strict", 'respond-async, Handling = "strict"; foo'):
-        assert refusal(ask(here, "POST", "/v1/operations", forged, prefer=prefer, **cbor)) == (409, "signature")
-        assert refusal(ask(here, "POST", "/v1/operations", waiting, prefer=prefer, **cbor)) == (409, "waiting")
+        assert parse_refusal(send_request(here, "POST", "/v1/operations", forged, prefer=prefer, **cbor)) == (
+            409,
+            "signature",
+        )
+        assert parse_refusal(send_request(here, "POST", "/v1/operations", waiting, prefer=prefer, **cbor)) == (
+            409,
+            "waiting",
+        )
     several, path = encode([good.encode(), forged]), f"/v1/councils/{council}/operations"
-    status, rule = refusal(told := ask(here, "POST", path, several, prefer="handling=strict", **cbor))
+    status, rule = parse_refusal(
+        response := send_request(here, "POST", path, several, prefer="handling=strict", **cbor)
+    )
     assert (status, rule) == (409, "signature")
-    assert b"1 of 2 operations were not accepted, but all others were" in told[2]
+    assert b"1 of 2 operations were not accepted, but all others were" in response[2]
     for prefer in (None, "handling=lenient", "return=minimal"):
-        assert ask(here, "POST", "/v1/operations", forged, prefer=prefer, **cbor)[0] == 200
-        assert ask(here, "POST", path, several, prefer=prefer, **cbor)[0] == 200
-    assert ask(here, "POST", "/v1/operations", good.encode(), prefer="handling=strict", **cbor)[0] == 200
+        assert send_request(here, "POST", "/v1/operations", forged, prefer=prefer, **cbor)[0] == 200
+        assert send_request(here, "POST", path, several, prefer=prefer, **cbor)[0] == 200
+    assert send_request(here, "POST", "/v1/operations", good.encode(), prefer="handling=strict", **cbor)[0] == 200
 
 
-def test_a_dry_run_says_what_would_be_refused_and_takes_nothing_in(here: Running, ana: Member, council: str) -> None:
-    def tried(envelope: Envelope) -> Outcome:
+def test_dry_run_reports_refusals_and_stores_nothing(here: Running, ana: Member, council: str) -> None:
+    def dry_run(envelope: Envelope) -> Outcome:
         return ana.client.send("/v1/operations?dry=true", envelope.encode(), Outcome)
 
     heads = ana.client.get(f"/v1/councils/{council}/heads", HeadsAnswer)
@@ -350,20 +376,26 @@ def test_a_dry_run_says_what_would_be_refused_and_takes_nothing_in(here: Running
     )
     forged = Envelope(msgspec.structs.replace(good.operation, signature=bytes(64)), good.contents)
     stranger = Member(ana.client, council, bytes([7]) * 32)
-    idle = ana.envelope("comment.write", {"on": bytes(32), "text": 0}, Content(bytes(16), b"hm"))
-    assert (tried(good).state, tried(good).without_effect) == ("accepted", None)
-    assert tried(forged).rule == "signature"
-    assert tried(stranger.envelope("merge", {})).rule == "standing"
-    assert tried(lost.signed(ana.seed)).state == "waiting"
-    assert tried(idle).without_effect == "the operation on which it comments is not among its deps."
-    assert tried(ana.envelope("member.return", {})).without_effect == "the member is not away."
-    assert tried(ana.envelope("member.absent", {})).without_effect is None
+    ineffective = ana.envelope("comment.write", {"on": bytes(32), "text": 0}, Content(bytes(16), b"hm"))
+    assert (dry_run(good).state, dry_run(good).without_effect) == ("accepted", None)
+    assert dry_run(forged).rule == "signature"
+    assert dry_run(stranger.envelope("merge", {})).rule == "standing"
+    assert dry_run(lost.signed(ana.seed)).state == "waiting"
+    assert dry_run(ineffective).without_effect == "the operation on which it comments is not among its deps."
+    assert dry_run(ana.envelope("member.return", {})).without_effect == "the member is not away."
+    assert dry_run(ana.envelope("member.absent", {})).without_effect is None
     elsewhere = Draft(bytes([1]) * 32, derive_public_key(ana.seed), 9, (bytes(32),), 0, "merge", {}).signed(ana.seed)
-    assert tried(elsewhere).rule == "unknown-council"
+    assert dry_run(elsewhere).rule == "unknown-council"
     cbor = {"content_type": "application/cbor", "prefer": "handling=strict"}
-    assert refusal(ask(here, "POST", "/v1/operations?dry=true", forged.encode(), **cbor)) == (409, "signature")
-    told = ana.envelope("teller.decline", {"ballot": bytes(32), "rule": "notice"})
-    assert refusal(ask(here, "POST", "/v1/operations?dry=true", told.encode(), **cbor)) == (409, "dry-run")
+    assert parse_refusal(send_request(here, "POST", "/v1/operations?dry=true", forged.encode(), **cbor)) == (
+        409,
+        "signature",
+    )
+    by_teller = ana.envelope("teller.decline", {"ballot": bytes(32), "rule": "notice"})
+    assert parse_refusal(send_request(here, "POST", "/v1/operations?dry=true", by_teller.encode(), **cbor)) == (
+        409,
+        "dry-run",
+    )
     founding = ana.client.read(f"/v1/councils/{council}/operations/{council}/envelope")
     assert ana.client.send("/v1/operations?dry=true", b"".join(founding), Outcome).state == "known"
     assert ana.client.get(f"/v1/councils/{council}/heads", HeadsAnswer) == heads
@@ -377,28 +409,28 @@ def test_an_operation_with_unknown_dependencies_waits(ana: Member, council: str)
     assert outcome.message == "It is waiting for earlier operations that have not arrived here yet (1)."
 
 
-def test_a_large_attachment_follows_its_operation(here: Running, ana: Member, council: str) -> None:
+def test_large_attachment_is_uploaded_after_its_operation(here: Running, ana: Member, council: str) -> None:
     contents = (Content(bytes(16), b"Plans"), Content(b"s" * 16, b"see the file"), Content(b"t" * 16, bytes(100_000)))
     envelope = ana.envelope("proposal.open", {"title": 0, "text": 1, "files": [2]}, *contents)
     thin = Envelope(envelope.operation, select_inline_contents(contents))
     assert thin.contents[2] is None
     outcome = ana.submit(thin)
     assert outcome.state == "accepted"
-    place = f"/v1/councils/{council}/operations/{outcome.id}/contents/2"
-    assert refusal(ask(here, "GET", place)) == (404, "unknown-content")
+    path = f"/v1/councils/{council}/operations/{outcome.id}/contents/2"
+    assert parse_refusal(send_request(here, "GET", path)) == (404, "unknown-content")
     cbor = {"content_type": "application/cbor"}
     wrong = encode([b"t" * 16, bytes(99_999)])
-    assert refusal(ask(here, "PUT", place, wrong, **cbor)) == (409, "content-hash")
-    assert refusal(ask(here, "PUT", place, encode([1, 2]), **cbor)) == (400, "content")
+    assert parse_refusal(send_request(here, "PUT", path, wrong, **cbor)) == (409, "content-hash")
+    assert parse_refusal(send_request(here, "PUT", path, encode([1, 2]), **cbor)) == (400, "content")
     events = ana.client.events(council, seconds=60)
     assert next(events).name == "ready"
     for _ in range(2):  # a client that missed the answer sends the file again, which is no new event
-        ana.client.send(place, encode([b"t" * 16, bytes(100_000)]), Accepted, method="PUT")
+        ana.client.send(path, encode([b"t" * 16, bytes(100_000)]), Accepted, method="PUT")
     assert next(events) == Event("attachment", {"council": council, "operation": outcome.id, "attachments": [2]})
     ana.submit(ana.envelope("merge", {}))
     assert next(events).name == "operation"
     events.close()
-    status, headers, body = ask(here, "GET", place)
+    status, headers, body = send_request(here, "GET", path)
     assert (status, body) == (200, bytes(100_000))
     # A member's file must never run as a page of this node.
     assert headers["content-disposition"] == "attachment"
@@ -425,7 +457,7 @@ def test_events_report_changes(ana: Member, council: str) -> None:
     events.close()
 
 
-def test_waiting_ends_with_the_event_or_the_time(ana: Member, council: str) -> None:
+def test_wait_returns_the_result_or_times_out(ana: Member, council: str) -> None:
     answer = ana.client.wait(council, lambda: ana.client.get(f"/v1/councils/{council}", CouncilAnswer), 60)
     assert answer.name == "Mill"
     with pytest.raises(TimeoutError):
@@ -437,12 +469,12 @@ def test_the_node_reports_its_state_without_secrets(here: Running) -> None:
     assert answer.port == here.port
     assert answer.pid == os.getpid()
     assert answer.peer.startswith("12D3KooW")
-    _, _, body = ask(here, "GET", "/v1/node")
+    _, _, body = send_request(here, "GET", "/v1/node")
     for secret in (here.node.keys.host_seed, here.node.keys.teller_seed):
         assert secret.hex() not in body.decode()
 
 
-def test_the_token_is_made_once_and_for_its_owner(tmp_path: Path) -> None:
+def test_token_is_created_once_and_readable_only_by_its_owner(tmp_path: Path) -> None:
     tmp_path.chmod(0o700)
     path = tmp_path / "api.token"
     token = ensure_token(path)
@@ -476,7 +508,7 @@ def test_without_a_node_the_client_says_how_to_start_one(tmp_path: Path) -> None
         home.client()
 
 
-def test_another_program_on_the_port_is_found_out(tmp_path: Path) -> None:
+def test_another_program_on_the_port_is_detected(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     ensure_token(home.config.token_path)
     with open_listener(0) as other:
@@ -503,10 +535,10 @@ def test_another_program_on_the_port_is_found_out(tmp_path: Path) -> None:
 
 
 def test_a_request_on_a_closing_connection_is_repeated_if_safe(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.client._IDLE_SECONDS", float("inf"))  # however slow this computer is
+    monkeypatch.setattr("node.client._IDLE_SECONDS", float("inf"))  # independent of this computer's speed
     home = Home(tmp_path / "home")
     ensure_token(home.config.token_path)
-    heard: list[bytes] = []
+    methods: list[bytes] = []
     with open_listener(0) as other:
         other.setblocking(True)
         home.config.run_path.write_text(json.dumps({"pid": 1, "port": other.getsockname()[1]}))
@@ -515,9 +547,9 @@ def test_a_request_on_a_closing_connection_is_repeated_if_safe(tmp_path: Path, m
             for _ in range(2):
                 connection, _ = other.accept()
                 with connection:
-                    heard.append(connection.recv(65536)[:4])
+                    methods.append(connection.recv(65536)[:4])
                     connection.sendall(b"HTTP/1.1 200 Yes\r\ncontent-length: 1\r\n\r\n1")
-                    heard.append(connection.recv(65536)[:4])
+                    methods.append(connection.recv(65536)[:4])
 
         thread = threading.Thread(target=answer_once_each)
         thread.start()
@@ -527,7 +559,7 @@ def test_a_request_on_a_closing_connection_is_repeated_if_safe(tmp_path: Path, m
         with pytest.raises(Refused, match="check whether your command took effect before you repeat it"):
             client.post("/three", {}, int)
         thread.join()
-    assert heard == [b"GET ", b"GET ", b"GET ", b"POST"]
+    assert methods == [b"GET ", b"GET ", b"GET ", b"POST"]
 
 
 def test_two_nodes_cannot_share_a_home(here: Running) -> None:
@@ -540,25 +572,28 @@ def test_two_nodes_cannot_share_a_home(here: Running) -> None:
 def test_operations_of_one_kind_are_listed(here: Running, ana: Member, council: str) -> None:
     path = f"/v1/councils/{council}/operations"
     body = {"on": parse_operation_id(council), "text": 0}
-    said = [
+    ids = [
         ana.submit(ana.envelope("comment.write", body, Content(bytes(16), text), needs=(council,))).id
         for text in (b"one", b"two", b"three")
     ]
     listed = ana.client.get(path, list[OperationAnswer], kind="comment.write")
-    assert [one.id for one in listed][-3:] == said
+    assert [one.id for one in listed][-3:] == ids
     assert {one.kind for one in listed} == {"comment.write"}
     everything = ana.client.get(path, list[OperationAnswer])
     assert everything[0].id == council
-    assert ana.client.get(path, list[OperationAnswer], after=said[0], most=1)[0].id == said[1]
+    assert ana.client.get(path, list[OperationAnswer], after=ids[0], most=1)[0].id == ids[1]
     assert ana.client.get(path, list[OperationAnswer], kind="app.none") == []
-    assert refusal(ask(here, "GET", f"{path}?after={format_operation_id(bytes(32))}")) == (404, "unknown-operation")
+    assert parse_refusal(send_request(here, "GET", f"{path}?after={format_operation_id(bytes(32))}")) == (
+        404,
+        "unknown-operation",
+    )
 
 
 def test_a_title_is_resolved_among_one_kind_by_both_of_its_names(here: Running, council: str) -> None:
     here.home.sign("propose", "A bench", "--text", "Of larch.", "-c", council)
 
     def resolve(kind: str) -> Any:
-        status, _, body = ask(here, "GET", f"/v1/resolve?what=A+bench&kind={kind}")
+        status, _, body = send_request(here, "GET", f"/v1/resolve?what=A+bench&kind={kind}")
         return json.loads(body) if status == 200 else json.loads(body)["rule"]
 
     (found,) = resolve("proposal")
@@ -567,35 +602,35 @@ def test_a_title_is_resolved_among_one_kind_by_both_of_its_names(here: Running, 
     assert resolve("nonsense") == "body"
 
 
-def test_a_client_that_stops_listening_leaves_no_reader_behind(here: Running) -> None:
-    told = {"authorization": f"Bearer {read_token(here.home.config.token_path)}"}
+def test_disconnected_client_leaves_no_subscription(here: Running) -> None:
+    headers = {"authorization": f"Bearer {read_token(here.home.config.token_path)}"}
     for brief in ("true", "false") * 100:
         with contextlib.closing(http.client.HTTPConnection(HOST, here.port)) as connection:
-            connection.request("GET", f"/v1/events?brief={brief}", headers=told)
+            connection.request("GET", f"/v1/events?brief={brief}", headers=headers)
     assert next(here.home.client().events()).name == "ready"
     # Trio would warn about a generator that was abandoned half-way, and warnings are errors.
     gc.collect()
 
 
-def test_a_closed_page_of_the_hall_leaves_no_reader_behind(here: Running, ana: Member, council: str) -> None:
+def test_closed_hall_page_leaves_no_subscription(here: Running, ana: Member, council: str) -> None:
     url = ana.client.get("/v1/hall", HallAnswer).url
     host, headers = url.removeprefix("http://"), {"origin": url, "content-type": "application/json"}
     with contextlib.closing(http.client.HTTPConnection(host)) as connection:
         connection.request("POST", "/challenge", "{}", headers)
-        asked = json.loads(connection.getresponse().read())["challenge"]
-        signature = sign(ana.seed, SESSION_DOMAIN, encode([url, bytes.fromhex(asked)])).hex()
-        answer = {"key": format_did_key(derive_public_key(ana.seed)), "challenge": asked, "signature": signature}
+        challenge = json.loads(connection.getresponse().read())["challenge"]
+        signature = sign(ana.seed, SESSION_DOMAIN, encode([url, bytes.fromhex(challenge)])).hex()
+        answer = {"key": format_did_key(derive_public_key(ana.seed)), "challenge": challenge, "signature": signature}
         connection.request("POST", "/session", json.dumps(answer), headers)
         cookie = connection.getresponse().headers["set-cookie"].partition(";")[0]
 
-    def readers() -> int:
+    def count_subscriptions() -> int:
         return sum(type(one) is Subscription for one in gc.get_objects())
 
-    before = readers()
+    before = count_subscriptions()
     for _ in range(20):
         with contextlib.closing(http.client.HTTPConnection(host)) as connection:
             connection.request("GET", f"/c/{council}/events", headers={"cookie": cookie})
             with contextlib.closing(connection.getresponse()) as page:
                 assert b"ready" in page.readline()
     # The node notices each time when its side of the connection ends.
-    assert any(readers() <= before for _ in range(1000) if ana.client.get("/v1/hall", HallAnswer))
+    assert any(count_subscriptions() <= before for _ in range(1000) if ana.client.get("/v1/hall", HallAnswer))

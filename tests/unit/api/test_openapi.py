@@ -21,7 +21,7 @@ from tests.vectors.make import FOLDER
 
 pytestmark = pytest.mark.xdist_group("whole-api")
 
-_CALLED = {
+_ID_PARAMETERS = {
     "ballot.open": "ballot",
     "book.entry": "entry",
     "motion.move": "motion",
@@ -31,20 +31,20 @@ _CALLED = {
 """The kind of an operation -> the API's parameter that takes the id of such an operation."""
 
 
-def _bring(home: Home, vector: str) -> dict[str, list[str]]:
+def _load_vector(home: Home, vector: str) -> dict[str, list[str]]:
     """Submit the council of a test vector to a node, and return the ids in it, by the API's parameter that takes them."""
     client, steps = home.client(), json.loads((FOLDER / vector).read_text())["steps"]
-    founding, *said = [bytes.fromhex(step["envelope"]) for step in steps if step["outcome"] == "inserted"]
+    founding, *envelopes = [bytes.fromhex(step["envelope"]) for step in steps if step["outcome"] == "inserted"]
     council = client.send("/v1/operations", founding, Outcome).id
     assert council is not None
-    for place in range(0, len(said), 100):
-        client.send(f"/v1/councils/{council}/operations", encode(said[place : place + 100]), BundleTaken)
+    for start in range(0, len(envelopes), 100):
+        client.send(f"/v1/councils/{council}/operations", encode(envelopes[start : start + 100]), BundleTaken)
     known = defaultdict[str, list[str]](list, council=[council])
     for one in client.get(f"/v1/councils/{council}/operations", list[OperationAnswer], most=1000):
         known["operation"].append(one.id)
         known["kind"].append(one.kind)
-        if one.kind in _CALLED:
-            known[_CALLED[one.kind]].append(one.id)
+        if one.kind in _ID_PARAMETERS:
+            known[_ID_PARAMETERS[one.kind]].append(one.id)
     for member in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer]):
         known["membership"].append(member.membership)
         known["person"].append(member.person)
@@ -72,7 +72,7 @@ def _bring(home: Home, vector: str) -> dict[str, list[str]]:
         "weeks": [4],
         "year": ["2026", "2027"],
     }
-    known["envelope"] = [b64encode(envelope).decode() for envelope in (founding, *said[-20:])]
+    known["envelope"] = [b64encode(envelope).decode() for envelope in (founding, *envelopes[-20:])]
     return {name: texts for name, texts in known.items() if texts}
 
 
@@ -82,24 +82,26 @@ def home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
         yield node
 
 
-def _ask_all(here: Running, vectors: list[str], times: int, seed: int) -> None:
-    known = [_bring(here.home, vector) for vector in vectors]
+def _fuzz_all_routes(here: Running, vectors: list[str], times: int, seed: int) -> None:
+    known = [_load_vector(here.home, vector) for vector in vectors]
     headers = {"authorization": f"Bearer {read_token(here.home.config.token_path)}"}
     schema = here.home.client().get("/schema/openapi.json", dict)
-    envelopes = [b64decode(envelope) for each in known for envelope in each["envelope"]]
+    envelopes = [b64decode(envelope) for ids in known for envelope in ids["envelope"]]
     binary = [*envelopes, *(encode([one]) for one in envelopes)]
-    api = Api(here.port, headers, schema, {each["council"][0]: each for each in known}, binary, Random(seed))
-    asked = [api.ask(*route) for _ in range(times) for route in api.routes()]
-    wrong = {f"{one.words}\n    {one.fault}" for one in asked if one.fault}
-    assert not wrong, f"{len(wrong)} of {len(asked)}:\n" + "\n".join(sorted(wrong))
-    assert sum(one.status < 300 for one in asked) > len(asked) / 4, "hardly anything asked for something that is there"
+    api = Api(here.port, headers, schema, {ids["council"][0]: ids for ids in known}, binary, Random(seed))
+    responses = [api.ask(*route) for _ in range(times) for route in api.routes()]
+    faults = {f"{one.words}\n    {one.fault}" for one in responses if one.fault}
+    assert not faults, f"{len(faults)} of {len(responses)}:\n" + "\n".join(sorted(faults))
+    assert sum(one.status < 300 for one in responses) > len(responses) / 4, (
+        "hardly anything asked for something that is there"
+    )
 
 
-def test_whatever_is_asked_is_answered(home: Running) -> None:
-    _ask_all(home, ["council-ballots.json", "council-book.json"], 2, 1)
+def test_random_requests_get_documented_responses(home: Running) -> None:
+    _fuzz_all_routes(home, ["council-ballots.json", "council-book.json"], 2, 1)
 
 
 @pytest.mark.long
-def test_whatever_is_asked_of_any_council_is_answered(home: Running) -> None:
+def test_random_requests_get_documented_responses_for_every_vector(home: Running) -> None:
     files = sorted((*FOLDER.glob("council-*.json"), *FOLDER.glob("federation*.json")))
-    _ask_all(home, [file.name for file in files], 25, 2)
+    _fuzz_all_routes(home, [file.name for file in files], 25, 2)

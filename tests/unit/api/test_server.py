@@ -27,40 +27,40 @@ def quick(clock: Clock, monkeypatch: pytest.MonkeyPatch) -> Clock:
     return clock
 
 
-_MUCH: Final = 1 << 26  # more than the sockets between them hold
+_LARGE_BODY_BYTES: Final = 1 << 26  # more than the socket buffers hold
 
 
 async def test_a_client_that_does_not_read_cannot_delay_the_shutdown() -> None:
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
         assert scope["type"] == "http"
         await send({"type": "http.response.start", "status": 200, "headers": []})
-        await send({"type": "http.response.body", "body": bytes(_MUCH)})
+        await send({"type": "http.response.body", "body": bytes(_LARGE_BODY_BYTES)})
 
     async with trio.open_nursery() as nursery:
         port = await nursery.start(serve, app, open_listener(0))
         reader = await trio.open_tcp_stream(HOST, port)
         await reader.send_all(b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n")
-        came = len(await reader.receive_some(1))
+        received = len(await reader.receive_some(1))
         await wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
         with trio.CancelScope(shield=True):
-            # A node that waits would send all of it now.
+            # A server that waited for the client would send the whole body now.
             async for piece in reader:
-                came += len(piece)
+                received += len(piece)
     await reader.aclose()
-    assert came < _MUCH
+    assert received < _LARGE_BODY_BYTES
 
 
-async def _refuses(scope: Scope, receive: Receive, send: Send) -> None:
+async def _refuse_request(scope: Scope, receive: Receive, send: Send) -> None:
     """Answer a request before it has arrived completely, as the API does without a token."""
     assert scope["type"] == "http"
     await send({"type": "http.response.start", "status": 401, "headers": [(b"content-length", b"2")]})
     await send({"type": "http.response.body", "body": b"no"})
 
 
-async def test_an_answer_is_one_piece_and_its_connection_stays_while_it_is_used(quick: Clock) -> None:
+async def test_response_is_sent_at_once_and_connection_stays_open_until_idle(quick: Clock) -> None:
     async with trio.open_nursery() as nursery:
-        port = await nursery.start(serve, _refuses, open_listener(0))
+        port = await nursery.start(serve, _refuse_request, open_listener(0))
         async with await trio.open_tcp_stream(HOST, port) as stream:
             for _ in range(3):
                 await stream.send_all(b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n")
@@ -74,11 +74,9 @@ async def test_an_answer_is_one_piece_and_its_connection_stays_while_it_is_used(
 
 
 async def test_requests_sent_to_a_busy_node_are_answered(quick: Clock) -> None:
-    """A node answers a request even if it reads it seconds after the connection began, as when 250 phones connect at
-    once.
-    """
+    """A busy node may read a request seconds after the connection began, as when 250 phones connect at once."""
     async with trio.open_nursery() as nursery:
-        port = await nursery.start(serve, _refuses, open_listener(0))
+        port = await nursery.start(serve, _refuse_request, open_listener(0))
         for _ in range(20):
             async with await trio.open_tcp_stream(HOST, port) as stream:
                 await wait_all_tasks_blocked()
@@ -88,7 +86,7 @@ async def test_requests_sent_to_a_busy_node_are_answered(quick: Clock) -> None:
         nursery.cancel_scope.cancel()
 
 
-async def _waits(scope: Scope, receive: Receive, send: Send) -> None:
+async def _wait_for_disconnect(scope: Scope, receive: Receive, send: Send) -> None:
     """Send no answer to a request, and wait until the client disconnects."""
     while (await receive())["type"] != "http.disconnect":
         pass
@@ -105,16 +103,16 @@ async def _waits(scope: Scope, receive: Receive, send: Send) -> None:
     ],
 )
 async def test_a_closed_connection_makes_room_for_the_next(said: bytes) -> None:
-    crowd = ConnectionLimits(1, 1)
+    limits = ConnectionLimits(1, 1)
     async with trio.open_nursery() as nursery:
-        port = await nursery.start(partial(serve, _waits, open_listener(0), limits=crowd))
+        port = await nursery.start(partial(serve, _wait_for_disconnect, open_listener(0), limits=limits))
         async with await trio.open_tcp_stream(HOST, port) as stream:
             await stream.send_all(said)
             await stream.send_eof()
             async for _ in stream:
                 pass
         await wait_all_tasks_blocked()
-        with crowd.reserve_slot(HOST) as free:
+        with limits.reserve_slot(HOST) as free:
             assert free
         nursery.cancel_scope.cancel()
 
@@ -122,12 +120,12 @@ async def test_a_closed_connection_makes_room_for_the_next(said: bytes) -> None:
 async def test_a_websocket_request_gets_an_ordinary_answer() -> None:
     faults = FaultCounter()
     async with trio.open_nursery() as nursery:
-        port = await nursery.start(serve, _refuses, open_listener(0), faults)
-        for behind in (b"", b"\x81\x05hello", b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"):
+        port = await nursery.start(serve, _refuse_request, open_listener(0), faults)
+        for trailing in (b"", b"\x81\x05hello", b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"):
             async with await trio.open_tcp_stream(HOST, port) as stream:
                 await stream.send_all(
                     b"GET /v1/node HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
-                    b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n" + behind
+                    b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n" + trailing
                 )
                 assert (await stream.receive_some(12)) == b"HTTP/1.1 401"
         nursery.cancel_scope.cancel()
@@ -137,22 +135,22 @@ async def test_a_websocket_request_gets_an_ordinary_answer() -> None:
 async def test_a_request_body_that_continues_after_the_response_does_not_break_the_http2_connection() -> None:
     faults = FaultCounter()
     async with trio.open_nursery() as nursery:
-        port = await nursery.start(serve, _refuses, open_listener(0), faults)
+        port = await nursery.start(serve, _refuse_request, open_listener(0), faults)
         async with await trio.open_tcp_stream(HOST, port) as stream:
-            ours = H2Connection(H2Configuration(header_encoding="utf-8"))
-            ours.initiate_connection()
+            client = H2Connection(H2Configuration(header_encoding="utf-8"))
+            client.initiate_connection()
             for number in (1, 3, 5):
-                asked = [(":method", "POST"), (":path", "/"), (":scheme", "http"), (":authority", "localhost")]
-                ours.send_headers(number, asked)
-                await stream.send_all(ours.data_to_send())
+                headers = [(":method", "POST"), (":path", "/"), (":scheme", "http"), (":authority", "localhost")]
+                client.send_headers(number, headers)
+                await stream.send_all(client.data_to_send())
                 answered = False
                 while not answered:
-                    for event in ours.receive_data(await stream.receive_some(1 << 16)):
+                    for event in client.receive_data(await stream.receive_some(1 << 16)):
                         assert not isinstance(event, ConnectionTerminated)
                         answered |= isinstance(event, StreamEnded) and event.stream_id == number
                 for _ in range(5):
-                    ours.send_data(number, bytes(1000))
-                await stream.send_all(ours.data_to_send())
+                    client.send_data(number, bytes(1000))
+                await stream.send_all(client.data_to_send())
         nursery.cancel_scope.cancel()
     assert not faults.counts
 
@@ -163,7 +161,7 @@ async def test_an_error_caused_by_a_connection_ends_only_that_one(monkeypatch: p
 
     faults = FaultCounter()
     async with trio.open_nursery() as nursery:
-        port = await nursery.start(serve, _refuses, open_listener(0), faults)
+        port = await nursery.start(serve, _refuse_request, open_listener(0), faults)
         with monkeypatch.context() as broken:
             broken.setattr("hypercorn.protocol.ProtocolWrapper.handle", fail)
             async with await trio.open_tcp_stream(HOST, port) as stream:

@@ -1,6 +1,4 @@
-"""Tests of reading old documents of a group for an archive: minutes, tables of decisions and lists of members, in the
-formats in which people save them.
-"""
+"""Tests of reading a group's old minutes, tables of decisions and lists of members, in common file formats."""
 
 import shutil
 from collections.abc import Sequence
@@ -37,21 +35,23 @@ ODT = packed(
 )
 
 
-def read(**files: bytes) -> Source:
+def read_files(**files: bytes) -> Source:
     return read_source([(name.replace("__", "/").replace("_", "."), data) for name, data in files.items()])
 
 
-def titles(found: Source) -> list[tuple[str, str | None, str]]:
-    return [(entry.title, entry.day, entry.posts[0].text) for group in found.groups for entry in group.entries]
+def summarize_entries(source: Source) -> list[tuple[str, str | None, str]]:
+    return [(entry.title, entry.day, entry.posts[0].text) for group in source.groups for entry in group.entries]
 
 
 def test_minutes_are_read_from_documents_of_all_kinds() -> None:
-    assert titles(read(may_docx=DOCX)) == [
+    assert summarize_entries(read_files(may_docx=DOCX)) == [
         ("may", "2019-05-03", "Minutes of 3 May 2019\n- The roof is new.\nAna | yes")
     ]
-    assert titles(read(old_odt=ODT)) == [("old", "1987-03-12", "Protokoll 12.03.1987\n- Das  Dach\nist neu.")]
+    assert summarize_entries(read_files(old_odt=ODT)) == [
+        ("old", "1987-03-12", "Protokoll 12.03.1987\n- Das  Dach\nist neu.")
+    ]
     html = "<html><head><title>x</title></head><body><h1>Réunion</h1><p>Le toit.</p></body></html>".encode("cp1252")
-    assert titles(read(a_html=html)) == [("a", None, "Réunion\n\nLe toit.")]
+    assert summarize_entries(read_files(a_html=html)) == [("a", None, "Réunion\n\nLe toit.")]
 
 
 @pytest.mark.skipif(shutil.which("pdftotext") is None, reason="poppler-utils is not installed")
@@ -62,9 +62,9 @@ def test_minutes_are_read_from_a_pdf() -> None:
         b"4 0 obj<</Length 47>>stream\nBT /F1 12 Tf 72 700 Td (The roof is new.) Tj ET\nendstream endobj\n5 0 obj<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>endobj\n"
         b"trailer<</Root 1 0 R>>\n%%EOF"
     )
-    assert titles(read(may_pdf=pdf)) == [("may", None, "The roof is new.")]
+    assert summarize_entries(read_files(may_pdf=pdf)) == [("may", None, "The roof is new.")]
     with pytest.raises(Malformed, match="no text"):
-        read(may_pdf=b"%PDF-1.4 damaged")
+        read_files(may_pdf=b"%PDF-1.4 damaged")
 
 
 def test_a_folder_is_read_as_one_file() -> None:
@@ -82,30 +82,30 @@ def test_a_folder_is_read_as_one_file() -> None:
             "Minutes/empty.txt": b"",
         }.items():
             archive.writestr(name, content)
-    found = read_source([("Our minutes.zip", data.getvalue())])
-    assert found.title == "Our minutes"
-    assert [one[:2] for one in titles(found)] == [("1.2.2019", "2019-02-01"), ("may", "2019-05-03"), ("2020-01-02 Café", "2020-01-02")]  # fmt: skip
-    assert found.unread == ["Minutes/photo.jpg", "Minutes/old.doc", "Minutes/empty.txt"]
+    source = read_source([("Our minutes.zip", data.getvalue())])
+    assert source.title == "Our minutes"
+    assert [one[:2] for one in summarize_entries(source)] == [("1.2.2019", "2019-02-01"), ("may", "2019-05-03"), ("2020-01-02 Café", "2020-01-02")]  # fmt: skip
+    assert source.unread == ["Minutes/photo.jpg", "Minutes/old.doc", "Minutes/empty.txt"]
 
 
 ROWS = [["Date", "Decision", "Votes"], ["2019-05-03", "New roof", "12 yes"], ["", "New door", "9 yes"], ["2020-01-01", "", ""], ["2020-02-02", "Garden", ""]]  # fmt: skip
 DECISIONS = [("New roof", "2019-05-03", "Votes: 12 yes"), ("New door", "2019-05-03", "Votes: 9 yes"), ("Garden", "2020-02-02", "")]  # fmt: skip
 
 
-def csv(rows: Sequence[Sequence[str]], sign: str = ";") -> bytes:
-    return "\n".join(sign.join(row) for row in rows).encode()
+def encode_csv(rows: Sequence[Sequence[str]], delimiter: str = ";") -> bytes:
+    return "\n".join(delimiter.join(row) for row in rows).encode()
 
 
 def test_a_table_of_decisions_is_read_however_it_was_saved() -> None:
-    found = [
-        read(a_csv=csv(ROWS)),
-        read(a_csv=csv([["Decisions of our house"], [], *ROWS], ",")),
-        read(a_csv=b"\xef\xbb\xbf" + csv(ROWS, "\t").replace(b"\n", b"\r\n")),
-        read(a_xlsx=xlsx(sheet(ROWS))),
-        read(a_ods=ods(table(ROWS))),
+    sources = [
+        read_files(a_csv=encode_csv(ROWS)),
+        read_files(a_csv=encode_csv([["Decisions of our house"], [], *ROWS], ",")),
+        read_files(a_csv=b"\xef\xbb\xbf" + encode_csv(ROWS, "\t").replace(b"\n", b"\r\n")),
+        read_files(a_xlsx=xlsx(sheet(ROWS))),
+        read_files(a_ods=ods(table(ROWS))),
     ]
-    for one in found:
-        assert [row for row in titles(one) if row[0] != "2020-01-01"] == DECISIONS
+    for source in sources:
+        assert [row for row in summarize_entries(source) if row[0] != "2020-01-01"] == DECISIONS
 
 
 @holds_for(
@@ -116,8 +116,8 @@ def test_a_table_of_decisions_is_read_however_it_was_saved() -> None:
         ["03/05/2019,We get a new roof\n13/05/2019,We get a new door", "We get a new roof"],
     ],
 )
-def test_headings_in_any_language_or_none(text: str, title: str) -> None:
-    assert titles(read(a_csv=text.encode()))[0][:2] == (title, "2019-05-03")
+def test_table_is_read_with_headings_in_any_language_or_none(text: str, title: str) -> None:
+    assert summarize_entries(read_files(a_csv=text.encode()))[0][:2] == (title, "2019-05-03")
 
 
 @holds_for(
@@ -130,8 +130,8 @@ def test_headings_in_any_language_or_none(text: str, title: str) -> None:
         "Details,,,Money\nNo,Date,Decision,Cost\n1,2019-05-03,A new roof,900",
     ],
 )
-def test_sums_units_and_headings_are_no_decisions_and_days_can_be_numbers(text: str) -> None:
-    assert [one[:2] for one in titles(read(a_csv=text.encode()))] == [("A new roof", "2019-05-03")]
+def test_sum_and_unit_rows_are_skipped_and_serial_dates_are_read(text: str) -> None:
+    assert [one[:2] for one in summarize_entries(read_files(a_csv=text.encode()))] == [("A new roof", "2019-05-03")]
 
 
 @holds_for(
@@ -145,7 +145,7 @@ def test_sums_units_and_headings_are_no_decisions_and_days_can_be_numbers(text: 
         ["flat 12-13.txt", "Call 555-0123-22", None],
     ],
 )
-def test_the_day_of_minutes_is_in_their_name_or_first_lines(name: str, text: str, day: str | None) -> None:
+def test_date_of_minutes_is_found_in_the_file_name_or_first_lines(name: str, text: str, day: str | None) -> None:
     assert find_day(name, text) == day
 
 

@@ -1,5 +1,6 @@
-"""Tests of reading exports of Loomio, a website for group decisions: every version gives the same discussions, and what
-was deleted there stays deleted.
+"""Tests of reading exports of Loomio, a website for group decisions.
+
+Every version gives the same discussions, and what was deleted there stays deleted.
 """
 
 import json
@@ -16,15 +17,15 @@ from protocol.errors import Malformed
 from tests.loomio_exports import VERSIONS, Version, write_export
 
 
-def lines(*records: tuple[str, dict[str, Any]]) -> bytes:
+def encode_records(*records: tuple[str, dict[str, Any]]) -> bytes:
     return "\n".join(json.dumps({"table": table, "record": record}) for table, record in records).encode()
 
 
-def read(*records: tuple[str, dict[str, Any]]) -> Source:
-    return read_source([("export.json", lines(*records))])
+def read_records(*records: tuple[str, dict[str, Any]]) -> Source:
+    return read_source([("export.json", encode_records(*records))])
 
 
-def texts(entry: ArchiveEntry) -> list[tuple[int, str, str]]:
+def summarize_posts(entry: ArchiveEntry) -> list[tuple[int, str, str]]:
     return [(one.depth, one.by, one.text) for one in entry.posts]
 
 
@@ -37,12 +38,12 @@ ROOF = {"id": 5, "title": "Roof", "author_id": 1, "description": "<p>It leaks.</
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_whole_group_is_read_from_every_version(version: Version) -> None:
-    found = read_source([("mill.json", write_export(40, version, odd=False))])
-    assert found.title == "Mill Lane"
-    (group,) = found.groups
+    source = read_source([("mill.json", write_export(40, version, odd=False))])
+    assert source.title == "Mill Lane"
+    (group,) = source.groups
     assert len(group.entries) == 40
-    assert len(found.people) == 20
-    assert not found.left_out["lost"] + found.left_out["deleted"]
+    assert len(source.people) == 20
+    assert not source.left_out["lost"] + source.left_out["deleted"]
     assert sum(one.kind == "outcome" for entry in group.entries for one in entry.posts) > 5
     assert all(entry.day for entry in group.entries)
 
@@ -55,9 +56,9 @@ def test_a_whole_group_is_read_from_every_version(version: Version) -> None:
         ({"topic_id": 9}, {"parent_type": "Discussion", "parent_id": 5}, {"parent_type": "Comment", "parent_id": 7}),
     ],
 )  # fmt: skip
-def test_answers_are_below_what_they_answer(where: tuple[dict[str, Any], ...]) -> None:
+def test_replies_are_nested_below_their_parents(where: tuple[dict[str, Any], ...]) -> None:
     at, first, second = where
-    found = read(
+    source = read_records(
         GROUP,
         ANA,
         BEN,
@@ -67,14 +68,19 @@ def test_answers_are_below_what_they_answer(where: tuple[dict[str, Any], ...]) -
         ("comments", {"id": 7, "user_id": 2, "body": "I can **help**.", "created_at": "2019-05-04", **first}),
         ("discussions", ROOF | at),
     )
-    (entry,) = found.groups[0].entries
+    (entry,) = source.groups[0].entries
     assert (entry.title, entry.day) == ("Roof", "2019-05-03")
-    assert texts(entry) == [(0, "Ana", "It leaks."), (1, "Ben", "I can help."), (2, "Ana", "Tomorrow?"), (1, "", "")]
+    assert summarize_posts(entry) == [
+        (0, "Ana", "It leaks."),
+        (1, "Ben", "I can help."),
+        (2, "Ana", "Tomorrow?"),
+        (1, "", ""),
+    ]
 
 
-def test_what_was_deleted_is_left_out_with_its_place() -> None:
+def test_deleted_records_and_their_contents_are_left_out() -> None:
     gone = {"discarded_at": "2020-01-01"}
-    found = read(
+    source = read_records(
         GROUP,
         ("discussions", ROOF | {"group_id": 1}),
         ("discussions", ROOF | gone | {"id": 6, "group_id": 1, "title": "Secret"}),
@@ -84,14 +90,14 @@ def test_what_was_deleted_is_left_out_with_its_place() -> None:
         ("polls", {"id": 1, "discussion_id": 6, "group_id": 1, "title": "Secret poll"}),
         ("comments", {"id": 10, "discussion_id": 77, "body": "of another group", "created_at": "4"}),
     )
-    (entry,) = found.groups[0].entries
+    (entry,) = source.groups[0].entries
     assert [one.text for one in entry.posts] == ["It leaks.", "Calm down."]
     assert [one.depth for one in entry.posts] == [0, 1]
-    assert (found.left_out["deleted"], found.left_out["lost"]) == (4, 1)
+    assert (source.left_out["deleted"], source.left_out["lost"]) == (4, 1)
 
 
 def test_a_poll_has_its_result_reasons_and_outcome() -> None:
-    found = read(
+    source = read_records(
         GROUP,
         ANA,
         BEN,
@@ -104,14 +110,14 @@ def test_a_poll_has_its_result_reasons_and_outcome() -> None:
         ("outcomes", {"id": 1, "poll_id": 1, "author_id": 1, "statement": "Ana asks a company.", "created_at": "4"}),
         ("comments", {"id": 1, "parent_type": "Stance", "parent_id": 1, "user_id": 1, "body": "Thanks", "created_at": "5"}),
     )  # fmt: skip
-    (entry,) = found.groups[0].entries
+    (entry,) = source.groups[0].entries
     assert [(one.kind, one.title) for one in entry.posts] == [
         ("poll", "New roof?"),
         ("vote", "Agree"),
         ("", ""),
         ("outcome", ""),
     ]
-    assert texts(entry) == [
+    assert summarize_posts(entry) == [
         (0, "Ana", "By June\n\nAgree: 12\nDisagree: 0"),
         (1, "Ben", "It is time."),
         (2, "Ana", "Thanks"),
@@ -119,8 +125,8 @@ def test_a_poll_has_its_result_reasons_and_outcome() -> None:
     ]
 
 
-def test_older_versions_do_not_store_the_sums() -> None:
-    found = read(
+def test_poll_totals_are_computed_for_older_exports() -> None:
+    source = read_records(
         GROUP,
         ("polls", {"id": 1, "group_id": 1, "title": "New roof?"}),
         *(
@@ -130,18 +136,18 @@ def test_older_versions_do_not_store_the_sums() -> None:
         *(("stances", {"id": number, "poll_id": 1, "latest": number < 3}) for number in (1, 2, 3)),
         *(("stance_choices", {"stance_id": number, "poll_option_id": 3, "score": 1}) for number in (1, 2, 3)),
     )
-    assert found.groups[0].entries[0].posts[0].text == "Agree: 2\nBlock: 0"
+    assert source.groups[0].entries[0].posts[0].text == "Agree: 2\nBlock: 0"
 
 
-def test_groups_that_not_everyone_could_read_are_apart() -> None:
-    found = read(
+def test_restricted_groups_are_marked_as_closed() -> None:
+    source = read_records(
         ("groups", {"id": 2, "name": "Garden", "parent_id": 1, "parent_members_can_see_discussions": True}),
         ("groups", {"id": 3, "name": "Conflicts", "parent_id": 1, "parent_members_can_see_discussions": False}),
         GROUP,
         *(("discussions", ROOF | {"id": one, "group_id": one}) for one in (1, 2, 3, 4)),
         ("discussions", ROOF | {"id": 5}),
     )
-    assert [(one.name, one.is_closed) for one in found.groups] == [("Mill", False), ("Garden", False), ("Conflicts", True), ("", True), ("", True)]  # fmt: skip
+    assert [(one.name, one.is_closed) for one in source.groups] == [("Mill", False), ("Garden", False), ("Conflicts", True), ("", True), ("", True)]  # fmt: skip
 
 
 def test_an_interrupted_download_and_files_saved_by_editors_are_read() -> None:
@@ -178,18 +184,18 @@ help, too.",2019-05-04 10:00:00 UTC
         {"place": "Group,", "one": "1,", "where": "Discussion", "one_": "5,"},
         {"place": "Topic,", "one": "9,", "where": "Topic", "one_": "9,"},
     ):
-        found = read_source([("mill.csv", table.format(**values).encode())])
-        (entry,) = found.groups[0].entries
-        assert (found.title, entry.title, entry.day) == ("Mill", "Roof", "2019-05-03")
-        assert texts(entry) == [(0, "Ana", "It leaks."), (1, "Ben", "I can\nhelp, too.")]
-        assert found.people == ["Ana"]
+        source = read_source([("mill.csv", table.format(**values).encode())])
+        (entry,) = source.groups[0].entries
+        assert (source.title, entry.title, entry.day) == ("Mill", "Roof", "2019-05-03")
+        assert summarize_posts(entry) == [(0, "Ana", "It leaks."), (1, "Ben", "I can\nhelp, too.")]
+        assert source.people == ["Ana"]
 
 
 def test_without_titles_the_beginning_of_the_text_is_the_title() -> None:
-    found = read(GROUP, ("discussions", ROOF | {"title": None, "group_id": 1}))
-    assert found.groups[0].entries[0].title == "It leaks."
+    source = read_records(GROUP, ("discussions", ROOF | {"title": None, "group_id": 1}))
+    assert source.groups[0].entries[0].title == "It leaks."
     with pytest.raises(Malformed, match="no discussions"):
-        read(GROUP, ANA)
+        read_records(GROUP, ANA)
 
 
 JSON = st.recursive(
@@ -209,12 +215,12 @@ JSON = st.recursive(
         max_size=12,
     )
 )  # fmt: skip
-def test_any_columns_give_entries_or_a_reason(records: list[tuple[str, dict[str, Any]]]) -> None:
+def test_arbitrary_records_give_entries_or_are_refused(records: list[tuple[str, dict[str, Any]]]) -> None:
     try:
-        found = read(*records)
+        source = read_records(*records)
     except Malformed:
         return
-    for entry in [entry for group in found.groups for entry in group.entries]:
+    for entry in [entry for group in source.groups for entry in group.entries]:
         assert entry.posts
         assert all(len(page.encode()) <= MAX_PAGE_BYTES for page in split_pages(entry))
 
@@ -225,14 +231,14 @@ def test_pages_contain_every_character_once(written: list[str]) -> None:
 
     pages = split_pages(ArchiveEntry("Long", "x", [ArchivedPost(one, by="Ana") for one in written]))
     assert all(len(page.encode()) <= MAX_PAGE_BYTES for page in pages)
-    read = "".join(post.text for page in pages for post in parse_page(page).posts)
-    assert "".join(read.split()) == "".join("".join(written).split())
+    restored = "".join(post.text for page in pages for post in parse_page(page).posts)
+    assert "".join(restored.split()) == "".join("".join(written).split())
 
 
 def test_reasons_in_anonymous_polls_are_kept_without_their_voters() -> None:
     poll = {"id": 7, "title": "Slate?", "author_id": 1, "anonymous": True, "created_at": "2019-05-03T10:00:00.000Z"}
     cast = {"id": 3, "poll_id": 7, "participant_id": 2, "reason": "Too dear.", "cast_at": "2019-05-04T11:12:00.000Z"}
-    found = read(
+    source = read_records(
         GROUP,
         ANA,
         BEN,
@@ -243,5 +249,5 @@ def test_reasons_in_anonymous_polls_are_kept_without_their_voters() -> None:
         ("anonymous_ballot_choices", {"anonymous_ballot_id": "a-b", "poll_option_id": 1}),
         ("legacy_anonymous_vote_reasons", {"anonymous_ballot_id": "a-b", "body": "It lasts."}),
     )
-    votes = {(one.by, one.time, one.title, one.text) for one in found.groups[0].entries[0].posts[1:]}
+    votes = {(one.by, one.time, one.title, one.text) for one in source.groups[0].entries[0].posts[1:]}
     assert votes == {("", "2019-05-03T10:00Z", "", "Too dear."), ("", "2019-05-03T10:00Z", "Agree", "It lasts.")}

@@ -8,7 +8,7 @@ from tests.homes import PASSPHRASE, PATIENCE, Home, running
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
-def absent(home: Home) -> list[str]:
+def list_absent_members(home: Home) -> list[str]:
     members = home.moot("council", "roll", "--json").json["members"]
     return [member["name"] for member in members if member["absent"]]
 
@@ -17,12 +17,12 @@ def test_a_member_away_until_a_day_is_back_on_it(tmp_path: Path) -> None:
     with moving() as clock, running(tmp_path / "home", clock) as node:
         home = node.home
         home.moot("council", "found", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
-        said = home.sign("absent", "--until", "in 5 minutes", *WAIT, "--as", "ben").out
-        assert "You are away from Mill now.\nYou will be back on " in said
-        assert absent(home) == ["ben"]
+        output = home.sign("absent", "--until", "in 5 minutes", *WAIT, "--as", "ben").out
+        assert "You are away from Mill now.\nYou will be back on " in output
+        assert list_absent_members(home) == ["ben"]
         home.sign("ballot", "open", "Bell?", "--in", "2d", "--as", "ana")
         (reminder,) = home.moot("remind", "--json").json["ballots"]
         assert [one["name"] for one in reminder["missing"]] == ["ana"], "nobody waits for who is away"
-        clock.pass_by(6 * 60)  # a teller believes no clock that leaps by days
-        home.client().wait(None, lambda: not absent(home) or None, float(PATIENCE))
+        clock.pass_by(6 * 60)  # only minutes, since a teller distrusts a clock that jumps by days
+        home.client().wait(None, lambda: not list_absent_members(home) or None, float(PATIENCE))
         assert "That day has passed" in home.moot("absent", "--until", "1.1.2020", "--as", "ben").err

@@ -18,21 +18,21 @@ def test_imported_hours_are_confirmed_by_the_people_who_owe_them(tmp_path: Path)
         refused = ana.moot("hours", "bring", str(file))
         assert refused.code == 1
         assert "No member is called Benny, Zoe." in refused.err
-        words = ("hours", "bring", str(file), "--who", "Benny=ben", "--gone", "Zoe")
-        looked = ana.moot(*words)
-        assert looked.err == ""
-        assert looked.out.splitlines() == [
+        args = ("hours", "bring", str(file), "--who", "Benny=ben", "--gone", "Zoe")
+        preview = ana.moot(*args)
+        assert preview.err == ""
+        assert preview.out.splitlines() == [
             "Benny owes Ana 1 hour and 30 minutes.",
             "Benny owes Zoe 1 hour. One of them is not in this council, so settle this between yourselves.",
             "Nothing has been recorded yet. If this is correct, add --write.",
         ]
         assert ana.moot("hours", "list", "--json").json["entries"] == []
-        assert "Everyone who owes something will be asked" in ana.sign(*words, "--write").out
-        assert "Benny owes Ana" not in ana.sign(*words, "--write").out, "the same file twice writes nothing twice"
-        (one,) = ana.moot("hours", "list", "--json").json["entries"]
-        assert (one["minutes"], one["had"]["name"], one["text"]) == (90, "ben", "imported from our hours.csv")
-        assert ben.moot("show", one["entry"], "--wait", "here").code == 0
-        ben.sign("hours", "yes", one["entry"])
+        assert "Everyone who owes something will be asked" in ana.sign(*args, "--write").out
+        assert "Benny owes Ana" not in ana.sign(*args, "--write").out, "the same file twice writes nothing twice"
+        (entry,) = ana.moot("hours", "list", "--json").json["entries"]
+        assert (entry["minutes"], entry["had"]["name"], entry["text"]) == (90, "ben", "imported from our hours.csv")
+        assert ben.moot("show", entry["entry"], "--wait", "here").code == 0
+        ben.sign("hours", "yes", entry["entry"])
         assert ben.moot("hours", "export", str(saved)).code == 0
         ((_, rows),) = read_sheets(saved.read_bytes())
         assert sorted(row[3:7] for _, row in rows[1:]) == [

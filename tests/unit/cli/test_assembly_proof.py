@@ -22,7 +22,7 @@ LINES = [
 ]
 
 
-def test_a_stranger_checks_a_whole_assembly(tmp_path: Path) -> None:
+def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
     evening, home = Evening(LINES, "3-absence", shares=1), Home(tmp_path / "elsewhere")
     assembly = evening.council.assemblies[evening.call]
     file = build_assembly_file(assembly, evening.council.branch.links, find(evening), casts=True)

@@ -1,6 +1,4 @@
-"""Tests of all changes that a ballot can make to a council, with the `moot` command: they apply soon after the ballot
-was counted.
-"""
+"""Tests with `moot` that every change that a ballot can make to a council applies soon after the count."""
 
 from collections.abc import Iterator
 from pathlib import Path

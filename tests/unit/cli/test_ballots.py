@@ -27,7 +27,7 @@ from tests.clocks import Clock, moving
 from tests.homes import PASSPHRASE, PATIENCE, Done, Home, running
 from tests.two_computers import until
 
-# One node serves all of these: they stay on one worker.
+# These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("ballots")
 
 SECONDS = ("--seconds", PATIENCE)
@@ -61,8 +61,9 @@ class Hall:
         return done
 
     def open(self, who: str, title: str, *args: str) -> str:
-        """Open a ballot as `who`, wait until the teller has agreed to count it, and return its id. args: options of
-        `moot ballot open`.
+        """Open a ballot as `who`, wait until the teller has agreed to count it, and return its id.
+
+        args: options of `moot ballot open`.
         """
         answer = self.sign(who, "ballot", "open", title, *args, *WAIT, "--json").json
         assert answer["state"] == "open"
@@ -75,7 +76,7 @@ class Hall:
         """
         if until:
             self.clock.reach(self.ballot(title)["deadline"])
-        # A ballot that is opened while an epoch takes in another one's result would be declined.
+        # Wait for the epoch with this result, since a ballot that is opened meanwhile would be declined.
         wait = ("--wait", *("final" if state == "certified" else state for state in until), *SECONDS) if until else ()
         return self.look("ballot", "show", title, *wait, "--json").json
 
@@ -92,10 +93,10 @@ def council(folder: Path, *options: str) -> Iterator[Hall]:
         size = ("--template", "working-group", "--min", "2", "--reason", "few")
         hall.sign("ana", "council", "found", "--name", "Mill", "--purpose", "Flour", *size, *spans, *options)
         ticket = hall.sign("ana", "invite", "--uses", "5", "--json").json["ticket"]
-        for place, name in enumerate(NAMES[1:], start=1):
+        for index, name in enumerate(NAMES[1:], start=1):
             hall.sign(name, "join", ticket)
-            for member in NAMES[:place]:
-                hall.sign(member, "admit", name, *WAIT if member == NAMES[place - 1] else ())
+            for member in NAMES[:index]:
+                hall.sign(member, "admit", name, *WAIT if member == NAMES[index - 1] else ())
         yield hall
 
 
@@ -107,10 +108,9 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
 
 @pytest.fixture(scope="module")
 def stove(hall: Hall) -> str:
-    """A finished ballot that adopted a proposal. Ana and Ben voted, Ben changed his vote and gave a reason; Cleo did
-    not vote.
+    """The id of a finished ballot that adopted a proposal.
 
-    The value is its id.
+    Ana and Ben voted, Ben changed his vote and gave a reason, and Cleo did not vote.
     """
     hall.sign("ben", "propose", "Heat the hall", "--text", "We buy a wood stove.")
     ballot = hall.open(
@@ -173,7 +173,7 @@ def test_a_ballot_shows_the_votes_and_the_result(hall: Hall, stove: str) -> None
     assert "'Heat the hall' was adopted" in hall.look("council", "epochs").out
 
 
-def test_a_closed_ballot_takes_no_more(hall: Hall, stove: str) -> None:
+def test_vote_after_the_end_is_refused(hall: Hall, stove: str) -> None:
     """Voting after the end is refused, with the command that shows the result."""
     done = hall.moot("cleo", "ballot", "cast", stove, "yes")
     assert (done.code, done.out) == (1, "")
@@ -202,14 +202,14 @@ def test_a_certificate_is_verified_without_a_node(proofs: Path, tmp_path: Path, 
     assert "belong to this council" not in known.out
 
 
-def test_a_certificate_of_other_tellers_proves_nothing(proofs: Path, hall: Hall, tmp_path: Path) -> None:
+def test_certificate_of_other_tellers_is_refused(proofs: Path, hall: Hall, tmp_path: Path) -> None:
     stranger = hall.home.person("stranger")
     file = str(proofs / "full.cbor")
     done = hall.home.moot("certificate", "verify", file, "--tellers", stranger)
     assert (done.code, done.out) == (1, "")
     assert "the counting computers are not those whose keys you gave" in done.err
-    said = hall.home.moot("certificate", "verify", file, "--tellers", stranger, "--json")
-    assert (said.code, said.json["ok"], said.json["refusal"]["rule"]) == (1, False, "certificate-tellers")
+    result = hall.home.moot("certificate", "verify", file, "--tellers", stranger, "--json")
+    assert (result.code, result.json["ok"], result.json["refusal"]["rule"]) == (1, False, "certificate-tellers")
     assert hall.home.moot("certificate", "verify", str(tmp_path / "none")).code == 1
 
 
@@ -280,20 +280,20 @@ def test_a_ballots_opener_cannot_forge_lines_in_the_minutes(
     assert "\u202e" not in (tmp_path / "minutes.html").read_text()
 
 
-def test_minutes_are_one_sheet(hall: Hall, stove: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The minutes of a ballot contain the result, the text and the reason in short lines, and the details only on
-    request.
-    """
+def test_minutes_are_short_and_self_contained(
+    hall: Hall, stove: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The minutes contain the result and the texts in short lines, and the details only on request."""
     text = hall.look("minutes", stove).out
     assert max(len(line) for line in text.splitlines()) <= 79
     for line in ("MILL", "Heat the hall?", "Approved, 2 to 0.", "    We buy a wood stove.", "    Winter is near."):
         assert line in text.splitlines()
     page = tmp_path / "minutes.html"
     assert "did:key" not in text
-    said = hall.look("minutes", stove, "--details", "--html", str(page), "--json").json
-    assert said["files"] == [str(page)]
+    answer = hall.look("minutes", stove, "--details", "--html", str(page), "--json").json
+    assert answer["files"] == [str(page)]
     html = page.read_text()
-    assert said["record"] in html
+    assert answer["record"] in html
     assert "<script" not in html
     assert not re.search(r"(src|href)=", html), "nothing comes from elsewhere"
     monkeypatch.setattr(sheet, "_BROWSERS", ())
@@ -310,7 +310,7 @@ def test_minutes_are_printed_by_the_browser(hall: Hall, stove: str, tmp_path: Pa
     assert len(re.findall(rb"/Type\s*/Page\b(?!s)", data)) == 1
 
 
-def test_options_are_ranked_and_hidden_until_the_close(hall: Hall) -> None:
+def test_hidden_votes_on_options_are_revealed_after_the_close(hall: Hall) -> None:
     options = [word for name in ("Ana", "Ben", "Cleo") for word in ("--option", name)]
     ballot = hall.open("ana", "Who saws?", "--rule", "approval", *options, "--hidden", "--in", "5m")
     done = hall.sign("ana", "ballot", "cast", ballot, "ben")
@@ -328,15 +328,15 @@ def test_options_are_ranked_and_hidden_until_the_close(hall: Hall) -> None:
 
 
 @pytest.mark.long
-def test_a_ballot_missed_by_its_teller_is_not_called_unvoted(tmp_path: Path) -> None:
-    with council(tmp_path, "--rules", "folkmoot/4") as hall:  # by later rules it has a result
+def test_lapsed_ballot_is_not_reported_as_having_no_votes(tmp_path: Path) -> None:
+    with council(tmp_path, "--rules", "folkmoot/4") as hall:  # under later rules it would have a result
         ballot = hall.open("ana", "Asleep?", "--in", "5m")
         hall.sign("ana", "ballot", "cast", ballot, "yes")
         for _ in range(4):
             deadline = hall.ballot(ballot)["deadline"]
             hall.clock.reach(deadline + 120_000)
-            hall.home.moot("node", "resume")  # no time server vouches for such a leap
-            until(hall.home, lambda then=deadline: _goes_on(hall.ballot(ballot), then))  # type: ignore[misc]  # mypy cannot infer defaults
+            hall.home.moot("node", "resume")  # no time server confirms such a jump
+            until(hall.home, lambda then=deadline: _is_extended_or_over(hall.ballot(ballot), then))  # type: ignore[misc]  # mypy cannot infer defaults
         file = str(tmp_path / "asleep.certificate")
         hall.look("certificate", "get", ballot, "-o", file)
         lapsed, came_to_nothing = "There is no result: too few", "This vote has no result: each time it ended, too few"
@@ -352,9 +352,11 @@ def test_a_ballot_missed_by_its_teller_is_not_called_unvoted(tmp_path: Path) -> 
             assert "0 voted" not in out
 
 
-def _goes_on(answer: Any, deadline: int) -> bool:
-    """Return whether a ballot was extended or is over. answer: the ballot as the API shows it. deadline: its first one,
-    in ms.
+def _is_extended_or_over(answer: Any, deadline: int) -> bool:
+    """Return whether a ballot was extended or is over.
+
+    answer: the ballot as the API shows it.
+    deadline: its previous deadline, in ms.
     """
     return bool(answer["deadline"] > deadline or answer["state"] == "certified")
 
@@ -388,9 +390,9 @@ def test_a_vote_ends_ten_minutes_after_all_have_voted(hall: Hall) -> None:
     assert (answer["result"]["adopted"], answer["deadline"] / 1000 > hall.clock.wall() / 1e9 + 4 * 3600) == (True, True)
 
 
-def test_a_vote_that_the_teller_has_says_so(hall: Hall, bench: str) -> None:
+def test_cast_reports_that_the_teller_received_it(hall: Hall, bench: str) -> None:
     """The voter reads how many tellers, which count the votes, have received the vote in time."""
-    with hall.clock.hurrying():  # it says now and then which votes it has
+    with hall.clock.hurrying():  # the teller confirms received votes only periodically
         stands = hall.sign("cleo", "ballot", "cast", bench, "abstain", *WAIT, "--json").json["stands"]
     assert stands == "received by 1 of 1 tellers on time"
 
@@ -439,8 +441,8 @@ def test_voters_on_a_budget_see_the_cost_of_each_project(hall: Hall) -> None:
         "Lamp=120",
     )
     ballot = hall.open("ana", "What do we buy?", *terms, "--in", "5m")
-    dear = hall.sign("ana", "ballot", "open", "And then?", *terms, "--option", "Roof=5 000 €", "--in", "5m").out
-    assert "'Roof' costs more than the whole budget, so it cannot be chosen." in dear
+    output = hall.sign("ana", "ballot", "open", "And then?", *terms, "--option", "Roof=5 000 €", "--in", "5m").out
+    assert "'Roof' costs more than the whole budget, so it cannot be chosen." in output
     assert f"    1. {long}, costs 300\n    2. Lamp, costs 120\n" in hall.look("ballot", "show", ballot).out
     for name in NAMES:
         hall.sign(name, "ballot", "cast", ballot, "Lamp")
@@ -448,14 +450,14 @@ def test_voters_on_a_budget_see_the_cost_of_each_project(hall: Hall) -> None:
     assert "    2. Lamp, costs 120\n" in hall.look("minutes", ballot).out
 
 
-def test_minutes_of_many_rounds_have_the_last_which_decides(hall: Hall) -> None:
+def test_minutes_of_a_long_count_keep_the_first_and_last_rounds(hall: Hall) -> None:
     options = [word for number in range(25) for word in ("--option", f"Colour {number}")]
     ballot = hall.open("ana", "Which of many?", "--rule", "irv", *options, "--in", "5m")
     for name, choice in zip(NAMES, ("Colour 7", "Colour 7 > Colour 8", "Colour 8"), strict=True):
         hall.sign(name, "ballot", "cast", ballot, choice)
-    told = hall.ballot(ballot, "certified")["result"]["explanation"]
+    explanation = hall.ballot(ballot, "certified")["result"]["explanation"]
     minutes = " ".join(hall.look("minutes", ballot).out.split())
-    assert [line in minutes for line in told] == [True] * 10 + [False] * (len(told) - 20) + [True] * 10
+    assert [line in minutes for line in explanation] == [True] * 10 + [False] * (len(explanation) - 20) + [True] * 10
 
 
 def test_too_few_votes_decide_nothing(hall: Hall) -> None:
@@ -464,7 +466,7 @@ def test_too_few_votes_decide_nothing(hall: Hall) -> None:
     result = hall.ballot(ballot, "certified")["result"]
     assert (result["outcome"], result["figures"], result["adopted"]) == ("no quorum", "no quorum", False)
     assert result["words"] == "Without effect: only 1 of 3 voted, which is too few."
-    # The words are complete, so the line that ends the head of the minutes follows directly.
+    # Nothing is added to this text: the rule below the heading of the minutes follows directly.
     assert "Only 1 of 3 voted, but at least 2 had to. Nothing was decided.\n====" in hall.look("minutes", ballot).out
 
 
@@ -487,10 +489,8 @@ def test_too_few_votes_decide_nothing(hall: Hall) -> None:
         ),
     ],
 )
-def test_a_ballot_that_cannot_be_is_refused_before_anything_is_signed(
-    hall: Hall, options: tuple[str, ...], reason: str
-) -> None:
-    # Not all operations: the teller says something about other ballots now and then.
+def test_invalid_ballot_is_refused_before_anything_is_signed(hall: Hall, options: tuple[str, ...], reason: str) -> None:
+    # Compare only the ballots, since the teller may write operations about other ballots meanwhile.
     before = hall.look("ballot", "list", "--all", "--json").json["ballots"]
     done = hall.moot("ana", "ballot", "open", "Well?", *options)
     assert (done.code, done.out) == (1, "")
@@ -499,7 +499,7 @@ def test_a_ballot_that_cannot_be_is_refused_before_anything_is_signed(
     assert [ballot["ballot"] for ballot in after] == [ballot["ballot"] for ballot in before]
 
 
-def test_a_deadline_in_the_past_is_over_whatever_the_charter_asks_for() -> None:
+def test_past_and_too_early_deadlines_are_refused_with_different_messages() -> None:
     with pytest.raises(Refused, match="That time has passed"):
         check_notice(86_400, 1_577_872_800_000)
     with pytest.raises(Refused, match=r"Voting has to last at least 1 day here\. Choose a later end, such as --in 25h"):
@@ -528,12 +528,12 @@ def test_a_vote_ends_tonight_where_the_charter_allows_it(monkeypatch: pytest.Mon
     assert ends == parse_deadline(None, "2026-12-22 20:00", 0)
 
 
-def test_a_vote_of_the_shortest_time_is_long_enough_where_the_hall_is_minutes_ahead() -> None:
+def test_shortest_vote_allows_for_a_teller_clock_that_is_minutes_ahead() -> None:
     ahead = now_ms() + 3 * 60_000
     assert ballot_opening._compute_deadline({"within": "1d", "deadline": None}, 86_400) > ahead + 86_400_000
 
 
-def test_wrong_usage_and_unknown_ballots(hall: Hall, stove: str, bench: str) -> None:
+def test_wrong_usage_and_unknown_ballots_are_reported(hall: Hall, stove: str, bench: str) -> None:
     assert hall.moot("ana", "ballot", "open", "Well?", "--in", "1h", "--deadline", "2030-01-01 10:00").code == 2
     assert "needs a title" in hall.moot("ana", "ballot", "open", " ", "--in", "1h").err
     assert "Nothing found for" in hall.home.moot("ballot", "show", "No such thing").err
@@ -547,7 +547,7 @@ def test_wrong_usage_and_unknown_ballots(hall: Hall, stove: str, bench: str) -> 
     assert "there is no result yet" in late.err
 
 
-def test_the_charter_says_what_it_asks_of_ballots(hall: Hall) -> None:
+def test_charter_output_shows_the_rules_for_ballots(hall: Hall) -> None:
     shown = hall.look("council", "charter").out
     assert "at least 1/2 of the members have to vote." in shown
     assert "Minimum time for voting: no time." in shown
@@ -556,10 +556,10 @@ def test_the_charter_says_what_it_asks_of_ballots(hall: Hall) -> None:
 
 def test_a_motion_is_put_to_a_ballot(tmp_path: Path) -> None:
     with council(tmp_path) as hall:
-        _put_a_motion(hall)
+        _decide_motion_by_ballot(hall)
 
 
-def _put_a_motion(hall: Hall) -> None:
+def _decide_motion_by_ballot(hall: Hall) -> None:
     motion = hall.sign("ana", "motion", "charter", "--purpose", "Bread", "--supporters", "2", "--json").json["motion"]
     ballot = hall.open("ben", "Bread as well?", "--motion", motion, "--in", "5m")
     for name in NAMES:
@@ -605,8 +605,8 @@ def test_minutes_of_a_decision_by_assent_are_printed(hall: Hall, tmp_path: Path)
         assert "2 members agreed. The charter requires more than 1/2:" in text
         assert "    ana, ben" in text
     page = tmp_path / "paint.html"
-    said = hall.look("minutes", motion, "--html", str(page), "--json").json
-    assert (said["motion"], said["assents"], said["files"]) == (motion, 2, [str(page)])
+    answer = hall.look("minutes", motion, "--html", str(page), "--json").json
+    assert (answer["motion"], answer["assents"], answer["files"]) == (motion, 2, [str(page)])
     html = page.read_text()
     assert "The door becomes green." in html
     assert not re.search(r"(src|href)=", html)
@@ -624,7 +624,7 @@ def test_a_text_adopted_by_a_ballot_has_the_ballots_minutes(hall: Hall, stove: s
 def test_remind_is_a_ballot_command_too(hall: Hall) -> None:
     commands = (("ballot", "remind"), ("remind",))
     shown = [hall.look(*words, "--json").json["ballots"] for words in commands]
-    # The texts say how long people have, which is less by the second.
+    # The texts contain the remaining time, which changes between the two calls.
     first, second = ([{**one, "text": None} for one in ballots] for ballots in shown)
     assert first == second
 
@@ -641,8 +641,8 @@ def test_the_discussion_time_of_a_late_proposal_begins_with_its_arrival(
     assert (ripe["sure"], 0 < ripe["at"] - now_ms() <= 120_000) == (True, True)
     vote = ("ballot", "open", "A ladder?", "--proposal", "A ladder", "--adopt", "--in", "5m", "-c", "Orchard")
     assert "Any of them can open it from 20" in hall.sign("ana", "ballot", "support", "A ladder", "-c", "Orchard").out
-    said = hall.moot("ana", *vote)
-    assert (said.code, "discussed for 2 minutes before a vote" in said.err) == (1, True)
-    begins = said.err.partition(" from ")[2].strip().removesuffix(".")
+    result = hall.moot("ana", *vote)
+    assert (result.code, "discussed for 2 minutes before a vote" in result.err) == (1, True)
+    begins = result.err.partition(" from ")[2].strip().removesuffix(".")
     hall.clock.reach(parse_deadline(None, begins, now_ms()))
     assert hall.sign("ana", *vote, *WAIT, "--json").json["state"] == "open"

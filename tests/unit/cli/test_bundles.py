@@ -1,6 +1,4 @@
-"""Tests of `moot bundle`, `--offline` and `moot submit`: two computers without a connection, and files carried between
-them.
-"""
+"""Tests of `moot bundle`, `--offline` and `moot submit`, which carry files between computers without a connection."""
 
 import os
 from collections.abc import Iterator
@@ -34,17 +32,17 @@ def places(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Two]:
     """Two members' computers whose nodes run but no longer connect to each other."""
     with two_members(tmp_path_factory.mktemp("places"), "--min", "1") as two:
         for home, away in (two, reversed(two)):
-            home.moot("node", "peers", "away", peer(away))
+            home.moot("node", "peers", "away", get_peer_id(away))
         yield two
 
 
-def peer(home: Home) -> str:
+def get_peer_id(home: Home) -> str:
     text = home.moot("node", "status", "--json").json["peer"]
     assert isinstance(text, str)
     return text
 
 
-def digest(home: Home) -> str:
+def get_state_digest(home: Home) -> str:
     text = home.moot("council", "show", "--json").json["state_digest"]
     assert isinstance(text, str)
     return text
@@ -67,7 +65,7 @@ def test_a_bundle_is_written_to_a_file_and_read_back(places: Two, tmp_path: Path
     assert "  ana proposed\n    Heat the hall\n    Buy a stove.\n    (an attached file, 256 kB)\n" in shown.out
     done = ben.moot("bundle", "read", stick)
     assert done.out == "Mill: 2 new entries and 1 large file, 0 already here.\n", done.err
-    assert digest(ana) == digest(ben)
+    assert get_state_digest(ana) == get_state_digest(ben)
     saved = tmp_path / "saved"
     assert ben.moot("show", "Heat the hall", "--save", "2", str(saved)).code == 0
     assert saved.read_bytes() == picture.read_bytes()
@@ -84,15 +82,15 @@ def test_an_operation_signed_offline_can_be_submitted_elsewhere(places: Two, tmp
     ana, ben = places
     slip = tmp_path / f"slip.{ending}"
     title = f"A bench, {ending}"
-    said = ben.sign("propose", title, "--text", "By the door.", "--offline", str(slip))
-    assert f"Also saved in {slip}. On a member's computer that has a connection, type: moot submit {slip}" in said.err
+    result = ben.sign("propose", title, "--text", "By the door.", "--offline", str(slip))
+    assert f"Also saved in {slip}. On a member's computer that has a connection, type: moot submit {slip}" in result.err
     done = ana.moot("submit", str(slip), "--json")
     assert done.code == 0, done.err
     assert done.json["accepted"] >= 1
     assert done.json["refused"] == []
     assert title in ana.moot("show").out
-    assert digest(ana) == digest(ben)
-    # She says a second thing: it brings along what it builds on.
+    assert get_state_digest(ana) == get_state_digest(ben)
+    # A second file also contains the operations that it builds on.
     slip2 = tmp_path / "second.txt"
     ben.sign("comment", title, "--text", "Of oak.", "--offline", str(slip2))
     text = slip2.read_text()
@@ -111,13 +109,13 @@ def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
         ben.sign("propose", "A ladder", "--text", "For the apples.")
     assert ben.moot("show", "A ladder", "--json").json["ripe"]["sure"] is False
     vote = ("ballot", "open", "A ladder?", "--proposal", "A ladder")
-    ben.sign(*vote)  # no one there knows when it reaches the teller
+    ben.sign(*vote)  # Ben's node cannot know when the proposal reaches the teller
     stick = str(tmp_path / "ladder.bundle")
     ben.moot("bundle", "write", stick)
     ana.moot("bundle", "read", stick)
-    said = ana.moot("ballot", "show", "A ladder?", "--wait", "accepted", "--seconds", PATIENCE)
-    assert said.code == 1
-    assert "open it again after 3 days of discussion" in said.err
+    result = ana.moot("ballot", "show", "A ladder?", "--wait", "accepted", "--seconds", PATIENCE)
+    assert result.code == 1
+    assert "open it again after 3 days of discussion" in result.err
     assert "You can open the vote on this one from " in (refused := ana.moot(*vote, passphrase=PASSPHRASE)).err
     assert "or later" not in refused.err
     ana.moot("bundle", "write", stick)
@@ -129,18 +127,19 @@ def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
     assert "or later" not in again.err
 
     ben.sign("propose", "A basket", "--text", "For the apples.")
-    said = ben.moot("ballot", "open", "A basket?", "--proposal", "A basket", passphrase=PASSPHRASE)
-    assert "or later if it took days to reach the counting computer" in said.err
+    result = ben.moot("ballot", "open", "A basket?", "--proposal", "A basket", passphrase=PASSPHRASE)
+    assert "or later if it took days to reach the counting computer" in result.err
 
 
-def test_as_a_picture(places: Two, tmp_path: Path) -> None:
+def test_operation_can_be_saved_as_a_qr_code(places: Two, tmp_path: Path) -> None:
     """An operation can be saved as a QR code. `moot submit` explains how to scan the picture."""
     places.ben.sign("propose", "A fence", "--text", "Of wire.")
     for name, start in (("slip.svg", b"<?xml"), ("slip.png", b"\x89PNG")):
         file = tmp_path / name
-        said = places.ben.sign("comment", "A fence", "--text", name, "--offline", str(file))
+        result = places.ben.sign("comment", "A fence", "--text", name, "--offline", str(file))
         assert (
-            f"Also saved in {file}. Scan the QR code with a phone, and type its text on a member's computer" in said.err
+            f"Also saved in {file}. Scan the QR code with a phone, and type its text on a member's computer"
+            in result.err
         )
         assert file.read_bytes().startswith(start)
         taken = places.ana.moot("submit", str(file))
@@ -156,7 +155,7 @@ def test_as_a_picture(places: Two, tmp_path: Path) -> None:
     assert not long.exists()
 
 
-def test_a_stranger_takes_nothing_in(places: Two, tmp_path: Path) -> None:
+def test_unrelated_node_refuses_a_bundle(places: Two, tmp_path: Path) -> None:
     """A node that neither belongs to the council nor has asked to join it refuses a file with the council's operations."""
     stick = str(tmp_path / "stick")
     places.ana.moot("bundle", "write", stick)
@@ -175,8 +174,8 @@ def test_an_invited_person_can_get_the_council_on_a_stick(places: Two, tmp_path:
     ana.moot("bundle", "write", stick)
     with running(tmp_path / "dan") as dan:
         dan.home.person("dan")
-        ana.moot("node", "peers", "away", peer(dan.home))
-        ben.moot("node", "peers", "away", peer(dan.home))
+        ana.moot("node", "peers", "away", get_peer_id(dan.home))
+        ben.moot("node", "peers", "away", get_peer_id(dan.home))
         dan.home.sign("join", ticket)
         done = dan.home.moot("bundle", "read", stick)
         assert done.code == 0, done.err
@@ -199,11 +198,11 @@ def test_a_person_with_a_ticket_can_join_offline_by_files(places: Two, tmp_path:
     stick, slip = str(tmp_path / "stick"), str(tmp_path / "slip.txt")
     with running(tmp_path / "fay") as fay:
         for home in places:
-            home.moot("node", "peers", "away", peer(fay.home))
+            home.moot("node", "peers", "away", get_peer_id(fay.home))
         fay.home.person("fay")
-        said = fay.home.sign("join", ticket, "--offline", slip)
-        assert f"Also saved in {slip}. On a member's computer, type: moot submit {slip}" in said.err
-        # With the same ticket she has asked once, however often she writes it down.
+        result = fay.home.sign("join", ticket, "--offline", slip)
+        assert f"Also saved in {slip}. On a member's computer, type: moot submit {slip}" in result.err
+        # Joining again with the same ticket writes the same request.
         first = Path(slip).read_text()
         fay.home.sign("join", ticket, "--offline", slip)
         assert Path(slip).read_text() == first
@@ -231,7 +230,7 @@ def test_tellers_are_replaced_by_files(tmp_path: Path) -> None:
     slip = str(tmp_path / "slip")
     with two_members(tmp_path, "--min", "1") as (ana, ben):
         for one, other in ((ana, ben), (ben, ana)):
-            one.moot("node", "peers", "away", peer(other))
+            one.moot("node", "peers", "away", get_peer_id(other))
         council = ben.moot("council", "show", "--json").json["council"]
         ben.sign("council", "tellers", "replace", ben.moot("node", "teller", council).out.strip(), "--offline", slip)
         ana.moot("submit", slip)
@@ -239,7 +238,7 @@ def test_tellers_are_replaced_by_files(tmp_path: Path) -> None:
         ana.sign("council", "tellers", "sign", offer["offer"], "--offline", slip)
         ben.moot("submit", slip)
         assert ben.moot("council", "tellers").out.startswith("This computer counts for the council.\nEffective: ")
-        assert digest(ana) == digest(ben)
+        assert get_state_digest(ana) == get_state_digest(ben)
 
 
 @pytest.mark.long
@@ -247,8 +246,8 @@ def test_operations_that_arrived_too_early_survive_a_restart(tmp_path: Path) -> 
     first, then = str(tmp_path / "first.txt"), str(tmp_path / "then.txt")
     with two_members(tmp_path, "--min", "1") as two:
         for home, away in (two, reversed(two)):
-            home.moot("node", "peers", "away", peer(away))
-        # Too long to go in one text with what she answers to.
+            home.moot("node", "peers", "away", get_peer_id(away))
+        # The texts are so long that the comment's file cannot include the proposal.
         two.ben.sign("propose", "A gate", "--text", "Of iron. " * 150, "--offline", first)
         two.ben.sign("comment", "A gate", "--text", "Or of oak. " * 50, "--offline", then)
         assert "1 entry is waiting for earlier ones" in two.ana.moot("submit", then).out
@@ -263,8 +262,8 @@ def test_an_operation_that_is_too_late_is_reported(tmp_path: Path) -> None:
     slip = str(tmp_path / "slip")
     with two_members(tmp_path, "--min", "1") as two, running(tmp_path / "dan") as dan:
         for one, other in ((two.ana, two.ben), (two.ana, dan.home), (two.ben, dan.home)):
-            one.moot("node", "peers", "away", peer(other))
-            other.moot("node", "peers", "away", peer(one))
+            one.moot("node", "peers", "away", get_peer_id(other))
+            other.moot("node", "peers", "away", get_peer_id(one))
         invited = two.ana.sign("invite", "--json").json
         dan.home.person("dan")
         dan.home.sign("join", invited["ticket"], "--offline", slip)
@@ -278,12 +277,12 @@ def test_an_operation_that_is_too_late_is_reported(tmp_path: Path) -> None:
         assert "Without effect" not in two.ana.moot("submit", slip).out
         two.ana.client().wait(None, lambda: len(two.ana.moot("council", "roll").out.splitlines()) == 1 or None, 60)
         two.ben.sign("propose", "A gate", "--text", "Of iron.", "--offline", slip)
-        (told,) = two.ana.moot("submit", slip, "--json").json["in_vain"]
-        assert "is no longer a member, or that device was removed" in told["without_effect"]
-        assert told["without_effect"].endswith("do it again on another device.")
+        (ineffective,) = two.ana.moot("submit", slip, "--json").json["in_vain"]
+        assert "is no longer a member, or that device was removed" in ineffective["without_effect"]
+        assert ineffective["without_effect"].endswith("do it again on another device.")
 
 
-def test_files_that_are_no_bundles_are_refused(places: Two, tmp_path: Path) -> None:
+def test_invalid_bundles_and_paths_are_refused(places: Two, tmp_path: Path) -> None:
     ana = places.ana
     letter = tmp_path / "letter"
     letter.write_text("Dear all,\n")
@@ -308,38 +307,34 @@ def test_a_file_that_was_cut_off_changes_nothing(places: Two, tmp_path: Path) ->
     stick = tmp_path / "stick"
     ana.moot("bundle", "write", str(stick))
     whole = stick.read_bytes()
-    before = digest(ben)
+    before = get_state_digest(ben)
     stick.write_bytes(whole[:-10])
     assert "cut off in the middle" in ben.moot("bundle", "read", str(stick)).err
-    # As long as it should be, but the stick was pulled out before all of it was written.
+    # The file has the right length, but the stick was unplugged before all of it was written.
     stick.write_bytes(whole[:-200] + bytes(200))
     assert ben.moot("bundle", "read", str(stick)).err.endswith(" Copy it again.\n")
-    assert digest(ben) == before
+    assert get_state_digest(ben) == before
 
 
-def test_a_bundle_reported_as_written_is_on_the_stick(
+def test_bundle_is_synced_to_disk_before_success_is_reported(
     places: Two, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The command `moot bundle write` only succeeds when the file is on disk, since people unplug the USB stick at
-    once.
-    """
+    """`moot bundle write` succeeds only once the file is on disk, since people unplug the USB stick at once."""
     stick = tmp_path / "stick"
     synced: list[str] = []
     sync = os.fsync
 
-    def noted(descriptor: int) -> None:
+    def record_fsync(descriptor: int) -> None:
         sync(descriptor)
         synced.append(os.readlink(f"/proc/self/fd/{descriptor}"))
 
-    monkeypatch.setattr(os, "fsync", noted)
+    monkeypatch.setattr(os, "fsync", record_fsync)
     places.ana.moot("bundle", "write", str(stick))
     assert [one for one in synced if one.startswith(str(tmp_path))] == [f"{stick}.part", str(tmp_path)]
 
 
-def test_have_of_another_council(places: Two, tmp_path: Path) -> None:
-    """`moot bundle write --for` takes a text that lists which operations a node has. It refuses one about another
-    council's log.
-    """
+def test_log_summary_of_another_council_is_refused(places: Two, tmp_path: Path) -> None:
+    """`moot bundle write --for` takes a summary of a node's log, which must be that of the same council."""
     with running(tmp_path / "eve") as eve:
         eve.home.person("eve")
         eve.home.sign("council", "found", "--name", "Barn", "--min", "1", "--reason", "few")
@@ -359,15 +354,15 @@ def test_a_files_content_is_shown_without_a_node(places: Two, tmp_path: Path) ->
     with lock_home(elsewhere.config):
         elsewhere.config.lock_path.write_text("4711")  # a node that starts, and does not answer yet
         assert elsewhere.moot("bundle", "show", str(slip)).out == shown.out
-    (said,) = [
+    (operation,) = [
         one
         for one in elsewhere.moot("bundle", "show", "--json", str(slip)).json["operations"]
         if "A rota" in one["texts"]
     ]
-    assert said["signed"]
-    assert said["texts"][1].endswith("Week 19")
+    assert operation["signed"]
+    assert operation["texts"][1].endswith("Week 19")
 
-    # One letter of the text is another: it is not what she signed.
+    # A changed text no longer matches what she signed.
     envelopes = slip.read_bytes()
     forged = tmp_path / "forged.slip"
     forged.write_bytes(envelopes.replace(b"Week 13", b"Week 31"))
@@ -379,18 +374,16 @@ def test_a_forged_signature_is_reported(places: Two, tmp_path: Path) -> None:
     ana, _ = places
     slip = tmp_path / "hers.slip"
     ana.sign("propose", "A swing", "--text", "For all.", "--offline", str(slip))
-    head, *said = Bundle().feed(slip.read_bytes())
+    head, *parts = Bundle().feed(slip.read_bytes())
     assert isinstance(head, BundleHeader)
-    envelopes = [envelope for envelope in said if isinstance(envelope, Envelope)]
+    envelopes = [envelope for envelope in parts if isinstance(envelope, Envelope)]
     forged = [Envelope(replace(one.operation, signature=bytes(64)), one.contents) for one in envelopes]
     slip.write_bytes(b"".join([pack_header(head), *map(pack_envelope, forged)]))
     assert "proposed  (The signature is WRONG.)\n    A swing" in ana.moot("bundle", "show", str(slip)).out
 
 
 def test_a_communes_decisions_can_be_carried_up_on_a_stick(tmp_path: Path) -> None:
-    """The commune's computer, whose decisions the federation needs, has not connected to any other since it was
-    started.
-    """
+    """The commune's computer, whose decisions the federation needs, has never connected to another one."""
     parent, (child, people) = parent_of(), commune("mill")
     seat(parent, child, people)
     decide(child, people, mandate(child, parent, people[1]))

@@ -7,7 +7,7 @@ import pytest
 
 from tests.unit.cli.test_ballots import WAIT, Hall, council
 
-# One node serves all of these: they stay on one worker.
+# These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("committees")
 
 REMIT = "Repairs of the lane up to 500 a month."
@@ -43,7 +43,7 @@ def gravel(hall: Hall) -> str:
     return ballot
 
 
-def test_a_committee_decides_for_itself(hall: Hall, gravel: str) -> None:
+def test_committee_ballot_is_decided_by_its_members_only(hall: Hall, gravel: str) -> None:
     answer = hall.ballot(gravel)
     assert (answer["committee"], answer["remit"], answer["people"]) == ("Roads", REMIT, 2)
     assert answer["result"]["beyond_recall"]
@@ -91,7 +91,7 @@ def test_impossible_requests_are_refused(hall: Hall) -> None:
         assert reason in done.err
 
 
-def test_the_council_overrules_changes_and_dissolves(hall: Hall, gravel: str) -> None:
+def test_council_can_overrule_change_and_dissolve_a_committee(hall: Hall, gravel: str) -> None:
     hall.sign("cleo", "committee", "overrule", gravel, "--reason", "Too dear.")
     decide(hall, "ben")
     assert "the council has set it aside." in hall.look("committee", "show").out

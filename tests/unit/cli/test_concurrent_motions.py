@@ -14,26 +14,26 @@ from tests.homes import PATIENCE, two_members
 @pytest.mark.slow
 def test_a_waiting_mover_assents_to_the_same_motion_of_another_member(tmp_path: Path) -> None:
     with two_members(tmp_path, "--min", "2") as (ana, ben):
-        here, there = ana.client(), ben.client()
-        council = here.get("/v1/node", NodeAnswer).councils[0].council
-        for one, other in ((here, there), (there, here)):
+        ana_client, ben_client = ana.client(), ben.client()
+        council = ana_client.get("/v1/node", NodeAnswer).councils[0].council
+        for one, other in ((ana_client, ben_client), (ben_client, ana_client)):
             one.put(f"/v1/peers/{other.get('/v1/node', NodeAnswer).peer}/away", AwayAsked(), Accepted)
-        words = ("committee", "form", "Roads", "ana", "ben", "--remit", "Repairs of the lane.")
-        ana.sign(*words)
+        args = ("committee", "form", "Roads", "ana", "ben", "--remit", "Repairs of the lane.")
+        ana.sign(*args)
 
-        def moved(client: Client) -> list[MotionAnswer]:
+        def list_motions(client: Client) -> list[MotionAnswer]:
             motions = client.get(f"/v1/councils/{council}/motions", list[MotionAnswer])
             return [motion for motion in motions if motion.kind == "form"]
 
-        def meet() -> None:
-            """The line is mended once both have moved it."""
-            there.wait(council, lambda: moved(there) or None, float(PATIENCE))
-            for one, other in ((here, there), (there, here)):
+        def reconnect() -> None:
+            """Reconnect the two nodes once both members have made the motion."""
+            ben_client.wait(council, lambda: list_motions(ben_client) or None, float(PATIENCE))
+            for one, other in ((ana_client, ben_client), (ben_client, ana_client)):
                 one.delete(f"/v1/peers/{other.get('/v1/node', NodeAnswer).peer}/away", Accepted)
 
-        mending = threading.Thread(target=meet)
-        mending.start()
-        done = ben.sign(*words, "--wait", "--seconds", PATIENCE, "--json").json
-        mending.join()
+        reconnecting = threading.Thread(target=reconnect)
+        reconnecting.start()
+        done = ben.sign(*args, "--wait", "--seconds", PATIENCE, "--json").json
+        reconnecting.join()
         assert done["state"] == "effective"
-        assert len({motion.mover.name for motion in moved(there)}) == 2
+        assert len({motion.mover.name for motion in list_motions(ben_client)}) == 2

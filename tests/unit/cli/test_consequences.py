@@ -1,6 +1,4 @@
-"""Tests of warnings before commands that affect others, at a real node: tellers that keep counting, and votes without
-effect.
-"""
+"""Tests of warnings before commands that affect others: tellers that keep counting, and votes that become void."""
 
 from collections.abc import Iterator
 
@@ -22,9 +20,9 @@ def test_voiding_a_vote_needs_confirmation(hall: Hall) -> None:
     """A program has to confirm explicitly that a vote becomes void, where the rules still allow it at all."""
     quick = ("--min", "1", "--reason", "few", "--notice", "0", "--discussion", "0", "--rules", "folkmoot/2")
     hall.sign("ana", "council", "found", "--name", "Old", *quick)
-    for place in ("Old", "Mill"):
-        hall.sign("ana", "propose", "A bench", "--text", "Under the tree.", "-c", place)
-        hall.open("ana", "A bench?", "--proposal", "A bench", "--adopt", "--in", "1h", "-c", place)
+    for name in ("Old", "Mill"):
+        hall.sign("ana", "propose", "A bench", "--text", "Under the tree.", "-c", name)
+        hall.open("ana", "A bench?", "--proposal", "A bench", "--adopt", "--in", "1h", "-c", name)
     for words in (("amend", "A bench", "--withdraw"), ("erase", "A bench")):
         done = hall.moot("ana", *words, "-c", "Old")
         assert (done.code, done.out) == (1, "")

@@ -50,9 +50,9 @@ class Moot:
     def json(self, *args: str) -> dict[str, object]:
         done = self(*args, "--json")
         assert (done.code, done.err) == (0, "")
-        found = json.loads(done.out)
-        assert isinstance(found, dict)
-        return found
+        result = json.loads(done.out)
+        assert isinstance(result, dict)
+        return result
 
 
 @pytest.fixture(autouse=True)
@@ -88,15 +88,15 @@ def test_schulze_ranking_shows_ties(moot: Moot) -> None:
 
 
 def test_budget_count_lists_bought_projects(moot: Moot) -> None:
-    found = moot.json("money.pb", "--rule", "equal-shares-cost/1")
-    assert (found["elected"], found["ranking"]) == (["10", "9"], [])
+    result = moot.json("money.pb", "--rule", "equal-shares-cost/1")
+    assert (result["elected"], result["ranking"]) == (["10", "9"], [])
     done = moot("money.pb", "--rule", "equal-shares-cost/1")
     assert done.out.startswith("money\n3 ballots, 3 projects, counted by equal-shares-cost/1 (")
     assert "\nBought:\n   1. Oven [10]\n   2. 9\n" in done.out
     assert "Ranking" not in done.out
 
 
-def test_one_is_no_plural(moot: Moot, tmp_path: Path) -> None:
+def test_single_ballot_and_candidate_use_the_singular(moot: Moot, tmp_path: Path) -> None:
     (tmp_path / "one.blt").write_text("1 1\n1 1 0\n0\nAnn\n", "utf-8")
     assert "\n1 ballot, 1 candidate, counted by irv/1 (" in moot("one.blt", "--rule", "irv").out
 
@@ -106,13 +106,13 @@ def test_namesakes_are_distinguished_by_their_numbers(moot: Moot, tmp_path: Path
     assert "\nElected:\n   1. Ann (no. 3)\n" in moot("two.blt", "--rule", "irv").out
 
 
-def test_projects_have_their_names_by_every_rule(moot: Moot) -> None:
+def test_projects_are_shown_by_name_under_other_rules(moot: Moot) -> None:
     done = moot("money.pb", "--rule", "approval/1")
     assert " 3 projects, counted by approval/1 (" in done.out
     assert "\nElected:\n   1. Oven [10]\n" in done.out
 
 
-def test_nothing_is_bought(moot: Moot, tmp_path: Path) -> None:
+def test_budget_too_small_for_any_project_buys_nothing(moot: Moot, tmp_path: Path) -> None:
     (tmp_path / "poor.pb").write_text(BUDGET.replace("budget;60", "budget;6"), "utf-8")
     assert "\nBought:\n      nothing\n" in moot("poor.pb", "--rule", "equal-shares-cost").out
 
@@ -147,8 +147,8 @@ def test_a_tie_is_reported_with_all_outcomes_on_request(moot: Moot) -> None:
 
 def test_tie_that_changes_nothing_is_explained(moot: Moot) -> None:
     done = moot("money.pb", "--rule", "equal-shares-cost", "--all-ties")
-    found = moot.json("money.pb", "--rule", "equal-shares-cost", "--all-ties")
-    assert found["ties"] == {
+    result = moot.json("money.pb", "--rule", "equal-shares-cost", "--all-ties")
+    assert result["ties"] == {
         "outcomes": [["10", "9"]],
         "complete": True,
         "decided": [{"round": 0, "purpose": "elect", "among": ["10", "9"], "chosen": "10"}],
@@ -157,8 +157,8 @@ def test_tie_that_changes_nothing_is_explained(moot: Moot) -> None:
 
 
 def test_without_ties_there_is_one_outcome(moot: Moot) -> None:
-    found = moot.json("ward.blt", "--rule", "stv-scottish", "--all-ties")
-    assert found["ties"] == {"outcomes": [[0, 1]], "complete": True, "decided": []}
+    result = moot.json("ward.blt", "--rule", "stv-scottish", "--all-ties")
+    assert result["ties"] == {"outcomes": [[0, 1]], "complete": True, "decided": []}
     assert "Ties" not in moot("ward.blt", "--rule", "stv-scottish", "--all-ties").out
 
 
@@ -168,9 +168,9 @@ def test_long_lists_of_ties_and_outcomes_are_shortened(moot: Moot, tmp_path: Pat
     assert "(the last 12 of 13)" in moot("many.blt", "--rule", "irv").out
     done = moot("many.blt", "--rule", "schulze-winning", "--all-ties")
     assert done.out.endswith("      L\n      and 2 others, which --json lists.\n")
-    found = moot.json("many.blt", "--rule", "schulze-winning", "--all-ties")
-    assert isinstance(found["ties"], dict)
-    assert found["ties"]["outcomes"] == [[number] for number in range(14)]
+    result = moot.json("many.blt", "--rule", "schulze-winning", "--all-ties")
+    assert isinstance(result["ties"], dict)
+    assert result["ties"]["outcomes"] == [[number] for number in range(14)]
 
 
 def test_too_many_outcomes_of_ties_are_not_listed(moot: Moot, tmp_path: Path) -> None:
@@ -255,7 +255,7 @@ def test_wrong_usage_exits_with_code_2(moot: Moot, args: tuple[str, ...], said: 
     assert said in done.err
 
 
-def test_a_file_that_cannot_be_read(moot: Moot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unreadable_file_is_reported(moot: Moot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "locked.blt").write_text(WARD, "utf-8")
 
     def locked(path: Path, *_: object) -> None:

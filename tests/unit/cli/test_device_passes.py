@@ -1,5 +1,4 @@
-"""Tests of a member at a new computer: it gets her key from the recovery words, or a new key, and then downloads the
-council.
+"""Tests of a member at a new computer, which gets her old key or a new one, and then downloads the council.
 
 It is allowed to do that with a pass, a text that another member's node gives her.
 """
@@ -12,7 +11,7 @@ import pytest
 from node.home.keystore import Keystore
 from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, Running, alike, going_on, running
 
-# All begin with the same council, which is founded once: they stay on one worker.
+# These tests start from copies of one council, which is founded once, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("new computer")
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -41,44 +40,45 @@ def mill(begun: Home, tmp_path: Path) -> Iterator[Running]:
         yield node
 
 
-def membership(mill: Running) -> str:
+def get_bens_membership(mill: Running) -> str:
     """Return the id of Ben's membership, which any member can look up."""
-    found = mill.home.moot("--as", "ana", "device", "list", "ben", "--json").json["membership"]
-    assert isinstance(found, str)
-    return found
+    membership_id = mill.home.moot("--as", "ana", "device", "list", "ben", "--json").json["membership"]
+    assert isinstance(membership_id, str)
+    return membership_id
 
 
-def test_a_new_key_at_a_new_computer(mill: Running, tmp_path: Path) -> None:
+def test_member_with_a_new_key_joins_from_a_new_computer(mill: Running, tmp_path: Path) -> None:
     with running(tmp_path / "new") as new:
         new.home.person("ben")
-        offer = new.home.sign("device", "offer", membership(mill), "--json").json["offer"]
+        offer = new.home.sign("device", "offer", get_bens_membership(mill), "--json").json["offer"]
         early = mill.home.moot("--as", "ana", "device", "pass", offer)
         assert (early.code, "does not list this device yet" in early.err) == (1, True)
         mill.home.sign("--as", "ana", "motion", "rekey", offer, "--alone", *WAIT)
-        given = mill.home.moot("--as", "ana", "device", "pass", offer, "--json").json["pass"]
-        wrong = mill.home.moot("--as", "ana", "join", given, passphrase=PASSPHRASE)
+        device_pass = mill.home.moot("--as", "ana", "device", "pass", offer, "--json").json["pass"]
+        wrong = mill.home.moot("--as", "ana", "join", device_pass, passphrase=PASSPHRASE)
         assert (wrong.code, "is not for ana's key on this computer" in wrong.err) == (1, True)
-        done = new.home.sign("join", given, *WAIT)
+        done = new.home.sign("join", device_pass, *WAIT)
         assert done.out == "You are now a member of Mill. To see it: moot council show\n"
-        assert new.home.sign("join", given, *WAIT, "--json").json["state"] == "admitted"
+        assert new.home.sign("join", device_pass, *WAIT, "--json").json["state"] == "admitted"
         old = mill.home.moot("--as", "ben", "propose", "A bench", "--text", "Of larch.", passphrase=PASSPHRASE)
         assert (old.code, "has given ben a new key, so this one no longer works there" in old.err) == (1, True)
-        speaks(new.home, mill.home)
+        check_new_computer_syncs(new.home, mill.home)
 
 
 @pytest.mark.long
-def test_the_key_at_a_new_computer_carried_by_another_member(mill: Running, tmp_path: Path) -> None:
+def test_another_member_can_enrol_a_new_computer_with_the_old_key(mill: Running, tmp_path: Path) -> None:
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
     with running(tmp_path / "new") as new:
         Keystore(new.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
-        offer = new.home.sign("device", "offer", membership(mill)).out
+        offer = new.home.sign("device", "offer", get_bens_membership(mill)).out
         done = mill.home.sign("--as", "ana", "device", "enrol", offer, *WAIT)
-        told, typed = done.out.splitlines()
+        message, command = done.out.splitlines()
         assert (
-            told == "The new computer can now sign for ben. To copy the council to it, type this on the new computer:"
+            message
+            == "The new computer can now sign for ben. To copy the council to it, type this on the new computer:"
         )
-        new.home.sign(*typed.split()[1:], *WAIT)
-        speaks(new.home, mill.home)
+        new.home.sign(*command.split()[1:], *WAIT)
+        check_new_computer_syncs(new.home, mill.home)
 
 
 def test_revoking_a_stolen_device_explains_how_to_revoke_its_node(mill: Running, tmp_path: Path) -> None:
@@ -86,11 +86,11 @@ def test_revoking_a_stolen_device_explains_how_to_revoke_its_node(mill: Running,
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
     with running(tmp_path / "laptop") as laptop:
         Keystore(laptop.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
-        offer = laptop.home.sign("device", "offer", membership(mill)).out
+        offer = laptop.home.sign("device", "offer", get_bens_membership(mill)).out
         enrolled = mill.home.sign(*ben, "device", "enrol", offer, *WAIT, "--json").json
-    told = mill.home.sign(*ben, "device", "revoke", enrolled["device"], *WAIT).out.splitlines()
-    assert told[-1] == f"moot node revoke {enrolled['node']}"
-    mill.home.sign(*ben, *told[-1].split()[1:], *WAIT)
+    lines = mill.home.sign(*ben, "device", "revoke", enrolled["device"], *WAIT).out.splitlines()
+    assert lines[-1] == f"moot node revoke {enrolled['node']}"
+    mill.home.sign(*ben, *lines[-1].split()[1:], *WAIT)
     assert enrolled["node"] not in mill.home.moot(*ben, "device", "list").out
 
 
@@ -101,7 +101,7 @@ def test_a_member_who_lost_all_computers_returns_with_another_members_help(mill:
     for number in range(5):
         with running(tmp_path / str(number)) as one:
             Keystore(one.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), seed)
-            offers.append(one.home.sign("device", "offer", membership(mill)).out)
+            offers.append(one.home.sign("device", "offer", get_bens_membership(mill)).out)
     *lost, new = offers
     nodes = [mill.home.sign("--as", "ben", "device", "enrol", one, *WAIT, "--json").json["node"] for one in lost]
     mill.home.sign("--as", "ana", "device", "enrol", new, *WAIT)
@@ -112,23 +112,23 @@ def test_a_member_who_lost_all_computers_returns_with_another_members_help(mill:
 
 
 @pytest.mark.long
-def test_a_node_that_asks_before_it_is_listed_reads_why_it_waits(mill: Running, tmp_path: Path) -> None:
+def test_unlisted_node_reports_why_it_is_waiting(mill: Running, tmp_path: Path) -> None:
     council = mill.home.moot("council", "list", "--json").json["councils"][0]["council"]
-    there = mill.home.moot("node", "status").out.partition("Others reach it at ")[2].split()[0]
+    address = mill.home.moot("node", "status").out.partition("Others reach it at ")[2].split()[0]
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
     with running(tmp_path / "new") as new:
         Keystore(new.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
-        assert new.home.moot("node", "follow", council, "--from", there).code == 0
+        assert new.home.moot("node", "follow", council, "--from", address).code == 0
 
-        def told() -> bool | None:
+        def shows_reason() -> bool | None:
             why = "one of its nodes was reached, but no member has added this node yet"
             return new.home.moot("council", "list").out == f"joining {council[:15]}: {why}\n" or None
 
-        new.home.client().wait(None, told, float(PATIENCE))
-        offer = new.home.sign("device", "offer", membership(mill)).out
+        new.home.client().wait(None, shows_reason, float(PATIENCE))
+        offer = new.home.sign("device", "offer", get_bens_membership(mill)).out
         mill.home.sign("--as", "ben", "device", "enrol", offer, *WAIT)
         assert new.home.moot("council", "list", *WAIT).code == 0
-        speaks(new.home, mill.home)
+        check_new_computer_syncs(new.home, mill.home)
 
 
 def test_printed_recovery_words_can_be_typed_in_their_rows(tmp_path: Path) -> None:
@@ -145,8 +145,8 @@ def test_printed_recovery_words_can_be_typed_in_their_rows(tmp_path: Path) -> No
     assert done.out.endswith(f"ben: {person}\n"), done.err
 
 
-def speaks(new: Home, old: Home) -> None:
+def check_new_computer_syncs(new: Home, old: Home) -> None:
     """Check that a proposal from Ben's new computer reaches the old one, and that both have the same data."""
-    said = new.sign("propose", "A bench", "--text", "Of larch.", "--json").json["proposal"]
-    old.moot("show", said, "--wait", "here", "--seconds", PATIENCE)
-    alike(new, old)  # the listing of the new node may still be on its way between the two
+    proposal = new.sign("propose", "A bench", "--text", "Of larch.", "--json").json["proposal"]
+    old.moot("show", proposal, "--wait", "here", "--seconds", PATIENCE)
+    alike(new, old)  # waits, since the new node's enrolment may still be syncing

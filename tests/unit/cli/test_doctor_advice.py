@@ -38,13 +38,13 @@ def here(tmp_path: Path) -> Iterator[Running]:
         yield node
 
 
-def waits(home: Home, check: str) -> list[tuple[str, str]]:
+def list_findings(home: Home, check: str) -> list[tuple[str, str]]:
     """Return the message and the advice of each finding of `moot doctor` in the check with this name."""
     done = home.moot("doctor", "--json")
     return [(one["message"], one["advice"]) for one in done.json["findings"] if one["check"] == check]
 
 
-def follow(home: Home, who: str, advice: str, *more: str) -> None:
+def follow_advice(home: Home, who: str, advice: str, *more: str) -> None:
     """Run the command that `moot doctor` advised, as `who`. more: further options."""
     words = shlex.split(advice.partition("moot ")[2])
     home.sign("--as", who, *words, *more)
@@ -52,23 +52,23 @@ def follow(home: Home, who: str, advice: str, *more: str) -> None:
 
 def test_the_doctor_lists_applicants_and_open_motions(here: Running) -> None:
     home = here.home
-    assert waits(home, "requests") == []
+    assert list_findings(home, "requests") == []
     home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
-    ((message, advice),) = waits(home, "requests")
+    ((message, advice),) = list_findings(home, "requests")
     assert message.startswith("ben asked to join Mill on ")
     assert message.endswith(". No one has agreed yet.")
-    follow(home, "ana", advice, *WAIT)
-    assert waits(home, "requests") == []
+    follow_advice(home, "ana", advice, *WAIT)
+    assert list_findings(home, "requests") == []
 
     home.sign("--as", "ana", "propose", "A bell", "--text", "Brass.")
     home.sign("--as", "ana", "assent", "A bell")
-    ((message, advice),) = waits(home, "motions")
+    ((message, advice),) = list_findings(home, "motions")
     assert message == "Mill: ben can agree to adopt 'A bell' (1 of 2 have)."
-    follow(home, "ben", advice, *WAIT)
-    assert waits(home, "motions") == []
+    follow_advice(home, "ben", advice, *WAIT)
+    assert list_findings(home, "motions") == []
 
     home.sign("--as", "ana", "deed", "A bell", "--mine", "--by", "0d", "--stands", "going")
-    ((message, advice),) = waits(home, "deeds")
+    ((message, advice),) = list_findings(home, "deeds")
     assert message == "Mill, ana: 'A bell': You took this on, and it is due. How is it going?"
     assert advice.startswith("moot deed ")
     assert advice.endswith(" --stands done | going | stuck")
@@ -77,7 +77,7 @@ def test_the_doctor_lists_applicants_and_open_motions(here: Running) -> None:
 def test_the_doctor_lists_members_who_can_vote(here: Running) -> None:
     home = here.home
     home.sign("--as", "ana", "ballot", "open", "Bell", "--in", "1h", *WAIT)
-    ((message, advice),) = waits(home, "ballots")
+    ((message, advice),) = list_findings(home, "ballots")
     assert message.startswith("Mill: ana can vote on 'Bell' until ")
     assert advice.startswith("moot ballot cast ")
 
@@ -88,22 +88,22 @@ def test_a_few_applicants_are_named_and_the_others_counted(here: Running) -> Non
     for name in ("cleo", "dan", "eva", "finn"):
         home.person(name)
         home.sign("--as", name, "join", ticket)
-    assert waits(home, "requests")[3:] == [("1 more is waiting.", "moot admit")]
+    assert list_findings(home, "requests")[3:] == [("1 more is waiting.", "moot admit")]
 
 
-def in_the_hall(folder: Path, world: World) -> AbstractContextManager[Running]:
+def run_teller_node(folder: Path, world: World) -> AbstractContextManager[Running]:
     """Run a node that is the council's teller, on a computer where no member has a key."""
     give_keys(Config(folder / "hall"), keys_of(world.teller))
     return running(folder / "hall")
 
 
-def hand_in(home: Home, *envelopes: Envelope) -> list[str]:
+def submit_each(home: Home, *envelopes: Envelope) -> list[str]:
     """Submit operations to a node one by one, without their attachments, and return the outcome of each."""
-    said = [wire(one) for one in envelopes]
-    return [home.client().send("/v1/operations", one, Outcome).state for one in said]
+    encoded = [wire(one) for one in envelopes]
+    return [home.client().send("/v1/operations", one, Outcome).state for one in encoded]
 
 
-def talk(*texts: str) -> World:
+def build_world_with_comments(*texts: str) -> World:
     world = World()
     for text in texts:
         comment = {"on": world.council.id, "text": 0}
@@ -112,21 +112,21 @@ def talk(*texts: str) -> World:
 
 
 def test_the_doctor_lists_operations_with_missing_dependencies(tmp_path: Path) -> None:
-    world = talk("first", "second", "third")
-    begin, first, *others = world.said
-    with in_the_hall(tmp_path, world) as hall:
-        assert hand_in(hall.home, begin, *others) == ["accepted", "waiting", "waiting"]
-        ((message, _),) = waits(hall.home, "waiting")
+    world = build_world_with_comments("first", "second", "third")
+    founding, first, *others = world.said
+    with run_teller_node(tmp_path, world) as hall:
+        assert submit_each(hall.home, founding, *others) == ["accepted", "waiting", "waiting"]
+        ((message, _),) = list_findings(hall.home, "waiting")
         assert ": some imported entries (2) are waiting" in message
-        assert hand_in(hall.home, first) == ["accepted"]
-        assert waits(hall.home, "waiting") == []
+        assert submit_each(hall.home, first) == ["accepted"]
+        assert list_findings(hall.home, "waiting") == []
 
 
-def bundle(world: World, file: Path) -> str:
+def write_bundle(world: World, file: Path) -> str:
     """Write all operations of a council to a file, as `moot bundle write` does, and return its path."""
-    said = sorted(world.said, key=lambda one: (one.operation.depth, one.operation.id))
-    head = pack_header(BundleHeader(world.council.id, len(said), tuple(world.council.heads())))
-    file.write_bytes(b"".join([head, *map(pack_envelope, said)]))
+    envelopes = sorted(world.said, key=lambda one: (one.operation.depth, one.operation.id))
+    head = pack_header(BundleHeader(world.council.id, len(envelopes), tuple(world.council.heads())))
+    file.write_bytes(b"".join([head, *map(pack_envelope, envelopes)]))
     return str(file)
 
 
@@ -143,47 +143,47 @@ def test_the_doctor_does_not_ask_for_operations_of_another_branch(tmp_path: Path
         world.say(away, "member.absent", {})
         world.epoch()
     theirs.proposal(ben, title="On their side")
-    with in_the_hall(tmp_path, ours) as hall:
-        hand_in(hall.home, ours.said[0])
-        assert "split" not in hall.home.moot("bundle", "read", bundle(ours, tmp_path / "ours")).out
-        told = hall.home.moot("bundle", "read", bundle(theirs, tmp_path / "theirs")).out
-        assert "entries of the other branch are not imported. To see both branches: moot council branch\n" in told
-        ((_, advice_on_waiting),) = waits(hall.home, "waiting")
+    with run_teller_node(tmp_path, ours) as hall:
+        submit_each(hall.home, ours.said[0])
+        assert "split" not in hall.home.moot("bundle", "read", write_bundle(ours, tmp_path / "ours")).out
+        output = hall.home.moot("bundle", "read", write_bundle(theirs, tmp_path / "theirs")).out
+        assert "entries of the other branch are not imported. To see both branches: moot council branch\n" in output
+        ((_, advice_on_waiting),) = list_findings(hall.home, "waiting")
         assert advice_on_waiting.startswith("Entries of another branch are not imported")
 
-        # They have talked, and this is the branch on which everyone goes on.
-        ((_, advice),) = waits(hall.home, "branch")
+        # The members agree to continue on this branch.
+        ((_, advice),) = list_findings(hall.home, "branch")
         assert advice == "Talk to each other first. Then: moot council branch"
         assert hall.home.moot("council", "branch").out.endswith(": moot council branch --stay\n")
         assert "Other branch: " in hall.home.moot("council", "branch", "--stay").out
-        assert waits(hall.home, "branch") == []
-        assert waits(hall.home, "waiting")[0][1] == advice_on_waiting
+        assert list_findings(hall.home, "branch") == []
+        assert list_findings(hall.home, "waiting")[0][1] == advice_on_waiting
         assert hall.home.moot("council", "branch", "--stay", "--choose", "x").code == 2
 
 
 def test_missing_attachments_are_reported(tmp_path: Path) -> None:
-    world = talk("x" * 200_000)
-    with in_the_hall(tmp_path, world) as hall:
-        hand_in(hall.home, *world.said)
-        ((message, _),) = waits(hall.home, "attachments")
+    world = build_world_with_comments("x" * 200_000)
+    with run_teller_node(tmp_path, world) as hall:
+        submit_each(hall.home, *world.said)
+        ((message, _),) = list_findings(hall.home, "attachments")
         assert ": 1 text or file has not arrived here yet" in message
 
 
 def test_doctor_reports_too_few_reachable_tellers(tmp_path: Path) -> None:
     tellers = tuple(map(Teller, ("north", "east", "south", "west")))
     world = World(Person("Vera"), small_charter(tellers="4"), tellers)
-    with in_the_hall(tmp_path, world) as hall:
-        hand_in(hall.home, *world.said)
-        ((message, _),) = waits(hall.home, "tellers")
+    with run_teller_node(tmp_path, world) as hall:
+        submit_each(hall.home, *world.said)
+        ((message, _),) = list_findings(hall.home, "tellers")
         assert "1 of the 4 counting computers can be reached from here, and 3 have to agree" in message
 
 
 def test_the_doctor_names_applicants_in_a_hall(tmp_path: Path) -> None:
     world = World()
-    with in_the_hall(tmp_path, world) as hall:
+    with run_teller_node(tmp_path, world) as hall:
         world.request(world.invite(world.founder), Person("Ben"))
-        hand_in(hall.home, *world.said)
-        ((message, advice),) = waits(hall.home, "requests")
+        submit_each(hall.home, *world.said)
+        ((message, advice),) = list_findings(hall.home, "requests")
         assert " asked to join " in message
         assert "moot admit " in advice
 
@@ -191,16 +191,16 @@ def test_the_doctor_names_applicants_in_a_hall(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_the_doctor_asks_to_verify_a_communes_replacement_of_tellers(tmp_path: Path) -> None:
     parent, (child, people) = parent_of(), commune("mill")
-    at = seat(parent, child, people)
+    seat_id = seat(parent, child, people)
     before = roll_bytes(child.council)
     record = child.council.compose_replacement(new_tellers(child.council, Teller("hall")))
     assert not isinstance(record, Refusal)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
     assert isinstance(child.insert(carry(child.council, record, signed, people[0].device_seed())), InsertedOperation)
-    carry_up(parent, people[2].node_seed, at, [(record.data, pack_signatures(0, sorted(signed)), before)])
-    with in_the_hall(tmp_path, parent) as hall:
-        hand_in_all(hall.home, parent)
-        ((message, advice),) = waits(hall.home, "requests")
+    carry_up(parent, people[2].node_seed, seat_id, [(record.data, pack_signatures(0, sorted(signed)), before)])
+    with run_teller_node(tmp_path, parent) as hall:
+        submit_all(hall.home, parent)
+        ((message, advice),) = list_findings(hall.home, "requests")
         assert message.endswith(
             "What it has decided since then does not count in The valley until The valley accepts this."
         )
@@ -208,14 +208,14 @@ def test_the_doctor_asks_to_verify_a_communes_replacement_of_tellers(tmp_path: P
     give_keys(Config(tmp_path / "mill"), keys_of(people[2]))
     with running(tmp_path / "mill") as mill:
         for world in (child, parent):
-            hand_in_all(mill.home, world)
-        ((message, advice),) = waits(mill.home, "seats")
+            submit_all(mill.home, world)
+        ((message, advice),) = list_findings(mill.home, "seats")
         assert "has not accepted that yet" in message
         assert advice.startswith("Ask the members there to type: moot seat believe bafyrei")
 
 
-def hand_in_all(home: Home, world: World) -> None:
+def submit_all(home: Home, world: World) -> None:
     """Submit all operations of a council in one request: its own teller would act after each single one."""
-    assert hand_in(home, world.said[0]) == ["accepted"]
+    assert submit_each(home, world.said[0]) == ["accepted"]
     path = f"/v1/councils/{format_operation_id(world.council.id)}/operations"
     assert home.client().send(path, encode([wire(one) for one in world.said[1:]]), BundleTaken).refused == []

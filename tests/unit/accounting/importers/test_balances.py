@@ -15,7 +15,7 @@ SECOND = ":25:DE1\n:60M:C270503EUR1050,00\n:61:270503C3,00NTRF\n:62F:C270503EUR1
 SAVINGS = ":25:DE2\n:60F:C270501EUR5000,00\n:61:270514C7,00NTRF\n:62F:C270514EUR5007,00\n-\n"
 
 
-def camt(*balances: tuple[str, int, int], paid: int = 50, account: str = "DE1") -> str:
+def build_camt(*balances: tuple[str, int, int], paid: int = 50, account: str = "DE1") -> str:
     """Return a bank statement in the format camt.053 with one payment in May 2027.
 
     balances: each as its kind, its day in May and its amount. paid: the amount of the payment.
@@ -32,62 +32,73 @@ def camt(*balances: tuple[str, int, int], paid: int = 50, account: str = "DE1") 
 
 
 def test_amount_with_a_decimal_point_in_mt940_is_read_whole() -> None:
-    found = read_bank_file(b":60F:C270501EUR100.50\n:61:270503C50.75NTRF\n:61:270504D30.5NTRF\n:62F:C270504EUR120.75\n")
-    assert [one.amount for one in found.payments] == [5075, -3050]
-    assert (found.balance, found.missing) == (Balance("2027-05-04", "EUR", 12075), 0)
+    statement = read_bank_file(
+        b":60F:C270501EUR100.50\n:61:270503C50.75NTRF\n:61:270504D30.5NTRF\n:62F:C270504EUR120.75\n"
+    )
+    assert [one.amount for one in statement.payments] == [5075, -3050]
+    assert (statement.balance, statement.missing) == (Balance("2027-05-04", "EUR", 12075), 0)
 
 
 @pytest.mark.parametrize("amount", ["1.234,50", "1,234.50", "50,7555"])
-def test_amount_that_mt940_cannot_have_is_rejected(amount: str) -> None:
+def test_malformed_mt940_amount_is_rejected(amount: str) -> None:
     with pytest.raises(Malformed, match="Line 2"):
         read_bank_file(f":60F:C270501EUR1,\n:61:270503C{amount}NTRF\n".encode())
 
 
 @holds_for("pages", permutations([FIRST, SECOND, SAVINGS]))
 def test_pages_and_accounts_add_up_in_any_order(pages: tuple[str, ...]) -> None:
-    found = read_bank_file("".join(pages).encode())
-    assert (found.balance, found.missing) == (Balance("2027-05-14", "EUR", 606000), 0)
+    statement = read_bank_file("".join(pages).encode())
+    assert (statement.balance, statement.missing) == (Balance("2027-05-14", "EUR", 606000), 0)
 
 
 @pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
-def test_mt940_is_recognised_whatever_ends_its_lines(line_end: str) -> None:
-    found = read_bank_file((FIRST + SECOND).replace("\n", line_end).encode())
-    assert found.balance == Balance("2027-05-03", "EUR", 105300)
+def test_mt940_is_recognised_with_any_line_ending(line_end: str) -> None:
+    statement = read_bank_file((FIRST + SECOND).replace("\n", line_end).encode())
+    assert statement.balance == Balance("2027-05-03", "EUR", 105300)
 
 
-def test_day_that_ends_as_it_began_has_its_last_balance() -> None:
+def test_closing_balance_is_found_if_it_equals_the_opening_balance() -> None:
     back = SECOND.replace("C3,00", "D50,00").replace("1053", "1000")
     assert read_bank_file((FIRST + back).encode()).balance == Balance("2027-05-03", "EUR", 100000)
 
 
-def test_accounts_in_different_money_have_no_common_balance() -> None:
+def test_accounts_in_different_currencies_have_no_common_balance() -> None:
     assert read_bank_file((FIRST + SAVINGS.replace("EUR", "USD")).encode()).balance is None
 
 
 @holds_for(
     ("statements", "closing", "missing"),
     [
-        ([camt(("PRCD", 1, 1000), ("OPBD", 2, 1000), ("CLBD", 31, 1050))], 105000, 0),
-        ([camt(("PRCD", 1, 1000), ("CLBD", 31, 1060))], 106000, 1000),
-        ([camt(("OPBD", 1, 1000)), camt(("OPBD", 2, 1050), ("CLBD", 2, 1100))], 110000, 0),
-        ([camt(("OPBD", 1, 1000), ("CLBD", 1, 1050)), camt(("OPBD", 1, 7), ("CLBD", 1, 57), account="DE2")], 110700, 0),
-        ([camt(("CLAV", 1, 1000), ("CLBD", 31, 1050))], 105000, 0),
+        ([build_camt(("PRCD", 1, 1000), ("OPBD", 2, 1000), ("CLBD", 31, 1050))], 105000, 0),
+        ([build_camt(("PRCD", 1, 1000), ("CLBD", 31, 1060))], 106000, 1000),
+        ([build_camt(("OPBD", 1, 1000)), build_camt(("OPBD", 2, 1050), ("CLBD", 2, 1100))], 110000, 0),
+        (
+            [
+                build_camt(("OPBD", 1, 1000), ("CLBD", 1, 1050)),
+                build_camt(("OPBD", 1, 7), ("CLBD", 1, 57), account="DE2"),
+            ],
+            110700,
+            0,
+        ),
+        ([build_camt(("CLAV", 1, 1000), ("CLBD", 31, 1050))], 105000, 0),
     ],
 )
-def test_balances_of_camt_are_compared(statements: list[str], closing: int, missing: int) -> None:
-    found = read_bank_file(f"<Document>{''.join(statements)}</Document>".encode())
-    assert found.balance is not None
-    assert (found.balance.amount, found.missing) == (closing, missing)
+def test_camt_balances_give_the_closing_and_the_missing_amount(
+    statements: list[str], closing: int, missing: int
+) -> None:
+    statement = read_bank_file(f"<Document>{''.join(statements)}</Document>".encode())
+    assert statement.balance is not None
+    assert (statement.balance.amount, statement.missing) == (closing, missing)
 
 
 def test_zip_with_a_file_for_each_account_has_both_balances() -> None:
     first, second = (
-        f"<Document>{camt(('OPBD', 1, before), ('CLBD', 3, before + 50), account=account)}</Document>"
+        f"<Document>{build_camt(('OPBD', 1, before), ('CLBD', 3, before + 50), account=account)}</Document>"
         for before, account in ((1000, "DE1"), (5000, "DE2"))
     )
-    found = read_bank_file(zipped(a=first, b=second))
-    assert found.balance == Balance("2027-05-03", "EUR", 610000)
-    assert [one.amount for one in found.payments] == [5000, 5000], "each account has its own"
+    statement = read_bank_file(zipped(a=first, b=second))
+    assert statement.balance == Balance("2027-05-03", "EUR", 610000)
+    assert [one.amount for one in statement.payments] == [5000, 5000], "each account has its own"
 
 
 def test_ofx_with_two_accounts_has_both_balances() -> None:
@@ -96,8 +107,8 @@ def test_ofx_with_two_accounts_has_both_balances() -> None:
         "<TRNAMT>50.00<NAME>Ann<BANKACCTTO><ACCTID>9</BANKACCTTO></STMTTRN></BANKTRANLIST>"
         "<LEDGERBAL><BALAMT>{1}<DTASOF>20270531</LEDGERBAL></STMTRS>"
     )
-    found = read_bank_file(f"<OFX>{account.format(1, 1050)}{account.format(2, 5003)}</OFX>".encode())
-    assert (len(found.payments), found.balance) == (2, Balance("2027-05-31", "EUR", 605300))
+    statement = read_bank_file(f"<OFX>{account.format(1, 1050)}{account.format(2, 5003)}</OFX>".encode())
+    assert (len(statement.payments), statement.balance) == (2, Balance("2027-05-31", "EUR", 605300))
 
 
 def test_table_with_two_accounts_has_both_balances_or_none() -> None:

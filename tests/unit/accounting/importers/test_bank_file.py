@@ -135,9 +135,9 @@ Lrent
 
 @pytest.mark.parametrize("text", [SPARKASSE, VOLKSBANK, DKB, OLD_GERMAN, OLD_CAMT, NEW_CAMT, MT940, OFX, QIF])
 def test_export_files_that_name_the_payer_are_read(text: str) -> None:
-    found = read_bank_file(text.encode(), "EUR")
-    assert found.payments == [POWER, NOVAK]
-    assert found.pending == (text in (SPARKASSE, OLD_CAMT, NEW_CAMT))
+    statement = read_bank_file(text.encode(), "EUR")
+    assert statement.payments == [POWER, NOVAK]
+    assert statement.pending == (text in (SPARKASSE, OLD_CAMT, NEW_CAMT))
 
 
 @pytest.mark.parametrize(
@@ -151,18 +151,18 @@ def test_export_files_that_name_the_payer_are_read(text: str) -> None:
     ],
     ids=["as it should be", "what is there today says nothing of May", "no minus", "nothing was moved", "a comma before cents"],
 )  # fmt: skip
-def test_odd_ofx_files_of_banks_are_read(change: dict[str, str], amounts: list[int], balance: Balance | None) -> None:
+def test_nonstandard_ofx_files_are_read(change: dict[str, str], amounts: list[int], balance: Balance | None) -> None:
     text = OFX
     for old, new in change.items():
         assert old in text
         text = text.replace(old, new)
-    found = read_bank_file(text.encode(), "USD")
-    assert ([one.amount for one in found.payments], found.balance) == (amounts, balance)
+    statement = read_bank_file(text.encode(), "USD")
+    assert ([one.amount for one in statement.payments], statement.balance) == (amounts, balance)
 
 
-def test_days_of_qif_are_as_unclear_as_others() -> None:
-    found = read_bank_file(b"!Type:Bank\nD1/4'27\nT50.00\nPN. Novak\n^\nD1/5'27\nT-5.00\nPShop\n^\n", "GBP")
-    assert [one.payments[0].day for one in found.choices][:2] == ["2027-04-01", "2027-01-04"]  # or the month first
+def test_ambiguous_qif_dates_offer_both_readings() -> None:
+    statement = read_bank_file(b"!Type:Bank\nD1/4'27\nT50.00\nPN. Novak\n^\nD1/5'27\nT-5.00\nPShop\n^\n", "GBP")
+    assert [one.payments[0].day for one in statement.choices][:2] == ["2027-04-01", "2027-01-04"]  # or the month first
 
 
 @pytest.mark.parametrize(
@@ -199,11 +199,11 @@ def test_the_currency_is_read_from_a_column_with_any_heading() -> None:
 
 def test_the_account_holder_is_not_taken_for_the_payer() -> None:
     text = "Name,Date,Amount,Counterparty name,Description\nOur house,2027-05-03,50.00,N. Novák,flat 07 May\nOur house,2027-05-04,-3,,fee\n"
-    found = read_bank_file(text.encode(), "EUR").payments
-    assert (found[0], found[1].who) == (NOVAK, "fee")
+    payments = read_bank_file(text.encode(), "EUR").payments
+    assert (payments[0], payments[1].who) == (NOVAK, "fee")
 
 
-def test_an_account_without_a_name_names_its_payments() -> None:
+def test_mt940_payer_is_read_from_the_line_below_the_payment() -> None:
     assert read_bank_file(b":60F:C270501EUR1,\n:61:270230C5,NTRF//1\nN. Novak\n").payments == [
         Payment("2027-02-28", "EUR", 500, "N. Novak", "")
     ]
@@ -238,10 +238,10 @@ def test_html_and_xml_tables_named_as_spreadsheets_are_read(text: str) -> None:
     [
         ("DBIT", -5300, "Ben Okafor", "<Cd>AM04</Cd>"),  # we collected it from him
         ("DBIT", -5300, "Ben Okafor", "<Prtry>914</Prtry>"),
-        ("CRDT", 5300, "Mill Street Housing", "<Cd>AC04</Cd>"),  # he sent it to an account that is closed
+        ("CRDT", 5300, "Mill Street Housing", "<Cd>AC04</Cd>"),  # he sent it to a closed account
     ],
 )
-def test_returned_payment_names_the_other_side_and_the_reason(
+def test_returned_payment_names_the_counterparty_and_the_reason(
     direction: str, amount: int, who: str, reason: str
 ) -> None:
     text = (
@@ -265,12 +265,10 @@ def test_returned_payment_names_the_other_side_and_the_reason(
         ("DBIT", "56.00", "<Amt Ccy='CHF'>53.00</Amt>", [-5600]),
     ],
 )
-def test_fee_for_a_returned_payment_is_a_payment_of_its_own(
+def test_fee_for_a_returned_payment_is_a_separate_payment(
     direction: str, booked: str, original: str, amounts: list[int]
 ) -> None:
-    """A bank returns a member's payment, and charges a fee for that. The member owes the original amount. The fee is
-    the group's cost.
-    """
+    """The member owes only the original amount of a returned payment. The bank's fee is the group's cost."""
     text = (
         f"<Document><Stmt><Ntry><Amt Ccy='EUR'>{booked}</Amt><CdtDbtInd>{direction}</CdtDbtInd><BookgDt><Dt>2026-12-01</Dt></BookgDt>"
         f"<NtryDtls><TxDtls><AmtDtls><InstdAmt>{original}</InstdAmt></AmtDtls><RltdPties><Dbtr><Nm>Ben</Nm></Dbtr><Cdtr><Nm>Ben</Nm></Cdtr></RltdPties>"
@@ -284,21 +282,21 @@ def test_fee_for_a_returned_payment_is_a_payment_of_its_own(
     assert [one.amount for one in statement.batches] == ([sum(amounts)] if len(amounts) > 1 else [])
 
 
-def test_a_payment_of_many_is_each_of_them() -> None:
+def test_batch_booking_is_split_into_its_payments() -> None:
     """Banks book the contributions of a month that were collected together as one sum.
 
     If the single payments do not add up to the sum, only the sum is read.
     """
-    one = "<TxDtls><Amt Ccy='EUR'>{}</Amt><RltdPties><Dbtr><Nm>{}</Nm></Dbtr></RltdPties></TxDtls>"
+    details = "<TxDtls><Amt Ccy='EUR'>{}</Amt><RltdPties><Dbtr><Nm>{}</Nm></Dbtr></RltdPties></TxDtls>"
     entry = (
         "<Document><Stmt><Ntry><Amt Ccy='EUR'>80.00</Amt><CdtDbtInd>CRDT</CdtDbtInd><BookgDt><Dt>2027-05-03</Dt></BookgDt>"
-        f"<NtryDtls>{one.format('50.00', 'Ada')}{one.format('{}', 'Ben')}</NtryDtls></Ntry></Stmt></Document>"
+        f"<NtryDtls>{details.format('50.00', 'Ada')}{details.format('{}', 'Ben')}</NtryDtls></Ntry></Stmt></Document>"
     )
-    assert [(one.who, one.amount) for one in read_bank_file(entry.format("30.00").encode()).payments] == [
+    assert [(payment.who, payment.amount) for payment in read_bank_file(entry.format("30.00").encode()).payments] == [
         ("Ada", 5000),
         ("Ben", 3000),
     ]
-    assert [one.amount for one in read_bank_file(entry.format("31.00").encode()).payments] == [8000]
+    assert [payment.amount for payment in read_bank_file(entry.format("31.00").encode()).payments] == [8000]
 
 
 @holds_for(
@@ -334,9 +332,9 @@ def test_a_file_without_a_currency_is_refused() -> None:
         read_bank_file(b"Date,Amount\n2027-04-03,5.00\n")
 
 
-def test_around_new_year_a_payment_was_booked_in_the_year_before() -> None:
-    found = read_bank_file(MT940.replace(":61:270503C", ":61:2701021231C").encode())
-    assert found.payments[1].day == "2026-12-31"
+def test_december_booking_with_january_value_date_is_in_the_previous_year() -> None:
+    statement = read_bank_file(MT940.replace(":61:270503C", ":61:2701021231C").encode())
+    assert statement.payments[1].day == "2026-12-31"
 
 
 PAYMENTS = st.lists(
@@ -346,10 +344,10 @@ PAYMENTS = st.lists(
 
 
 @given(PAYMENTS, st.integers(0, 2), st.integers(0, 2))
-def test_files_that_overlap_have_each_line_once(payments: list[Payment], end: int, begin: int) -> None:
+def test_overlapping_files_import_each_payment_once(payments: list[Payment], end: int, begin: int) -> None:
     """Exports contain whole days: two files share either all payments of a day or none."""
     days = ["2027-05-01", "2027-05-02", "2027-05-03"]
     first = [one for one in payments if one.day <= days[end]]
     second = [one for one in payments if one.day >= days[begin]]
-    found = {mark: one for some in (first, second, first) for one, mark in mark_payments(some)}
-    assert Counter(found.values()) == Counter(one for one in payments if one in first or one in second)
+    by_mark = {mark: one for export in (first, second, first) for one, mark in mark_payments(export)}
+    assert Counter(by_mark.values()) == Counter(one for one in payments if one in first or one in second)

@@ -14,7 +14,7 @@ from protocol.errors import Malformed
         "Home,Contribution,Phone,Paid so far\nflat 01,50,0171234567,300\nflat 02,62.50,0172345678,0\n",
     ],
 )
-def test_the_contribution_of_each_home_is_read(text: str) -> None:
+def test_contribution_of_each_household_is_read(text: str) -> None:
     assert read_contributions(text.encode(), "EUR") == ("EUR", {"flat 01": 5000, "flat 02": 6250})
 
 

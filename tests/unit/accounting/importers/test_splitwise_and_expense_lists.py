@@ -95,19 +95,19 @@ def test_exports_of_other_apps_are_read(text: str, unit: str | None, balances: d
         ("day,Ada,Ben,Cleo\n1 Nov,30,,\n2 Nov,,12,\n,,,3\nTotal,30,12,3\n", True),
     ],
 )  # fmt: skip
-def test_a_spreadsheet_as_people_have_it(text: str, everybody: bool) -> None:
+def test_handmade_spreadsheets_give_the_same_balances(text: str, everybody: bool) -> None:
     """Different ways to write the same expenses in a spreadsheet lead to the same balances."""
-    found = read_expense_file(text.encode(), "EUR", known=("Ada", "Ben", "Cleo"))
-    assert {who.casefold(): amount for who, amount in found.balances["EUR"].items()} == {
+    imported = read_expense_file(text.encode(), "EUR", known=("Ada", "Ben", "Cleo"))
+    assert {who.casefold(): amount for who, amount in imported.balances["EUR"].items()} == {
         "ada": 1500,
         "ben": -300,
         "cleo": -1200,
     }
-    assert len(found.everybody) == (3 if everybody else 0)
+    assert len(imported.everybody) == (3 if everybody else 0)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "windows-1252"])
-def test_whatever_it_was_saved_in(encoding: str) -> None:
+def test_names_are_read_in_every_encoding(encoding: str) -> None:
     """Names in a list of expenses are read correctly in every text encoding."""
     text = "Wer;Für wen;Betrag\r\nJürgen;Zoë;12,50\r\n"
     assert read_expense_file(text.encode(encoding), "EUR").balances == {"EUR": {"Jürgen": 1250, "Zoë": -1250}}
@@ -137,12 +137,12 @@ def test_credits_are_not_mistaken_for_payments() -> None:
 
 
 @pytest.mark.parametrize("said", ["Gesamtbilanz", "Solde total", "Saldo totale", "Totaal saldo", "合計"])
-def test_the_sums_below_splitwises_export_are_no_entries_in_any_language(said: str) -> None:
-    found = read_expense_file(SPLITWISE.replace("Total balance", said).encode())
-    assert found.balances == read_expense_file(SPLITWISE.encode()).balances
+def test_splitwise_total_rows_are_skipped_in_any_language(said: str) -> None:
+    imported = read_expense_file(SPLITWISE.replace("Total balance", said).encode())
+    assert imported.balances == read_expense_file(SPLITWISE.encode()).balances
 
 
-def test_a_column_for_each_person_with_something_else_than_what_they_paid_is_refused() -> None:
+def test_per_person_columns_that_do_not_add_up_are_refused() -> None:
     """In the columns of its export, the app Spliit writes each person's balance, not what they paid."""
     text = "Date,Cost,Split mode,Ada,Ben,Cleo\n2026-11-01,30,Evenly,10,-10,-10\n"
     with pytest.raises(Malformed) as fault:
@@ -151,13 +151,13 @@ def test_a_column_for_each_person_with_something_else_than_what_they_paid_is_ref
 
 
 @pytest.mark.parametrize("without", [(1,), (2,), (1, 2), (1, 4), (1, 2, 4)])
-def test_sums_are_no_entries_though_columns_were_deleted(without: tuple[int, ...]) -> None:
+def test_total_rows_are_skipped_even_if_columns_were_deleted(without: tuple[int, ...]) -> None:
     """Splitwise's last rows are each person's balance. An importer that read them as entries would double the debts."""
     lines = [line.split(",") for line in SPLITWISE.replace('"Supper, with wine"', "Supper").splitlines()]
     kept = [",".join(cell for column, cell in enumerate(line) if column not in without) for line in lines]
     text = "\n".join(line for line in kept if "JPY" not in line and "900" not in line and "300" not in line)
-    found = read_expense_file(text.encode(), "EUR", known=["Ada", "Ben", "Cleo"])
-    assert found.balances == {"EUR": {"Ada": 875, "Ben": 125, "Cleo": -1000}}
+    imported = read_expense_file(text.encode(), "EUR", known=["Ada", "Ben", "Cleo"])
+    assert imported.balances == {"EUR": {"Ada": 875, "Ben": 125, "Cleo": -1000}}
 
 
 def test_a_total_below_a_table_is_not_a_payment_even_without_a_label() -> None:
@@ -169,9 +169,9 @@ def test_a_total_below_a_table_is_not_a_payment_even_without_a_label() -> None:
 
 
 def test_participants_who_paid_nothing_share_the_cost() -> None:
-    found = read_expense_file(b"who,how much\nAda,30\n", "EUR", ["Ben", "Cleo", "ada"])
-    assert found.balances == {"EUR": {"Ada": 2000, "Ben": -1000, "Cleo": -1000}}
-    assert found.everybody == ("Ada", "Ben", "Cleo")
+    imported = read_expense_file(b"who,how much\nAda,30\n", "EUR", ["Ben", "Cleo", "ada"])
+    assert imported.balances == {"EUR": {"Ada": 2000, "Ben": -1000, "Cleo": -1000}}
+    assert imported.everybody == ("Ada", "Ben", "Cleo")
 
 
 def test_list_of_hours_is_read() -> None:
@@ -218,23 +218,21 @@ PAID = st.tuples(st.sampled_from(NAMES), st.integers(1, 10**7), st.sets(st.sampl
     st.sampled_from(".,"),
     st.sampled_from(ENCODINGS),
 )
-def test_it_adds_up_to_the_last_cent_however_it_is_written(
+def test_balances_are_exact_to_the_cent_in_any_format(
     paid: list[Paid], between: str, point: str, encoding: str
 ) -> None:
-    """The balances from a list of expenses do not depend on separators, decimal signs or encodings, and their sum is
-    zero.
-    """
+    """The balances do not depend on separators, decimal signs or encodings, and their sum is zero."""
     rows, exact = [["Who", "How much", "For whom"]], dict.fromkeys(NAMES, Fraction())
     for who, cents, whom in paid:
         rows.append([who, f"{cents // 100}{point}{cents % 100:02}", " / ".join(sorted(whom))])
-        there = whom or {name for row in paid for name in (row[0], *row[2])}
+        participants = whom or {name for row in paid for name in (row[0], *row[2])}
         exact[who] += cents
-        for one in there:
-            exact[one] -= Fraction(cents, len(there))
+        for participant in participants:
+            exact[participant] -= Fraction(cents, len(participants))
     text = "".join(between.join(f'"{cell}"' for cell in row) + "\r\n" for row in rows)
-    found = read_expense_file(text.encode(encoding), "EUR").balances.get("EUR", {})
-    assert sum(found.values()) == 0
-    assert all(abs(found.get(name, 0) - amount) < 1 for name, amount in exact.items())
+    balances = read_expense_file(text.encode(encoding), "EUR").balances.get("EUR", {})
+    assert sum(balances.values()) == 0
+    assert all(abs(balances.get(name, 0) - amount) < 1 for name, amount in exact.items())
 
 
 @pytest.mark.parametrize("form", [".csv", ".xlsx"])
@@ -244,16 +242,16 @@ def test_exported_tables_are_read_in_every_language(form: str) -> None:
     hours = [item(1, ada, ben, 90, "min"), item(2, ben, ALL, 60, "min")]
     money = [item(3, ben, ada, 1250), item(4, ben, TILL, 700), item(5, ada, ben, 900, "JPY")]
     for words in list_all_headings():
-        found = read_expense_file(export_entries(form, hours, words), "min", titles=list_all_headings())
-        assert found.balances == {"min": {"Ada": 90, "Ben": -90}}
-        found = read_expense_file(export_entries(form, money, words), titles=list_all_headings())
-        assert found.balances == {"EUR": {"Ada": -1250, "Ben": 1250}, "JPY": {"Ada": 900, "Ben": -900}}
+        imported = read_expense_file(export_entries(form, hours, words), "min", titles=list_all_headings())
+        assert imported.balances == {"min": {"Ada": 90, "Ben": -90}}
+        imported = read_expense_file(export_entries(form, money, words), titles=list_all_headings())
+        assert imported.balances == {"EUR": {"Ada": -1250, "Ben": 1250}, "JPY": {"Ada": 900, "Ben": -900}}
     assert len(list_all_headings()) == len(list_languages()) + 1, "and the English of older files"
 
 
 def test_a_person_with_an_empty_column_shares_the_cost() -> None:
-    found = read_expense_file(b"What,Ana,Ben,Cleo\nSupper,30,,\nTaxi,,12,\n", "EUR", known=["Ana", "Ben", "Cleo"])
-    assert found.balances == {"EUR": {"Ana": 1600, "Ben": -200, "Cleo": -1400}}
+    imported = read_expense_file(b"What,Ana,Ben,Cleo\nSupper,30,,\nTaxi,,12,\n", "EUR", known=["Ana", "Ben", "Cleo"])
+    assert imported.balances == {"EUR": {"Ana": 1600, "Ben": -200, "Cleo": -1400}}
 
 
 @pytest.mark.parametrize(
@@ -270,7 +268,7 @@ def test_columns_beside_the_payer_name_the_participants(text: str, right: dict[s
     assert read_expense_file(text.encode()).balances == {"EUR": right}
 
 
-def test_repayment_that_cost_nothing_counts() -> None:
+def test_repayment_with_zero_cost_is_counted() -> None:
     """For a repayment, the app Spliit writes 0 as the cost, and the amount in the columns of the two people."""
     text = (
         "Date,Description,Currency,Cost,Paid By,Ana,Ben,Cleo\n2026-05-01,Rent,EUR,90.00,Ana,60,-30,-30\n"
@@ -280,7 +278,7 @@ def test_repayment_that_cost_nothing_counts() -> None:
         assert read_expense_file(text.format(cost).encode()).balances == {"EUR": {"Ana": 3000, "Cleo": -3000}}
 
 
-def test_parts_in_a_column_for_each_person_add_up_to_what_it_cost() -> None:
+def test_per_person_columns_are_recognised_by_their_sum() -> None:
     """If one person paid for everything, only the sums show which columns of the list belong to people."""
     text = "Title,Amount,Payer,Ada,Ben,Cleo\nSupper,90.00,Ada,30.00,20.00,40.00\n"
     assert read_expense_file(text.encode(), "EUR").balances == {"EUR": {"Ada": 6000, "Ben": -2000, "Cleo": -4000}}

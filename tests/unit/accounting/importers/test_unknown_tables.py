@@ -14,11 +14,11 @@ from protocol.errors import Malformed
 RENT, POWER = ("2027-04-03", 27550), ("2027-04-22", -8890)
 
 
-def found(text: str, meant: str | None = None) -> Statement:
-    return read_bank_file(text.encode(), "EUR", meant, date(2027, 12, 31))
+def read_statement(text: str, layout: str | None = None) -> Statement:
+    return read_bank_file(text.encode(), "EUR", layout, date(2027, 12, 31))
 
 
-def moved(statement: Statement) -> list[tuple[str, int]]:
+def list_movements(statement: Statement) -> list[tuple[str, int]]:
     return [(one.day, one.amount) for one in statement.payments]
 
 
@@ -33,17 +33,17 @@ def moved(statement: Statement) -> list[tuple[str, int]]:
     ],
     ids=["in and out", "no headings", "a word beside the amount", "balances as rows", "balances around"],
 )
-def test_facts_proved_by_a_files_totals_are_not_asked_about(text: str) -> None:
-    statement = found(text)
+def test_layout_confirmed_by_totals_is_not_asked_about(text: str) -> None:
+    statement = read_statement(text)
     assert statement.choices == []
-    assert {RENT, POWER} <= set(moved(statement))
-    assert all(abs(amount) < 30000 for _, amount in moved(statement))
+    assert {RENT, POWER} <= set(list_movements(statement))
+    assert all(abs(amount) < 30000 for _, amount in list_movements(statement))
 
 
 def test_fee_is_subtracted_if_the_balance_includes_it() -> None:
     text = "Date,What,Amount,Fee,Balance\n2027-05-13,Novak,50.00,0.00,150.00\n2027-05-14,Timber,-30.00,0.50,119.50\n"
-    assert moved(found(text)) == [("2027-05-13", 5000), ("2027-05-14", -3050)]
-    assert found(text).balance == Balance("2027-05-14", "EUR", 11950)
+    assert list_movements(read_statement(text)) == [("2027-05-13", 5000), ("2027-05-14", -3050)]
+    assert read_statement(text).balance == Balance("2027-05-14", "EUR", 11950)
 
 
 @pytest.mark.parametrize(
@@ -55,11 +55,11 @@ def test_fee_is_subtracted_if_the_balance_includes_it() -> None:
     ],
     ids=["days of April or months", "a column of one letter", "a card"],
 )  # fmt: skip
-def test_unproved_columns_are_asked_about_once(text: str, right: list[tuple[str, int]]) -> None:
-    statement = found(text)
+def test_ambiguous_columns_are_asked_about_once(text: str, right: list[tuple[str, int]]) -> None:
+    statement = read_statement(text)
     chosen = next(one for one in statement.choices if [(p.day, p.amount) for p in one.payments] == right)
-    again = found(text, chosen.layout_text)
-    assert (again.choices, moved(again)) == ([], right)
+    again = read_statement(text, chosen.layout_text)
+    assert (again.choices, list_movements(again)) == ([], right)
 
 
 @pytest.mark.parametrize(
@@ -86,7 +86,7 @@ def test_unproved_columns_are_asked_about_once(text: str, right: list[tuple[str,
     ],
 )
 def test_columns_with_known_headings_are_not_asked_about(text: str) -> None:
-    assert (found(text).choices, moved(found(text))[:2]) == ([], [RENT, POWER])
+    assert (read_statement(text).choices, list_movements(read_statement(text))[:2]) == ([], [RENT, POWER])
 
 
 @pytest.mark.parametrize(
@@ -113,26 +113,26 @@ def test_order_of_day_and_month_follows_from_currency_and_dates(text: str, unit:
     ],
 )
 def test_a_month_without_incoming_payments_is_read(text: str) -> None:
-    assert (moved(found(text)), found(text).choices) == ([POWER, ("2027-04-23", -100)], [])
+    assert (list_movements(read_statement(text)), read_statement(text).choices) == ([POWER, ("2027-04-23", -100)], [])
 
 
 def test_a_file_without_payments_says_that_there_are_none() -> None:
     with pytest.raises(Malformed, match="no payments") as fault:
-        found("Our account;DE1\nDatum;Name;Betrag\n")
+        read_statement("Our account;DE1\nDatum;Name;Betrag\n")
     assert fault.value.rule == "bank.empty"
 
 
 def test_own_account_number_in_each_row_rules_out_a_card() -> None:
     rows = "AT611904300234573201;rent;03.04.2027;+275,50;EUR\nAT611904300234573201;bill;22.04.2027;-88,90;EUR\n"
-    assert (found(rows).choices, moved(found(rows))) == ([], [RENT, POWER])
-    assert found(rows.replace("AT611904300234573201", "card")).choices != []
+    assert (read_statement(rows).choices, list_movements(read_statement(rows))) == ([], [RENT, POWER])
+    assert read_statement(rows.replace("AT611904300234573201", "card")).choices != []
 
 
 def test_an_exchange_rate_shows_the_decimal_separator() -> None:
     text = (
         "Date,Payee,Amount,Currency,Rate\n2027-04-03,Anna,275.500,CHF,1.000000\n2027-04-22,Power,-88.900,CHF,0.848252\n"
     )
-    assert moved(found(text)) == [RENT, POWER]
+    assert list_movements(read_statement(text)) == [RENT, POWER]
 
 
 @pytest.mark.parametrize(
@@ -159,7 +159,7 @@ def test_currency_sign_beside_amounts_determines_the_currency(sign: str, usual: 
     ids=["three columns agree", "nobody holds a card", "what the account is called", "a British account"],
 )
 def test_typical_columns_of_account_statements_need_no_question(text: str) -> None:
-    assert (moved(found(text)), found(text).choices) == ([RENT, POWER], [])
+    assert (list_movements(read_statement(text)), read_statement(text).choices) == ([RENT, POWER], [])
 
 
 @pytest.mark.parametrize(
@@ -169,8 +169,8 @@ def test_typical_columns_of_account_statements_need_no_question(text: str) -> No
         "Datum,Beschreibung,Betrag\n2027-04-03,Shop,88.90\n2027-04-05,ÜBERWEISUNG ERHALTEN BESTEN DANK,-500.00\n",
     ],
 )
-def test_a_card_that_has_no_minus_for_what_was_bought_is_asked_about(text: str) -> None:
-    assert len(found(text).choices) > 1
+def test_card_statement_with_positive_purchases_is_asked_about(text: str) -> None:
+    assert len(read_statement(text).choices) > 1
 
 
 @pytest.mark.parametrize(
@@ -179,11 +179,11 @@ def test_a_card_that_has_no_minus_for_what_was_bought_is_asked_about(text: str) 
 )
 def test_a_row_with_the_balance_is_not_a_payment(words: str) -> None:
     rows = f"2027-04-03;Anna;275,50\n2027-04-22;Power;-88,90\n2027-04-30;{words};1.186,60\n"
-    assert (moved(found(f"Datum;Name;Betrag\n{rows}")), found(f"Datum;Name;Betrag\n{rows}").choices) == (
-        [RENT, POWER],
-        [],
-    )
-    assert len(found(f"Datum;Name;Betrag\n{rows.replace(words, 'Solde facture 7')}").payments) == 3
+    assert (
+        list_movements(read_statement(f"Datum;Name;Betrag\n{rows}")),
+        read_statement(f"Datum;Name;Betrag\n{rows}").choices,
+    ) == ([RENT, POWER], [])
+    assert len(read_statement(f"Datum;Name;Betrag\n{rows.replace(words, 'Solde facture 7')}").payments) == 3
 
 
 @pytest.mark.parametrize(
@@ -191,23 +191,26 @@ def test_a_row_with_the_balance_is_not_a_payment(words: str) -> None:
 )
 def test_words_for_incoming_and_outgoing_are_recognized(came: str, went: str) -> None:
     text = f"Datum;Name;Betrag;Sort\n2027-04-03;Anna;275,50;{came}\n2027-04-22;Power;88,90;{went}\n"
-    assert (moved(found(text)), found(text).choices) == ([RENT, POWER], [])
+    assert (list_movements(read_statement(text)), read_statement(text).choices) == ([RENT, POWER], [])
 
 
 def test_payee_called_total_is_not_a_sum() -> None:
     rows = "2027-04-03;Anna;275,50\n2027-04-05;TOTAL;-50,00\n2027-04-22;Power;-88,90\n"
-    assert len(found(f"Datum;Name;Betrag\n{rows}").payments) == 3
-    assert len(found(f"Datum;Name;Betrag\n{rows}2027-04-30;Total;136,60\n").payments) == 3
+    assert len(read_statement(f"Datum;Name;Betrag\n{rows}").payments) == 3
+    assert len(read_statement(f"Datum;Name;Betrag\n{rows}2027-04-30;Total;136,60\n").payments) == 3
 
 
 def test_an_amount_above_the_table_shows_the_decimal_separator() -> None:
     text = "Kontostand;3.600,00 €\n\nDatum;Name;Betrag\n2027-04-03;Anna;1.000\n2027-04-22;Power;-2.000\n"
-    assert (moved(found(text)), found(text).choices) == ([("2027-04-03", 100000), ("2027-04-22", -200000)], [])
+    assert (list_movements(read_statement(text)), read_statement(text).choices) == (
+        [("2027-04-03", 100000), ("2027-04-22", -200000)],
+        [],
+    )
 
 
 def test_refused_payments_are_left_out() -> None:
     text = "Datum;Name;Bedrag;Status\n03.04.2027;Anna;275,50;Geaccepteerd\n04.04.2027;Ben;-1,00;Geweigerd\n22.04.2027;Power;-88,90;Geaccepteerd\n"
-    assert (moved(found(text)), found(text).pending) == ([RENT, POWER], 1)
+    assert (list_movements(read_statement(text)), read_statement(text).pending) == ([RENT, POWER], 1)
 
 
 @pytest.mark.parametrize(
@@ -220,9 +223,9 @@ def test_refused_payments_are_left_out() -> None:
         ("Counterparty;Name", ("NL02ABNA0123456789;Anna", "NL02ABNA0123456780;Power"), ["Anna", "Power"]),
     ],
 )
-def test_headings_that_no_list_has_name_the_other_side(header: str, cells: tuple[str, str], who: list[str]) -> None:
+def test_counterparty_is_found_under_unlisted_headings(header: str, cells: tuple[str, str], who: list[str]) -> None:
     text = f"Date;{header};Text;Amount\n2027-04-03;{cells[0]};rent;275.50\n2027-04-22;{cells[1]};bill;-88.90\n"
-    assert [one.who for one in found(text).payments] == who
+    assert [one.who for one in read_statement(text).payments] == who
 
 
 @pytest.mark.parametrize(
@@ -237,36 +240,36 @@ def test_headings_that_no_list_has_name_the_other_side(header: str, cells: tuple
     ],
     ids=["perhaps a card", "all came", "a fee", "a balance says otherwise", "two amounts", "both in one row"],
 )
-def test_headings_alone_leave_a_doubt(text: str) -> None:
-    assert found(text).choices != []
+def test_ambiguous_table_is_asked_about_despite_known_headings(text: str) -> None:
+    assert read_statement(text).choices != []
 
 
 def test_payments_missing_between_two_balances_are_reported() -> None:
     text = ":20:X\n:60F:C270401EUR100,00\n:61:270403C275,50NTRFNONREF\n:62F:C270422EUR345,50\n-\n"
-    assert (found(text).balance, found(text).missing) == (Balance("2027-04-22", "EUR", 34550), -3000)
+    assert (read_statement(text).balance, read_statement(text).missing) == (Balance("2027-04-22", "EUR", 34550), -3000)
 
 
-def test_numbers_of_rows_are_no_balance() -> None:
+def test_row_numbers_are_not_taken_for_a_balance() -> None:
     rows = "".join(f"2027-04-{one:02},Tea,1,{one}\n" for one in range(1, 12))
-    assert found("Date,What,Pieces,Place\n" + rows).choices != []
+    assert read_statement("Date,What,Pieces,Place\n" + rows).choices != []
 
 
-def test_a_balance_before_each_payment_turns_no_sign_round() -> None:
+def test_balance_before_each_payment_does_not_invert_signs() -> None:
     text = "a;b;c;d\n14.04.2027;Ann;-275.00;0.00\n14.04.2027;Ben;410.00;-275.00\n23.04.2027;Cleo;-9.99;135.00\n23.04.2027;Dan;-3.00;125.01\n"
     right = [("2027-04-14", -27500), ("2027-04-14", 41000), ("2027-04-23", -999), ("2027-04-23", -300)]
-    statement = found(text)
-    assert (moved(statement), statement.choices) == (right, [])
+    statement = read_statement(text)
+    assert (list_movements(statement), statement.choices) == (right, [])
     assert statement.balance == Balance("2027-04-23", "EUR", 12201)
 
 
-def test_rents_that_add_up_are_payments() -> None:
+def test_payment_equal_to_the_sum_of_earlier_rows_is_kept() -> None:
     text = "Date,Who,Amount\n2027-04-01,Ann,310.00\n2027-04-02,Ben,310.00\n2027-04-03,Cleo,620.00\n"
-    assert [one.amount for one in found(text).choices[0].payments] == [31000, 31000, 62000]
+    assert [one.amount for one in read_statement(text).choices[0].payments] == [31000, 31000, 62000]
 
 
 def test_first_row_with_few_cells_is_read() -> None:
     text = "Date;Payee;Type;Reference;Amount (EUR)\n2027-04-01;;;;0.74\n2027-04-02;Ann;In;rent;310.00\n2027-04-03;Shop;Card;food;-8.40\n"
-    assert [amount for _, amount in moved(found(text))] == [74, 31000, -840]
+    assert [amount for _, amount in list_movements(read_statement(text))] == [74, 31000, -840]
 
 
 def test_date_order_that_puts_payments_in_the_future_is_ruled_out() -> None:
@@ -276,44 +279,44 @@ def test_date_order_that_puts_payments_in_the_future_is_ruled_out() -> None:
     assert read_bank_file(text.encode(), "EUR", now=date(2026, 1, 1)).choices != []
 
 
-def test_a_text_with_the_sign_between_cells_moves_no_amount() -> None:
+def test_delimiter_inside_a_text_does_not_shift_the_amount() -> None:
     text = "Buchung;Name;Text;Betrag;Saldo\n22.04.2027;Power;a; b;-88,90;1.000,00\n03.04.2027;Anna;c;275,50;1.088,90\n01.04.2027;Ben;d;1,00;813,40\n"
-    assert (found(text).choices, moved(found(text))[:2]) == ([], [POWER, RENT])
+    assert (read_statement(text).choices, list_movements(read_statement(text))[:2]) == ([], [POWER, RENT])
 
 
-def test_a_day_with_a_time_zone_is_that_day() -> None:
+def test_time_zone_of_a_booking_date_is_ignored() -> None:
     entry = (
         "<Ntry><Amt Ccy='CHF'>5.00</Amt><CdtDbtInd>DBIT</CdtDbtInd><BookgDt><Dt>2027-04-01+02:00</Dt></BookgDt></Ntry>"
     )
-    assert moved(found(f"<Document><Stmt>{entry}</Stmt></Document>")) == [("2027-04-01", -500)]
+    assert list_movements(read_statement(f"<Document><Stmt>{entry}</Stmt></Document>")) == [("2027-04-01", -500)]
 
 
 def test_error_names_the_invalid_amount_and_not_its_date() -> None:
     text = "Date,Who,Amount,Balance\n2027-04-03,Anna,n/a,100.00\n2027-04-22,Power,-88.90,11.10\n"
     with pytest.raises(Malformed, match="Line 2: 'n/a' is not an amount"):
-        found(text)
+        read_statement(text)
 
 
 def test_payments_without_a_booking_date_wait_for_the_next_file() -> None:
     rows = [f"2027-04-0{day},2027-04-0{day},Anna {day},{day}.00" for day in range(1, 7)]
     text = "\n".join(["Transaction date,Posting date,Payee,Amount", *rows, "2027-04-07,,Shop,-9.99", ""])
-    assert (len(found(text).payments), found(text).pending) == (6, 1)
+    assert (len(read_statement(text).payments), read_statement(text).pending) == (6, 1)
 
 
-def test_a_payer_is_called_by_name_and_not_by_our_account_nor_by_a_number() -> None:
+def test_payer_name_is_preferred_to_own_account_and_account_number() -> None:
     rows = "01.04.2027;Our account;Anna Meier, Lane 1;1,00;99,00\n02.04.2027;Our account;Power Co;2,00;97,00\n03.04.2027;Our account;Ben Berg;3,00;94,00\n"
-    assert [one.who for one in found(f"Day;Description;Description 2;Debit;Saldo\n{rows}").payments][1:] == [
+    assert [one.who for one in read_statement(f"Day;Description;Description 2;Debit;Saldo\n{rows}").payments][1:] == [
         "Power Co",
         "Ben Berg",
     ]
     text = "Datum;Tegenpartij;Naam van de tegenpartij;Bedrag;Saldo\n01.04.2027;BE21354584321548;Anna;-1,00;99,00\n02.04.2027;BE21354584321549;;-2,00;97,00\n"
-    assert [one.who for one in found(text).payments] == ["Anna", "BE21354584321549"]
+    assert [one.who for one in read_statement(text).payments] == ["Anna", "BE21354584321549"]
 
 
 @pytest.mark.parametrize("cell", ["about 88.90", "NaN", "#REF!"])
-def test_a_damaged_amount_is_named_and_its_payment_not_left_out(cell: str) -> None:
+def test_invalid_amount_is_reported_and_not_skipped(cell: str) -> None:
     with pytest.raises(Malformed, match=r"Line 3: .* is not an amount"):
-        found(
+        read_statement(
             f"Date,Description,Debit,Credit,Balance\n2027-04-03,Anna,,275.50,1088.90\n2027-04-22,Power,{cell},,1000.00\n"
         )
 
@@ -324,8 +327,8 @@ def test_a_damaged_amount_is_named_and_its_payment_not_left_out(cell: str) -> No
 def test_a_word_after_an_amount_shows_the_direction_of_the_payment(came: str, went: str, there: str) -> None:
     rows = ("01,Ben,10.00", came, "813.40"), ("03,Anna,275.50", came, "1088.90"), ("22,Power,88.90", went, "1000.00")
     text = "".join(f"2027-04-{row}{side},{after}{there}\n" for row, side, after in rows)
-    statement = found(f"Date,Text,Amount,Balance\n{text}")
-    assert (moved(statement)[1:], statement.choices) == ([RENT, POWER], [])
+    statement = read_statement(f"Date,Text,Amount,Balance\n{text}")
+    assert (list_movements(statement)[1:], statement.choices) == ([RENT, POWER], [])
 
 
 @pytest.mark.parametrize(
@@ -338,13 +341,17 @@ def test_a_word_after_an_amount_shows_the_direction_of_the_payment(came: str, we
     ids=["a sign behind each", "days in words", "two lines a payment"],
 )  # fmt: skip
 def test_tables_of_banks_in_other_countries_are_read(text: str, who: list[str]) -> None:
-    statement = found(text)
-    assert (moved(statement), [one.who for one in statement.payments], statement.choices) == ([RENT, POWER], who, [])
+    statement = read_statement(text)
+    assert (list_movements(statement), [one.who for one in statement.payments], statement.choices) == (
+        [RENT, POWER],
+        who,
+        [],
+    )
 
 
 def test_a_currency_without_cents_shows_the_meaning_of_a_comma() -> None:
     text = '"Day","What","Paid out","Paid in","Balance"\n2027/4/3,Anna,,"27,550","127,550"\n2027/4/22,Power,"8,890",,"118,660"\n'
-    assert moved(read_bank_file(text.encode(), "JPY", None, date(2027, 12, 31))) == [RENT, POWER]
+    assert list_movements(read_bank_file(text.encode(), "JPY", None, date(2027, 12, 31))) == [RENT, POWER]
 
 
 @pytest.mark.parametrize(
@@ -362,37 +369,37 @@ def test_a_currency_without_cents_shows_the_meaning_of_a_comma() -> None:
     ids=["Serbian", "Hebrew", "Arabic", "Indonesian", "transfers", "a money above", "days without a year", "balances around"],
 )  # fmt: skip
 def test_clear_tables_of_banks_on_other_continents_need_no_question(text: str) -> None:
-    statement = found(text)
-    assert (statement.choices, [one for one in moved(statement) if one[1] != 100]) == ([], [RENT, POWER])
+    statement = read_statement(text)
+    assert (statement.choices, [one for one in list_movements(statement) if one[1] != 100]) == ([], [RENT, POWER])
 
 
 @pytest.mark.parametrize("period", ["", "Printed on 30/04/2027\n", "Since 01/03/2020 to 30/04/2027\n"])
-def test_days_without_a_year_are_not_guessed(period: str) -> None:
+def test_dates_without_a_year_are_not_guessed(period: str) -> None:
     with pytest.raises(Malformed, match="not a date"):
-        found(f"{period}Date,Text,Paid out,Paid in\n31/03,Anna,,275.50\n22/04,Power,88.90,\n")
+        read_statement(f"{period}Date,Text,Paid out,Paid in\n31/03,Anna,,275.50\n22/04,Power,88.90,\n")
 
 
-def test_a_balance_given_once_a_day_leaves_nothing_missing() -> None:
+def test_daily_balance_reports_no_missing_payments() -> None:
     rows = [(3, "275,50", ""), (3, "1,00", "1.276,50"), (4, "-2,00", "1.274,50"), (5, "3,00", "1.277,50"), (6, "-4,00", ""), (6, "-5,00", "1.268,50"), (7, "7,00", "1.275,50")]  # fmt: skip
     text = "".join(f"0{day}.04.2027;Anna {amount};{amount};{after}\n" for day, amount, after in rows)
-    statement = found(f"Datum;Text;Betrag;Tagessaldo\n{text}")
+    statement = read_statement(f"Datum;Text;Betrag;Tagessaldo\n{text}")
     assert (statement.balance, statement.missing) == (Balance("2027-04-07", "EUR", 127550), 0)
 
 
-def test_lines_below_a_payment_may_have_numbers_and_references_are_no_payers() -> None:
+def test_continuation_lines_with_numbers_join_the_payer_name() -> None:
     text = "Date,Reference,Withdrawals,Deposits,Remarks\n03/04/2027,'1,,275.50,TRANSFER\n,,,,ANNA flat 3\n22/04/2027,'2,88.90,,GIRO\n,,,,POWER invoice 17\n"
-    assert [one.who for one in found(text).payments] == ["TRANSFER ANNA flat 3", "GIRO POWER invoice 17"]
+    assert [one.who for one in read_statement(text).payments] == ["TRANSFER ANNA flat 3", "GIRO POWER invoice 17"]
 
 
 @pytest.mark.parametrize("cell", ["########", "31/06/2027"])
-def test_a_payment_whose_day_is_lost_is_not_left_out(cell: str) -> None:
+def test_invalid_date_is_reported_and_not_skipped(cell: str) -> None:
     with pytest.raises(Malformed, match=r"Line 3: .* is not a date"):
-        found(f"Date,Payee,Amount\n13/04/2027,Anna,275.50\n{cell},Ben,1.00\n22/04/2027,Power,-88.90\n")
+        read_statement(f"Date,Payee,Amount\n13/04/2027,Anna,275.50\n{cell},Ben,1.00\n22/04/2027,Power,-88.90\n")
 
 
-def test_a_card_purchase_by_phone_is_no_incoming_transfer() -> None:
+def test_card_purchases_by_phone_can_be_read_as_outgoing() -> None:
     text = "#No,Date,Text,Amount\n1,2027-04-03,UPI Shop,88.90\n2,2027-04-04,MobilePay Shop,3.10\n3,2027-04-05,Thanks,-92.00\n"
-    assert [moved(found(text)), [one.amount for one in found(text).choices[1].payments]] == [
+    assert [list_movements(read_statement(text)), [one.amount for one in read_statement(text).choices[1].payments]] == [
         [("2027-04-03", 8890), ("2027-04-04", 310), ("2027-04-05", -9200)],
         [-8890, -310, 9200],
     ]
@@ -407,7 +414,7 @@ def test_a_card_purchase_by_phone_is_no_incoming_transfer() -> None:
     ids=["a sum with a day", "days as a spreadsheet counts them"],
 )
 def test_bank_tables_saved_by_spreadsheets_are_read(text: str) -> None:
-    assert (moved(found(text)), found(text).choices) == ([RENT, POWER], [])
+    assert (list_movements(read_statement(text)), read_statement(text).choices) == ([RENT, POWER], [])
 
 
 def test_closing_balance_is_read_from_the_column_that_fits_the_payments() -> None:
@@ -417,5 +424,5 @@ def test_closing_balance_is_read_from_the_column_that_fits_the_payments() -> Non
         for day, amount in enumerate(amounts)
         if day != 5
     ]
-    statement = found("\n".join(["Date,Payee,Amount,Limit,Balance", *rows]))
+    statement = read_statement("\n".join(["Date,Payee,Amount,Limit,Balance", *rows]))
     assert (statement.balance, statement.missing) == (Balance("2027-04-24", "EUR", 95499), -1730)

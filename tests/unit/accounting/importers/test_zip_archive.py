@@ -23,9 +23,7 @@ def day(number: int, before: int, *payments: int, cost: int = 0) -> str:
     The payments are booked as one sum, less the bank's fee.
 
     number: the day of the month.
-
     before: the balance at the beginning of the day.
-
     cost: the bank's fee.
     """
 
@@ -45,32 +43,32 @@ def day(number: int, before: int, *payments: int, cost: int = 0) -> str:
     return f"<Document><Stmt>{balances}{entry}</Stmt></Document>"
 
 
-def test_all_days_are_one_statement() -> None:
-    found = read_bank_file(zipped(b=day(17, 110, 40), a=day(16, 0, 50, 61, cost=1)))
-    assert [(one.day[-2:], one.amount, one.who) for one in found.payments] == [
+def test_daily_files_are_merged_into_one_statement() -> None:
+    statement = read_bank_file(zipped(b=day(17, 110, 40), a=day(16, 0, 50, 61, cost=1)))
+    assert [(one.day[-2:], one.amount, one.who) for one in statement.payments] == [
         ("16", 5000, "P50"),
         ("16", 6100, "P61"),
         ("16", -100, "Sum"),
         ("17", 4000, "P40"),
     ]
-    assert (found.balance, found.missing) == (("2027-05-17", "EUR", 15000), 0)
-    assert [(one.amount, one.parts) for one in found.batches] == [(11000, range(3))]
+    assert (statement.balance, statement.missing) == (("2027-05-17", "EUR", 15000), 0)
+    assert [(one.amount, one.parts) for one in statement.batches] == [(11000, range(3))]
 
 
 def test_a_day_in_two_files_is_imported_once() -> None:
     """The archive contains the same day twice: if a file is downloaded twice, browsers keep both copies."""
     first = day(16, 0, 50, 50)
-    found = read_bank_file(zipped(a=first, b=first, c=day(17, 100, 30, 10)))
-    assert [one.amount for one in found.payments] == [5000, 5000, 3000, 1000]
-    assert (found.balance, found.missing) == (("2027-05-17", "EUR", 14000), 0)
-    assert [(one.amount, one.parts) for one in found.batches] == [(10000, range(2)), (4000, range(2, 4))]
+    statement = read_bank_file(zipped(a=first, b=first, c=day(17, 100, 30, 10)))
+    assert [one.amount for one in statement.payments] == [5000, 5000, 3000, 1000]
+    assert (statement.balance, statement.missing) == (("2027-05-17", "EUR", 14000), 0)
+    assert [(one.amount, one.parts) for one in statement.batches] == [(10000, range(2)), (4000, range(2, 4))]
 
 
-def test_a_sum_that_its_parts_do_not_explain_has_no_payer() -> None:
+def test_sum_that_differs_from_its_parts_is_not_split() -> None:
     text = day(16, 0, 50, 61).replace("111.00", "109.00")
     assert [(one.amount, one.who) for one in read_bank_file(text.encode()).payments] == [(10900, "Sum")]
 
 
-def test_a_zip_with_something_else_says_what_to_do() -> None:
+def test_zip_with_other_content_asks_to_unpack_it() -> None:
     with pytest.raises(Malformed, match="Unpack this ZIP"):
         read_bank_file(zipped(a="Date,Text,Amount\n2027-05-03,Shop,-5.00\n2027-05-04,Ann,6.00\n"), "EUR")

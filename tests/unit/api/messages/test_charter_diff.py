@@ -1,6 +1,4 @@
-"""Tests of the texts that describe changes to a charter, one sentence for each rule, including proposals for impossible
-changes.
-"""
+"""Tests of the sentences that describe changes to a charter, one for each rule, including invalid changes."""
 
 from copy import deepcopy
 from typing import Any, cast
@@ -20,11 +18,11 @@ from tests.unit.api.queries.test_ballots import ADA, BEN
 OLD = small_charter().data()
 
 
-def changed(path: str, value: Any) -> list[str]:
+def describe_change(path: str, value: Any) -> list[str]:
     new = deepcopy(OLD)
-    *way, last = path.split(".")
+    *parents, last = path.split(".")
     part = new
-    for name in way:
+    for name in parents:
         part = part[name]
     part[last] = value
     return describe_rule_changes(OLD, new, 24, load_language())
@@ -43,11 +41,11 @@ def changed(path: str, value: Any) -> list[str]:
         ("durations", None, "Another rule changes too: durations."),
     ],
 )  # fmt: skip
-def test_each_rule_that_changes_is_a_sentence(path: str, value: Any, told: str) -> None:
-    assert changed(path, value) == [told]
+def test_each_changed_rule_is_described_in_one_sentence(path: str, value: Any, told: str) -> None:
+    assert describe_change(path, value) == [told]
 
 
-def test_nothing_changes() -> None:
+def test_equal_charters_have_no_changes() -> None:
     """For two equal charters, no change is listed."""
     assert describe_rule_changes(OLD, OLD, 24, load_language()) == []
     assert format_share(["more_than", 1, 5], 10, load_language()) == "more than 1 in 5 of us (currently 3)"

@@ -36,7 +36,7 @@ from tests.unit.api.queries.test_proposals import join, membership
 pytestmark = pytest.mark.trio
 
 
-async def street(folder: Path, teller: Teller = TELLERS[0], **charter: Any) -> Stage:
+async def found_council(folder: Path, teller: Teller = TELLERS[0], **charter: Any) -> Stage:
     """Found a council of Ada, Ben and Cleo with one teller. A teller with Ben's name runs on Ben's computer.
 
     charter: terms of its charter.
@@ -53,7 +53,7 @@ async def street(folder: Path, teller: Teller = TELLERS[0], **charter: Any) -> S
     return staged
 
 
-def told(hall: Stage, who: Any, *, herself: bool = False) -> dict[str, str]:
+def get_leaving_warnings(hall: Stage, who: Any, *, herself: bool = False) -> dict[str, str]:
     names = PeopleNames(hall.service, hall.council)
     return {
         one.kind: one.words
@@ -62,15 +62,15 @@ def told(hall: Stage, who: Any, *, herself: bool = False) -> dict[str, str]:
 
 
 async def test_a_tellers_owner_is_named_before_and_after_leaving(tmp_path: Path) -> None:
-    hall = await street(tmp_path, Teller("Ben"))
+    hall = await found_council(tmp_path, Teller("Ben"))
     names, ben = PeopleNames(hall.service, hall.council), membership(hall, BEN)
-    assert told(hall, ADA) == told(hall, CLEO, herself=True) == {}
-    assert "Ben runs a computer that counts for us." in told(hall, BEN)["counts"]
-    assert told(hall, BEN)["counts"].endswith("While it is off, nothing takes effect.")
-    assert told(hall, BEN, herself=True)["counts"].startswith("You run a computer that counts for us.")
-    assert told(hall, BEN)["counts"] in list_motion_consequences(hall.council, names, Remove(ben), Language()), (
-        "on the page, too"
-    )
+    assert get_leaving_warnings(hall, ADA) == get_leaving_warnings(hall, CLEO, herself=True) == {}
+    assert "Ben runs a computer that counts for us." in get_leaving_warnings(hall, BEN)["counts"]
+    assert get_leaving_warnings(hall, BEN)["counts"].endswith("While it is off, nothing takes effect.")
+    assert get_leaving_warnings(hall, BEN, herself=True)["counts"].startswith("You run a computer that counts for us.")
+    assert get_leaving_warnings(hall, BEN)["counts"] in list_motion_consequences(
+        hall.council, names, Remove(ben), Language()
+    ), "on the page, too"
     assert not councils.build_council_line(hall.service, hall.council).stray
 
     hall.world.assent(CLEO, hall.world.move(ADA, {"kind": "remove", "membership": ben}))
@@ -82,16 +82,14 @@ async def test_a_tellers_owner_is_named_before_and_after_leaving(tmp_path: Path)
     state = status.describe_council_status(answer, TERMINAL_LANGUAGE)
     assert state is not None
     assert (state.name, state.words.partition(",")[0]) == ("stray", "The computer that Ben ran still counts for us")
-    (found,) = examine_stray_tellers("Mill", answer)
-    assert found.state == "bad"
-    assert f"moot node teller {answer.council}" in (found.advice or "")
+    (finding,) = examine_stray_tellers("Mill", answer)
+    assert finding.state == "bad"
+    assert f"moot node teller {answer.council}" in (finding.advice or "")
 
 
 async def test_removing_the_owner_of_a_new_teller_is_warned_about(tmp_path: Path) -> None:
-    """The members have decided that Ben's computer replaces the teller. The old teller is offline, so it still has its
-    task.
-    """
-    hall = await street(tmp_path, rules=["folkmoot/3"])
+    """Ben's computer was chosen to replace the teller, which is offline and has not handed over yet."""
+    hall = await found_council(tmp_path, rules=["folkmoot/3"])
     hall.awake = []
     council = hall.council
     bens = {"profile": "1", "tellers": [Teller("Ben").keys(council.id)]}
@@ -100,11 +98,11 @@ async def test_removing_the_owner_of_a_new_teller_is_warned_about(tmp_path: Path
     for who in (BEN, CLEO):
         hall.world.assent(who, motion)
     await hall.give()
-    assert "Ben runs a computer that counts for us." in told(hall, BEN)["counts"]
+    assert "Ben runs a computer that counts for us." in get_leaving_warnings(hall, BEN)["counts"]
 
 
-async def test_a_computer_that_counted_is_named_until_its_votes_are_over(tmp_path: Path) -> None:
-    hall = await street(tmp_path, Teller("Ben"))
+async def test_former_teller_is_listed_until_its_ballots_end(tmp_path: Path) -> None:
+    hall = await found_council(tmp_path, Teller("Ben"))
     ballot = await hall.open()
     effect = {
         "kind": "tellers",
@@ -129,11 +127,11 @@ async def test_a_computer_that_counted_is_named_until_its_votes_are_over(tmp_pat
     ("rules", "lost"), [("folkmoot/2", " Votes that end before then will have no result."), ("folkmoot/3", "")]
 )
 async def test_a_needed_member_is_warned_before_leaving(tmp_path: Path, rules: str, lost: str) -> None:
-    hall = await street(tmp_path, size={"min": 3, "max": 24, "reason": "a test"}, rules=[rules])
+    hall = await found_council(tmp_path, size={"min": 3, "max": 24, "reason": "a test"}, rules=[rules])
     few = "That leaves 2 of us, and we cannot decide anything new until there are 3 again."
-    assert told(hall, CLEO)["few"] == few
+    assert get_leaving_warnings(hall, CLEO)["few"] == few
     await hall.open()
-    assert told(hall, CLEO)["few"] == few + lost
+    assert get_leaving_warnings(hall, CLEO)["few"] == few + lost
 
 
 @pytest.mark.parametrize(
@@ -144,7 +142,7 @@ async def test_a_needed_member_is_warned_before_leaving(tmp_path: Path, rules: s
     ],
 )
 async def test_the_last_member_of_a_class_is_warned_about_votes(tmp_path: Path, rules: str, then: str) -> None:
-    hall = await street(tmp_path, rules=[rules])
+    hall = await found_council(tmp_path, rules=[rules])
     charter = hall.council.charter.data()
     owners = {"name": "owners", "members": [format_operation_id(membership(hall, CLEO))]}
     charter["ballots"]["classes"] = {"by": "each", "of": [{"name": "others"}, owners]}
@@ -154,12 +152,12 @@ async def test_the_last_member_of_a_class_is_warned_about_votes(tmp_path: Path, 
     hall.world.assent(CLEO, motion)
     await hall.settle()
     assert hall.council.charter.ballots.classes is not None
-    assert told(hall, CLEO)["class"] == f"That leaves no one in the group 'owners', and {then}"
-    assert told(hall, BEN) == {}
+    assert get_leaving_warnings(hall, CLEO)["class"] == f"That leaves no one in the group 'owners', and {then}"
+    assert get_leaving_warnings(hall, BEN) == {}
 
 
 async def test_the_only_member_who_can_open_votes_is_warned_before_an_absence(tmp_path: Path) -> None:
-    hall = await street(tmp_path)
+    hall = await found_council(tmp_path)
     charter = hall.council.charter.data()
     charter["ballots"]["openers"] = "Speaker"
     for effect in (
@@ -177,7 +175,7 @@ async def test_the_only_member_who_can_open_votes_is_warned_before_an_absence(tm
 
 
 async def test_a_withdrawal_that_voids_a_vote_is_warned_about(tmp_path: Path) -> None:
-    hall = await street(tmp_path, rules=["folkmoot/2"])
+    hall = await found_council(tmp_path, rules=["folkmoot/2"])
     well, bench = hall.world.proposal(BEN, "A well"), hall.world.proposal(BEN, "A bench")
     await hall.open(effect={"kind": "adopt", "proposal": bench, "version": bench}, pins=[bench])
     names = PeopleNames(hall.service, hall.council)
@@ -194,31 +192,36 @@ async def test_a_withdrawal_that_voids_a_vote_is_warned_about(tmp_path: Path) ->
 
 
 async def test_open_votes_on_the_same_subject_are_named_first(tmp_path: Path) -> None:
-    hall = await street(tmp_path)
+    hall = await found_council(tmp_path)
     names, ben = PeopleNames(hall.service, hall.council), membership(hall, BEN)
 
-    def beside(effect: dict[str, Any], *, by_vote: bool = False) -> list[str]:
+    def list_related(effect: dict[str, Any], *, by_vote: bool = False) -> list[str]:
         wanted = effect_data(effect)
         return [one.words for one in list_related_items(hall.service, hall.council, names, wanted, by_vote=by_vote)]
 
     remove, cashier = {"kind": "remove", "membership": ben}, {"kind": "office", "office": "Cashier", "members": [ben]}
-    assert beside(remove) == beside(cashier) == beside({"kind": "erase", "operation": ben, "attachment": 0}) == []
+    assert (
+        list_related(remove)
+        == list_related(cashier)
+        == list_related({"kind": "erase", "operation": ben, "attachment": 0})
+        == []
+    )
     elected = {"kind": "elect", "office": "cashier", "candidates": [ben, membership(hall, CLEO)]}
     question = {"rule": "approval/1", "options": ["Ben", "Cleo"]}
     await hall.open(effect=elected, question=question)
-    (one,) = beside(cashier)
+    (one,) = list_related(cashier)
     assert one.startswith("The vote 'Heat the hall?' is about the same thing. It is open until ")
     hall.world.move(ADA, remove)
     await hall.settle()
-    assert beside(remove) == [], "who asks for the same joins it"
-    assert "Ada has already asked for something like this: remove Ben." in beside(remove, by_vote=True)[0], (
+    assert list_related(remove) == [], "who asks for the same joins it"
+    assert "Ada has already asked for something like this: remove Ben." in list_related(remove, by_vote=True)[0], (
         "a vote does not"
     )
-    assert beside({**cashier, "office": "Gardener"}) == []
+    assert list_related({**cashier, "office": "Gardener"}) == []
 
 
 async def test_opening_a_vote_warns_that_too_few_members_are_present(tmp_path: Path) -> None:
-    hall = await street(tmp_path)
+    hall = await found_council(tmp_path)
     names = PeopleNames(hall.service, hall.council)
     assert list_quorum_warnings(hall.council, names) == []
     for who in (BEN, CLEO):
@@ -229,7 +232,7 @@ async def test_opening_a_vote_warns_that_too_few_members_are_present(tmp_path: P
 
 
 async def test_a_vote_cannot_be_voided_under_the_newer_rules(tmp_path: Path) -> None:
-    hall = await street(tmp_path, rules=["folkmoot/3"])
+    hall = await found_council(tmp_path, rules=["folkmoot/3"])
     bench = hall.world.proposal(BEN, "A bench")
     ballot = await hall.open(effect={"kind": "adopt", "proposal": bench, "version": bench}, pins=[bench])
     (one,) = list_withdrawal_consequences(hall.service, hall.council, PeopleNames(hall.service, hall.council), bench)

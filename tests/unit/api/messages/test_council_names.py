@@ -26,17 +26,17 @@ def test_a_seat_is_shown_with_the_name_of_its_council(valley: tuple[World, World
     parent, child, other = valley
     with holding(tmp_path, parent) as service:
         names = PeopleNames(service, service.councils[parent.council.id])
-        mine = child.council.charter.name
-        assert names.council(child.council.id) == mine
-        assert names.council(other.council.id) == f"{mine} ({short_council(other.council.id)})"
+        child_name = child.council.charter.name
+        assert names.council(child.council.id) == child_name
+        assert names.council(other.council.id) == f"{child_name} ({short_council(other.council.id)})"
         assert names.council(seed("nothing")) == f"the council {short_council(seed('nothing'))}"
         (member,) = [m for m in parent.council.head.members.values() if m.seat is not None]
         shown = names.member(member)
-        assert (shown.name, shown.person) == (mine, format_operation_id(child.council.id))
-        assert names.person(member.membership).name == mine
+        assert (shown.name, shown.person) == (child_name, format_operation_id(child.council.id))
+        assert names.person(member.membership).name == child_name
 
 
-def test_a_parent_has_its_name_where_its_log_is(valley: tuple[World, World, World], tmp_path: Path) -> None:
+def test_parent_is_shown_by_name_only_if_its_log_is_stored(valley: tuple[World, World, World], tmp_path: Path) -> None:
     parent, child, _ = valley
     with holding(tmp_path, child) as service:
         names = PeopleNames(service, service.councils[child.council.id])

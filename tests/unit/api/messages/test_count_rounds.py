@@ -1,6 +1,4 @@
-"""Tests of the texts about a count: a member's vote in words, the rows with bars, and the sentence above them, for
-every voting rule.
-"""
+"""Tests of the texts about a count under every voting rule: a member's vote, the bar chart, and its summary."""
 
 import re
 from typing import Any
@@ -24,7 +22,7 @@ ORDERS = [[[0], [1], [2]], [[1], [0], [2]], [[0], [1, 2]]]
 BUYERS = [[[0, 1], [1, 1]], [[0, 1]], [[2, 1]]]
 
 
-def given(rule: str) -> tuple[BallotQuestion, list[Any]]:
+def build_sample_vote(rule: str) -> tuple[BallotQuestion, list[Any]]:
     """Return a question that is decided by this voting rule, and three votes on it."""
     shape = COUNTING_RULES[rule].takes.__name__
     if shape == "QuestionElection":
@@ -44,23 +42,23 @@ def given(rule: str) -> tuple[BallotQuestion, list[Any]]:
 
 
 @holds_for("rule", [name for name in COUNTING_RULES if not name.startswith("sortition")])
-def test_every_rule_has_a_picture_and_a_sentence(rule: str) -> None:
-    question, votes = given(rule)
+def test_every_rule_has_a_chart_and_a_summary(rule: str) -> None:
+    question, votes = build_sample_vote(rule)
     result = tally_votes(question, [(1, vote) for vote in votes], 3, 3, b"lots")
     assert isinstance(result, dict)
-    drawn = build_bar_rows(question, result)
-    assert drawn[0].won
+    rows = build_bar_rows(question, result)
+    assert rows[0].won
     assert describe_count_chart(build_question(question, 5), result, load_language())
-    for row in drawn:
+    for row in rows:
         shares = [float(share) for share in re.findall(r'width="([\d.]+)%"', row.bar)]
         assert sum(shares) <= 100.1
     if question.options:
-        assert drawn[0].name == "Ali"
-        assert {row.name for row in drawn} | {row.other for row in drawn} >= {"Ali", "Mei"}
+        assert rows[0].name == "Ali"
+        assert {row.name for row in rows} | {row.other for row in rows} >= {"Ali", "Mei"}
 
 
-def test_a_long_count_of_which_only_the_digest_is_left_has_no_picture() -> None:
-    question, _ = given("irv/1")
+def test_count_reduced_to_a_digest_has_no_chart() -> None:
+    question, _ = build_sample_vote("irv/1")
     cut = {"elected": [0], "ranking": [[0]], "rounds": [{"digest": "00"}], "ties": None}
     assert build_bar_rows(question, cut) == []
     assert describe_count_chart(build_question(question, 5), cut, load_language()) is None
@@ -81,10 +79,10 @@ def test_a_long_count_of_which_only_the_digest_is_left_has_no_picture() -> None:
     ],
 )
 def test_choice_is_described_in_words_under_every_rule(rule: str, chosen: Any, words: str) -> None:
-    assert format_choice(build_question(given(rule)[0], 5), chosen, load_language()) == words
+    assert format_choice(build_question(build_sample_vote(rule)[0], 5), chosen, load_language()) == words
 
 
-def test_settings_that_mean_nothing_to_a_rule_break_no_page() -> None:
+def test_settings_that_a_rule_does_not_use_are_ignored() -> None:
     question = BallotQuestion("score/1", [*WHO], settings={"best": 5, "costs": [], "status_quo": "as it is"})
     assert [one.cost for one in build_ballot_form(question, b"voter", b"vote").options] == [None] * len(WHO)
 
@@ -115,21 +113,21 @@ def test_each_member_sees_options_in_a_stable_order_of_their_own() -> None:
     ],
 )
 def test_a_changed_vote_begins_with_the_previous_choice(rule: str, chosen: Any, found: dict[int, Any]) -> None:
-    it = build_ballot_form(given(rule)[0], b"voter", b"vote", chosen)
-    assert {one.place: one.given for one in it.options if one.given is not None} == found
-    assert not it.nothing
-    assert build_ballot_form(given("approval/1")[0], b"voter", b"vote", []).nothing
+    form = build_ballot_form(build_sample_vote(rule)[0], b"voter", b"vote", chosen)
+    assert {one.place: one.given for one in form.options if one.given is not None} == found
+    assert not form.nothing
+    assert build_ballot_form(build_sample_vote("approval/1")[0], b"voter", b"vote", []).nothing
 
 
 @holds_for("rule", [name for name in COUNTING_RULES if not name.startswith("sortition")])
-def test_every_rule_says_how_it_was_counted(rule: str) -> None:
-    question, votes = given(rule)
+def test_count_is_explained_under_every_rule(rule: str) -> None:
+    question, votes = build_sample_vote(rule)
     result = tally_votes(question, [(1, vote) for vote in votes], 3, 3, b"lots")
     assert isinstance(result, dict)
-    told = describe_count(build_question(question, 5), result, load_language())
-    assert len(told) > 1
-    assert all(re.fullmatch(r"[A-Z0-9].*[.\d]", line) for line in told), told
-    assert "%" not in "".join(told)
+    sentences = describe_count(build_question(question, 5), result, load_language())
+    assert len(sentences) > 1
+    assert all(re.fullmatch(r"[A-Z0-9].*[.\d]", line) for line in sentences), sentences
+    assert "%" not in "".join(sentences)
     assert describe_count(build_question(question, 5), {"elected": [], "refused": "choice"}, load_language()) == [
         "The votes could not be counted in the way the question asked for."
     ]
@@ -178,18 +176,18 @@ def test_pairs_and_the_reason_are_shown_without_a_condorcet_winner() -> None:
     circle = [(3, [[0], [1], [2]]), (2, [[1], [2], [0]]), (2, [[2], [0], [1]])]
     result = tally_votes(question, [(1, vote) for number, vote in circle for _ in range(number)], 7, 7, b"lots")
     assert isinstance(result, dict)
-    told = describe_count(build_question(question, 5), result, load_language())
-    assert sum(" against " in words for words in told) == 3
-    assert told[-1].startswith("None of them beats all the others, so clear wins count for more than narrow ones.")
+    sentences = describe_count(build_question(question, 5), result, load_language())
+    assert sum(" against " in words for words in sentences) == 3
+    assert sentences[-1].startswith("None of them beats all the others, so clear wins count for more than narrow ones.")
 
 
 def test_lots_are_explained_with_the_reason_to_trust_them() -> None:
     question = BallotQuestion("approval/1", WHO)
     result = tally_votes(question, [(1, [0]), (1, [1])], 3, 3, b"lots")
     assert isinstance(result, dict)
-    told = describe_count(build_question(question, 5), result, load_language())
-    assert re.fullmatch(r"Ali and Mei were tied\. (Ali|Mei) was chosen by lot\.", told[-2])
-    assert "before anyone voted" in told[-1]
+    sentences = describe_count(build_question(question, 5), result, load_language())
+    assert re.fullmatch(r"Ali and Mei were tied\. (Ali|Mei) was chosen by lot\.", sentences[-2])
+    assert "before anyone voted" in sentences[-1]
     drawn = BallotQuestion("sortition/1", WHO)
     result = tally_votes(drawn, [], 0, 3, b"lots")
     assert isinstance(result, dict)

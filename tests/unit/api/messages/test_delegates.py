@@ -1,6 +1,4 @@
-"""Tests of messages about a council's delegates to its federation, and about who decides there once its founders have
-left.
-"""
+"""Tests of messages about a council's delegates in its federation, and about a federation whose founders have left."""
 
 from node.api.messages import status
 from node.api.messages.motion_details import format_motion_question, list_motion_consequences
@@ -16,7 +14,7 @@ from tests.federations import VALLEY, apply, commune, decide, delegate, mandate
 from tests.life.commune import DAY, Shelf
 
 
-def told(sitting: Sitting, seen: int = 0) -> list[dict[str, str]]:
+def get_inbox_texts(sitting: Sitting, seen: int = 0) -> list[dict[str, str]]:
     """Return the texts on the page 'Now' for Ada, Ben (the delegate) and Cyd, by the kind of item.
 
     seen: the time of their last visit, in ms.
@@ -34,20 +32,22 @@ def told(sitting: Sitting, seen: int = 0) -> list[dict[str, str]]:
 
 def test_a_delegate_is_asked_before_the_term_ends_whether_to_continue() -> None:
     sitting = Sitting(until=20 * DAY)
-    assert "speaker" not in {**told(sitting)[0], **told(sitting)[1]}
+    assert "speaker" not in {**get_inbox_texts(sitting)[0], **get_inbox_texts(sitting)[1]}
     sitting.parent.clock += 10 * DAY
-    ada, ben, cyd = told(sitting)
+    ada, ben, cyd = get_inbox_texts(sitting)
     assert "represents us in The valley until" in ada["speaker"]
     assert ada["speaker"] == cyd["speaker"]
     assert ben["speaker"].startswith("You represent us in The valley until")
-    assert [one.keys() for one in told(sitting, sitting.parent.clock)] == [set(), {"speaker"}, set()], "told once"
+    assert [one.keys() for one in get_inbox_texts(sitting, sitting.parent.clock)] == [set(), {"speaker"}, set()], (
+        "told once"
+    )
     # A motion for a delegate lapses, too, once the term that it proposes has ended.
     ends = sitting.parent.clock + 10 * DAY
     sitting.child.move(sitting.ben, mandate(sitting.child, sitting.parent, sitting.people[0], device=7, until=ends))
-    assert [one.keys() for one in told(sitting)] == [{"motion"}, set(), {"motion"}]
+    assert [one.keys() for one in get_inbox_texts(sitting)] == [{"motion"}, set(), {"motion"}]
     sitting.parent.clock += 11 * DAY
-    assert [one["speaker"] for one in told(sitting)] == ["No one represents us in The valley."] * 3
-    assert "motion" not in told(sitting)[0]
+    assert [one["speaker"] for one in get_inbox_texts(sitting)] == ["No one represents us in The valley."] * 3
+    assert "motion" not in get_inbox_texts(sitting)[0]
 
 
 def test_a_delegate_chosen_too_late_for_a_vote_is_asked_like_other_members() -> None:
@@ -56,42 +56,42 @@ def test_a_delegate_chosen_too_late_for_a_vote_is_asked_like_other_members() -> 
     decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.people[0], device=9))
     sitting.bring()
     sitting.tells()
-    assert ["no one can vote for us there. What" in one["instruct"] for one in told(sitting)] == [True] * 3
+    assert ["no one can vote for us there. What" in one["instruct"] for one in get_inbox_texts(sitting)] == [True] * 3
 
 
-def test_members_read_that_they_cannot_instruct_on_hidden_votes() -> None:
+def test_members_are_told_that_they_cannot_instruct_on_hidden_votes() -> None:
     sitting = Sitting(hidden=True)
-    ada, ben, _ = told(sitting)
+    ada, ben, _ = get_inbox_texts(sitting)
     assert ada["unseen"].endswith("our delegate decides alone.")
-    assert (ben, told(sitting, sitting.parent.clock)[0]) == ({}, {})
-    assert "without us" in told(Sitting(hidden=True, until=1))[1]["unseen"]
+    assert (ben, get_inbox_texts(sitting, sitting.parent.clock)[0]) == ({}, {})
+    assert "without us" in get_inbox_texts(Sitting(hidden=True, until=1))[1]["unseen"]
 
 
 def test_the_question_says_whether_a_delegate_continues_or_changes_keys() -> None:
     sitting = Sitting(until=20 * DAY)
     council, above = sitting.child.council, sitting.parent.council.id
-    names, runs = PeopleNames(Shelf(sitting.child, sitting.parent), council), council.head.mandates[above]
+    names, current = PeopleNames(Shelf(sitting.child, sitting.parent), council), council.head.mandates[above]
 
-    def asked(until: int, device: int = 5, since: int = runs.since) -> tuple[str, list[str]]:
+    def describe_mandate(until: int, device: int = 5, since: int = current.since) -> tuple[str, list[str]]:
         effect = Mandated(above, [delegate(sitting.ben, council.id, above, device)], since, until)
         return format_motion_question(council, names, effect, load_language()) or "", list_motion_consequences(
             council, names, effect, load_language()
         )
 
-    goes_on, told = asked(runs.until + 365 * DAY, since=runs.until)
-    assert "continue to represent us in The valley?" in goes_on
-    assert "This applies for 365 days." in told
-    assert "lost from acting for us in The valley?" in asked(runs.until, device=6)[0]
-    assert "represent us in The valley?" in asked(runs.until + 9, since=runs.until + 1)[0]
-    assert "continue" not in asked(runs.until + 9, since=runs.until + 1)[0], "that time was over"
+    question, consequences = describe_mandate(current.until + 365 * DAY, since=current.until)
+    assert "continue to represent us in The valley?" in question
+    assert "This applies for 365 days." in consequences
+    assert "lost from acting for us in The valley?" in describe_mandate(current.until, device=6)[0]
+    assert "represent us in The valley?" in describe_mandate(current.until + 9, since=current.until + 1)[0]
+    assert "continue" not in describe_mandate(current.until + 9, since=current.until + 1)[0], "that time was over"
 
 
 def test_an_application_does_not_wait_for_a_supporter_who_has_left() -> None:
     sitting, (hill, people) = Sitting(), commune("hill")
     parent = sitting.parent
     decide(hill, people, {"kind": "join", "parent": parent.council.id})
-    asks = apply(parent, VALLEY[0], hill)
-    motion = parent.move(VALLEY[0], {"kind": "seat", "application": asks}, (asks,))
+    application_id = apply(parent, VALLEY[0], hill)
+    motion = parent.move(VALLEY[0], {"kind": "seat", "application": application_id}, (application_id,))
     for who in VALLEY:
         me = parent.council.head.persons()[who.key]
         parent.say(who, "member.leave", {"grant": sign(who.seed, LEAVE_DOMAIN, leave_message(parent.council.id, me))})

@@ -23,24 +23,24 @@ async def test_members_without_an_answer_are_listed_beside_the_deciding_assent(t
     proposal = world.proposal(ADA, "A rota for cleaning")
     effect = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
     motion = world.move(ADA, effect, (proposal,))
-    place = f"/p/{format_operation_id(proposal)}"
+    path = f"/p/{format_operation_id(proposal)}"
     async with opened(tmp_path, world) as hall:
-        assert NOTHING not in await hall.page(BEN, place), "his yes decides nothing yet"
+        assert NOTHING not in await hall.page(BEN, path), "his yes decides nothing yet"
         world.assent(BEN, motion)
         await hall.hears()
-        page = plain(await hall.page(CYD, place))
+        page = plain(await hall.page(CYD, path))
         assert "If you agree, it is decided." in page
         assert "decided. Eve and " in page
         assert "have not said anything yet." in page
-        assert NOTHING not in await hall.page(BEN, place), "he has said it"
+        assert NOTHING not in await hall.page(BEN, path), "he has said it"
         world.say(EVE, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("Who buys the soap?",))
         await hall.hears()
-        page = plain(await hall.page(CYD, place))
+        page = plain(await hall.page(CYD, path))
         assert "decided. Eve" not in page
         assert "has not said anything yet." in page
         world.say(DOV, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("I do.",))
         await hall.hears()
-        assert NOTHING not in await hall.page(CYD, place)
+        assert NOTHING not in await hall.page(CYD, path)
 
 
 async def test_members_without_an_answer_are_listed_beside_a_motion_too(tmp_path: Path) -> None:

@@ -1,6 +1,4 @@
-"""Tests of objections to a text: their authors are asked again only if the text changes, and everyone else reads them
-beside it.
-"""
+"""Tests of objections to a text: objectors are asked again only if the text changes."""
 
 import pytest
 
@@ -16,20 +14,20 @@ __all__ = ["hall"]
 pytestmark = pytest.mark.trio
 
 
-def says(hall: Stage, who: Person, on: bytes, words: str) -> bytes:
+def write_comment(hall: Stage, who: Person, on: bytes, words: str) -> bytes:
     return hall.world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
 
-def amends(hall: Stage, who: Person, proposal: bytes, version: bytes, text: str) -> bytes:
+def amend_proposal(hall: Stage, who: Person, proposal: bytes, version: bytes, text: str) -> bytes:
     body = {"proposal": proposal, "replaces": version, "text": 0}
     return hall.world.say(who, "proposal.amend", body, (proposal, version), texts=(text,))
 
 
-def waits(hall: Stage, who: Person) -> list[str]:
+def list_inbox_kinds(hall: Stage, who: Person) -> list[str]:
     return [one.kind for one in list_inbox_items(hall.service, hall.council, membership(hall, who))]
 
 
-async def test_a_no_begins_with_its_sign() -> None:
+async def test_objection_is_recognized_by_its_leading_cross() -> None:
     assert parse_objection(" ✗ Too near the road. ") == "Too near the road."
     assert parse_objection("✗") == ""
     assert parse_objection("Not ✗") is None
@@ -39,57 +37,57 @@ async def test_a_no_begins_with_its_sign() -> None:
 async def test_an_objector_is_asked_again_when_the_text_changes(hall: Stage) -> None:
     bench = hall.world.proposal(BEN, "A bench")
     adopt(hall, CLEO, bench)
-    second = amends(hall, BEN, bench, bench, "A bench by the road.")
+    second = amend_proposal(hall, BEN, bench, bench, "A bench by the road.")
     await hall.settle()
-    assert waits(hall, CLEO) == ["changed"]
-    says(hall, CLEO, second, "How near?")
+    assert list_inbox_kinds(hall, CLEO) == ["changed"]
+    write_comment(hall, CLEO, second, "How near?")
     await hall.settle()
-    assert waits(hall, CLEO) == ["changed"]
-    no = says(hall, CLEO, second, "✗ Too near.")
+    assert list_inbox_kinds(hall, CLEO) == ["changed"]
+    objection = write_comment(hall, CLEO, second, "✗ Too near.")
     await hall.settle()
-    assert waits(hall, CLEO) == []
-    assert list_objections(hall.service, hall.council, [second]) == {membership(hall, CLEO): no}
-    amends(hall, BEN, bench, second, "A bench in the yard.")
+    assert list_inbox_kinds(hall, CLEO) == []
+    assert list_objections(hall.service, hall.council, [second]) == {membership(hall, CLEO): objection}
+    amend_proposal(hall, BEN, bench, second, "A bench in the yard.")
     await hall.settle()
-    assert waits(hall, CLEO) == ["changed"]
+    assert list_inbox_kinds(hall, CLEO) == ["changed"]
 
 
 async def test_an_objector_is_asked_about_the_new_text_until_they_answer(hall: Stage) -> None:
     bench = hall.world.proposal(BEN, "A bench")
     adopt(hall, BEN, bench)
-    says(hall, CLEO, bench, "✗ Too near the road.")
+    write_comment(hall, CLEO, bench, "✗ Too near the road.")
     await hall.settle()
-    assert waits(hall, CLEO) == []
-    second = amends(hall, BEN, bench, bench, "A bench in the yard.")
+    assert list_inbox_kinds(hall, CLEO) == []
+    second = amend_proposal(hall, BEN, bench, bench, "A bench in the yard.")
     adopt(hall, BEN, bench, second)
     await hall.settle()
     later = hall.council.talk.proposals[bench].versions[second].time
     assert [one.kind for one in list_inbox_items(hall.service, hall.council, membership(hall, CLEO), later)] == [
         "changed"
     ]
-    says(hall, CLEO, second, "✗")
+    write_comment(hall, CLEO, second, "✗")
     await hall.settle()
-    assert waits(hall, CLEO) == []
+    assert list_inbox_kinds(hall, CLEO) == []
 
 
-async def test_a_member_who_does_not_know_a_newcomer_is_asked_once(hall: Stage) -> None:
+async def test_objector_is_not_asked_again_about_a_request_or_motion(hall: Stage) -> None:
     request = hall.world.request(hall.world.invite(ADA), Person("Hana"))
     office = hall.world.move(ADA, {"kind": "office", "office": "keys", "members": [membership(hall, ADA)]})
     await hall.settle()
-    assert waits(hall, BEN) == ["join", "motion"]
-    says(hall, BEN, request, "✗")
-    says(hall, BEN, office, "✗ She has lost them twice.")
+    assert list_inbox_kinds(hall, BEN) == ["join", "motion"]
+    write_comment(hall, BEN, request, "✗")
+    write_comment(hall, BEN, office, "✗ She has lost them twice.")
     await hall.settle()
-    assert waits(hall, BEN) == []
-    assert waits(hall, CLEO) == ["join", "motion"]
+    assert list_inbox_kinds(hall, BEN) == []
+    assert list_inbox_kinds(hall, CLEO) == ["join", "motion"]
 
 
-async def test_a_paper_voter_gets_no_news_about_answers(hall: Stage) -> None:
+async def test_note_on_a_paper_vote_is_not_reported_as_a_reply(hall: Stage) -> None:
     ballot = await hall.open()
     cast = hall.cast(BEN, ballot, "yes")
-    says(hall, CLEO, cast, "On paper, with Cleo")
+    write_comment(hall, CLEO, cast, "On paper, with Cleo")
     await hall.settle()
     assert list_news(hall.service, hall.council, membership(hall, BEN), 0)[-1].kind != "answered"
-    says(hall, CLEO, cast, "Well done!")
+    write_comment(hall, CLEO, cast, "Well done!")
     await hall.settle()
     assert "answered" in [one.kind for one in list_news(hall.service, hall.council, membership(hall, BEN), 0)]

@@ -9,7 +9,7 @@ from node.api.schemas.endorsements import EndorserAnswer
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
 from node.i18n.languages import Language
 
-QUIET = {
+UNANSWERED = {
     "told": None, "discretion": False, "later": None, "late": False, "delegate": "Dan", "said": None, "verdict": "silent",
     "lapsed": [], "vote": None, "words": [],
 }  # fmt: skip
@@ -30,7 +30,7 @@ QUIET = {
     ],
 )
 def test_a_councils_instruction_and_its_delegates_vote_are_described(fields: dict[str, object], words: str) -> None:
-    assert describe_seat_vote(SeatVote(**{**QUIET, **fields}), Language()) == words
+    assert describe_seat_vote(SeatVote(**{**UNANSWERED, **fields}), Language()) == words
 
 
 @pytest.mark.parametrize(
@@ -42,20 +42,20 @@ def test_a_councils_instruction_and_its_delegates_vote_are_described(fields: dic
     ],
 )
 def test_delegates_get_no_instructions_on_hidden_votes(fields: dict[str, object], ends: str) -> None:
-    assert describe_seat_vote(SeatVote(**{**QUIET, **fields}), Language(), runs=True, unseen=True).endswith(ends)
+    assert describe_seat_vote(SeatVote(**{**UNANSWERED, **fields}), Language(), runs=True, unseen=True).endswith(ends)
 
 
 def test_our_delegate_is_described() -> None:
     dan = DelegateAnswer("Dan", "did:key:dan", "did:key:phone", 1)
-    there = {"council": "c", "council_name": "Mill Street", "parent": "p", "parent_name": "The Valley", "here": True}
+    councils = {"council": "c", "council_name": "Mill Street", "parent": "p", "parent_name": "The Valley", "here": True}
     rest = {"since": 1, "until": 2, "heard": True, "limits": None, "resting": [], "spent": []}
-    runs = MandateAnswer(**there, **rest, state="running", delegates=[dan], void=False)
-    over = MandateAnswer(**there, **rest, state="over", delegates=[dan], void=False)
-    assert describe_delegate(runs, "did:key:eva", Reader(0)) == "Dan represents us."
-    assert describe_delegate(runs, "did:key:dan", Reader(0)) == "You represent us."
+    running = MandateAnswer(**councils, **rest, state="running", delegates=[dan], void=False)
+    over = MandateAnswer(**councils, **rest, state="over", delegates=[dan], void=False)
+    assert describe_delegate(running, "did:key:eva", Reader(0)) == "Dan represents us."
+    assert describe_delegate(running, "did:key:dan", Reader(0)) == "You represent us."
     assert describe_delegate(over, "did:key:dan", Reader(0)) == "No one represents us in The Valley."
 
 
 def test_a_councils_answer_on_a_text_is_described() -> None:
-    said = EndorserAnswer("c", "Elm Row", 3, "no", "Too dear.", "refuses", True, [])
-    assert describe_endorser(said, Language()) == "Elm Row does not agree."
+    endorser = EndorserAnswer("c", "Elm Row", 3, "no", "Too dear.", "refuses", True, [])
+    assert describe_endorser(endorser, Language()) == "Elm Row does not agree."

@@ -1,6 +1,4 @@
-"""Tests with several people who have the same name: pages add the day on which they joined, the terminal adds their
-keys.
-"""
+"""Tests with people who have the same name: pages add the day on which they joined, the terminal adds their keys."""
 
 import pytest
 
@@ -20,21 +18,26 @@ pytestmark = pytest.mark.trio
 DAY = 86_400_000
 
 
-async def asks(hall: Stage, who: Person, name: str) -> bytes:
+async def request_to_join(hall: Stage, who: Person, name: str) -> bytes:
     """Let someone ask to join the council under this name, and return the id of the request."""
-    letter = hall.world.invite(ADA)
-    body = {**who.enrolment(letter.id), "name": 0}
-    place = letter.depth + 1, (letter.id,), hall.world.clock
-    said = Draft(
-        hall.world.council.id, derive_public_key(letter.seed), *place, "council.request", body, (attachment(name),)
-    ).signed(letter.seed)
-    hall.world.insert(said)
+    invitation = hall.world.invite(ADA)
+    body = {**who.enrolment(invitation.id), "name": 0}
+    position = invitation.depth + 1, (invitation.id,), hall.world.clock
+    envelope = Draft(
+        hall.world.council.id,
+        derive_public_key(invitation.seed),
+        *position,
+        "council.request",
+        body,
+        (attachment(name),),
+    ).signed(invitation.seed)
+    hall.world.insert(envelope)
     await hall.settle()
-    return said.operation.id
+    return envelope.operation.id
 
 
-async def joins(hall: Stage, who: Person, name: str) -> bytes:
-    request = await asks(hall, who, name)
+async def admit_with_name(hall: Stage, who: Person, name: str) -> bytes:
+    request = await request_to_join(hall, who, name)
     motion = hall.world.move(ADA, {"kind": "admit", "request": request}, (request,))
     for other in (BEN, CLEO):
         hall.world.assent(other, motion)
@@ -44,38 +47,40 @@ async def joins(hall: Stage, who: Person, name: str) -> bytes:
 
 async def test_namesakes_are_distinguished_by_the_day_they_joined(hall: Stage) -> None:
     first, second, third, fourth = (Person(name) for name in ("Ana", "another Ana", "third", "fourth"))
-    one = await joins(hall, first, "Ana")
-    asked = await asks(hall, second, "Ana")
+    first_id = await admit_with_name(hall, first, "Ana")
+    request = await request_to_join(hall, second, "Ana")
     pages = without_petnames(hall.service, load_language())
 
-    def called(*people: bytes) -> list[str]:
+    def get_names(*people: bytes) -> list[str]:
         names = PeopleNames(pages, hall.council)
         return [names.person(who).name for who in people]
 
-    assert called(one) == ["Ana"]
-    assert PeopleNames(pages, hall.council).applicant(asked, second.key) == "Ana (a different person)"
+    assert get_names(first_id) == ["Ana"]
+    assert PeopleNames(pages, hall.council).applicant(request, second.key) == "Ana (a different person)"
     hall.clock[0] += 3 * DAY
     hall.world.clock += 3 * DAY
-    two = await joins(hall, third, "ANA")
-    shown = called(one, two)
+    third_id = await admit_with_name(hall, third, "ANA")
+    shown = get_names(first_id, third_id)
     assert [name.partition(" (joined ")[0] for name in shown] == ["Ana", "ANA"]
     assert len({name.partition(" (joined ")[2] for name in shown}) == 2
-    # If they joined on the same day, that does not distinguish them; and in a terminal people compare keys.
-    three = await joins(hall, fourth, "Ana")
-    assert called(three) == [f"Ana ({short_key(format_did_key(fourth.key))})"]
-    assert PeopleNames(hall.service, hall.council).person(one).name == f"Ana ({short_key(format_did_key(first.key))})"
+    # The key is shown instead if they joined on the same day, and always in a terminal.
+    fourth_id = await admit_with_name(hall, fourth, "Ana")
+    assert get_names(fourth_id) == [f"Ana ({short_key(format_did_key(fourth.key))})"]
+    assert (
+        PeopleNames(hall.service, hall.council).person(first_id).name == f"Ana ({short_key(format_did_key(first.key))})"
+    )
 
 
 async def test_a_name_is_taken_by_a_member_or_an_applicant(hall: Stage) -> None:
-    def taken(name: str) -> bool:
+    def is_taken(name: str) -> bool:
         return PeopleNames(without_petnames(hall.service, load_language()), hall.council).is_taken(name)
 
-    assert not taken("Ana")
-    await asks(hall, Person("Ana"), "Ana")
-    assert taken(" ANA")
-    assert not taken("Ana from flat 4")
-    await joins(hall, Person("Tom"), "Tom")
-    assert taken("Tоm"), "with a Cyrillic letter"
+    assert not is_taken("Ana")
+    await request_to_join(hall, Person("Ana"), "Ana")
+    assert is_taken(" ANA")
+    assert not is_taken("Ana from flat 4")
+    await admit_with_name(hall, Person("Tom"), "Tom")
+    assert is_taken("Tоm"), "with a Cyrillic letter"
 
 
 @pytest.mark.parametrize(
@@ -92,7 +97,7 @@ async def test_a_distinguishing_addition_is_accepted_with_or_without_the_name(ap
     assert format_distinct_name(" Ana ", apart) == whole
 
 
-async def test_one_of_a_name_is_called_as_people_do() -> None:
+async def test_indefinite_article_matches_the_name() -> None:
     assert [load_language().add_article(name) for name in ("Ana", "Élise", "Tom", "")] == [
         "an Ana",
         "an Élise",

@@ -33,12 +33,12 @@ def valley() -> tuple[World, World, bytes]:
 TERM = {"since": 0, "until": 3_600_000}
 
 
-def named(council: bytes) -> str:
+def format_council(council: bytes) -> str:
     return format_operation_id(council)
 
 
-class Plain:
-    """Gives people and councils in messages their whole ids as names."""
+class IdNames:
+    """A stub for `PeopleNames` that uses whole ids as the names of people and councils."""
 
     language = TERMINAL_LANGUAGE
 
@@ -49,58 +49,58 @@ class Plain:
         return format_operation_id(id)
 
 
-def test_motions(valley: tuple[World, World, bytes]) -> None:
+def test_every_seat_motion_is_described(valley: tuple[World, World, bytes]) -> None:
     """Every kind of motion about membership in other councils is described in words."""
-    parent, child, sits = valley
-    other, mill = seed("another"), named(child.council.id)
-    told: list[tuple[SeatEffect, str]] = [
-        (Join(other), f"join {named(other)}"),
-        (Part(other), f"leave {named(other)}"),
-        (SeatChild(sits), f"give a seat to {mill}"),
+    parent, child, seat_id = valley
+    other, mill = seed("another"), format_council(child.council.id)
+    cases: list[tuple[SeatEffect, str]] = [
+        (Join(other), f"join {format_council(other)}"),
+        (Part(other), f"leave {format_council(other)}"),
+        (SeatChild(seat_id), f"give a seat to {mill}"),
         (SeatChild(other), "give a seat to an unknown council"),
-        (Suspend(sits, True), f"suspend {mill}"),
-        (Suspend(sits, False), f"end the suspension of {mill}"),
-        (Believe(sits, other), f"accept that {mill} has changed its counting computers"),
+        (Suspend(seat_id, True), f"suspend {mill}"),
+        (Suspend(seat_id, False), f"end the suspension of {mill}"),
+        (Believe(seat_id, other), f"accept that {mill} has changed its counting computers"),
         (
             Mandated(other, [delegate(Person("Eva"), child.council.id, other)], 0, 172_800_000),
-            f"let {Person('Eva').key.hex()} represent us in {named(other)} for 2 days",
+            f"let {Person('Eva').key.hex()} represent us in {format_council(other)} for 2 days",
         ),
         (
             ElectDelegates(other, [None], 0, LATEST),
-            f"let the person who is chosen represent us in {named(other)} with no end date",
+            f"let the person who is chosen represent us in {format_council(other)} with no end date",
         ),
-        (Recall(other, sits), f"stop {sits.hex()} from representing us in {named(other)}"),
-        (HandUp(other, "Roads\n", True), f"hand 'Roads' up to {named(other)}"),
-        (HandUp(other, "Roads", False), f"decide 'Roads' here, not in {named(other)}"),
+        (Recall(other, seat_id), f"stop {seat_id.hex()} from representing us in {format_council(other)}"),
+        (HandUp(other, "Roads\n", True), f"hand 'Roads' up to {format_council(other)}"),
+        (HandUp(other, "Roads", False), f"decide 'Roads' here, not in {format_council(other)}"),
     ]
-    for effect, words in told:
-        assert describe_seat_motion(parent.council, Plain(), effect) == words
+    for effect, words in cases:
+        assert describe_seat_motion(parent.council, IdNames(), effect) == words
 
 
 def test_every_seat_effect_is_described(valley: tuple[World, World, bytes]) -> None:
-    parent, child, sits = valley
-    mill, other = named(child.council.id), seed("another")
-    told: list[tuple[dict[str, Any], str]] = [
-        ({"kind": "join", "parent": other}, f"we agreed to join {named(other)}"),
-        ({"kind": "part", "parent": other}, f"we left {named(other)}"),
-        ({"kind": "seat", "seat": sits}, f"{mill} has a seat here"),
-        ({"kind": "suspend", "seat": sits, "suspended": True}, f"{mill} is suspended"),
-        ({"kind": "suspend", "seat": sits, "suspended": False}, f"{mill} is not suspended any more"),
-        ({"kind": "believe", "seat": sits}, f"we accepted that {mill} has changed its counting computers"),
-        ({"kind": "carried", "seat": sits, "left": False, "number": 7}, f"news arrived from {mill}"),
-        ({"kind": "carried", "seat": sits, "left": True, "number": 7}, f"{mill} left"),
+    parent, child, seat_id = valley
+    mill, other = format_council(child.council.id), seed("another")
+    cases: list[tuple[dict[str, Any], str]] = [
+        ({"kind": "join", "parent": other}, f"we agreed to join {format_council(other)}"),
+        ({"kind": "part", "parent": other}, f"we left {format_council(other)}"),
+        ({"kind": "seat", "seat": seat_id}, f"{mill} has a seat here"),
+        ({"kind": "suspend", "seat": seat_id, "suspended": True}, f"{mill} is suspended"),
+        ({"kind": "suspend", "seat": seat_id, "suspended": False}, f"{mill} is not suspended any more"),
+        ({"kind": "believe", "seat": seat_id}, f"we accepted that {mill} has changed its counting computers"),
+        ({"kind": "carried", "seat": seat_id, "left": False, "number": 7}, f"news arrived from {mill}"),
+        ({"kind": "carried", "seat": seat_id, "left": True, "number": 7}, f"{mill} left"),
         (
-            {"kind": "mandate", "parent": other, "delegates": [{"person": sits}, {"person": other}], **TERM},
-            f"we chose {sits.hex()}, then {other.hex()} to represent us in {named(other)} for 1 hour",
+            {"kind": "mandate", "parent": other, "delegates": [{"person": seat_id}, {"person": other}], **TERM},
+            f"we chose {seat_id.hex()}, then {other.hex()} to represent us in {format_council(other)} for 1 hour",
         ),
         (
-            {"kind": "recall", "parent": other, "person": sits},
-            f"{sits.hex()} no longer represents us in {named(other)}",
+            {"kind": "recall", "parent": other, "person": seat_id},
+            f"{seat_id.hex()} no longer represents us in {format_council(other)}",
         ),
     ]
-    up = {"kind": "hand-up", "parent": other, "matter": "Roads"}
-    told.append(({**up, "handed": True}, f"{named(other)} decides 'Roads' from now on"))
-    told.append(({**up, "handed": False}, f"we decide 'Roads' here again, not in {named(other)}"))
-    for effect, words in told:
-        assert describe_seat_effect(parent.council, Plain(), effect) == words
-    assert {effect["kind"] for effect, _ in told} == SEAT_EFFECTS
+    hand_up = {"kind": "hand-up", "parent": other, "matter": "Roads"}
+    cases.append(({**hand_up, "handed": True}, f"{format_council(other)} decides 'Roads' from now on"))
+    cases.append(({**hand_up, "handed": False}, f"we decide 'Roads' here again, not in {format_council(other)}"))
+    for effect, words in cases:
+        assert describe_seat_effect(parent.council, IdNames(), effect) == words
+    assert {effect["kind"] for effect, _ in cases} == SEAT_EFFECTS

@@ -42,7 +42,7 @@ from tests.secret_ballots import RULES, SecretCouncil
 from tests.small_councils import World, small_charter, wire
 from tests.table_tests import holds_for
 
-SAY = Language()
+LANGUAGE = Language()
 
 
 @holds_for(
@@ -63,7 +63,7 @@ SAY = Language()
     ],
 )
 def test_the_people_who_could_read_votes_are_named(openers: list[str], needed: int, words: str) -> None:
-    assert words in describe_vote_secrecy(openers, needed, SAY)
+    assert words in describe_vote_secrecy(openers, needed, LANGUAGE)
 
 
 @pytest.mark.parametrize(
@@ -92,25 +92,27 @@ def test_the_secrecy_is_explained_before_a_vote_is_opened(
     openers: list[str], needed: int, who: str | None, label: str, end: str | None
 ) -> None:
     assert find_sole_observer(openers, needed) == who
-    assert format_secrecy_option(openers, needed, SAY).startswith(label)
-    told = describe_opening_quorum(openers, needed, SAY)
-    assert told is end is None or str(told).startswith(str(end))
+    assert format_secrecy_option(openers, needed, LANGUAGE).startswith(label)
+    text = describe_opening_quorum(openers, needed, LANGUAGE)
+    assert text is end is None or str(text).startswith(str(end))
 
 
 def test_the_cost_of_each_choice_of_tellers_is_explained() -> None:
     lost = "If one never comes back, no one will ever know the result."
-    assert lost in " ".join(list_secrecy_notes(["Ana", "Ben", "Cleo"], 3, 20, SAY))
-    assert lost not in " ".join(list_secrecy_notes(["Ana", "Ben", "Cleo"], 2, 20, SAY))
-    assert "one could be off at the end" in " ".join(list_secrecy_notes(["Ana"], 1, 20, SAY))
+    assert lost in " ".join(list_secrecy_notes(["Ana", "Ben", "Cleo"], 3, 20, LANGUAGE))
+    assert lost not in " ".join(list_secrecy_notes(["Ana", "Ben", "Cleo"], 2, 20, LANGUAGE))
+    assert "one could be off at the end" in " ".join(list_secrecy_notes(["Ana"], 1, 20, LANGUAGE))
 
 
 def test_a_candidate_who_could_read_votes_is_named() -> None:
     asked = QuestionAnswer("approval/1", "", ["Kemal", "tom"], [], 1, {}, [], "")
-    assert "Tom is also one of the people you can vote for." in list_main_secrecy_notes(["Tom"], 1, 20, SAY, asked)
+    assert "Tom is also one of the people you can vote for." in list_main_secrecy_notes(["Tom"], 1, 20, LANGUAGE, asked)
     assert "Tom is also one of the people you can vote for." not in list_main_secrecy_notes(
-        ["Tom", "Ana", "Ben"], 2, 20, SAY, asked
+        ["Tom", "Ana", "Ben"], 2, 20, LANGUAGE, asked
     )
-    assert "Tom is also one of the people you can vote for." in list_main_secrecy_notes(["Ida/Tom"], 1, 20, SAY, asked)
+    assert "Tom is also one of the people you can vote for." in list_main_secrecy_notes(
+        ["Ida/Tom"], 1, 20, LANGUAGE, asked
+    )
 
 
 def question(rule: str, options: int = 0, **settings: Any) -> QuestionAnswer:
@@ -118,57 +120,63 @@ def question(rule: str, options: int = 0, **settings: Any) -> QuestionAnswer:
 
     options: how many there are to choose from; without any, people vote yes or no.
     """
-    named = [f"Option {number}" for number in range(options)]
+    labels = [f"Option {number}" for number in range(options)]
     answers = [] if options else ["yes", "no", "abstain"]
-    return QuestionAnswer(rule, "", named, answers, 1, settings, [], "")
+    return QuestionAnswer(rule, "", labels, answers, 1, settings, [], "")
 
 
 def test_the_visible_parts_of_secret_votes_are_listed() -> None:
     alike, unusual = "If everyone votes the same way", "a very unusual one could reveal whose it is"
     few, many = (
-        " ".join(list_secrecy_notes(["Ana"], 1, people, SAY, question("majority-simple/1"))) for people in (9, 10)
+        " ".join(list_secrecy_notes(["Ana"], 1, people, LANGUAGE, question("majority-simple/1"))) for people in (9, 10)
     )
     assert alike in few
     assert alike not in many
     assert unusual not in few
     for asked, ways in (
         (question("approval/1", 4), 16),
-        (question("irv/1", 4), 65),  # names may be left out
+        (question("irv/1", 4), 65),  # a ranking may omit options
         (question("score/1", 2, best=5), 49),
         (question("equal-shares-cost/1", 5), 32),
     ):
-        assert unusual in list_secrecy_notes(["Ana"], 1, ways - 1, SAY, asked)[-1]
-        assert unusual not in " ".join(list_secrecy_notes(["Ana"], 1, ways, SAY, asked))
+        assert unusual in list_secrecy_notes(["Ana"], 1, ways - 1, LANGUAGE, asked)[-1]
+        assert unusual not in " ".join(list_secrecy_notes(["Ana"], 1, ways, LANGUAGE, asked))
 
 
-def node(name: str | None, rules: list[str] | None, *, teller: bool = True) -> ListedNode:
+def build_listed_node(name: str | None, rules: list[str] | None, *, teller: bool = True) -> ListedNode:
     return ListedNode(peer="12D3", addresses=[], teller=teller, name=name, rules=rules)
 
 
 def test_members_with_outdated_programs_are_named() -> None:
-    new, old, unseen = node("Ana", RULES), node("Ben", RULES[:1]), node("Cleo", None)
-    assert secret_votes._find_blocker([new, new, new], RULES, 2, SAY) is None
-    assert secret_votes._find_blocker([new, new, unseen], RULES, 2, SAY) is None, "enough of them would go on"
+    new, old, unseen = (
+        build_listed_node("Ana", RULES),
+        build_listed_node("Ben", RULES[:1]),
+        build_listed_node("Cleo", None),
+    )
+    assert secret_votes._find_blocker([new, new, new], RULES, 2, LANGUAGE) is None
+    assert secret_votes._find_blocker([new, new, unseen], RULES, 2, LANGUAGE) is None, "enough of them would go on"
     assert "Ben is too old for this, and nothing could be decided any more" in str(
-        secret_votes._find_blocker([new, old], RULES, 1, SAY)
+        secret_votes._find_blocker([new, old], RULES, 1, LANGUAGE)
     )
     assert "used by Cleo may be too old for this: it has not been online for a while. Check again when it is." in str(
-        secret_votes._find_blocker([new, unseen], RULES, 2, SAY)
+        secret_votes._find_blocker([new, unseen], RULES, 2, LANGUAGE)
     )
-    assert secret_votes._list_outdated_nodes([new], RULES, SAY) == []
-    first, second = secret_votes._list_outdated_nodes([new, old, unseen], RULES, SAY)
+    assert secret_votes._list_outdated_nodes([new], RULES, LANGUAGE) == []
+    first, second = secret_votes._list_outdated_nodes([new, old, unseen], RULES, LANGUAGE)
     assert "The version of Folkmoot used by Ben is too old for this" in first
     assert "used by Cleo may be too old for this: it has not been online for a while" in second
 
 
 def test_a_motion_for_secret_votes_is_described() -> None:
     plain, secret = (small_charter(rules=rules).data() for rules in (RULES[:1], RULES))
-    assert describe_rule_changes(plain, secret, 5, SAY) == [
+    assert describe_rule_changes(plain, secret, 5, LANGUAGE) == [
         "Whoever asks for a vote can make it secret, so that the others do not see how each of us voted."
     ]
-    assert describe_rule_changes(secret, plain, 5, SAY) == ["Votes can no longer be secret."]
+    assert describe_rule_changes(secret, plain, 5, LANGUAGE) == ["Votes can no longer be secret."]
     for other in (["folkmoot/2"], "folkmoot/1"):
-        assert describe_rule_changes(plain, {**plain, "rules": other}, 5, SAY) == ["Another rule changes too: rules."]
+        assert describe_rule_changes(plain, {**plain, "rules": other}, 5, LANGUAGE) == [
+            "Another rule changes too: rules."
+        ]
 
 
 def test_a_motion_for_secret_votes_names_who_could_read_them(tmp_path: Path) -> None:
@@ -176,20 +184,25 @@ def test_a_motion_for_secret_votes_names_who_could_read_them(tmp_path: Path) -> 
     names = PeopleNames(CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32)), world.council)
     charter = world.council.charter
     asked = CharterChange(small_charter(rules=RULES).data(), charter.digest())
-    assert format_motion_question(world.council, names, asked, SAY) == "Should we allow secret votes?"
-    assert list_motion_consequences(world.council, names, asked, SAY)[1:] == [
+    assert format_motion_question(world.council, names, asked, LANGUAGE) == "Should we allow secret votes?"
+    assert list_motion_consequences(world.council, names, asked, LANGUAGE)[1:] == [
         "Who can see how we voted? Only the administrator of the counting computer."
     ]
     roof = CharterChange({**charter.data(), "name": "Roof"}, charter.digest())
-    assert format_short_question(world.council, names, roof, SAY) == "Should we approve these rules? Our name: “Roof”."
+    assert (
+        format_short_question(world.council, names, roof, LANGUAGE)
+        == "Should we approve these rules? Our name: “Roof”."
+    )
 
 
-def test_why_a_vote_cannot_be_secret_says_what_to_change() -> None:
+def test_refusal_of_a_secret_vote_says_what_to_change() -> None:
     causes = (SECRET_WEIGHTS, SECRET_SEATS, SECRET_SIZE)
-    told = [describe_refusal(one.rule, SAY, one.message) for one in causes]
-    for words, said in zip(told, ("count more than others", "on behalf of a council", "Remove some"), strict=True):
-        assert said in words
-    assert describe_refusal("ballot-secret", SAY) not in told
+    messages = [describe_refusal(one.rule, LANGUAGE, one.message) for one in causes]
+    for words, expected in zip(
+        messages, ("count more than others", "on behalf of a council", "Remove some"), strict=True
+    ):
+        assert expected in words
+    assert describe_refusal("ballot-secret", LANGUAGE) not in messages
 
 
 def test_every_refusal_of_a_secret_ballot_has_a_message() -> None:
@@ -208,7 +221,7 @@ async def test_eight_of_ten_tellers_open_secret_votes(tmp_path: Path) -> None:
 
 
 @pytest.mark.trio
-async def test_two_votes_are_too_few_whatever_the_charter_says(tmp_path: Path) -> None:
+async def test_two_secret_votes_miss_the_quorum_under_any_charter(tmp_path: Path) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dov", ballots={"quorum": ["at_least", 1, 4]})
     ballot = lane.open({"rule": "majority-simple/1"})
     for who in lane.people[:2]:
@@ -217,22 +230,22 @@ async def test_two_votes_are_too_few_whatever_the_charter_says(tmp_path: Path) -
     service = CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32))
     await service.submit([wire(envelope) for envelope in lane.world.said])
     council = service.get_council(lane.council.id)
-    found = council.box.ballots[ballot.id]
-    line, whole = (
-        build_result_line(council, PeopleNames(service, council), found),
-        build_ballot_result(service, council, found),
+    stored = council.box.ballots[ballot.id]
+    line, result = (
+        build_result_line(council, PeopleNames(service, council), stored),
+        build_ballot_result(service, council, stored),
     )
     assert line is not None
-    assert whole is not None
+    assert result is not None
     assert (line.outcome, line.voted, line.needed) == ("no quorum", 2, 3)
-    assert whole.explanation == [
+    assert result.explanation == [
         "If there are fewer than 3 secret votes, they are never opened: one voter would know how the other voted."
     ]
     service.close()
 
 
 @pytest.mark.trio
-async def test_a_secret_vote_that_was_taken_back_says_so_at_once(tmp_path: Path) -> None:
+async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Path) -> None:
     """Tellers do not decrypt the votes of a withdrawn ballot, so it may never get a certificate that reports this."""
     lane = SecretCouncil("Ben", "Cyd", "Dov")
     ballot = lane.open({"rule": "majority-simple/1"})
@@ -243,15 +256,15 @@ async def test_a_secret_vote_that_was_taken_back_says_so_at_once(tmp_path: Path)
     service = CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32))
     await service.submit([wire(envelope) for envelope in lane.world.said])
     council = service.get_council(lane.council.id)
-    found = council.box.ballots[ballot.id]
-    answer = shown(service, council, found)
-    assert not found.certified
+    stored = council.box.ballots[ballot.id]
+    answer = shown(service, council, stored)
+    assert not stored.certified
     assert answer.words == "withdrawn by the council"
-    reader = Reader(0, None, SAY)
+    reader = Reader(0, None, LANGUAGE)
     assert str(status.describe_ballot_status(answer, reader)).startswith(
         "This vote was withdrawn, so it has no result."
     )
-    listed = build_ballot_line(service, council, PeopleNames(service, council), found)
+    listed = build_ballot_line(service, council, PeopleNames(service, council), stored)
     assert status.is_running(listed, listed.deadline)
     assert not status.is_running(listed, listed.deadline + 7 * 86_400_000)
     assert str(status.describe_ballot_status(listed, reader)).startswith("This vote was")

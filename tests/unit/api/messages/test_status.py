@@ -46,7 +46,7 @@ def person(name: str) -> PersonAnswer:
 
 
 def cast(**changes: Any) -> CastAnswer:
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "cast": "c",
         "time": 0,
         "revision": 0,
@@ -55,17 +55,24 @@ def cast(**changes: Any) -> CastAnswer:
         "reason": None,
         "seen": 0,
     }
-    return CastAnswer(**{**plain, "counted": None, "stands": "", **changes})
+    return CastAnswer(**{**defaults, "counted": None, "stands": "", **changes})
 
 
-def voter(name: str, said: CastAnswer | None = None) -> VoterAnswer:
-    return VoterAnswer(voter=person(name), in_class=None, weight="1", cast=said, earlier=0)
+def voter(name: str, vote: CastAnswer | None = None) -> VoterAnswer:
+    return VoterAnswer(voter=person(name), in_class=None, weight="1", cast=vote, earlier=0)
 
 
 def tellers(number: int = 1, **changes: Any) -> list[BallotTeller]:
-    plain: dict[str, Any] = {"key": "k", "peer": None, "name": None, "here": False, "answer": "accepted", "why": None}
+    defaults: dict[str, Any] = {
+        "key": "k",
+        "peer": None,
+        "name": None,
+        "here": False,
+        "answer": "accepted",
+        "why": None,
+    }
     return [
-        BallotTeller(**{**plain, "closed": False, "signed": False, "two_faced": False, **changes})
+        BallotTeller(**{**defaults, "closed": False, "signed": False, "two_faced": False, **changes})
         for _ in range(number)
     ]
 
@@ -82,31 +89,33 @@ LINE: dict[str, Any] = {
 
 
 def ballot(**changes: Any) -> BallotAnswer:
-    """Return an open vote, as the API describes it, in which Ana and Nina can vote. changes: other values of its
-    fields.
+    """Return an open vote, as the API describes it, in which Ana and Nina can vote.
+
+    changes: other values of its fields.
     """
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         **LINE, "council": "c", "text": None, "question": QUESTION, "epoch": 1, "opening_deadline": TONIGHT, "remit": None,
         "quorum": "", "quorum_needed": 12, "profile": "1", "needed": 1, "liars": 0, "tellers": tellers(), "proposal": None,
         "pins": [], "pinned": [], "supports": 1, "effect": None, "effect_words": None, "weighted": False, "by_class": None,
         "classes": [], "votes": [voter("Ana"), voter("Nina")], "equivocations": [], "instances": [INSTANCE], "revisions": 3,
         "result": None,
     }  # fmt: skip
-    return BallotAnswer(**{**plain, **changes})
+    return BallotAnswer(**{**defaults, **changes})
 
 
 def came(**changes: Any) -> BallotAnswer:
     """Return a vote that has a result, as the API describes it. changes: other values of the result's fields."""
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "outcome": "decided", "adopted": True, "answers": {"yes": "17", "no": "4"}, "elected": [], "persons": False, "tied": [],
         "against": [], "voted": 21, "people": 24, "needed": 12, "final": True, "lapsed": None, "idle": False, "drawn": False, "waits": False,
     }  # fmt: skip
-    return ballot(state="certified", brief=ResultLine(**{**plain, **changes}))
+    return ballot(state="certified", brief=ResultLine(**{**defaults, **changes}))
 
 
 def voted(**changes: Any) -> dict[str, Any]:
-    """Return the field `votes` of a ballot in which Nina has voted and Ana has not. changes: other values of Nina's
-    vote.
+    """Return the field `votes` of a ballot in which Nina has voted and Ana has not.
+
+    changes: other values of Nina's vote.
     """
     return {"votes": [voter("Ana"), voter("Nina", cast(**changes))]}
 
@@ -169,7 +178,7 @@ def test_the_state_of_a_vote_is_described(name: str, answer: BallotAnswer, words
     assert (state.name, str(state), state.can) == (name, words, can)
 
 
-def test_a_vote_that_is_still_on_the_phone() -> None:
+def test_unsent_vote_is_described_as_kept_on_the_phone() -> None:
     """The voter reads that the vote is not sent yet, and shortly before the end, when the voting ends."""
     later = status.describe_ballot_status(ballot(), Reader(NOW, "nina", ENGLISH), kept=True)
     assert later.name == "kept"
@@ -178,7 +187,7 @@ def test_a_vote_that_is_still_on_the_phone() -> None:
     assert "voting ends at 8 pm." in soon.words
 
 
-def test_the_computer_that_counts_is_off() -> None:
+def test_closed_vote_reports_an_offline_teller() -> None:
     lots = status.describe_ballot_status(ballot(drawn=True, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert lots.words.startswith("The lots have not been drawn yet: the counting computer is off.")
     state = status.describe_ballot_status(ballot(state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
@@ -186,29 +195,34 @@ def test_the_computer_that_counts_is_off() -> None:
     assert state.words == "Voting is over, but the counting computer is off. Someone has to switch it on."
 
 
-def test_the_computer_that_counts_waits_for_its_keeper() -> None:
-    for one, begins in ((ballot(state="closed"), "Voting is over."), (ballot(drawn=True, state="closed"), "The lots")):
-        state = status.describe_ballot_status(one, Reader(NOW, "nina", ENGLISH), held=True)
-        assert state.words.startswith(begins)
+def test_closed_vote_reports_a_teller_waiting_for_its_administrator() -> None:
+    for answer, prefix in (
+        (ballot(state="closed"), "Voting is over."),
+        (ballot(drawn=True, state="closed"), "The lots"),
+    ):
+        state = status.describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH), held=True)
+        assert state.words.startswith(prefix)
         assert state.words.endswith("The hall’s computer is waiting for its administrator.")
     assert status.describe_ballot_status(ballot(), Reader(NOW, "nina", ENGLISH), held=True).name == "open"
 
 
-def test_too_few_computers_are_on_to_open_secret_votes() -> None:
+def test_closed_secret_vote_reports_too_few_online_tellers() -> None:
     state = status.describe_ballot_status(ballot(**SECRET, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert (state.name, state.can) == ("closed-secret-off", ("whose",))
     assert "It takes 2 of the computers run by Ana, Ben and Cleo to open the votes" in state.words
 
 
-def test_no_vote_was_late_where_all_was_taken_back() -> None:
+def test_vote_in_a_withdrawn_ballot_is_not_called_late() -> None:
     answer = came(outcome="no quorum", voted=0, withdrawn="council")
-    gone = BallotAnswer(**{name: getattr(answer, name) for name in answer.__struct_fields__} | voted(counted=False))
-    (said,) = (one.cast for one in gone.votes if one.cast is not None)
+    withdrawn = BallotAnswer(
+        **{name: getattr(answer, name) for name in answer.__struct_fields__} | voted(counted=False)
+    )
+    (vote,) = (one.cast for one in withdrawn.votes if one.cast is not None)
     assert (
-        str(status.describe_ballot_status(gone, Reader(NOW, "nina", ENGLISH)))
+        str(status.describe_ballot_status(withdrawn, Reader(NOW, "nina", ENGLISH)))
         == "This vote was withdrawn, so it has no result."
     )
-    assert status.describe_vote_status(gone, said, ENGLISH) == ""
+    assert status.describe_vote_status(withdrawn, vote, ENGLISH) == ""
 
 
 def test_a_late_vote_is_reported_as_not_counted() -> None:
@@ -221,26 +235,26 @@ def test_a_late_vote_is_reported_as_not_counted() -> None:
 
 
 def test_the_state_of_a_members_vote_is_described() -> None:
-    def told(answer: BallotAnswer, **changes: Any) -> str:
+    def describe(answer: BallotAnswer, **changes: Any) -> str:
         return status.describe_vote_status(answer, cast(**changes), ENGLISH)
 
-    assert (told(ballot()), told(ballot(), seen=1), told(ballot(**FOUR), seen=2)) == (
+    assert (describe(ballot()), describe(ballot(), seen=1), describe(ballot(**FOUR), seen=2)) == (
         "on its way",
         "received",
         "on its way",
     )
-    assert told(ballot(), lost=True) == "from a lost phone or computer, does not count"
-    assert (told(came(), counted=True), told(came(), counted=False)) == ("counted", "too late, does not count")
-    assert told(came(outcome="lapsed"), counted=False) == ""
+    assert describe(ballot(), lost=True) == "from a lost phone or computer, does not count"
+    assert (describe(came(), counted=True), describe(came(), counted=False)) == ("counted", "too late, does not count")
+    assert describe(came(outcome="lapsed"), counted=False) == ""
 
 
 def motion(**changes: Any) -> MotionAnswer:
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "motion": "m", "council": "c", "kind": "remove", "words": "remove cleo", "effect": {}, "mover": person("Ben"), "time": 0,
         "reason": None, "threshold": "", "yes": 2, "of": 5, "needed": 3, "met": False, "waits": None, "state": "open", "epoch": None,
         "why": None, "assents": [Assent(assent="a", member=person("Nina"), time=0, counts=True)],
     }  # fmt: skip
-    return MotionAnswer(**{**plain, **changes})
+    return MotionAnswer(**{**defaults, **changes})
 
 
 MOTIONS: list[tuple[str, MotionAnswer, str, tuple[str, ...]]] = [
@@ -262,7 +276,7 @@ def test_the_state_of_a_motion_is_described(name: str, answer: MotionAnswer, wor
     assert (state.name, str(state), state.can) == (name, words, can)
 
 
-def test_how_much_waits() -> None:
+def test_inbox_headline_gives_the_number_of_items() -> None:
     """The headline above the open tasks of a member says how many there are."""
     assert status.format_inbox_headline("Nina", 0, ENGLISH) == "Nothing is waiting for you, Nina."
     assert status.format_inbox_headline("Nina", 1, ENGLISH) == "Nina, one thing is waiting for you."
@@ -278,12 +292,12 @@ def test_a_line_in_a_shared_list_does_not_depend_on_the_reader() -> None:
 
 
 def standing(**changes: Any) -> StandingAnswer:
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "agree": [f"member {number}" for number in range(9)], "agreed": [], "needed": 13, "people": 24, "smallest": 3,
         "forming": False, "met": False, "lapsed": False, "texts": [person("Ben")], "comments": 2, "ballot": None, "until": None,
         "settled": None, "decided": None,
     }  # fmt: skip
-    return StandingAnswer(**{**plain, **changes})
+    return StandingAnswer(**{**defaults, **changes})
 
 
 def proposal(state: Any = "open", endorsement: EndorsementAnswer | None = None, **changes: Any) -> ProposalAnswer:
@@ -342,7 +356,7 @@ def test_the_state_of_a_proposal_is_described(
     assert (state.name, str(state), state.can) == (name, words, can)
 
 
-def test_a_proposal_in_a_list_says_the_same() -> None:
+def test_proposal_has_the_same_status_in_a_list() -> None:
     line = ProposalLine(
         proposal="p", title="A bench", author=person("Ben"), time=0, state="open", versions=1, standing=standing()
     )
@@ -353,13 +367,13 @@ def test_a_proposal_in_a_list_says_the_same() -> None:
 
 
 def council(**changes: Any) -> CouncilAnswer:
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "council": "c", "name": "Mill Street", "purpose": "", "template": "", "visibility": "members", "epoch": 1,
         "epoch_digest": "", "members": 12, "smallest": 25, "largest": 50, "forming": False, "absent": 0, "suspended": 0,
         "operations": 1, "heads": 1, "state_digest": "", "profile": "1", "tellers": [], "tellers_digest": "", "offices": [],
         "rivals": 0, "baseless": None,
     }  # fmt: skip
-    return CouncilAnswer(**{**plain, **changes})
+    return CouncilAnswer(**{**defaults, **changes})
 
 
 def test_a_councils_state_is_described_if_it_matters_to_all() -> None:
@@ -369,8 +383,8 @@ def test_a_councils_state_is_described_if_it_matters_to_all() -> None:
     alone = status.describe_council_status(council(forming=True, members=1), ENGLISH)
     assert alone is not None
     assert alone.words == "You are the only member so far. We can decide once there are 25 of us."
-    for lie in (council(rivals=1), council(baseless="its tellers signed")):
-        divided = status.describe_council_status(lie, ENGLISH)
+    for forked in (council(rivals=1), council(baseless="its tellers signed")):
+        divided = status.describe_council_status(forked, ENGLISH)
         assert divided is not None
         assert divided.name == "divided"
     line = CouncilLine(
@@ -388,13 +402,13 @@ def test_an_offline_page_says_how_old_it_is() -> None:
 
 
 def turn(kind: str, **changes: Any) -> TurnAnswer:
-    sort = load_item_kinds()[kind]
-    plain: dict[str, Any] = {
-        "says": sort.says, "can": list(sort.can),
+    item_kind = load_item_kinds()[kind]
+    defaults: dict[str, Any] = {
+        "says": item_kind.says, "can": list(item_kind.can),
         "urgency": 1, "council": "c", "council_name": "Mill", "id": "i", "title": "A ferry", "words": "", "who": person("Ben"),
         "time": NOW, "until": TONIGHT, "agree": None, "needed": None, "how": None,
     }  # fmt: skip
-    return TurnAnswer(kind=kind, **{**plain, **changes})
+    return TurnAnswer(kind=kind, **{**defaults, **changes})
 
 
 TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
@@ -454,17 +468,17 @@ def test_pending_items_are_described(answer: TurnAnswer, words: str, can: tuple[
     assert status.describe_pending_item(answer, Reader(NOW, "nina", ENGLISH)) == StatusText(answer.kind, words, can)
 
 
-def test_every_sort_of_turn_has_its_sentence() -> None:
-    house = [one.item_kinds for name, one in load_features().items() if name.startswith("node.pending.")]
-    assert {answer.kind for answer, *_ in TURNS} >= {kind for some in house for kind in some}
+def test_every_kind_of_pending_item_has_a_test_case() -> None:
+    core_kinds = [one.item_kinds for name, one in load_features().items() if name.startswith("node.pending.")]
+    assert {answer.kind for answer, *_ in TURNS} >= {kind for kinds in core_kinds for kind in kinds}
 
 
 def decision(**changes: Any) -> DecidedAnswer:
-    plain: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "sort": "proposal", "id": "p", "title": "A bench", "kind": "adopt", "words": "ben was removed", "time": THURSDAY, "epoch": 3,
         "agreed": 15, "brief": None,
     }  # fmt: skip
-    return DecidedAnswer(**{**plain, **changes})
+    return DecidedAnswer(**{**defaults, **changes})
 
 
 NEWS = [
@@ -485,10 +499,10 @@ def test_news_items_are_described(answer: NewsAnswer, words: str) -> None:
     assert status.describe_news(answer, Reader(NOW, "nina", ENGLISH)) == words
 
 
-def test_whatever_one_can_do_has_a_button() -> None:
-    told = {deed for table in (VOTES, PROPOSALS, TURNS) for *_, can in table for deed in can}
-    assert told | {"whose", "change-text", "reply"} == ACTION_LABELS.keys()
-    assert all(status.button_label(deed, ENGLISH) for deed in ACTION_LABELS)
+def test_every_action_has_a_button_label() -> None:
+    offered = {action for table in (VOTES, PROPOSALS, TURNS) for *_, can in table for action in can}
+    assert offered | {"whose", "change-text", "reply"} == ACTION_LABELS.keys()
+    assert all(status.button_label(action, ENGLISH) for action in ACTION_LABELS)
 
 
 def test_a_long_list_of_people_names_the_first_ones() -> None:

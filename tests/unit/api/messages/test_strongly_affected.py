@@ -1,6 +1,4 @@
-"""Tests of texts about strongly affected members: what others read before they vote, who should look again, and what
-the result says.
-"""
+"""Tests of texts about strongly affected members: what others read before they vote, and what the result says."""
 
 import pytest
 
@@ -40,15 +38,15 @@ def waits(hall: Stage, who: Person) -> list[str]:
     ]
 
 
-async def test_others_read_it_below_the_proposal_and_above_the_answers(hall: Stage) -> None:
+async def test_affected_members_are_shown_with_the_proposal_and_its_ballot(hall: Stage) -> None:
     bins = hall.world.proposal(BEN, "Bins")
     first = say(hall, CLEO, bins, "Below my window. Behind the shed is fine.")
     await hall.settle()
     reader = Reader(hall.clock[0], format_operation_id(membership(hall, CLEO)))
-    (one,) = shown(hall, bins).touched
-    assert (one.text, one.earlier) == ("Below my window. Behind the shed is fine.", False)
-    assert describe_affected([one], reader) == "This strongly affects you."
-    assert describe_affected([one], Reader(hall.clock[0])) == "This strongly affects Cleo."
+    (annotation,) = shown(hall, bins).touched
+    assert (annotation.text, annotation.earlier) == ("Below my window. Behind the shed is fine.", False)
+    assert describe_affected([annotation], reader) == "This strongly affects you."
+    assert describe_affected([annotation], Reader(hall.clock[0])) == "This strongly affects Cleo."
     assert describe_affected([], reader) == ""
 
     author = Reader(hall.clock[0], format_operation_id(membership(hall, BEN)))
@@ -66,11 +64,11 @@ async def test_others_read_it_below_the_proposal_and_above_the_answers(hall: Sta
     await hall.settle()
     answer = hall.shown(ballot)
     assert answer.asks_touch
-    assert [(said.member.name, said.earlier) for said in answer.touched] == [("Cleo", True), ("Ada", False)]
+    assert [(note.member.name, note.earlier) for note in answer.touched] == [("Cleo", True), ("Ada", False)]
     assert describe_affected(answer.touched, reader) == "This strongly affects you. This strongly affects Ada."
     hall.world.say(CLEO, "talk.erase", {"operation": first, "attachments": [0]}, (first,))
     await hall.settle()
-    assert [said.text for said in hall.shown(ballot).touched] == [None, None]
+    assert [note.text for note in hall.shown(ballot).touched] == [None, None]
 
 
 async def test_earlier_voters_are_asked_to_look_again(hall: Stage) -> None:
@@ -82,14 +80,14 @@ async def test_earlier_voters_are_asked_to_look_again(hall: Stage) -> None:
     await hall.settle()
     assert waits(hall, ADA) == ["Since you voted, Cleo has said that this strongly affects them."]
     assert waits(hall, BEN) == waits(hall, CLEO) == []
-    told = {one.voter.name: [who.name for who in one.unheard] for one in hall.shown(ballot).votes}
-    assert told == {"Ada": ["Cleo"], "Ben": [], "Cleo": []}
+    unheard = {one.voter.name: [who.name for who in one.unheard] for one in hall.shown(ballot).votes}
+    assert unheard == {"Ada": ["Cleo"], "Ben": [], "Cleo": []}
     hall.cast(ADA, ballot, "yes", revision=1, replaces=vote)
     await hall.settle()
     assert waits(hall, ADA) == []
 
 
-async def test_the_result_says_how_they_voted(hall: Stage) -> None:
+async def test_result_says_how_affected_members_voted(hall: Stage) -> None:
     quiet, ballot = await hall.open(), await hall.open()
     options = await hall.open(question={"rule": "approval/1", "options": ["Oak", "Larch"]})
     for who in (ADA, BEN):

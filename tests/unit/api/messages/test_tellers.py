@@ -1,6 +1,4 @@
-"""Tests of messages about offline tellers, the computers that count votes: whose computer to switch on, and why the
-reader's own computer does not count votes.
-"""
+"""Tests of messages about tellers that do not count: whose computer to switch on, and why one's own has stopped."""
 
 from pathlib import Path
 
@@ -12,28 +10,24 @@ from tests.clocks import moving
 from tests.homes import PASSPHRASE, PATIENCE, Home, Two, found_together, running
 
 
-def test_members_read_whom_to_ask_about_an_offline_teller(tmp_path: Path) -> None:
+def test_members_are_told_whom_to_ask_about_an_offline_teller(tmp_path: Path) -> None:
     two = Two(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
-    whom = "Ask ana to type: moot node start"
+    advice = "Ask ana to type: moot node start"
     with running(two.ben.path):
-        with running(two.ana.path) as one:
+        with running(two.ana.path) as ana_node:
             two.ana.person("ana")
             two.ben.person("ben")
             found_together(two, "--min", "2")
-            two.ben.moot("node", "peers", "add", address(one.node))
-            assert whom not in two.ben.moot("council", "show").out
-        two.ben.client().wait(None, lambda: whom in two.ben.moot("council", "show").out or None, float(PATIENCE))
-        assert whom in two.ben.moot("doctor").out
+            two.ben.moot("node", "peers", "add", address(ana_node.node))
+            assert advice not in two.ben.moot("council", "show").out
+        two.ben.client().wait(None, lambda: advice in two.ben.moot("council", "show").out or None, float(PATIENCE))
+        assert advice in two.ben.moot("doctor").out
         done = two.ben.moot("absent", "--wait", "--seconds", "0.1", passphrase=PASSPHRASE)
-        assert (done.code, whom in done.err) == (1, True)
+        assert (done.code, advice in done.err) == (1, True)
 
 
-def test_members_read_why_this_computers_own_teller_is_silent(tmp_path: Path) -> None:
-    """A teller is the program that counts votes. This computer's clock was an hour fast, and was corrected while the
-    computer was off.
-
-    So its teller signs nothing.
-    """
+def test_members_are_told_why_the_local_teller_has_stopped(tmp_path: Path) -> None:
+    """The clock was an hour fast and was corrected while the computer was off, so its teller signs nothing."""
     home = Home(tmp_path / "hall")
     home.person("ana")
     with moving() as clock:
@@ -48,25 +42,27 @@ def test_members_read_why_this_computers_own_teller_is_silent(tmp_path: Path) ->
         assert done.err.endswith("To see what to do: moot doctor\n")
 
 
-def test_no_vote_is_opened_that_would_ask_the_wrong_people(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_vote_is_not_opened_while_a_change_of_its_voters_is_pending(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Ben removes Ana from the committee while the teller, which counts the votes, is offline.
 
     If he opened a ballot in the committee then, the teller would refuse to count it.
     """
     monkeypatch.setattr(ballot_opening, "_SETTLING_SECONDS", 0.1)
     two = Two(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
-    asks = ("ballot", "open", "Gravel?", "--committee", "Roads", "--in", "2d")
+    command = ("ballot", "open", "Gravel?", "--committee", "Roads", "--in", "2d")
     with running(two.ben.path):
-        with running(two.ana.path) as one:
+        with running(two.ana.path) as ana_node:
             two.ana.person("ana")
             two.ben.person("ben")
             found_together(two, "--min", "2", "--threshold", "adoption=at_least:1/2")
-            two.ben.moot("node", "peers", "add", address(one.node))
+            two.ben.moot("node", "peers", "add", address(ana_node.node))
             two.ben.sign(
                 "committee", "form", "Roads", "ana", "ben", "--remit", "Holes", "--wait", "--seconds", PATIENCE
             )
         two.ben.sign("committee", "change", "Roads", "--without", "ana")
-        done = two.ben.moot(*asks, passphrase=PASSPHRASE)
+        done = two.ben.moot(*command, passphrase=PASSPHRASE)
         assert done.code == 1
         assert "The vote was not started. A recent decision changes who can vote" in done.err
         assert "Ask ana to type: moot node start" in done.err

@@ -13,29 +13,29 @@ from node.web.pages.new_ballot_or_proposal import suggest_deadlines
 WORDS = st.lists(st.sampled_from("abc"), max_size=9)
 
 
-def longest(old: list[str], new: list[str]) -> int:
+def compute_lcs_length(old: list[str], new: list[str]) -> int:
     """Return the length of the longest common subsequence of two lists of words, computed with the usual table."""
     above = [0] * (len(new) + 1)
     for left in old:
         row = [0]
-        for place, right in enumerate(new):
-            row.append(above[place] + 1 if left == right else max(above[place + 1], row[place]))
+        for index, right in enumerate(new):
+            row.append(above[index] + 1 if left == right else max(above[index + 1], row[index]))
         above = row
     return above[-1]
 
 
 @given(WORDS, WORDS)
-def test_as_much_is_common_as_can_be(old: list[str], new: list[str]) -> None:
+def test_alignment_finds_the_longest_common_subsequence(old: list[str], new: list[str]) -> None:
     pairs = list(align_sequences(old, new))
     assert [left for left, _ in pairs if left is not None] == list(range(len(old)))
     assert [right for _, right in pairs if right is not None] == list(range(len(new)))
     common = [(old[left], new[right]) for left, right in pairs if left is not None and right is not None]
     assert all(left == right for left, right in common)
-    assert len(common) == longest(old, new)
+    assert len(common) == compute_lcs_length(old, new)
 
 
 @given(st.text("ab \n.", max_size=30), st.text("ab \n.", max_size=30))
-def test_the_new_text_is_whole(before: str, after: str) -> None:
+def test_diff_contains_the_whole_new_text(before: str, after: str) -> None:
     assert "".join(words for kind, words in diff_texts(before, after) if kind != "gone") == after
 
 
@@ -53,9 +53,9 @@ RULES = "".join(f"{number}. {RULE * 8}\n\n" for number in range(1, 300))
     ],
 )
 def test_long_texts_are_compared_to_their_end(after: str) -> None:
-    found = diff_texts(RULES, after)
-    assert "".join(words for kind, words in found if kind != "gone") == after
-    assert sum(len(words) for kind, words in found if kind == "new") < (
+    diff = diff_texts(RULES, after)
+    assert "".join(words for kind, words in diff if kind != "gone") == after
+    assert sum(len(words) for kind, words in diff if kind == "new") < (
         len(after) / 10 if RULE[:20] in after else len(after) + 1
     )
 

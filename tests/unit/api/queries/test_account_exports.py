@@ -1,6 +1,4 @@
-"""Tests of the export of a council's accounts to a file: which entries it contains, with people's names and
-descriptions.
-"""
+"""Tests of exporting a council's accounts to a file: which entries it contains, with names and descriptions."""
 
 from typing import Any
 
@@ -22,71 +20,73 @@ __all__ = ["founded", "hall"]
 pytestmark = pytest.mark.trio
 
 
-def helped(hall: Stage, who: Person, whom: Person | None, minutes: int, word: str, by: Person | None = None) -> bytes:
+def record_help(
+    hall: Stage, who: Person, whom: Person | None, minutes: int, description: str, by: Person | None = None
+) -> bytes:
     """Write an accounting entry that `who` helped `whom`, and return its id.
 
-    whom: the person, or None for the whole council. word: the description. by: the author of the entry, if it is not
-    `who`.
+    whom: the person, or None for the whole council.
+    by: the author of the entry, if it is not `who`.
     """
-    down: list[Any] = (
+    debit: list[Any] = (
         [COMMON_ACCOUNT, b"", -minutes] if whom is None else [MEMBER_ACCOUNT, membership(hall, whom), -minutes]
     )
-    lines = sorted([[MEMBER_ACCOUNT, membership(hall, who), minutes], down])
+    lines = sorted([[MEMBER_ACCOUNT, membership(hall, who), minutes], debit])
     return hall.world.say(
-        by or who, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines, "text": 0}, texts=(word,)
+        by or who, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines, "text": 0}, texts=(description,)
     )
 
 
-async def read(hall: Stage, file: str) -> str:
+async def read_export(hall: Stage, file: str) -> str:
     data, _ = await export_accounts(hall.service, hall.council, PeopleNames(hall.service, hall.council), file)
     return data.decode("utf-8-sig")
 
 
 async def test_exports_contain_confirmed_entries_with_names_and_notes(hall: Stage) -> None:
-    helped(hall, BEN, ADA, 90, "=shelves", by=ADA)
-    helped(hall, CLEO, BEN, 45, "nobody said yes to this")
-    snow = helped(hall, BEN, None, 60, "snow")
+    record_help(hall, BEN, ADA, 90, "=shelves", by=ADA)
+    record_help(hall, CLEO, BEN, 45, "nobody said yes to this")
+    snow = record_help(hall, BEN, None, 60, "snow")
     hall.world.say(CLEO, "book.sign", {"entries": [snow]}, (snow,))
     await hall.settle()
-    rows = [line.split(",")[1:8] for line in (await read(hall, "hours.csv")).splitlines()[1:]]
+    rows = [line.split(",")[1:8] for line in (await read_export(hall, "hours.csv")).splitlines()[1:]]
     assert sorted(rows) == [
         ["'=shelves", "", "Ada", "member", "-90", "-1.50", "Ada"],
         ["'=shelves", "", "Ben", "member", "90", "1.50", "Ada"],
         ["snow", "", "Ben", "member", "60", "1.00", "Ben"],
         ["snow", "", "all of us", "all of us", "-60", "-1.00", "Ben"],
     ]
-    assert "  Equity:Hours:Ben  -90 MIN\n" in await read(hall, "hours.journal")
-    assert len((await read(hall, "money.csv")).splitlines()) == 1
+    assert "  Equity:Hours:Ben  -90 MIN\n" in await read_export(hall, "hours.journal")
+    assert len((await read_export(hall, "money.csv")).splitlines()) == 1
 
 
 async def test_hours_for_another_council_are_shown_too(hall: Stage) -> None:
     lines = [[MEMBER_ACCOUNT, membership(hall, BEN), 60], [COUNCIL_ACCOUNT, bytes(32), -60]]
-    given = hall.world.say(BEN, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines})
-    hall.world.say(CLEO, "book.sign", {"entries": [given]}, (given,))
+    entry = hall.world.say(BEN, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines})
+    hall.world.say(CLEO, "book.sign", {"entries": [entry]}, (entry,))
     await hall.settle()
-    rows = [line.split(",")[4:7] for line in (await read(hall, "hours.csv")).splitlines()[1:]]
+    rows = [line.split(",")[4:7] for line in (await read_export(hall, "hours.csv")).splitlines()[1:]]
     assert rows == [["member", "60", "1.00"], ["another council", "-60", "-1.00"]]
 
 
 async def test_unknown_export_is_refused(hall: Stage) -> None:
     for wrong in ("hours.pdf", "people.csv", "hours.CSV"):
         with pytest.raises(Refused):
-            await read(hall, wrong)
+            await read_export(hall, wrong)
 
 
-async def test_parts_of_a_bill_have_its_words_and_what_is_on_its_way_agrees_with_the_bank(hall: Stage) -> None:
+async def test_export_includes_bill_descriptions_and_money_in_transit(hall: Stage) -> None:
     def member(who: Person, amount: int) -> list[Any]:
         return [MEMBER_ACCOUNT, membership(hall, who), amount]
 
-    def says(who: Person, kind: str, deps: tuple[bytes, ...] = (), texts: tuple[str, ...] = (), **body: Any) -> bytes:
+    def write(who: Person, kind: str, deps: tuple[bytes, ...] = (), texts: tuple[str, ...] = (), **body: Any) -> bytes:
         return hall.world.say(who, kind, {"day": "2027-03-01", "unit": "EUR", **body}, deps, texts=texts)
 
-    bill = says(BEN, "book.bill", paid=3000, by=membership(hall, BEN), text=0, texts=("supper",))
-    part = says(BEN, "book.entry", (bill,), lines=sorted([member(BEN, 1000), member(CLEO, -1000)]), on=bill)
+    bill = write(BEN, "book.bill", paid=3000, by=membership(hall, BEN), text=0, texts=("supper",))
+    part = write(BEN, "book.entry", (bill,), lines=sorted([member(BEN, 1000), member(CLEO, -1000)]), on=bill)
     hall.world.say(CLEO, "book.sign", {"entries": [part]}, (part,))
-    says(ADA, "book.entry", lines=sorted([["place", b"Bank", 700], member(CLEO, -700)]))
+    write(ADA, "book.entry", lines=sorted([["place", b"Bank", 700], member(CLEO, -700)]))
     await hall.settle()
-    rows = [line.split(",")[1:7] for line in (await read(hall, "money.csv")).splitlines()[1:]]
+    rows = [line.split(",")[1:7] for line in (await read_export(hall, "money.csv")).splitlines()[1:]]
     assert sorted(rows) == [
         ["", "", "bank", "cash or bank", "7.00", "EUR"],
         ["", "", "on its way", "on its way", "-7.00", "EUR"],

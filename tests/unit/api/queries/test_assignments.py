@@ -33,8 +33,8 @@ def day(hall: Stage, ahead: int) -> str:
 
 
 def waits(hall: Stage, who: Person) -> list[tuple[str, str | None]]:
-    found = list_inbox_items(hall.service, hall.council, membership(hall, who))
-    return [(one.kind, one.title) for one in found if one.kind in ("deed", "again")]
+    items = list_inbox_items(hall.service, hall.council, membership(hall, who))
+    return [(one.kind, one.title) for one in items if one.kind in ("deed", "again")]
 
 
 async def test_a_repeating_task_is_due_again_on_its_day(hall: Stage) -> None:
@@ -44,11 +44,11 @@ async def test_a_repeating_task_is_due_again_on_its_day(hall: Stage) -> None:
     assert shown(hall, bench).deed is None
     say(hall, BEN, bench, "With Cleo's saw.", does=True, by=day(hall, 2), again=day(hall, 5))
     await hall.settle()
-    (one,) = list_decisions(hall.service, hall.council)
-    assert one.on == format_operation_id(bench)
-    assert one.deed == shown(hall, bench).deed
-    assert one.deed is not None
-    assert ([who.name for who in one.deed.people], one.deed.text) == (["Ben"], "With Cleo's saw.")
+    (decision,) = list_decisions(hall.service, hall.council)
+    assert decision.on == format_operation_id(bench)
+    assert decision.deed == shown(hall, bench).deed
+    assert decision.deed is not None
+    assert ([who.name for who in decision.deed.people], decision.deed.text) == (["Ben"], "With Cleo's saw.")
     assert waits(hall, BEN) == []
     hall.clock[0] += 2 * DAY
     assert (waits(hall, BEN), waits(hall, ADA)) == ([("deed", "A bench")], [])
@@ -67,7 +67,7 @@ async def test_a_repeating_task_is_due_again_on_its_day(hall: Stage) -> None:
     assert waits(hall, CLEO) == []
 
 
-async def test_a_day_is_that_of_the_hall_and_not_of_its_computer(hall: Stage) -> None:
+async def test_due_date_uses_the_halls_time_zone(hall: Stage) -> None:
     bench = hall.world.proposal(ADA, "A bench")
     hall.world.assent(BEN, adopt(hall, ADA, bench))
     await hall.settle()
@@ -76,10 +76,10 @@ async def test_a_day_is_that_of_the_hall_and_not_of_its_computer(hall: Stage) ->
     hall.clock[0] = day_start("2031-03-02", UTC) - HOUR
 
     def due(hours: int) -> list[str]:
-        found = list_inbox_items(
+        items = list_inbox_items(
             hall.service, hall.council, membership(hall, BEN), zone=timezone(timedelta(hours=hours))
         )
-        return [one.kind for one in found if one.kind == "deed"]
+        return [one.kind for one in items if one.kind == "deed"]
 
     assert (due(0), due(1), due(14)) == ([], ["deed"], ["deed"])
     hall.clock[0] += 2 * HOUR
@@ -113,7 +113,7 @@ async def test_a_vote_and_the_text_that_it_adopts_are_one_decision(hall: Stage) 
 async def test_the_state_of_an_assignment_is_one_sentence() -> None:
     reader = Reader(day_start("2027-02-01"))
 
-    def told(*names: str, **changes: str) -> str:
+    def describe(*names: str, **changes: str) -> str:
         from tests.unit.api.messages.test_status import person
 
         empty = dict.fromkeys(("by", "again", "stands", "text", "teller", "word"))
@@ -122,11 +122,11 @@ async def test_the_state_of_an_assignment_is_one_sentence() -> None:
         )
 
     assert describe_assignment(None, reader) == "No one has taken this on yet."
-    assert told("Tom", by="2027-03-01") == "Tom will do this by 1 March."
-    assert told("Tom", "Ana", stands="stuck") == "Tom and Ana are doing this. It is stuck."
+    assert describe("Tom", by="2027-03-01") == "Tom will do this by 1 March."
+    assert describe("Tom", "Ana", stands="stuck") == "Tom and Ana are doing this. It is stuck."
     assert (
-        told("Tom", by="2027-03-01", stands="done", again="2028-03-01")
+        describe("Tom", by="2027-03-01", stands="done", again="2028-03-01")
         == "Done by Tom. We will look at this again on 1 March 2028."
     )
-    assert told(by="2027-03-01") == "This is due by 1 March, and no one has taken it on yet."
-    assert told(by="2027-03-01", stands="done") == "It is done."
+    assert describe(by="2027-03-01") == "This is due by 1 March, and no one has taken it on yet."
+    assert describe(by="2027-03-01", stands="done") == "It is done."

@@ -1,6 +1,4 @@
-"""Tests of ballots as the API shows them at every stage, with tellers that share one log and a clock that the test
-sets.
-"""
+"""Tests of ballots as the API shows them at every stage, with tellers that share one log and a simulated clock."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -41,8 +39,9 @@ HOUR = 3_600_000
 
 @dataclass
 class Stage:
-    """A council of Ada, Ben and Cleo for tests, simulated in a `World` and copied to a node. Only the tellers in
-    `awake` sign anything.
+    """A council of Ada, Ben and Cleo for tests, simulated in a `World` and copied to a node.
+
+    awake: the only tellers that sign anything.
     """
 
     service: CouncilService
@@ -66,9 +65,9 @@ class Stage:
 
     async def give(self) -> None:
         """Submit to the node everything that was signed in the simulated council since the last call."""
-        for said in self.world.said[self.given :]:
-            self.received_at[said.operation.id] = self.clock[0]
-            (outcome,) = await self.service.submit([wire(said)])
+        for envelope in self.world.said[self.given :]:
+            self.received_at[envelope.operation.id] = self.clock[0]
+            (outcome,) = await self.service.submit([wire(envelope)])
             assert isinstance(outcome, Accepted), outcome
         self.given = len(self.world.said)
 
@@ -79,19 +78,19 @@ class Stage:
         """
         self.clock[0] = self.clock[0] if at is None else at
         await self.give()
-        while any([self._speaks(teller) for teller in self.awake]):  # noqa: C419  # each of them, every time
+        while any([self._poll_teller(teller) for teller in self.awake]):  # noqa: C419  # a list, so that every teller is polled
             await self.give()
 
-    def _speaks(self, teller: Teller) -> bool:
-        office = self.offices.setdefault(teller.key, TellerTasks(self.world.council, teller.seed, self))
-        deed = office.poll(self.clock[0])
-        if deed is None:
+    def _poll_teller(self, teller: Teller) -> bool:
+        tasks = self.offices.setdefault(teller.key, TellerTasks(self.world.council, teller.seed, self))
+        action = tasks.poll(self.clock[0])
+        if action is None:
             return False
-        contents = tuple(Content(b"", part) for part in deed.parts)
-        deps = deed.needs if deed.alone else None
-        said = self.world.draft(teller.seed, deed.kind, deed.body, deed.needs, contents=contents, deps=deps)
-        self.world.insert(said)
-        self.received_at[said.operation.id] = self.clock[0]
+        contents = tuple(Content(b"", part) for part in action.parts)
+        deps = action.needs if action.alone else None
+        envelope = self.world.draft(teller.seed, action.kind, action.body, action.needs, contents=contents, deps=deps)
+        self.world.insert(envelope)
+        self.received_at[envelope.operation.id] = self.clock[0]
         return True
 
     async def open(self, **changes: Any) -> bytes:
@@ -182,7 +181,7 @@ async def test_a_vote_without_a_tellers_answer_is_not_called_counted(stage: Stag
     assert hall.shown_cast(ballot, ADA).stands == "closed; it is not known yet whether a teller received it on time"
 
 
-async def test_a_cast_goes_through_its_stages(stage: Staged) -> None:
+async def test_status_of_a_cast_follows_the_stages_of_the_count(stage: Staged) -> None:
     hall: Stage = await stage("4", 4)
     ballot = await hall.open()
     opened = hall.shown(ballot)
@@ -228,14 +227,16 @@ async def test_a_ballot_that_its_tellers_decline_says_why(stage: Staged) -> None
     assert answer.words.endswith(
         "there was less time left to vote than the charter requires: open it again with a later end"
     )
-    held = hall.council.box.ballots[ballot]
-    told = {
-        one: [(new.on, new.rules) for new in list_news(hall.service, hall.council, one, 0) if new.kind == "unopened"]
-        for one in held.roll
+    stored = hall.council.box.ballots[ballot]
+    news = {
+        member: [
+            (new.on, new.rules) for new in list_news(hall.service, hall.council, member, 0) if new.kind == "unopened"
+        ]
+        for member in stored.roll
     }
-    assert {one: said for one, said in told.items() if said} == {held.opener: [(answer.ballot, ["notice"])]}
+    assert {member: items for member, items in news.items() if items} == {stored.opener: [(answer.ballot, ["notice"])]}
     with pytest.raises(Refused) as refused:
-        ballots.build_vote_draft(hall.service, hall.council, held, next(iter(held.roll)), "yes")
+        ballots.build_vote_draft(hall.service, hall.council, stored, next(iter(stored.roll)), "yes")
     assert refused.value.rule == "ballot-declined"
     hall.cast(ADA, ballot, "yes")
     await hall.give()
@@ -271,7 +272,7 @@ async def test_a_ballot_whose_tellers_were_replaced_asks_for_no_votes(stage: Sta
         ballots.build_vote_draft(hall.service, hall.council, hall.council.box.ballots[ballot], ADA.key, "yes")
 
 
-async def test_tellers_that_sleep_extend_the_ballot_until_it_lapses(stage: Staged) -> None:
+async def test_ballot_is_extended_and_lapses_while_tellers_are_offline(stage: Staged) -> None:
     hall: Stage = await stage(extension=600, extensions=1)
     ballot = await hall.open()
     hall.cast(ADA, ballot, "yes")
@@ -299,18 +300,18 @@ async def test_conflicting_votes_of_one_member_are_shown(stage: Staged) -> None:
     casts = [hall.world.say(ADA, "ballot.cast", body, deps=(head, ballot)) for body in bodies]
     assert casts[-1] != min(casts)
     await hall.give()
-    (found,) = hall.shown(ballot).equivocations
-    assert (found.what, found.key) == ("cast", format_did_key(ADA.device()))
-    assert sorted(found.operations) == sorted(map(format_operation_id, casts))
-    assert found.words.endswith("sent 3 different votes with the number 0 from one device; the latest counts")
+    (conflict,) = hall.shown(ballot).equivocations
+    assert (conflict.what, conflict.key) == ("cast", format_did_key(ADA.device()))
+    assert sorted(conflict.operations) == sorted(map(format_operation_id, casts))
+    assert conflict.words.endswith("sent 3 different votes with the number 0 from one device; the latest counts")
     assert hall.shown_cast(ballot, ADA).cast == format_operation_id(casts[-1])
-    held = hall.council.box.ballots[ballot]
-    ada = next(membership for membership, member in held.roll.items() if member.person == ADA.key)
-    draft = ballots.build_vote_draft(hall.service, hall.council, held, ada, None)
+    stored = hall.council.box.ballots[ballot]
+    ada = next(membership for membership, member in stored.roll.items() if member.person == ADA.key)
+    draft = ballots.build_vote_draft(hall.service, hall.council, stored, ada, None)
     assert (draft.revision, draft.replaces) == (1, format_operation_id(casts[-1]))
 
 
-async def test_only_the_pinned_roll_votes_and_only_so_often(stage: Staged) -> None:
+async def test_votes_are_limited_to_the_pinned_roll_and_the_allowed_revisions(stage: Staged) -> None:
     hall: Stage = await stage()
     ballot = await hall.open()
     dan = hall.world.request(hall.world.invite(ADA), DAN)
@@ -318,31 +319,31 @@ async def test_only_the_pinned_roll_votes_and_only_so_often(stage: Staged) -> No
     hall.world.assent(BEN, motion)
     await hall.settle()
     assert dan in hall.council.head.members
-    held = hall.council.box.ballots[ballot]
+    stored = hall.council.box.ballots[ballot]
     with pytest.raises(Refused, match="joined later"):
-        ballots.build_vote_draft(hall.service, hall.council, held, dan, "yes")
+        ballots.build_vote_draft(hall.service, hall.council, stored, dan, "yes")
     with pytest.raises(Refused, match="is not a member"):
-        ballots.build_vote_draft(hall.service, hall.council, held, bytes(32), "yes")
-    ada = next(membership for membership, member in held.roll.items() if member.person == ADA.key)
+        ballots.build_vote_draft(hall.service, hall.council, stored, bytes(32), "yes")
+    ada = next(membership for membership, member in stored.roll.items() if member.person == ADA.key)
     with pytest.raises(Refused, match="is not one of the answers: yes, no, abstain"):
-        ballots.build_vote_draft(hall.service, hall.council, held, ada, "perhaps")
+        ballots.build_vote_draft(hall.service, hall.council, stored, ada, "perhaps")
     cast = hall.cast(ADA, ballot, "yes")
-    for revision in range(1, held.share):
+    for revision in range(1, stored.share):
         cast = hall.cast(ADA, ballot, "no", revision=revision, replaces=cast)
     await hall.give()
     assert hall.shown_cast(ballot, ADA).revision == hall.shown(ballot).revisions
-    with pytest.raises(Refused, match=f"change your answer only {held.share - 1} times"):
-        ballots.build_vote_draft(hall.service, hall.council, held, ada, "yes")
+    with pytest.raises(Refused, match=f"change your answer only {stored.share - 1} times"):
+        ballots.build_vote_draft(hall.service, hall.council, stored, ada, "yes")
 
 
-async def test_supports_are_those_of_members_each_once(stage: Staged) -> None:
+async def test_each_supporter_is_listed_once(stage: Staged) -> None:
     hall: Stage = await stage()
     proposal = hall.world.proposal(ADA)
     for who in (BEN, BEN, CLEO):
         hall.world.say(who, "ballot.support", {"proposal": proposal}, (proposal,))
     await hall.give()
-    given = ballots.list_supporters(hall.service, hall.council, proposal)
-    assert [one.member.person for one in given] == [format_did_key(BEN.key), format_did_key(CLEO.key)]
+    supporters = ballots.list_supporters(hall.service, hall.council, proposal)
+    assert [one.member.person for one in supporters] == [format_did_key(BEN.key), format_did_key(CLEO.key)]
 
 
 async def test_an_unknown_ballot_and_one_without_effect_are_refused(stage: Staged) -> None:
@@ -360,33 +361,33 @@ async def test_an_unknown_ballot_and_one_without_effect_are_refused(stage: Stage
         ballots.get_ballot(hall.council, bytes(32))
 
 
-async def test_readers_of_events_hear_of_ballots_and_results(stage: Staged) -> None:
+async def test_event_stream_reports_ballots_and_results(stage: Staged) -> None:
     hall: Stage = await stage()
     events = stream_events(hall.service, hall.service.subscribe(hall.council.id))
-    told: list[tuple[str, str]] = []
+    received: list[tuple[str, str]] = []
 
-    async def hear(name: str) -> str:
+    async def wait_for(name: str) -> str:
         while True:
             message = await anext(events)
             assert message.data is not None
-            told.append((str(message.event), str(message.data)))
+            received.append((str(message.event), str(message.data)))
             if message.event == name:
                 return str(message.data)
 
-    await hear("ready")
+    await wait_for("ready")
     ballot = await hall.open()
-    opened = await hear("ballot")
+    opened = await wait_for("ballot")
     assert '"what":"opened"' in opened
     assert "opened the vote 'Heat the hall?'" in opened
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "yes")
     await hall.give()
     await hall.end(ballot)
-    result = await hear("ballot")
+    result = await wait_for("ballot")
     assert '"what":"result"' in result
     assert "the vote 'Heat the hall?': Adopted; certified 2-0, round 0, 1 of 1 tellers" in result
-    await hear("epoch")
-    said = "\n".join(data for _, data in told)
+    await wait_for("epoch")
+    text = "\n".join(data for _, data in received)
     for words in (
         "accepts the vote 'Heat the hall?'",
         "voted in the vote 'Heat the hall?'",
@@ -397,7 +398,7 @@ async def test_readers_of_events_hear_of_ballots_and_results(stage: Staged) -> N
         "certifies the result of the vote 'Heat the hall?'",
         "the vote 'Heat the hall?' was decided",
     ):
-        assert words in said
+        assert words in text
     await events.aclose()
 
 

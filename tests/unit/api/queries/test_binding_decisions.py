@@ -1,6 +1,4 @@
-"""Tests of texts that a federation has adopted for its communes: when they are in force, who supported them, and why
-one failed.
-"""
+"""Tests of texts that a federation adopts for its communes: when they are in force, and who supported them."""
 
 from pathlib import Path
 from typing import Any
@@ -27,7 +25,7 @@ from tests.vectors.council_histories import cast_in, open_ballot
 TWO_THIRDS = {"threshold": ["at_least", 2, 3], "notice": 0}
 
 
-def commune(name: str, people: int) -> Assembly:
+def build_commune(name: str, people: int) -> Assembly:
     who = [Person(f"{name} {number}") for number in range(people)]
     world = World(who[0], small_charter(name, durations={"notice": 0, "discussion": 0}))
     for place in range(1, people):
@@ -35,28 +33,34 @@ def commune(name: str, people: int) -> Assembly:
     return Assembly(world, who)
 
 
-def valley() -> Assembly:
-    return assembly(commune("Mill", 5), commune("Barn", 3), commune("Quay", 3), endorsement=TWO_THIRDS)
+def build_valley() -> Assembly:
+    return assembly(
+        build_commune("Mill", 5), build_commune("Barn", 3), build_commune("Quay", 3), endorsement=TWO_THIRDS
+    )
 
 
-def below(path: Path, top: Assembly, *more: Assembly, place: int = 0) -> tuple[list[DecidedAnswer], list[str]]:
+def list_decisions_below(
+    path: Path, top: Assembly, *more: Assembly, place: int = 0
+) -> tuple[list[DecidedAnswer], list[str]]:
     """Return the federation's decisions as the list of one of its communes shows them, and the text for each.
 
     path: the folder for the commune's node. top: the federation. more: other councils that this node holds. place:
     which commune.
     """
-    here = top.below[place]
+    child = top.below[place]
     folder = path / str(len(list(path.iterdir())))
     folder.mkdir()
-    with holding(folder, here.world, top.world, *(one.world for one in more)) as service:
-        council = service.councils[here.id]
-        found = [one for one in list_decisions(service, council, above=True) if one.above is not None]
-        assert found == [one for one in list_decisions(service, council, since=1, above=True) if one.above is not None]
-        return found, [str(status.describe_decision(one, Reader(top.world.clock))) for one in found]
+    with holding(folder, child.world, top.world, *(one.world for one in more)) as service:
+        council = service.councils[child.id]
+        decisions = [one for one in list_decisions(service, council, above=True) if one.above is not None]
+        assert decisions == [
+            one for one in list_decisions(service, council, since=1, above=True) if one.above is not None
+        ]
+        return decisions, [str(status.describe_decision(one, Reader(top.world.clock))) for one in decisions]
 
 
 def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: Path) -> None:
-    top = valley()
+    top = build_valley()
     _, version = top.adopt()
     ballot = top.ask(version)
     top.answer(1, ballot, "yes")
@@ -68,12 +72,12 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
             "Councils that agree: 2 of 3. It takes 2.",
             "People they represent: 6 of 11. It takes 8.",
         )
-    assert below(tmp_path, top) == ([], [])
+    assert list_decisions_below(tmp_path, top) == ([], [])
     top.answer(0, ballot, "no", why="It wakes my children.")
     top.count(ballot)
     for place in range(3):
-        (found,), (words,) = below(tmp_path, top, place=place)
-        assert (found.title, found.kind) == ("Heat the hall", "returned")
+        (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
+        assert (decision.title, decision.kind) == ("Heat the hall", "returned")
         assert words == (
             "This did not come into force, and The valley is discussing it again. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
             "Councils that agree: 2 of 3. It takes 2. People they represent: 6 of 11. It takes 8."
@@ -81,7 +85,7 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
 
 
 def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path: Path) -> None:
-    top = valley()
+    top = build_valley()
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
@@ -89,29 +93,28 @@ def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path:
     top.answer(2, ballot, "yes")
     top.count(ballot)
     for place in range(3):
-        (found,), (words,) = below(tmp_path, top, place=place)
-        assert found.kind == "in-force"
+        (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
+        assert decision.kind == "in-force"
         assert words.startswith("This has been in force since ")
         assert words.endswith(", here too. For: Mill and Quay. Against: Barn.")
-    # Another text takes its place, and of that one commune says nothing.
+    # Another text replaces it, and one commune does not answer.
     _, version = top.adopt(proposal)
     again = top.ask(version)
     top.answer(0, again, "yes")
     top.answer(1, again, "yes")
     top.count(again)
-    _, (later, earlier) = below(tmp_path, top)
+    _, (later, earlier) = list_decisions_below(tmp_path, top)
     assert later.endswith("For: Barn and Mill. Did not answer in time: Quay.")
     assert earlier.startswith("This was in force here too, until another text replaced it.")
 
 
-def test_a_question_that_was_passed_on(tmp_path: Path) -> None:
-    """A region asks its member councils to endorse a text. One of them, a federation, passes the question on to its
-    communes.
+def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: Path) -> None:
+    """A region asks its members to endorse a text, and one of them, a federation, asks its communes in turn.
 
     A commune then reads that the federation has answered, and that others still have to agree.
     """
-    top = assembly(commune("Mill", 3), commune("Barn", 3), endorsement=TWO_THIRDS)
-    region = assembly(top, commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
+    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
+    region = assembly(top, build_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
     _, version = region.adopt()
     above = region.ask(version)
     effect: dict[str, Any] = {"kind": "instruct", "parent": region.id, "ballot": above}
@@ -119,19 +122,19 @@ def test_a_question_that_was_passed_on(tmp_path: Path) -> None:
     for place in (0, 1):
         top.answer(place, passed, "yes")
     top.count(passed)
-    _, (words,) = below(tmp_path, top)
+    _, (words,) = list_decisions_below(tmp_path, top)
     assert words.startswith("The valley has its answer. This comes into force once enough of the others agree.")
     region.bring(0)
     region.tells(0, above)
     region.answer(1, above, "yes")
     region.count(above)
-    (found,), (words,) = below(tmp_path, top, region)
-    assert found.title == "Heat the hall"
+    (decision,), (words,) = list_decisions_below(tmp_path, top, region)
+    assert decision.title == "Heat the hall"
     assert words.endswith("here too. For: Port and The valley.")
 
 
 def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
-    top = assembly(commune("Mill", 3), commune("Barn", 3), endorsement=TWO_THIRDS)
+    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
     proposal = top.world.proposal(VALLEY[0])
     terms = {
         "proposal": proposal,
@@ -143,31 +146,31 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
         cast_in(top.world, vote, who, "yes")
     top.count(vote)
 
-    def says() -> tuple[str, str | None]:
+    def describe_results() -> tuple[str, str | None]:
         folder = tmp_path / str(len(top.world.said))
         folder.mkdir()
         with holding(folder, top.world) as service:
             council = service.councils[top.id]
-            came = build_result_line(council, PeopleNames(service, council), council.box.ballots[vote])
-            assert came is not None
-            return status.describe_result(came, Language()).words, describe_parent_result(
-                "The valley", came, Language()
+            result = build_result_line(council, PeopleNames(service, council), council.box.ballots[vote])
+            assert result is not None
+            return status.describe_result(result, Language()).words, describe_parent_result(
+                "The valley", result, Language()
             )
 
-    above, below = says()
+    above, below = describe_results()
     assert above == "This is decided here, and comes into force once enough of our member councils agree."
     assert below == "The valley decided this. If enough councils agree, it comes into force everywhere, including here."
     asked = top.ask(proposal)
     top.answer(0, asked, "no")
     top.count(asked)
-    above, below = says()
+    above, below = describe_results()
     assert above == "We decided this, but it is not in force: too few of our member councils agreed."
     assert below == "This did not come into force, and The valley is discussing it again."
 
 
 @pytest.mark.trio
-async def test_delegates_read_in_their_own_council_what_the_communes_answered(tmp_path: Path) -> None:
-    top = assembly(commune("Mill", 3), commune("Barn", 3), endorsement=TWO_THIRDS)
+async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Path) -> None:
+    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
     _, version = top.adopt()
     asked = top.ask(version)
     top.answer(0, asked, "yes")
@@ -188,7 +191,7 @@ async def test_delegates_read_in_their_own_council_what_the_communes_answered(tm
 
 @pytest.mark.trio
 async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_path: Path) -> None:
-    top = assembly(commune("Mill", 3), commune("Barn", 3))
+    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3))
     _, version = top.adopt()
     asked = top.ask(version)
     for place in (0, 1):
@@ -204,14 +207,14 @@ async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_p
 
 
 def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path) -> None:
-    top = assembly(commune("Mill", 3), commune("Barn", 3))
+    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3))
     vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, title="Shall a bus run?")
     for who in VALLEY:
         cast_in(top.world, vote, who, "yes")
     top.count(vote)
     with holding(tmp_path, top.below[0].world, top.world) as service:
         council = service.councils[top.below[0].id]
-        (found,) = (one for one in list_decisions(service, council, above=True) if one.sort == "ballot")
-        assert found.title == "Shall a bus run?"
-        assert status.describe_decision(found, Reader(top.world.clock)).words == "The valley: Approved, 4 to 0."
+        (decision,) = (one for one in list_decisions(service, council, above=True) if one.sort == "ballot")
+        assert decision.title == "Shall a bus run?"
+        assert status.describe_decision(decision, Reader(top.world.clock)).words == "The valley: Approved, 4 to 0."
         assert not [one for one in list_decisions(service, council) if one.sort == "ballot"]

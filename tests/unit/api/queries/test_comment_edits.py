@@ -35,20 +35,20 @@ class Bench:
 
 async def test_an_edit_does_not_change_what_others_answered(hall: Stage) -> None:
     bench = Bench(hall)
-    said = bench.comment(BEN, bench.id, "Oak is best.")
-    yes = bench.comment(CLEO, said, "I agree!")
+    comment = bench.comment(BEN, bench.id, "Oak is best.")
+    yes = bench.comment(CLEO, comment, "I agree!")
     # Ben's phone pretends that it has not seen the answer yet.
-    edit = bench.edit(BEN, said, "Let us cut down the oak.")
-    bench.comment(ADA, said, "No!", deps=(edit, yes))
+    edit = bench.edit(BEN, comment, "Let us cut down the oak.")
+    bench.comment(ADA, comment, "No!", deps=(edit, yes))
     await hall.settle()
     first, before, after = bench.list_comments()
     assert (first.text, first.edited is not None) == ("Let us cut down the oak.", True)
     assert (before.text, before.to_earlier) == ("I agree!", True)
     assert (after.text, after.to_earlier) == ("No!", False)
-    assert bench.earlier(said) == ["Oak is best."]
+    assert bench.earlier(comment) == ["Oak is best."]
 
 
-async def test_an_objection_stays_one(hall: Stage) -> None:
+async def test_edit_cannot_add_or_remove_an_objection(hall: Stage) -> None:
     bench = Bench(hall)
     no, plain = bench.comment(BEN, bench.id, "✗ Too loud."), bench.comment(CLEO, bench.id, "Fine.")
     bench.edit(BEN, no, "Too loud at night.")
@@ -59,27 +59,27 @@ async def test_an_objection_stays_one(hall: Stage) -> None:
 
 async def test_erased_edits_do_not_count(hall: Stage) -> None:
     bench = Bench(hall)
-    said = bench.comment(BEN, bench.id, "Oak.")
-    larch, pine = bench.edit(BEN, said, "Larch."), bench.edit(BEN, said, "Pine.")
+    comment = bench.comment(BEN, bench.id, "Oak.")
+    larch, pine = bench.edit(BEN, comment, "Larch."), bench.edit(BEN, comment, "Pine.")
 
     def erase(id: bytes) -> None:
         hall.world.say(BEN, "talk.erase", {"operation": id, "attachments": [0]}, (id,))
 
     await hall.settle()
-    assert (bench.list_comments()[0].text, bench.earlier(said)) == ("Pine.", ["Larch.", "Oak."])
+    assert (bench.list_comments()[0].text, bench.earlier(comment)) == ("Pine.", ["Larch.", "Oak."])
     erase(pine)
     await hall.settle()
-    assert (bench.list_comments()[0].text, bench.earlier(said)) == ("Larch.", ["Oak."])
-    erase(said)
+    assert (bench.list_comments()[0].text, bench.earlier(comment)) == ("Larch.", ["Oak."])
+    erase(comment)
     await hall.settle()
-    found = bench.list_comments()[0]
-    assert (found.text, found.erased, found.edited, bench.earlier(said)) == (None, True, None, [])
+    answer = bench.list_comments()[0]
+    assert (answer.text, answer.erased, answer.edited, bench.earlier(comment)) == (None, True, None, [])
     assert larch in hall.council.beside.said
 
 
 async def test_contact_details_cannot_be_edited(hall: Stage) -> None:
     bench = Bench(hall)
-    said = bench.comment(BEN, bench.id, "☎ 555 01")
-    bench.edit(BEN, said, "555 02")
+    comment = bench.comment(BEN, bench.id, "☎ 555 01")
+    bench.edit(BEN, comment, "555 02")
     await hall.settle()
     assert bench.list_comments()[0].text == "☎ 555 01"

@@ -18,12 +18,12 @@ __all__ = ["founded", "hall"]
 pytestmark = pytest.mark.trio
 
 
-def waits(hall: Stage, who: Person) -> list[str]:
-    found = list_inbox_items(hall.service, hall.council, membership(hall, who))
-    return [one.id for one in found if one.kind == "folded"]
+def list_appeals(hall: Stage, who: Person) -> list[str]:
+    items = list_inbox_items(hall.service, hall.council, membership(hall, who))
+    return [one.id for one in items if one.kind == "folded"]
 
 
-async def test_an_author_asks_the_others_once(hall: Stage) -> None:
+async def test_appeal_against_hiding_asks_each_other_member_once(hall: Stage) -> None:
     bench = hall.world.proposal(ADA, "A bench")
     rude = hall.world.say(BEN, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("Nonsense.",))
 
@@ -43,19 +43,19 @@ async def test_an_author_asks_the_others_once(hall: Stage) -> None:
     assert (folding.folded, folding.appeal) == (True, False)
     assert [(one.member.name, one.reason) for one in folding.words] == [("Ada", "Rude.")]
     assert comment().text == "Nonsense.", "whoever opens it reads it"
-    assert waits(hall, CLEO) == []
+    assert list_appeals(hall, CLEO) == []
     hide(BEN, False)
     await hall.settle()
-    assert waits(hall, ADA) == waits(hall, CLEO) == [format_operation_id(rude)]
-    assert waits(hall, BEN) == []
+    assert list_appeals(hall, ADA) == list_appeals(hall, CLEO) == [format_operation_id(rude)]
+    assert list_appeals(hall, BEN) == []
     hide(ADA, True)
     await hall.settle()
-    assert (waits(hall, ADA), waits(hall, CLEO)) == ([], [format_operation_id(rude)])
+    assert (list_appeals(hall, ADA), list_appeals(hall, CLEO)) == ([], [format_operation_id(rude)])
     hide(CLEO, False)
     await hall.settle()
     folding = comment().folding
     assert folding is not None
-    assert (folding.folded, folding.appeal, waits(hall, ADA)) == (False, True, [])
+    assert (folding.folded, folding.appeal, list_appeals(hall, ADA)) == (False, True, [])
 
 
 async def test_files_keep_their_names_and_summaries_are_shown_below(hall: Stage) -> None:

@@ -1,6 +1,4 @@
-"""Tests: programs can ask the API for the new part of a list alone. With what they already have, it makes up the whole
-list.
-"""
+"""Tests that clients can ask the API for only the new part of a list, and rebuild the whole list from it."""
 
 import pytest
 
@@ -38,9 +36,9 @@ async def test_only_new_items_are_returned_to_a_client_with_the_rest(hall: Stage
         list_proposals(service, council), key=lambda one: one.proposal
     )
     assert format_operation_id(bench) in changed
-    every = list_epochs(service, council)
-    assert [*known, *list_epochs(service, council, known[-1].number)] == every
-    assert list_epochs(service, council, every[-1].number) == []
+    all_epochs = list_epochs(service, council)
+    assert [*known, *list_epochs(service, council, known[-1].number)] == all_epochs
+    assert list_epochs(service, council, all_epochs[-1].number) == []
 
 
 async def test_running_ballots_are_listed_whatever_since_is(hall: Stage) -> None:

@@ -1,6 +1,4 @@
-"""Tests of motions how a council's delegate should vote: members who want the same vote support the same motion,
-whatever reasons they give.
-"""
+"""Tests of motions that instruct a delegate: members who want the same vote share a motion, whatever their reasons."""
 
 from typing import Any
 
@@ -14,7 +12,7 @@ from tests.table_tests import holds_for
 _NO = [[1, 1, "no"]]
 
 
-def _instruct(**more: Any) -> dict[str, Any]:
+def _build_instruction(**more: Any) -> dict[str, Any]:
     return {"kind": "instruct", "parent": "aa", "ballot": "bb", "split": [], "allowed": [], "why": "", **more}
 
 
@@ -31,8 +29,10 @@ def _instruct(**more: Any) -> dict[str, Any]:
         ({"split": _NO}, {"split": _NO, "ballot": "cc"}, False),
     ],
 )
-def test_reasons_and_order_make_no_other_wish(one: dict[str, Any], other: dict[str, Any], same: bool) -> None:
-    assert is_same_effect(_instruct(**one), _instruct(**other)) is same
+def test_instructions_are_compared_without_reasons_and_order(
+    one: dict[str, Any], other: dict[str, Any], same: bool
+) -> None:
+    assert is_same_effect(_build_instruction(**one), _build_instruction(**other)) is same
 
 
 def test_same_effect_is_recognized_despite_other_words() -> None:
@@ -41,10 +41,10 @@ def test_same_effect_is_recognized_despite_other_words() -> None:
     asks = {**stay, "kind": "ask"}
     assert is_same_effect({**asks, "text": "Who  pays?"}, {**asks, "text": "who pays?"})
     assert not is_same_effect({**asks, "text": "Who pays?"}, {**asks, "text": "Who drives?"})
-    gives = {"kind": "mandate", "parent": "aa", "delegates": ["ben"]}
-    assert is_same_effect({**gives, "since": 1, "until": 11}, {**gives, "since": 3, "until": 13})
-    assert is_same_effect({**gives, "since": 1, "until": 13}, {**gives, "since": 3, "until": 13})
-    assert not is_same_effect({**gives, "since": 1, "until": 11}, {**gives, "since": 3, "until": 20})
+    mandate_effect = {"kind": "mandate", "parent": "aa", "delegates": ["ben"]}
+    assert is_same_effect({**mandate_effect, "since": 1, "until": 11}, {**mandate_effect, "since": 3, "until": 13})
+    assert is_same_effect({**mandate_effect, "since": 1, "until": 13}, {**mandate_effect, "since": 3, "until": 13})
+    assert not is_same_effect({**mandate_effect, "since": 1, "until": 11}, {**mandate_effect, "since": 3, "until": 20})
 
 
 def test_two_motions_for_one_instruction_are_merged_into_one() -> None:
@@ -52,18 +52,18 @@ def test_two_motions_for_one_instruction_are_merged_into_one() -> None:
     child, (ada, ben, cyd) = sitting.child, sitting.people
     council, above = child.council, sitting.parent.council
     ballot = above.box.ballots[sitting.ballot]
-    place = {"kind": "instruct", "parent": above.id, "ballot": ballot.id, "split": _NO}
-    first = child.move(ada, {**place, "why": "It wakes my children."})
-    second = child.move(ben, place)
+    effect = {"kind": "instruct", "parent": above.id, "ballot": ballot.id, "split": _NO}
+    first = child.move(ada, {**effect, "why": "It wakes my children."})
+    second = child.move(ben, effect)
     person = {one.person: membership for membership, one in council.head.members.items()}
     members = [person[who.key] for who in (ada, ben, cyd)]
-    (wish,) = list_proposed_instructions(council, ballot.id)
-    assert (len(wish.yes), len(wish.apart), wish.needed) == (1, 1, 2)
-    (alone,) = wish.apart
+    (proposed,) = list_proposed_instructions(council, ballot.id)
+    assert (len(proposed.yes), len(proposed.apart), proposed.needed) == (1, 1, 2)
+    (alone,) = proposed.apart
     answer = build_instruction_plan(council, above, ballot, alone, "no", "")
-    assert (answer.assent, answer.effect, answer.back) == ([format_operation_id(wish.motion.id)], None, [])
+    assert (answer.assent, answer.effect, answer.back) == ([format_operation_id(proposed.motion.id)], None, [])
     # A member who answers later assents to both motions, and withdraws her own, different one.
-    child.move(cyd, {**place, "split": [[1, 1, "yes"]]})
+    child.move(cyd, {**effect, "split": [[1, 1, "yes"]]})
     answer = build_instruction_plan(council, above, ballot, members[2], "no", "Again.")
     assert set(map(parse_operation_id, answer.assent)) == {first, second}
     assert (answer.effect, len(answer.back)) == (None, 1)
@@ -81,17 +81,17 @@ def test_a_member_can_change_an_instruction_twice() -> None:
     child, (ada, *_) = sitting.child, sitting.people
     council, above = child.council, sitting.parent.council
     ballot, me = above.box.ballots[sitting.ballot], child.council.head.persons()[ada.key]
-    place = {"kind": "instruct", "parent": above.id, "ballot": ballot.id}
-    first = child.move(ada, {**place, "split": _NO})
+    effect = {"kind": "instruct", "parent": above.id, "ballot": ballot.id}
+    first = child.move(ada, {**effect, "split": _NO})
     answer = build_instruction_plan(council, above, ballot, me, "yes", "")
     (back,) = answer.back
     child.say(ada, "motion.withdraw", {"assent": parse_operation_id(back)}, (parse_operation_id(back),))
-    child.move(ada, {**place, "split": [[1, 1, "yes"]]})
+    child.move(ada, {**effect, "split": [[1, 1, "yes"]]})
     answer = build_instruction_plan(council, above, ballot, me, "no", "")
     assert (answer.assent, answer.effect, len(answer.back)) == ([format_operation_id(first)], None, 1)
 
 
-def test_the_same_people_are_chosen_once() -> None:
+def test_mandates_for_the_same_people_are_the_same_effect() -> None:
     sitting = Sitting()
     child, (ada, ben, _) = sitting.child, sitting.people
     for who, since in ((ada, 1), (ben, 2)):

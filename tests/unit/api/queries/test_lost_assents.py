@@ -74,7 +74,7 @@ async def test_a_motion_by_a_departed_member_is_not_asked_about(hall: Stage) -> 
     assert told(hall, chosen, ADA) == "What was decided here no longer applies: no one has that task now."
 
 
-async def test_supporters_read_that_one_more_assent_is_needed(hall: Stage) -> None:
+async def test_supporters_are_told_that_one_more_assent_is_needed(hall: Stage) -> None:
     await newer(hall)
     motion = hall.world.move(ADA, {"kind": "office", "office": "Cashier", "members": [membership(hall, BEN)]})
     for person in (BEN, CLEO):
@@ -126,7 +126,7 @@ async def test_voters_are_not_asked_the_same_question_again(hall: Stage) -> None
     assert len(asked(hall, BEN)) == 3  # he wrote the text himself, and his yes would decide it
 
 
-async def test_two_texts_of_one_night_are_decided_one_after_the_other(hall: Stage) -> None:
+async def test_two_texts_adopted_while_the_teller_is_offline_apply_in_order(hall: Stage) -> None:
     await newer(hall)
     world, hall.awake = hall.world, []
     first = world.proposal(BEN)
@@ -148,9 +148,7 @@ async def test_two_texts_of_one_night_are_decided_one_after_the_other(hall: Stag
 
 
 async def test_a_change_while_the_teller_is_offline_builds_on_the_last_decision(hall: Stage) -> None:
-    """The teller is offline, so nothing has changed in the council yet; but no one has to wait before making the next
-    motion.
-    """
+    """Decisions take no effect while the teller is offline, but members can already make the next motion."""
     await newer(hall)
     world, hall.awake = hall.world, []
     ben = membership(hall, BEN)
@@ -166,20 +164,20 @@ async def test_a_change_while_the_teller_is_offline_builds_on_the_last_decision(
     office, _ = hall.council.pending().motions
     assert (
         build_assent_plan(hall.service, hall.council, office, membership(hall, ADA)).given == []
-    )  # no one takes it back now
-    then = build_coming_state(hall.service, hall.council)
-    assert [(one.office, len(one.members)) for one in then.offices] == [("Cashier", 1)]
-    assert then.away == [format_operation_id(membership(hall, CLEO))]
-    assert [(one.committee, one.remit) for one in then.committees] == [("Roads", "up to 100")]
+    )  # it is too late to withdraw an assent
+    coming = build_coming_state(hall.service, hall.council)
+    assert [(one.office, len(one.members)) for one in coming.offices] == [("Cashier", 1)]
+    assert coming.away == [format_operation_id(membership(hall, CLEO))]
+    assert [(one.committee, one.remit) for one in coming.committees] == [("Roads", "up to 100")]
     assert councils.list_offices(hall.service, hall.council) == list_committees(hall.service, hall.council) == []
     dismissal = effect_data({"kind": "office", "office": "Cashier", "members": []})
-    (beside,) = list_related_items(
+    (related,) = list_related_items(
         hall.service, hall.council, PeopleNames(hall.service, hall.council), dismissal, by_vote=False
     )
-    assert beside.words.startswith("We have just decided this: give the role 'Cashier' to ")
+    assert related.words.startswith("We have just decided this: give the role 'Cashier' to ")
 
 
-async def test_two_changes_of_the_rules_in_one_night_both_apply(hall: Stage) -> None:
+async def test_two_charter_changes_while_the_teller_is_offline_both_apply(hall: Stage) -> None:
     """The teller is offline. A second change of the rules builds on the one that was just decided."""
     await newer(hall)
     world, hall.awake = hall.world, []

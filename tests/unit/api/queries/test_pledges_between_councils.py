@@ -1,6 +1,4 @@
-"""Tests of joint planning of councils: the page on which a council answers its federation shows what its own members
-can contribute.
-"""
+"""Tests of joint planning: the page on which a council answers its federation shows its own members' pledges."""
 
 import re
 from pathlib import Path
@@ -30,8 +28,8 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
     farm.bring(0)
     people, above = mill.people, farm.world
     above.clock = mill.world.clock = max(above.clock, mill.world.clock)
-    asks = to_builtins(build_pledge_question([("Euros", 500), ("Hours", 40)], 5, secret=False))
-    asked = open_ballot(above, farm.tellers, asks, title=TITLE, deadline=above.clock + 86_400_000)
+    question = to_builtins(build_pledge_question([("Euros", 500), ("Hours", 40)], 5, secret=False))
+    asked = open_ballot(above, farm.tellers, question, title=TITLE, deadline=above.clock + 86_400_000)
     page = f"/asked/{format_operation_id(asked)}"
     fields = re.compile(r'id="amount\d"[^>]*value="(\d*)"')
     async with opened(tmp_path, mill.world) as hall:
@@ -39,35 +37,37 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
         shown = await hall.page(people[1], page)
         assert "How much can we easily give together?" in shown
         assert fields.findall(shown) == [""] * 6
-        ask = re.search(r'href="[^"]*(/needed\?above=[^"]+)"', shown)
-        assert ask is not None
-        # An even part of what is needed there: of 500 and 40 among five who are asked.
-        assert "Euros = 100\nHours = 8</textarea>" in await hall.page(people[1], ask[1])
+        link = re.search(r'href="[^"]*(/needed\?above=[^"]+)"', shown)
+        assert link is not None
+        # The form suggests an equal share of the 500 euros and 40 hours among the federation's five voters.
+        assert "Euros = 100\nHours = 8</textarea>" in await hall.page(people[1], link[1])
 
-        # The delegate reads the same, and is not asked as if she answered for herself.
-        speaks = {"path": f"//c/{format_operation_id(farm.id)}/b/{format_operation_id(asked)}", "device": 5}
+        # The delegate sees the same question, which asks for the council's answer and not her own.
+        as_delegate = {"path": f"//c/{format_operation_id(farm.id)}/b/{format_operation_id(asked)}", "device": 5}
         for words in ("How much can we easily give together?", "Ask our members first"):
-            assert words in await hall.page(people[0], **speaks)
+            assert words in await hall.page(people[0], **as_delegate)
 
         own = to_builtins(build_pledge_question([("Euros", 100), ("Hours", 8)], 3, secret=False))
         ours = open_ballot(mill.world, mill.tellers, own, title="the season")
         await hall.hears()
         assert "Our members are being asked" in await hall.page(people[1], page)
-        for who, said in zip(people, ([30, 10, 0, 2, 0, 0], [40, 0, 10, 3, 1, 0], [20, 0, 0, 50, 0, 0]), strict=True):
-            cast_in(mill.world, ours, who, said)
+        for who, amounts in zip(
+            people, ([30, 10, 0, 2, 0, 0], [40, 0, 10, 3, 1, 0], [20, 0, 0, 50, 0, 0]), strict=True
+        ):
+            cast_in(mill.world, ours, who, amounts)
         mill.world.clock += 600_000
         tell(mill.world, mill.tellers, 60)
         mill.world.epoch()
         await hall.hears()
-        assert fields.findall(await hall.page(people[0], **speaks)) == ["90", "100", "110", "40", "40", "40"]
-        # No one says more than is needed there.
+        assert fields.findall(await hall.page(people[0], **as_delegate)) == ["90", "100", "110", "40", "40", "40"]
+        # The amounts are capped at what the federation needs.
         assert fields.findall(await hall.page(people[1], page)) == ["90", "100", "110", "40", "40", "40"]
         result = await hall.page(people[1], f"/b/{format_operation_id(ours)}")
         assert page in result
         assert "Tell the common council" in plain(result)
         assert "Propose that we go ahead" not in plain(result), "which amount counts is decided there"
 
-        # There the most that everyone said is enough, for which our people have another sum than for the amount that was enough here.
+        # The federation needs everyone's highest offer, so the commune owes more than its own result suggested.
         for who in VALLEY:
             cast_in(above, asked, who, [100, 10, 20, 10, 0, 0])
         above.clock = above.council.box.ballots[asked].current.deadline - 1000

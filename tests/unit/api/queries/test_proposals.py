@@ -1,6 +1,4 @@
-"""Tests of one member's view of the council: the state of each proposal for her, the decisions, and the operations she
-signed.
-"""
+"""Tests of one member's view of the council: the state of each proposal, the decisions, and what she signed."""
 
 from pathlib import Path
 from typing import Any
@@ -72,9 +70,7 @@ def shown(hall: Stage, proposal: bytes, newest: int | None = None) -> ProposalAn
 
 
 def state(hall: Stage, proposal: bytes, who: Person) -> str:
-    """Return the state of a proposal as the API shows it to one member, after checking that its page and the list
-    agree.
-    """
+    """Return the state of a proposal as one member sees it, after checking that its page and the list agree."""
     reader = Reader(hall.clock[0], format_operation_id(membership(hall, who)))
     (line,) = [
         one
@@ -113,7 +109,7 @@ async def test_a_proposals_state_is_shown_for_each_member(hall: Stage) -> None:
     assert answer.standing.settled == hall.world.clock
 
 
-async def test_a_proposal_that_is_voted_on_or_taken_back(hall: Stage) -> None:
+async def test_proposal_is_shown_as_voting_or_withdrawn(hall: Stage) -> None:
     """The API shows the state of the proposal as `voting` or `withdrawn`."""
     bench, well = hall.world.proposal(BEN, "A bench"), hall.world.proposal(CLEO, "A well")
     await hall.settle()
@@ -133,19 +129,19 @@ async def test_an_assent_plan_contains_the_right_operations(hall: Stage) -> None
     assert (first.assent, first.needs) == ([], [format_operation_id(bench)] * 2)
     assert first.effect is not None
     assert (first.effect["kind"], first.effect["version"]) == ("adopt", bench.hex())
-    one = hall.world.move(ADA, {"kind": "adopt", "proposal": bench, "version": bench}, (bench,))
+    motion = hall.world.move(ADA, {"kind": "adopt", "proposal": bench, "version": bench}, (bench,))
     await hall.settle()
     mine, others = (build_assent_plan(hall.service, hall.council, bench, who) for who in (ada, ben))
-    assert (mine.assent, others.assent) == ([], [format_operation_id(one)])
-    assert (mine.given, others.given, others.effect) == ([format_operation_id(one)], [], None)
-    assert build_assent_plan(hall.service, hall.council, one, ben).assent == [format_operation_id(one)]
-    hall.world.assent(BEN, one)
+    assert (mine.assent, others.assent) == ([], [format_operation_id(motion)])
+    assert (mine.given, others.given, others.effect) == ([format_operation_id(motion)], [], None)
+    assert build_assent_plan(hall.service, hall.council, motion, ben).assent == [format_operation_id(motion)]
+    hall.world.assent(BEN, motion)
     await hall.settle()
     done = build_assent_plan(hall.service, hall.council, bench, membership(hall, CLEO))
-    assert (done.motions, done.assent, done.effect) == ([format_operation_id(one)], [], None)
+    assert (done.motions, done.assent, done.effect) == ([format_operation_id(motion)], [], None)
 
 
-async def test_a_yes_is_to_the_text_that_she_has_read(hall: Stage) -> None:
+async def test_assent_applies_to_the_version_that_the_member_read(hall: Stage) -> None:
     """A member agrees to a proposal on a page that was open for a while.
 
     Another text may have been proposed or even adopted meanwhile.
@@ -162,12 +158,12 @@ async def test_a_yes_is_to_the_text_that_she_has_read(hall: Stage) -> None:
     await hall.settle()
     with pytest.raises(Refused, match="Another text has been adopted in the meantime"):
         build_assent_plan(hall.service, hall.council, bench, ada, holds="")
-    anew = build_assent_plan(hall.service, hall.council, bench, ada, holds=format_operation_id(larch)).effect
-    assert anew is not None
-    assert anew["replaces"] == larch.hex()
+    replacement = build_assent_plan(hall.service, hall.council, bench, ada, holds=format_operation_id(larch)).effect
+    assert replacement is not None
+    assert replacement["replaces"] == larch.hex()
 
 
-async def test_an_applicant_can_be_agreed_to(hall: Stage) -> None:
+async def test_assent_plan_for_a_request_admits_the_applicant(hall: Stage) -> None:
     request = hall.world.request(hall.world.invite(ADA), Person("Dan"))
     await hall.settle()
     answer = build_assent_plan(hall.service, hall.council, request, membership(hall, ADA))
@@ -208,38 +204,38 @@ async def test_decisions_are_listed_newest_first(hall: Stage) -> None:
         hall.cast(who, ballot, "yes")
     await hall.settle()
     await hall.end(ballot)
-    found = list_decisions(hall.service, hall.council)
-    assert [(one.sort, one.id, one.title) for one in found] == [
+    decisions = list_decisions(hall.service, hall.council)
+    assert [(one.sort, one.id, one.title) for one in decisions] == [
         ("ballot", format_operation_id(ballot), "Heat the hall?"),
         ("proposal", format_operation_id(bench), "A bench"),
     ]
-    assert found[0].brief is not None
-    assert found[0].brief.answers == {"yes": "2", "no": "0", "abstain": "0"}
-    assert found[1].agreed == 2
+    assert decisions[0].brief is not None
+    assert decisions[0].brief.answers == {"yes": "2", "no": "0", "abstain": "0"}
+    assert decisions[1].agreed == 2
     assert (
         list_decisions(hall.service, hall.council, between)
         == list_decisions(hall.service, hall.council, most=1)
-        == found[:1]
+        == decisions[:1]
     )
 
 
-async def test_the_newest_votes_are_shown_as_easily_after_many_as_after_few(hall: Stage) -> None:
-    async def shown(votes: int) -> int:
+async def test_cost_of_listing_the_newest_decision_does_not_grow_with_history(hall: Stage) -> None:
+    async def measure_listing(votes: int) -> int:
         opened = [await hall.open() for _ in range(votes)]
         for ballot in opened:
             hall.cast(BEN, ballot, "yes")
         await hall.settle()
         await hall.end(opened[-1])
-        found = list_decisions(hall.service, hall.council)
+        decisions = list_decisions(hall.service, hall.council)
         assert [list_decisions(hall.service, hall.council, most=most) for most in range(4)] == [
-            found[:most] for most in range(4)
+            decisions[:most] for most in range(4)
         ]
         with effort() as taken:
             list_decisions(hall.service, hall.council, most=1)
         return taken.steps
 
-    few = await shown(1)
-    assert await shown(10) < 1.5 * few
+    few = await measure_listing(1)
+    assert await measure_listing(10) < 1.5 * few
 
 
 async def test_news_since_a_members_last_visit_is_listed(hall: Stage) -> None:
@@ -254,30 +250,31 @@ async def test_news_since_a_members_last_visit_is_listed(hall: Stage) -> None:
     motion = adopt(hall, BEN, bench)
     hall.world.assent(ADA, motion)
     dan = await join(hall, Person("Dan"), ADA, BEN)
-    found = list_news(hall.service, hall.council, ada, since)
-    assert [one.kind for one in found] == ["decided", "answered", "joined"]
-    assert (found[1].title, found[1].text) == ("A bench", "Of oak.")
-    assert [one.membership for one in found[1].people] == [
+    news = list_news(hall.service, hall.council, ada, since)
+    assert [one.kind for one in news] == ["decided", "answered", "joined"]
+    assert (news[1].title, news[1].text) == ("A bench", "Of oak.")
+    assert [one.membership for one in news[1].people] == [
         format_operation_id(membership(hall, who)) for who in (CLEO, BEN)
     ]
-    assert [one.membership for one in found[2].people] == [format_operation_id(dan)]
+    assert [one.membership for one in news[2].people] == [format_operation_id(dan)]
     assert [one.kind for one in list_news(hall.service, hall.council, None, since)] == ["decided", "joined"]
-    told = [status.describe_news(one, Reader(hall.clock[0])) for one in found]
-    assert told[0].startswith("“A bench”: Decided ")
-    assert told[0].endswith(": 2 of us agreed.")
-    assert told[1].endswith(" have replied to you about “A bench”.")
-    assert told[2].endswith(" has joined.")
+    texts = [status.describe_news(one, Reader(hall.clock[0])) for one in news]
+    assert texts[0].startswith("“A bench”: Decided ")
+    assert texts[0].endswith(": 2 of us agreed.")
+    assert texts[1].endswith(" have replied to you about “A bench”.")
+    assert texts[2].endswith(" has joined.")
 
 
 def waiting(hall: Stage, who: Person, seen: int = 0) -> list[tuple[str, str]]:
-    """Return the kind and the text of each item on the page 'Now' of this member. seen: the time of her last visit, in
-    ms.
+    """Return the kind and the text of each item on this member's page 'Now'.
+
+    seen: the time of her last visit, in ms.
     """
     me = membership(hall, who)
     reader = Reader(hall.clock[0], format_operation_id(me))
-    found = list_inbox_items(hall.service, hall.council, me, seen)
-    assert [one.urgency for one in found] == sorted(one.urgency for one in found)
-    return [(one.kind, status.describe_pending_item(one, reader).words) for one in found]
+    items = list_inbox_items(hall.service, hall.council, me, seen)
+    assert [one.urgency for one in items] == sorted(one.urgency for one in items)
+    return [(one.kind, status.describe_pending_item(one, reader).words) for one in items]
 
 
 async def test_open_tasks_are_listed_by_urgency(hall: Stage) -> None:
@@ -311,12 +308,12 @@ async def test_a_text_that_needs_many_assents_is_shown_until_it_was_seen(hall: S
 
 
 async def test_an_objector_is_asked_again_once_the_text_changes(hall: Stage) -> None:
-    def said(who: Person, on: bytes, words: str) -> None:
+    def write_comment(who: Person, on: bytes, words: str) -> None:
         hall.world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
     bench = hall.world.proposal(BEN, "A bench")
-    said(CLEO, bench, "✗ Too long.")
-    said(ADA, bench, "Which wood?")
+    write_comment(CLEO, bench, "✗ Too long.")
+    write_comment(ADA, bench, "Which wood?")
     await hall.settle()
     assert waiting(hall, CLEO) == [], "it is for Ben"
     amend = {"proposal": bench, "replaces": bench, "text": 0}
@@ -330,12 +327,12 @@ async def test_an_objector_is_asked_again_once_the_text_changes(hall: Stage) -> 
         "changed the text after you commented on it. Do you agree now?",
     )
     assert waiting(hall, BEN) == [], "he wrote it, and nobody agrees yet"
-    said(CLEO, short, "✗ Still too long.")
+    write_comment(CLEO, short, "✗ Still too long.")
     await hall.settle()
     assert waiting(hall, CLEO) == []
 
 
-async def test_others_decide_about_a_members_place(hall: Stage) -> None:
+async def test_member_is_not_asked_to_agree_to_their_own_removal(hall: Stage) -> None:
     ben = membership(hall, BEN)
     hall.world.move(ADA, {"kind": "remove", "membership": ben}, (ben,))
     await hall.settle()
@@ -350,18 +347,18 @@ async def test_votes_of_the_parent_council_are_listed(tmp_path: Path) -> None:
     service = CouncilService(Store(tmp_path / "db"), lambda: now, derive_public_key(seed("node", "here")))
     service.load()
     for world in (above.child, above.parent):
-        for said in world.said:
-            await service.submit([wire(said)])
+        for envelope in world.said:
+            await service.submit([wire(envelope)])
     council = service.get_council(above.child.council.id)
     cyd = council.head.persons()[above.cyd.key]
-    (waits,) = list_inbox_items(service, council, cyd)
-    assert (waits.kind, waits.id, waits.how) == ("instruct", format_operation_id(above.ballot), "yes | no | abstain")
+    (item,) = list_inbox_items(service, council, cyd)
+    assert (item.kind, item.id, item.how) == ("instruct", format_operation_id(above.ballot), "yes | no | abstain")
     effect = {"kind": "instruct", "parent": above.parent.council.id, "ballot": above.ballot, "split": YES}
     above.child.move(above.cyd, effect)
     await service.submit([wire(above.child.said[-1])])
     assert list_inbox_items(service, council, cyd) == []
     (ada,) = council.head.members.keys() - {cyd, council.head.persons()[above.ben.key]}
-    assert [one.id for one in list_inbox_items(service, council, ada)] == [waits.id]
+    assert [one.id for one in list_inbox_items(service, council, ada)] == [item.id]
 
 
 async def test_a_delegate_is_asked_to_vote_only_in_the_parent_council(tmp_path: Path) -> None:
@@ -370,8 +367,8 @@ async def test_a_delegate_is_asked_to_vote_only_in_the_parent_council(tmp_path: 
         Store(tmp_path / "db"), lambda: above.parent.clock, derive_public_key(seed("node", "here"))
     )
     for world in (above.child, above.parent):
-        for said in world.said:
-            await service.submit([wire(said)])
+        for envelope in world.said:
+            await service.submit([wire(envelope)])
     council, parent = (service.get_council(world.council.id) for world in (above.child, above.parent))
     ben = council.head.persons()[above.ben.key]
     assert list_inbox_items(service, council, ben) == []
@@ -409,8 +406,8 @@ async def test_signed_operations_are_listed_by_device(hall: Stage) -> None:
     assert lost.until is not None
     assert lost.since < new.since <= lost.until
     assert len(lost.deeds) == 1
-    told = status.describe_ballot_status(hall.shown(ballot), Reader(hall.clock[0], format_operation_id(ben)))
-    assert (told.name, told.can) == ("lost", ("vote-again",))
+    ballot_status = status.describe_ballot_status(hall.shown(ballot), Reader(hall.clock[0], format_operation_id(ben)))
+    assert (ballot_status.name, ballot_status.can) == ("lost", ("vote-again",))
 
     # Assents from the lost device are asked for again, as long as that version of the text is open.
     assert [one.title for one in list_lost_assents(hall.service, hall.council, ben)] == ["A bench"]
@@ -421,13 +418,13 @@ async def test_signed_operations_are_listed_by_device(hall: Stage) -> None:
     assert list_lost_assents(hall.service, hall.council, ben) == []
 
 
-async def test_the_latest_comments_come_with_what_they_answer(hall: Stage) -> None:
+async def test_latest_comments_include_the_comments_they_reply_to(hall: Stage) -> None:
     bench = hall.world.proposal(BEN, "A bench")
-    said = [bench]
+    ids = [bench]
     for number in range(4):
-        on = said[1] if number == 3 else bench
+        on = ids[1] if number == 3 else bench
         body = {"on": on, "text": 0}
-        said.append(hall.world.say(CLEO, "comment.write", body, (on,), texts=(f"Comment {number}",)))
+        ids.append(hall.world.say(CLEO, "comment.write", body, (on,), texts=(f"Comment {number}",)))
     await hall.settle()
 
     def texts(newest: int | None) -> list[str | None]:
@@ -441,7 +438,7 @@ async def test_the_latest_comments_come_with_what_they_answer(hall: Stage) -> No
     assert everything.comments == 4
 
 
-async def test_readers_from_elsewhere_see_no_petnames(hall: Stage) -> None:
+async def test_remote_readers_see_no_petnames(hall: Stage) -> None:
     ben = membership(hall, BEN)
     hall.service.set_petname(BEN.key, "the one who snores")
     public = without_petnames(hall.service)

@@ -6,7 +6,7 @@ from tests.small_councils import seed
 from tests.unit.council.membership.test_program_keys import enrol
 
 
-def test_a_program_that_is_not_added_has_a_reason() -> None:
+def test_ineffective_enrolment_of_a_program_has_a_reason() -> None:
     world, (_, ben) = founded("Ben", rules=["folkmoot/5"], limits={"devices": 2})
     assert find_redundant_reason(world.council, enrol(world, ben)) is None
     world.epoch()

@@ -13,7 +13,7 @@ from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
 NO = [[1, 1, "no"]]
 
 
-def wanted(path: Path, sitting: Sitting, who: int) -> list[WordAnswer]:
+def load_instructions(path: Path, sitting: Sitting, who: int) -> list[WordAnswer]:
     with held(path, sitting) as service:
         council = service.councils[sitting.child.council.id]
         return list_requested_instructions(
@@ -21,25 +21,23 @@ def wanted(path: Path, sitting: Sitting, who: int) -> list[WordAnswer]:
         )
 
 
-def told(path: Path, sitting: Sitting, who: int) -> list[tuple[str, int, bool, str | None]]:
-    return [(one.words, one.yes, one.decided, one.own) for one in wanted(path, sitting, who)]
+def summarize_instructions(path: Path, sitting: Sitting, who: int) -> list[tuple[str, int, bool, str | None]]:
+    return [(one.words, one.yes, one.decided, one.own) for one in load_instructions(path, sitting, who)]
 
 
 def test_instruction_with_too_few_supporters_stays_listed(tmp_path: Path) -> None:
     sitting = Sitting()
-    place = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot}
-    assert told(tmp_path, sitting, 0) == []
-    sitting.child.move(sitting.people[0], {**place, "split": NO, "why": "It wakes my children."})
-    decide(sitting.child, sitting.people[1:], {**place, "split": YES})
-    assert told(tmp_path, sitting, 0) == [("yes", 2, True, None), ("no", 1, False, "yes")]
-    assert told(tmp_path, sitting, 2) == [("yes", 2, True, "yes"), ("no", 1, False, None)]
-    assert wanted(tmp_path, sitting, 0)[1].needed == 2
+    effect = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot}
+    assert summarize_instructions(tmp_path, sitting, 0) == []
+    sitting.child.move(sitting.people[0], {**effect, "split": NO, "why": "It wakes my children."})
+    decide(sitting.child, sitting.people[1:], {**effect, "split": YES})
+    assert summarize_instructions(tmp_path, sitting, 0) == [("yes", 2, True, None), ("no", 1, False, "yes")]
+    assert summarize_instructions(tmp_path, sitting, 2) == [("yes", 2, True, "yes"), ("no", 1, False, None)]
+    assert load_instructions(tmp_path, sitting, 0)[1].needed == 2
 
 
-def test_a_vote_of_ones_own_about_it(tmp_path: Path) -> None:
-    """The member's own council holds a vote on how its delegate should vote in the federation. It is listed with its
-    result.
-    """
+def test_vote_on_an_instruction_is_listed_with_its_result(tmp_path: Path) -> None:
+    """The member's own council holds a vote on how its delegate should vote in the federation."""
     sitting = Sitting()
     child = sitting.child
     tellers = [TellerTasks(child.council, child.teller.seed, OnTime())]
@@ -47,7 +45,7 @@ def test_a_vote_of_ones_own_about_it(tmp_path: Path) -> None:
     ballot = open_ballot(child, tellers, {"rule": "majority-simple/1"}, effect=effect)
     for who, choice in zip(sitting.people, ("no", "yes", "yes"), strict=True):
         cast_in(child, ballot, who, choice)
-    assert told(tmp_path, sitting, 0) == [("no", 0, False, "no")]
+    assert summarize_instructions(tmp_path, sitting, 0) == [("no", 0, False, "no")]
     tell(child, tellers, 1000)
-    assert told(tmp_path, sitting, 0) == [("no", 2, True, "no")]
-    assert told(tmp_path, sitting, 1) == [("no", 2, True, "yes")]
+    assert summarize_instructions(tmp_path, sitting, 0) == [("no", 2, True, "no")]
+    assert summarize_instructions(tmp_path, sitting, 1) == [("no", 2, True, "yes")]

@@ -26,9 +26,9 @@ from tests.vectors.council_histories import OnTime
 @contextlib.contextmanager
 def held(path: Path, sitting: Sitting, *, child: bool = True) -> Iterator[CouncilService]:
     """Run a new node that has the log of the federation and, unless `child` is False, of its member council."""
-    place = path / str(len(list(path.iterdir())))
-    place.mkdir()
-    with holding(place, sitting.parent, *([sitting.child] if child else [])) as service:
+    folder = path / str(len(list(path.iterdir())))
+    folder.mkdir()
+    with holding(folder, sitting.parent, *([sitting.child] if child else [])) as service:
         yield service
 
 
@@ -49,7 +49,7 @@ def test_an_instruction_in_transit_is_not_yet_the_vote(tmp_path: Path) -> None:
         (stand,) = list_seat_standings(service, service.councils[sitting.child.council.id])
         assert stand.seat == shown
     with held(tmp_path, sitting, child=False) as service:
-        # Without the Mill's log only what was carried is known.
+        # Without the commune's log, the node knows only what has reached the federation.
         assert vote(service, sitting).later is None
 
 
@@ -63,7 +63,7 @@ def test_a_late_instruction_is_shown_as_late(tmp_path: Path) -> None:
         assert shown.words[1] == "instructed to vote 1/3 yes, but after the vote had ended"
 
 
-class Deaf(OnTime):
+class LateForOne(OnTime):
     """A simulated teller that received one operation too late, and all others in time."""
 
     def __init__(self, missed: bytes) -> None:
@@ -73,10 +73,10 @@ class Deaf(OnTime):
         return 1 << 60 if operation == self.missed else 0
 
 
-def test_a_teller_that_leaves_a_council_out_is_seen_to_do_so(tmp_path: Path) -> None:
+def test_instruction_that_a_teller_received_late_is_shown_as_not_counted(tmp_path: Path) -> None:
     sitting = Sitting()
-    told = sitting.instruct(split=YES)
-    sitting.tellers = [TellerTasks(sitting.parent.council, sitting.parent.teller.seed, Deaf(told))]
+    instruction = sitting.instruct(split=YES)
+    sitting.tellers = [TellerTasks(sitting.parent.council, sitting.parent.teller.seed, LateForOne(instruction))]
     assert sitting.answers() == {"voted": 4, "no": 4}
     for child in (True, False):
         with held(tmp_path, sitting, child=child) as service:
@@ -85,7 +85,7 @@ def test_a_teller_that_leaves_a_council_out_is_seen_to_do_so(tmp_path: Path) -> 
             assert shown.words[-1] == "instructed to vote yes, which the tellers did not count because it was late"
 
 
-def test_missing_delegates_and_answers_that_are_not_asked_are_shown(tmp_path: Path) -> None:
+def test_missing_delegates_and_invalid_answers_are_shown(tmp_path: Path) -> None:
     sitting = Sitting()
     for who in (sitting.ben, sitting.cyd):
         decide(
@@ -100,7 +100,7 @@ def test_missing_delegates_and_answers_that_are_not_asked_are_shown(tmp_path: Pa
         assert (shown.told, shown.vote) == ("an invalid answer", None)
 
 
-def states(service: CouncilService, sitting: Sitting) -> dict[str, str]:
+def get_delegate_states(service: CouncilService, sitting: Sitting) -> dict[str, str]:
     parent = service.councils[sitting.parent.council.id]
     return {one.person: one.state for one in list_child_delegates(service, parent)}
 
@@ -109,19 +109,19 @@ def test_current_alternate_and_former_delegates_are_listed(tmp_path: Path) -> No
     sitting = Sitting()
     ada, ben, cyd = (format_did_key(person.key) for person in sitting.people)
     with held(tmp_path, sitting) as service:
-        assert states(service, sitting) == {ben: "speaks", cyd: "steps in"}
+        assert get_delegate_states(service, sitting) == {ben: "speaks", cyd: "steps in"}
     decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.people[0], device=6, until=1))
     sitting.bring()
     with held(tmp_path, sitting) as service:
         service.clock = lambda: 2
-        assert states(service, sitting) == {ada: "over", ben: "ended", cyd: "ended"}
+        assert get_delegate_states(service, sitting) == {ada: "over", ben: "ended", cyd: "ended"}
         (answer,) = list_mandates(service, service.councils[sitting.child.council.id])
         assert (answer.state, answer.heard, answer.limits, len(answer.spent)) == ("over", True, None, 2)
-    # With a key that was used before no one speaks.
+    # A mandate with a key that was used before is void.
     decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.ben))
     sitting.bring()
     with held(tmp_path, sitting) as service:
-        assert states(service, sitting)[ben] == "void"
+        assert get_delegate_states(service, sitting)[ben] == "void"
         (answer,) = list_mandates(service, service.councils[sitting.child.council.id])
         assert answer.void
         assert answer.delegates[0].device in answer.spent
@@ -153,8 +153,8 @@ def test_a_delegate_without_a_known_name_is_called_by_her_role(tmp_path: Path) -
 
 def test_instruction_is_described_in_words(tmp_path: Path) -> None:
     sitting = Sitting()
-    here, ballot = sitting.parent.council.id, sitting.ballot
-    told: list[tuple[dict[str, Any], str, str]] = [
+    parent_id, ballot = sitting.parent.council.id, sitting.ballot
+    cases: list[tuple[dict[str, Any], str, str]] = [
         (
             {"split": YES},
             "answer 'Shall we?' in The valley with: yes",
@@ -169,9 +169,9 @@ def test_instruction_is_described_in_words(tmp_path: Path) -> None:
     with held(tmp_path, sitting) as service:
         council = service.councils[sitting.child.council.id]
         names = PeopleNames(service, council)
-        for given, would, did in told:
-            effect = Instruct(here, ballot, given.get("split", []), given.get("allowed", []))
-            assert describe_motion(service, council, names, effect) == would
-            assert describe_effect(service, council, names, {"kind": "instruct", **effect.data()}) == did
+        for fields, motion_text, effect_text in cases:
+            effect = Instruct(parent_id, ballot, fields.get("split", []), fields.get("allowed", []))
+            assert describe_motion(service, council, names, effect) == motion_text
+            assert describe_effect(service, council, names, {"kind": "instruct", **effect.data()}) == effect_text
         elsewhere = Instruct(bytes(32), ballot, [(1, 1, "yes")], [])
         assert describe_motion(service, council, names, elsewhere).startswith("decide our vote in ")

@@ -1,6 +1,4 @@
-"""Tests of the member councils of a federation as the API and the command show them, and of operations that had no
-effect.
-"""
+"""Tests of a federation's member councils as the API and the command show them, including ineffective operations."""
 
 from dataclasses import dataclass
 from pathlib import Path
@@ -37,7 +35,7 @@ NODE = seed("node", "mill 0")
 
 
 @dataclass
-class Met(Network):
+class NetworkWithPrograms(Network):
     """A simulated network with nodes that run different programs.
 
     `programs` maps a node's key to the versions of the council's rules that its program supports.
@@ -49,7 +47,7 @@ class Met(Network):
         return [KnownPeer(peer, (), "met", True, 0, None, rules) for peer, rules in self.programs.items()]
 
 
-def seated() -> tuple[World, World, list[Person], bytes]:
+def build_seated_commune() -> tuple[World, World, list[Person], bytes]:
     parent, (child, people) = parent_of(), commune("mill")
     return parent, child, people, seat(parent, child, people)
 
@@ -57,42 +55,42 @@ def seated() -> tuple[World, World, list[Person], bytes]:
 def test_operations_carried_without_effect_are_shown_with_their_author(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    parent, child, _, at = seated()
+    parent, child, _, seat_id = build_seated_commune()
     lie = forge(child, [{"kind": "part", "parent": parent.council.id}]).data
-    carry_up(parent, NODE, at, [(lie, seals(lie, Teller("a stranger")), None)])
-    carry_up(parent, VALLEY[1].device_seed(), at, shown(child, 1))
-    carry_up(parent, NODE, at, [(lie, seals(lie, child.teller), None)])
+    carry_up(parent, NODE, seat_id, [(lie, seals(lie, Teller("a stranger")), None)])
+    carry_up(parent, VALLEY[1].device_seed(), seat_id, shown(child, 1))
+    carry_up(parent, NODE, seat_id, [(lie, seals(lie, child.teller), None)])
     forged = forge(child, [{"kind": "join", "parent": seed("elsewhere")}]).data
-    carry_up(parent, NODE, at, [(forged, seals(forged, child.teller), None)])
+    carry_up(parent, NODE, seat_id, [(forged, seals(forged, child.teller), None)])
     with holding(tmp_path, parent) as service:
         answer = build_seats(service, service.councils[parent.council.id])
-    (one,) = answer.seats
-    assert [refused.rule for refused in one.refused] == ["seat-stale", "seat-signatures"]
-    assert [len(rival.digests) for rival in one.rivals] == [2]
+    (shown_seat,) = answer.seats
+    assert [refused.rule for refused in shown_seat.refused] == ["seat-stale", "seat-signatures"]
+    assert [len(rival.digests) for rival in shown_seat.rivals] == [2]
     show_seats("The valley", answer)
-    told = capsys.readouterr().out
+    output = capsys.readouterr().out
     assert (
         "WARNING: someone has submitted decisions in its name that its counting computers did not sign, once. To see them: moot seat show bafyrei"
-        in told
+        in output
     )
-    assert "WARNING: the counting computer there has signed 2 contradictory decisions." in told
-    show_seat(one)
-    told = capsys.readouterr().out
-    assert "by a node of Mill Lane" in told
-    assert "0 of the tellers that are known here signed the epoch, but the required number is 1." in told
-    assert "the epoch is older than number" in told
+    assert "WARNING: the counting computer there has signed 2 contradictory decisions." in output
+    show_seat(shown_seat)
+    output = capsys.readouterr().out
+    assert "by a node of Mill Lane" in output
+    assert "0 of the tellers that are known here signed the epoch, but the required number is 1." in output
+    assert "the epoch is older than number" in output
 
 
 def test_the_seat_list_asks_to_verify_a_replacement_of_tellers(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    parent, child, people, at = seated()
+    parent, child, people, seat_id = build_seated_commune()
     before = roll_bytes(child.council)
     record = child.council.compose_replacement(new_tellers(child.council, Teller("hall")))
     assert not isinstance(record, Refusal)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
     assert isinstance(child.insert(carry(child.council, record, signed, people[0].device_seed())), InsertedOperation)
-    carry_up(parent, NODE, at, [(record.data, pack_signatures(0, sorted(signed)), before)])
+    carry_up(parent, NODE, seat_id, [(record.data, pack_signatures(0, sorted(signed)), before)])
     with holding(tmp_path, parent) as service:
         answer = build_seats(service, service.councils[parent.council.id])
     assert answer.seats[0].replaced == [record.digest.hex()]
@@ -119,9 +117,9 @@ def test_an_applicant_councils_replacement_of_tellers_is_reported(
 
 
 def test_a_delegate_has_the_name_used_in_her_own_council(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    parent, child, people, at = seated()
+    parent, child, people, seat_id = build_seated_commune()
     decide(child, people, mandate(child, parent, people[1], people[2]))
-    carry_up(parent, NODE, at, shown(child, parent.council.head.seats[at].number + 1))
+    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     assert parent.epoch() is not None
     with holding(tmp_path, parent, child) as service:
         service.set_petname(people[1].key, "Ben")
@@ -131,14 +129,14 @@ def test_a_delegate_has_the_name_used_in_her_own_council(tmp_path: Path, capsys:
     assert answer.seats[0].delegates == ["Ben", "Cyd"]
     assert (own.parents[0].behind, own.parents[0].seat) == (0, answer.seats[0].seat)
     show_seats("The valley", answer)
-    told = capsys.readouterr().out
-    assert "represented by Ben until" in told
-    assert "4 people are members" in told
-    assert "these people are no longer needed here" in told
+    output = capsys.readouterr().out
+    assert "represented by Ben until" in output
+    assert "4 people are members" in output
+    assert "these people are no longer needed here" in output
 
 
-def test_the_tree_ends_though_councils_sit_in_each_other(tmp_path: Path) -> None:
-    parent, child, people, _ = seated()
+def test_council_tree_is_finite_despite_a_cycle_of_seats(tmp_path: Path) -> None:
+    parent, child, people, _ = build_seated_commune()
     other, _ = commune("barn")
     with holding(tmp_path, parent, child, other) as service:
         top, alone = sorted(list_council_tree(service), key=lambda line: -len(line.seats))
@@ -146,7 +144,7 @@ def test_the_tree_ends_though_councils_sit_in_each_other(tmp_path: Path) -> None
             build_seats(service, service.councils[child.council.id]).council
         ]
         assert (top.people, top.members, alone.people, alone.seats) == (7, 4, 3, [])
-    # The valley asks the commune for a seat in its turn, and gets it.
+    # The federation now also gets a seat in the commune, which makes a cycle.
     decide(parent, VALLEY, {"kind": "join", "parent": child.council.id})
     asked = apply(child, people[0], parent)
     assert decide(child, people, {"kind": "seat", "application": asked}, asked)["kind"] == "seat"
@@ -169,7 +167,7 @@ def test_outdated_programs_are_reported_before_a_seat_is_granted(
 
         def lacks(**met: tuple[str, ...]) -> list[str] | None:
             programs = {{"hall": hall, "laptop": laptop, "other": other}[who]: rules for who, rules in met.items()}
-            answer = build_seats(service, service.councils[parent.council.id], Met(programs))
+            answer = build_seats(service, service.councils[parent.council.id], NetworkWithPrograms(programs))
             show_seats("The valley", answer)
             return answer.applications[0].lacks
 
