@@ -1,4 +1,4 @@
-"""Tests of operations that a node restores from its disk without validating them again, and of those that it validates."""
+"""Tests of which operations a node restores from disk without validation, and which it validates again."""
 
 from typing import Any
 
@@ -19,16 +19,14 @@ from tests.step_counter import effort
 ADA, BEN = Person("Ada"), Person("Ben")
 
 
-def put_back(council: Council, envelope: Envelope) -> int | None:
-    """Restore an operation as it is stored on disk, and return its position in the log; None if it must be validated
-    again.
-    """
+def restore_operation(council: Council, envelope: Envelope) -> int | None:
+    """Restore an operation from its stored form; return its position in the log, or None if it needs validation."""
     (operation,) = restore_operations([(envelope.operation.id, envelope.encode())])
     assert operation is not None
     return len(council.dag.ids) - 1 if insert_simple_operations(council, [operation]) else None
 
 
-class Shelf:
+class CouncilWithCopy:
     """A council of two people, and a copy that is restored from its operations."""
 
     def __init__(self) -> None:
@@ -40,20 +38,18 @@ class Shelf:
         self.read = 1
 
     def catch_up(self) -> list[bool]:
-        """Read the remaining operations into the copy, and return for each one whether it was restored without
-        validation.
-        """
-        out = []
+        """Read the remaining operations into the copy; return for each whether it was restored without validation."""
+        restored = []
         for envelope in self.world.said[self.read :]:
-            row = put_back(self.again, envelope)
-            out.append(row is not None)
+            row = restore_operation(self.again, envelope)
+            restored.append(row is not None)
             if row is None:
                 outcome = self.again.insert(envelope, verified=True)
                 assert isinstance(outcome, InsertedOperation)
                 row = outcome.row
             assert self.again.dag.ids[row] == envelope.operation.id
         self.read = len(self.world.said)
-        return out
+        return restored
 
     def same(self) -> bool:
         return self.again.digest() == self.world.council.digest() and list(self.again.items) == list(
@@ -62,11 +58,11 @@ class Shelf:
 
 
 @pytest.fixture
-def shelf() -> Shelf:
-    return Shelf()
+def shelf() -> CouncilWithCopy:
+    return CouncilWithCopy()
 
 
-def test_talk_is_recalled_and_decisions_are_inserted(shelf: Shelf) -> None:
+def test_comments_are_restored_directly_and_decisions_are_validated(shelf: CouncilWithCopy) -> None:
     world = shelf.world
     assert shelf.catch_up() == [False] * 4
     proposal = world.proposal(ADA)
@@ -84,7 +80,7 @@ def test_talk_is_recalled_and_decisions_are_inserted(shelf: Shelf) -> None:
 @pytest.mark.parametrize(
     "body", [{"text": 0}, {"on": None}, {"text": 2}, {"text": -1}, {"text": True}, {"text": "0"}, {"more": 0}], ids=repr
 )
-def test_comments_without_effect_are_judged_again(shelf: Shelf, body: dict[str, Any]) -> None:
+def test_comments_without_effect_are_validated_again(shelf: CouncilWithCopy, body: dict[str, Any]) -> None:
     proposal = shelf.world.proposal(ADA)
     good = {"on": proposal, "text": 0} if body != {"text": 0} else {}
     shelf.world.say(BEN, "comment.write", {**good, **body}, (proposal,), texts=("Why?",))
@@ -94,7 +90,7 @@ def test_comments_without_effect_are_judged_again(shelf: Shelf, body: dict[str, 
     assert len(shelf.again.without_effect) == 1
 
 
-def test_a_comment_that_is_no_attachment_is_judged_again(shelf: Shelf) -> None:
+def test_comment_with_an_invalid_attachment_is_validated_again(shelf: CouncilWithCopy) -> None:
     proposal = shelf.world.proposal(ADA)
     author = BEN.device_seed()
     part = (Content(b"", encode([])),)
@@ -105,7 +101,7 @@ def test_a_comment_that_is_no_attachment_is_judged_again(shelf: Shelf) -> None:
     assert shelf.again.without_effect == shelf.world.council.without_effect
 
 
-def test_a_teller_says_nothing_that_counts(shelf: Shelf) -> None:
+def test_comments_and_answers_by_a_teller_have_no_effect(shelf: CouncilWithCopy) -> None:
     world = shelf.world
     proposal = world.proposal(ADA)
     body = {"on": proposal, "text": 0}
@@ -115,7 +111,7 @@ def test_a_teller_says_nothing_that_counts(shelf: Shelf) -> None:
     assert shelf.same()
 
 
-def test_operations_of_former_members_are_validated_again(shelf: Shelf) -> None:
+def test_operations_of_former_members_are_validated_again(shelf: CouncilWithCopy) -> None:
     world = shelf.world
     early = world.say(ADA, "poll.answer", {"n": 0})
     leave(world, BEN)
@@ -128,30 +124,30 @@ def test_operations_of_former_members_are_validated_again(shelf: Shelf) -> None:
     assert shelf.same()
 
 
-def test_unusual_operations_are_left_to_the_full_validation(shelf: Shelf) -> None:
+def test_unusual_operations_are_left_to_the_full_validation(shelf: CouncilWithCopy) -> None:
     world = shelf.world
     shelf.catch_up()
     world.say(ADA, "poll.answer", {"n": 0})
     envelope = world.said[-1]
     again = shelf.again
     before = len(again.dag.ids)
-    assert put_back(again, world.said[0]) is None  # a founding operation
+    assert restore_operation(again, world.said[0]) is None  # a founding operation
     other = World(founder=BEN).council
-    assert put_back(other, envelope) is None
+    assert restore_operation(other, envelope) is None
     fields = [1, world.council.id, ADA.device(), envelope.operation.depth + 1, list(envelope.operation.deps)]
     deep = encode([*fields, envelope.operation.time, "poll.answer", {}, []])
     wrong = Envelope(decode_header(deep, bytes(64)), ())
-    assert put_back(again, wrong) is None
+    assert restore_operation(again, wrong) is None
     world.say(ADA, "poll.answer", {"n": 1})
     last = world.said[-1]
-    assert put_back(again, last) is None  # what it builds on is not here
+    assert restore_operation(again, last) is None  # its dependency is missing
     assert len(again.dag.ids) == before
     assert shelf.catch_up() == [True, True]
-    assert put_back(again, last) is None  # it is here
+    assert restore_operation(again, last) is None  # it is already in the log
     assert shelf.same()
 
 
-def test_a_run_ends_where_something_is_to_be_judged(shelf: Shelf) -> None:
+def test_batch_ends_at_the_first_operation_that_needs_validation(shelf: CouncilWithCopy) -> None:
     world, again = shelf.world, shelf.again
     proposal = world.proposal(ADA)
     shelf.catch_up()
@@ -159,19 +155,19 @@ def test_a_run_ends_where_something_is_to_be_judged(shelf: Shelf) -> None:
         world.say(BEN, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=(f"{number}",))
     world.move(BEN, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.say(ADA, "poll.answer", {"n": 1})
-    said = [envelope.operation for envelope in world.said[shelf.read :]]
-    assert insert_simple_operations(again, iter(said)) == 3
-    assert again.dag.ids[-3:] == [operation.id for operation in said[:3]]
+    operations = [envelope.operation for envelope in world.said[shelf.read :]]
+    assert insert_simple_operations(again, iter(operations)) == 3
+    assert again.dag.ids[-3:] == [operation.id for operation in operations[:3]]
     assert again.talk.thread[proposal] == world.council.talk.thread[proposal]
-    assert insert_simple_operations(again, said[3:]) == 0
-    assert insert_simple_operations(again, said) == 0  # those are here already
+    assert insert_simple_operations(again, operations[3:]) == 0
+    assert insert_simple_operations(again, operations) == 0  # they are already in the log
     assert insert_simple_operations(again, []) == 0
     shelf.read += 3
     assert shelf.catch_up() == [False, True]
     assert shelf.same()
 
 
-def test_restored_book_leaves_out_entries_without_effect(shelf: Shelf) -> None:
+def test_restored_book_leaves_out_entries_without_effect(shelf: CouncilWithCopy) -> None:
     world = shelf.world
     shelf.catch_up()
     hours = write(world, BEN, (BEN, 60), (ADA, -60))
@@ -186,33 +182,31 @@ def test_restored_book_leaves_out_entries_without_effect(shelf: Shelf) -> None:
     assert shelf.same()
 
 
-def test_accounting_entries_load_as_fast_as_comments(shelf: Shelf) -> None:
-    """A node that starts restores what it had stored about accounting entries, and computes the accounts only when
-    someone reads them.
-    """
+def test_accounting_entries_load_as_fast_as_comments(shelf: CouncilWithCopy) -> None:
+    """At startup a node restores its summary of accounting entries, and computes the accounts only on demand."""
     world = shelf.world
     shelf.catch_up()
-    kept, begun = {}, shelf.read
-    for sort in ("comments", "book"):
+    batches, start = {}, shelf.read
+    for kind in ("comments", "book"):
         for _ in range(50):
-            if sort == "book":
+            if kind == "book":
                 write(world, BEN, (BEN, 60), (ADA, -60))
             else:
                 world.say(
                     BEN, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("So.",)
                 )
-        said = [envelope.operation for envelope in world.said[shelf.read :]]
-        assert insert_simple_operations(shelf.again, said) == len(said)
-        kept[sort] = [operation.id for operation in said], build_replay_summary(shelf.again, len(said))
-        shelf.read += len(said)
+        operations = [envelope.operation for envelope in world.said[shelf.read :]]
+        assert insert_simple_operations(shelf.again, operations) == len(operations)
+        batches[kind] = [operation.id for operation in operations], build_replay_summary(shelf.again, len(operations))
+        shelf.read += len(operations)
     again = Council.found(world.said[0])
     assert isinstance(again, Council)
-    for envelope in world.said[1:begun]:
+    for envelope in world.said[1:start]:
         again.insert(envelope)
-    work = {}
-    for sort, (ids, noted) in kept.items():
+    steps = {}
+    for kind, (ids, summary) in batches.items():
         with effort() as taken:
-            restore_discussion(again, ids, noted)
-        work[sort] = taken.steps
-    assert work["book"] <= work["comments"]
+            restore_discussion(again, ids, summary)
+        steps[kind] = taken.steps
+    assert steps["book"] <= steps["comments"]
     assert len(again.book.entries()) == 50

@@ -27,10 +27,10 @@ def _fields(envelope: Envelope) -> dict[str, Any]:
     return {field: getattr(operation, field) for field in operation.__struct_fields__}
 
 
-# --- the way in -------------------------------------------------------------------------------
+# --- insertion --------------------------------------------------------------------------------
 
 
-def test_operations_enter_once() -> None:
+def test_operation_is_inserted_only_once() -> None:
     world = World()
     envelope = world.draft(ADA.device_seed(), "merge", {})
     outcome = world.insert(envelope)
@@ -59,7 +59,7 @@ def test_invalid_operations_do_not_enter_the_log() -> None:
     assert outcome.refusal.rule == "standing"
     assert "epoch 1" in outcome.refusal.message
     early = world.draft(ben.device_seed(), "merge", {}, deps=(world.council.id,))
-    assert refused(world.insert(early)) == "standing"  # before she was admitted
+    assert refused(world.insert(early)) == "standing"  # it builds on the log before Ben's admission
 
 
 def test_a_signature_checked_elsewhere_is_not_checked_again() -> None:
@@ -71,7 +71,7 @@ def test_a_signature_checked_elsewhere_is_not_checked_again() -> None:
     assert isinstance(world.council.insert(unsigned, verified=True), InsertedOperation)
 
 
-def test_unknown_kinds_are_kept_and_mean_nothing() -> None:
+def test_unknown_kinds_are_stored_and_change_nothing() -> None:
     world = World()
     digest = world.council.digest()
     id = world.say(ADA, "garden.plan", {"beds": [1, 2, {"deep": True}]})
@@ -81,7 +81,7 @@ def test_unknown_kinds_are_kept_and_mean_nothing() -> None:
     assert world.council.heads() == [id]
 
 
-def test_bodies_that_break_their_kind_are_kept_without_effect() -> None:
+def test_operation_with_an_invalid_body_is_stored_without_effect() -> None:
     world = World()
     id = world.say(ADA, "motion.assent", {"motion": 5})
     assert world.council.without_effect[id].rule == "body"
@@ -132,7 +132,7 @@ def test_an_operation_without_effect_has_a_reason(make: Maker, rule: str) -> Non
     kind, body, needs = make(world, proposal, motion)
     digest = world.council.digest()
     heads = world.council.heads()
-    # On nothing but what it needs: what it does not name is not among its deps.
+    # The operation builds only on `needs`, so that nothing else is among its deps.
     envelope = world.draft(
         ben.device_seed(),
         kind,
@@ -172,9 +172,7 @@ def test_a_draft_cannot_depend_on_missing_operations() -> None:
 
 
 def test_many_deep_heads_do_not_delay_the_council() -> None:
-    """A member writes seventy long chains of operations that build on old ones. Other members' operations still build
-    on the latest ones.
-    """
+    """A member writes seventy long chains of operations on an old epoch. New drafts still build on the latest one."""
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
     early = world.council.branch.links[1].operation  # Ben is a member, Cyd is not
     for _ in range(MAX_DEPS + 6):
@@ -190,13 +188,13 @@ def test_many_deep_heads_do_not_delay_the_council() -> None:
     record = world.epoch()
     assert isinstance(record, ComposedEpoch)
     assert [effect["kind"] for effect in record.effects] == ["absent"]
-    # Merges gather them, so that they become fewer than fit.
+    # Merges join the heads until they all fit into the deps of one operation.
     for _ in range(3):
         world.say(ada, "merge", {})
     assert len(world.council.heads()) == 1
 
 
-# --- who may read -----------------------------------------------------------------------------
+# --- read access ------------------------------------------------------------------------------
 
 
 def test_reading_rights_depend_on_the_charter() -> None:
@@ -223,26 +221,26 @@ def test_founder_can_found_a_council_without_a_node() -> None:
     assert council.head.entitled() == {Teller("hall").node}
 
 
-# --- whose words ------------------------------------------------------------------------------
+# --- authors ----------------------------------------------------------------------------------
 
 
 def test_the_author_of_an_operation_is_found() -> None:
     world, (ada, ben) = founded("Ben")
-    word = world.say(ben, "merge", {})
+    by_member = world.say(ben, "merge", {})
     request = world.request(world.invite(ada), Person("Cyd"))
-    said = world.draft(world.teller.seed, "merge", {})
-    world.insert(said)
+    by_teller = world.draft(world.teller.seed, "merge", {})
+    world.insert(by_teller)
     assert world.council.membership_of(world.council.id) == membership(world, ada)
-    assert world.council.membership_of(word) == membership(world, ben)
-    assert world.council.membership_of(request) == request  # hers, once she is a member
-    assert world.council.membership_of(said.operation.id) is None
+    assert world.council.membership_of(by_member) == membership(world, ben)
+    assert world.council.membership_of(request) == request  # Cyd's future membership
+    assert world.council.membership_of(by_teller.operation.id) is None
     assert world.council.membership_of(NOTHING) is None
 
 
 # --- what tellers agree on --------------------------------------------------------------------
 
 
-def test_a_record_follows_or_does_not() -> None:
+def test_only_a_correct_record_of_the_next_epoch_is_accepted() -> None:
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
     aside = world.say(ada, "member.absent", {}, deps=(world.council.id,))
     world.say(cyd, "member.absent", {})
@@ -252,74 +250,74 @@ def test_a_record_follows_or_does_not() -> None:
     assert world.council.read_record(record.data).basis == record.basis
     assert world.council.follows(b"\x80") is None
     elsewhere = again(world, world.said[:-1])
-    assert elsewhere.follows(record.data) is None  # it lacks what the basis names
+    assert elsewhere.follows(record.data) is None  # this copy lacks an operation of the basis
     stale = world.council.compose([aside])
     assert isinstance(stale, ComposedEpoch)
     assert world.council.follows(stale.data) is None  # a basis without the last epoch
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
-    assert world.council.follows(record.data) is None  # of another number now
+    assert world.council.follows(record.data) is None  # the next epoch has a higher number
     world.say(ben, "member.absent", {})
     following = world.council.compose()
     assert isinstance(following, ComposedEpoch)
-    for false in (following.data.replace(b"absent", b"return"), following.data.replace(world.council.id, NOTHING)):
-        assert false != following.data
-        assert world.council.follows(false) is None
+    for forged in (following.data.replace(b"absent", b"return"), following.data.replace(world.council.id, NOTHING)):
+        assert forged != following.data
+        assert world.council.follows(forged) is None
 
 
 # --- the state --------------------------------------------------------------------------------
 
 
-def test_the_digest_covers_what_the_council_is_and_what_was_said() -> None:
+def test_digest_changes_with_every_operation_except_a_merge() -> None:
     world, (ada, ben) = founded("Ben")
     seen = {world.council.digest()}
 
-    def changed() -> None:
+    def assert_digest_changed() -> None:
         assert world.council.digest() not in seen
         seen.add(world.council.digest())
 
     proposal = world.proposal(ada)
-    changed()
+    assert_digest_changed()
     world.say(ben, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("yes",))
-    changed()
+    assert_digest_changed()
     motion = world.move(ada, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
-    changed()
+    assert_digest_changed()
     assent = world.assent(ben, motion)
-    changed()
+    assert_digest_changed()
     world.say(ben, "motion.withdraw", {"assent": assent}, (assent,))
-    changed()
+    assert_digest_changed()
     world.assent(ben, motion)
-    changed()
+    assert_digest_changed()
     assert world.epoch() is not None
-    changed()
+    assert_digest_changed()
     invitation = world.invite(ada)
-    changed()
+    assert_digest_changed()
     world.request(invitation, Person("Cyd"))
-    changed()
+    assert_digest_changed()
     world.say(ada, "council.uninvite", {"invitation": invitation.id}, (invitation.id,))
-    changed()
+    assert_digest_changed()
     world.say(ben, "member.absent", {})
-    changed()
+    assert_digest_changed()
     world.say(ada, "talk.erase", {"operation": proposal, "attachments": [0]}, (proposal,))
-    changed()
+    assert_digest_changed()
     world.say(ada, "proposal.withdraw", {"proposal": proposal}, (proposal,))
-    changed()
-    held = world.council.digest()
+    assert_digest_changed()
+    before = world.council.digest()
     world.say(ada, "merge", {})
-    assert world.council.digest() == held
+    assert world.council.digest() == before
 
 
-def test_contents_may_be_absent_and_nothing_depends_on_it() -> None:
+def test_missing_attachments_do_not_change_the_state() -> None:
     world, (ada, _ben) = founded("Ben")
     world.proposal(ada)
-    bare = [Envelope(e.operation, tuple(_part(content) for content in e.contents)) for e in world.said]
+    bare = [Envelope(e.operation, tuple(_drop_if_salted(content) for content in e.contents)) for e in world.said]
     assert portrait(again(world, bare)) == portrait(world.council)
 
 
-def _part(content: Content | None) -> Content | None:
+def _drop_if_salted(content: Content | None) -> Content | None:
     return content if content is not None and not content.salt else None
 
 
-def test_a_refusal_is_for_people() -> None:
+def test_refusal_message_is_a_sentence() -> None:
     outcome = World().council.draft((NOTHING,))
     assert isinstance(outcome, Refusal)
     assert str(outcome).endswith(".")

@@ -56,7 +56,7 @@ def test_unlisted_members_are_in_the_class_without_a_list() -> None:
     assert divide_roll(EACH, {CYD: None}) == {"users": {CYD}, "workers": frozenset()}
 
 
-def test_a_class_weighs_its_share_of_as_many_votes_as_there_are_people() -> None:
+def test_class_weight_is_its_share_of_the_number_of_voters() -> None:
     weights = compute_class_weights(SHARES, divide_roll(SHARES, dict.fromkeys((ADA, BEN, CYD, DOV))))
     assert weights == {CYD: Fraction(2, 3), DOV: Fraction(2, 3), ADA: Fraction(4, 3), BEN: Fraction(4, 3)}
     assert sum(weights.values()) == 4

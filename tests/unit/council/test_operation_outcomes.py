@@ -12,7 +12,7 @@ from tests.small_councils import Person, World, attachment, refused, seed
 from .discussion.test_erasures import erased
 
 
-def removed() -> tuple[World, Person, Person, tuple[bytes, ...]]:
+def found_and_remove_cyd() -> tuple[World, Person, Person, tuple[bytes, ...]]:
     """Remove Cyd from a council. Return the council, Ben, Cyd, and the latest operations before her removal."""
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
     proposal = world.proposal(cyd)
@@ -26,11 +26,11 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
 
     Another member's reference to them restores them.
     """
-    world, ben, cyd, (proposal, motion) = removed()
+    world, ben, cyd, (proposal, motion) = found_and_remove_cyd()
     old = (motion,)
     size, digest = len(world.council), world.council.digest()
 
-    def aside(
+    def insert_into_limbo(
         kind: str, body: dict[str, Any], *needs: bytes, texts: tuple[str, ...] = (), parts: tuple[bytes, ...] = ()
     ) -> bytes:
         contents = (*(attachment(text) for text in texts), *(Content(b"", part) for part in parts))
@@ -40,30 +40,43 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
         assert not outcome.kept
         return envelope.operation.id
 
-    opened = aside("proposal.open", {"title": 0, "text": 1}, texts=("t", "u"))
+    opened = insert_into_limbo("proposal.open", {"title": 0, "text": 1}, texts=("t", "u"))
     amendment = {"proposal": opened, "replaces": opened, "text": 0}
-    amended = aside("proposal.amend", amendment, opened, texts=("v",))
-    remark = aside("comment.write", {"on": proposal, "text": 0}, proposal, texts=("w",))
-    answer = aside("comment.write", {"on": proposal, "text": 0}, proposal, texts=("x",))
-    erasing = aside("talk.erase", {"operation": proposal, "attachments": [0]}, proposal)
-    again_erasing = aside("talk.erase", {"operation": proposal, "attachments": [1]}, proposal)
-    dropping = aside("proposal.withdraw", {"proposal": proposal}, proposal)
-    moved = aside("motion.move", {"effect": {"kind": "remove", "membership": world.council.id}})
-    assented = aside("motion.assent", {"motion": moved}, moved)
-    above = aside("trace.bring", {"ballot": seed("a ballot above"), "trace": 0}, parts=(b"a trace",))
+    amended = insert_into_limbo("proposal.amend", amendment, opened, texts=("v",))
+    remark = insert_into_limbo("comment.write", {"on": proposal, "text": 0}, proposal, texts=("w",))
+    answer = insert_into_limbo("comment.write", {"on": proposal, "text": 0}, proposal, texts=("x",))
+    erasing = insert_into_limbo("talk.erase", {"operation": proposal, "attachments": [0]}, proposal)
+    again_erasing = insert_into_limbo("talk.erase", {"operation": proposal, "attachments": [1]}, proposal)
+    dropping = insert_into_limbo("proposal.withdraw", {"proposal": proposal}, proposal)
+    moved = insert_into_limbo("motion.move", {"effect": {"kind": "remove", "membership": world.council.id}})
+    assented = insert_into_limbo("motion.assent", {"motion": moved}, moved)
+    above = insert_into_limbo("trace.bring", {"ballot": seed("a ballot above"), "trace": 0}, parts=(b"a trace",))
     adopting = {"kind": "adopt", "proposal": proposal, "version": proposal}
     question = {"epoch": world.council.branch.links[-2].digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     about = {"deadline": world.clock + 86_400_000, "effect": adopting, "proposal": proposal, "pins": [proposal]}
-    vote = aside("ballot.open", question | about, proposal, texts=("y",))
-    odd = aside("garden.plan", {})
-    bad = aside("motion.assent", {"motion": proposal}, proposal)
-    empty = aside("merge", {})
+    vote = insert_into_limbo("ballot.open", question | about, proposal, texts=("y",))
+    unknown_kind = insert_into_limbo("garden.plan", {})
+    bad = insert_into_limbo("motion.assent", {"motion": proposal}, proposal)
+    empty = insert_into_limbo("merge", {})
     assert (len(world.council), world.council.digest()) == (size, digest)
-    everything = (amended, remark, answer, erasing, again_erasing, dropping, assented, above, vote, odd, bad, empty)
+    everything = (
+        amended,
+        remark,
+        answer,
+        erasing,
+        again_erasing,
+        dropping,
+        assented,
+        above,
+        vote,
+        unknown_kind,
+        bad,
+        empty,
+    )
     outcome = world.insert(world.draft(ben.device_seed(), "merge", {}, everything))
-    told = erased(outcome)
-    assert [event.operation for event in told] == [proposal, proposal]
-    assert told[-1].indices == {0, 1}
+    erase_events = erased(outcome)
+    assert [event.operation for event in erase_events] == [proposal, proposal]
+    assert erase_events[-1].indices == {0, 1}
     talk = world.council.talk
     assert {version.id for version in talk.proposals[opened].ordered()} == {opened, amended}
     assert {remark, answer} <= talk.remarks.keys()
@@ -79,8 +92,8 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
     ada = world.founder
     early = world.council.branch.links[-1].operation
     effect = {"kind": "remove", "membership": membership(world, ben)}
-    going = world.say(ada, "motion.move", {"effect": effect}, deps=(early,))
-    record = world.council.compose([going])
+    removal = world.say(ada, "motion.move", {"effect": effect}, deps=(early,))
+    record = world.council.compose([removal])
     assert isinstance(record, ComposedEpoch)
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
     assert len(world.council) == size + 2
@@ -95,7 +108,7 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
     backwards = again(world, [])
     deliver(backwards, reversed(world.said))
     assert portrait(backwards) == portrait(world.council)
-    # And they are restored once more with the next operation that refers to them.
+    # The next operation that refers to them restores them once more.
     world.say(ada, "merge", {}, everything)
     assert set(talk.thread[proposal]) == {remark, answer}
     assert moved in world.council.motions
@@ -103,12 +116,12 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
 
 
 def test_operations_restored_by_a_refused_epoch_are_not_reported() -> None:
-    world, ben, cyd, (proposal, motion) = removed()
+    world, ben, cyd, (proposal, motion) = found_and_remove_cyd()
     body = {"operation": proposal, "attachments": [0]}
     erasing = world.draft(cyd.device_seed(), "talk.erase", body, deps=tuple({proposal, motion}))
     assert isinstance(world.insert(erasing), InsertedOperation)
-    false = forge(world, [], basis=(*world.council.heads(), erasing.operation.id))
-    assert refused(signed(world, false)) == "epoch-reasons"
+    forged = forge(world, [], basis=(*world.council.heads(), erasing.operation.id))
+    assert refused(signed(world, forged)) == "epoch-reasons"
     outcome = world.insert(world.draft(ben.device_seed(), "merge", {}))
     assert isinstance(outcome, InsertedOperation)
     assert [type(event) for event in outcome.events] == [OperationAdded]
@@ -116,7 +129,7 @@ def test_operations_restored_by_a_refused_epoch_are_not_reported() -> None:
 
 
 def test_limbo_is_bounded_and_dropped_operations_can_be_sent_again() -> None:
-    world, ben, cyd, (_, motion) = removed()
+    world, ben, cyd, (_, motion) = found_and_remove_cyd()
     council = world.council
     secret = seed("aside")
     invite = world.draft(
@@ -134,8 +147,8 @@ def test_limbo_is_bounded_and_dropped_operations_can_be_sent_again() -> None:
         "council.request",
         body,
     )
-    asked = draft.signed(secret)
-    assert isinstance(council.insert(asked), InsertedOperation)
+    request = draft.signed(secret)
+    assert isinstance(council.insert(request), InsertedOperation)
     bad = world.draft(cyd.device_seed(), "merge", {"odd": 1}, deps=(motion,))
     council.insert(bad)
     before = portrait(council)
@@ -153,21 +166,21 @@ def test_limbo_is_bounded_and_dropped_operations_can_be_sent_again() -> None:
             if isinstance(event, OperationsForgotten):
                 forgotten += event.operations
     assert len(forgotten) == MAX_LIMBO + 1
-    assert {asked.operation.id, invite.operation.id, bad.operation.id} <= set(forgotten)
+    assert {request.operation.id, invite.operation.id, bad.operation.id} <= set(forgotten)
     assert bad.operation.id not in council.without_effect
     assert len(council.dag.limbo) == 2
     assert portrait(council) == before
-    assert isinstance(council.insert(asked), WaitingOperation)
+    assert isinstance(council.insert(request), WaitingOperation)
     assert first is not None
-    for envelope in (invite, asked, bad, first):
+    for envelope in (invite, request, bad, first):
         assert isinstance(council.insert(envelope), InsertedOperation)
-    world.say(ben, "merge", {}, (asked.operation.id, bad.operation.id, first.operation.id))
-    assert asked.operation.id in council.pending().requests
+    world.say(ben, "merge", {}, (request.operation.id, bad.operation.id, first.operation.id))
+    assert request.operation.id in council.pending().requests
     assert council.without_effect[bad.operation.id].rule == "body"
 
 
-def test_a_record_on_unsupported_operations_does_not_follow() -> None:
-    world, ben, cyd, (_, motion) = removed()
+def test_epoch_record_based_on_operations_in_limbo_is_not_accepted() -> None:
+    world, ben, cyd, (_, motion) = found_and_remove_cyd()
     late = world.draft(cyd.device_seed(), "merge", {}, deps=(motion,))
     assert isinstance(world.insert(late), InsertedOperation)
     world.say(ben, "member.absent", {})

@@ -1,5 +1,6 @@
-"""Tests of replay summaries, in which a node stores the effect of comments: a council restored from them equals one
-read from the log.
+"""Tests of replay summaries, in which a node stores the effect of comments.
+
+A council that is restored from them must equal one that is read from the log.
 """
 
 from collections.abc import Iterator
@@ -22,7 +23,7 @@ ADA, BEN = Person("Ada"), Person("Ben")
 
 @pytest.fixture
 def world() -> World:
-    """A council of two members who write comments, decide something in between, and of whom one leaves."""
+    """A council of two members who write comments and accounting entries and adopt a proposal, before Ben leaves."""
     world = World(charter=small_charter(rules=["folkmoot/1"]))
     world.admit(BEN, ADA)
     proposal = world.proposal(ADA)
@@ -32,77 +33,79 @@ def world() -> World:
     motion = world.move(BEN, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.assent(ADA, motion)
     world.epoch()
-    said = world.say(ADA, "comment.write", {"on": proposal, "text": 1}, (proposal,), texts=("", "So."))
+    comment = world.say(ADA, "comment.write", {"on": proposal, "text": 1}, (proposal,), texts=("", "So."))
     hours = write(world, BEN, (BEN, 60), (ADA, -60))
     sign(world, ADA, hours)
     bill(world, BEN, 3000, ADA)
     leave(world, BEN)
     world.epoch()
-    world.say(ADA, "comment.write", {"on": said, "text": 0}, (said,), texts=("And now?",))
+    world.say(ADA, "comment.write", {"on": comment, "text": 0}, (comment,), texts=("And now?",))
     return world
 
 
-def read(world: World, known: Iterator[ReplaySummary] | None = None) -> tuple[Council, list[ReplaySummary]]:
-    """Build a council from its log, and return it with its replay summaries, which store the effect of operations such
-    as comments.
+def load_council(world: World, saved: Iterator[ReplaySummary] | None = None) -> tuple[Council, list[ReplaySummary]]:
+    """Build a council from its log, and return it with the replay summaries that were built on the way.
 
-    known: the summaries from which it is restored, if there are any.
+    saved: summaries from which to restore the council instead; no new ones are built then.
     """
     council = Council.found(world.said[0])
     assert isinstance(council, Council)
-    gists = []
+    summaries = []
     done = 1
     while done < len(world.said):
-        if known is None:
-            heard = insert_simple_operations(council, [envelope.operation for envelope in world.said[done:]])
-            gists.append(build_replay_summary(council, heard))
+        if saved is None:
+            count = insert_simple_operations(council, [envelope.operation for envelope in world.said[done:]])
+            summaries.append(build_replay_summary(council, count))
         else:
-            kept = next(known)
-            heard = len(kept)
-            restore_discussion(council, [envelope.operation.id for envelope in world.said[done : done + heard]], kept)
-        done += heard
+            summary = next(saved)
+            count = len(summary)
+            restore_discussion(
+                council, [envelope.operation.id for envelope in world.said[done : done + count]], summary
+            )
+        done += count
         for envelope in world.said[done : done + 1]:
             assert isinstance(council.insert(envelope), InsertedOperation)
             done += 1
-    return council, gists
+    return council, summaries
 
 
-def test_a_council_is_put_back_as_it_was(world: World) -> None:
-    heard, gists = read(world)
-    assert sum(map(len, gists)) > 6
-    saved = msgspec.msgpack.encode(gists)
-    again, _ = read(world, iter(msgspec.msgpack.decode(saved, type=list[ReplaySummary])))
-    assert again.digest() == heard.digest() == world.council.digest()
-    assert list(again.items) == list(heard.items)
-    assert again.heads() == heard.heads()
-    assert vars(again.dag).keys() == vars(heard.dag).keys()
-    for name in vars(heard.dag).keys() - {"_items"}:
-        assert getattr(again.dag, name) == getattr(heard.dag, name), name
-    assert again.talk.remarks == heard.talk.remarks
-    assert again.talk.thread == heard.talk.thread
-    assert again.book.entries() == heard.book.entries() == world.council.book.entries()
-    assert again.book.bills() == world.council.book.bills()
-    assert again.book.balances() == world.council.book.balances() != {}
-    # Both accept the next operation alike.
+def test_council_restored_from_summaries_equals_the_original(world: World) -> None:
+    replayed, summaries = load_council(world)
+    assert sum(map(len, summaries)) > 6
+    saved = msgspec.msgpack.encode(summaries)
+    restored, _ = load_council(world, iter(msgspec.msgpack.decode(saved, type=list[ReplaySummary])))
+    assert restored.digest() == replayed.digest() == world.council.digest()
+    assert list(restored.items) == list(replayed.items)
+    assert restored.heads() == replayed.heads()
+    assert vars(restored.dag).keys() == vars(replayed.dag).keys()
+    for name in vars(replayed.dag).keys() - {"_items"}:
+        assert getattr(restored.dag, name) == getattr(replayed.dag, name), name
+    assert restored.talk.remarks == replayed.talk.remarks
+    assert restored.talk.thread == replayed.talk.thread
+    assert restored.book.entries() == replayed.book.entries() == world.council.book.entries()
+    assert restored.book.bills() == world.council.book.bills()
+    assert restored.book.balances() == world.council.book.balances() != {}
+    # The restored council accepts the next operation like the original.
     world.say(ADA, "comment.write", {"on": world.said[-1].operation.id, "text": 0}, texts=("More.",))
-    assert isinstance(again.insert(world.said[-1]), InsertedOperation)
-    assert again.digest() == world.council.digest()
+    assert isinstance(restored.insert(world.said[-1]), InsertedOperation)
+    assert restored.digest() == world.council.digest()
 
 
 def test_a_changed_summary_format_needs_a_new_version(world: World) -> None:
-    _, gists = read(world)
-    # Old gists are on people's disks: if this fails, raise FORM and note both. Only where the world above has changed is the form the same.
-    assert (SUMMARY_VERSION, digest(msgspec.msgpack.encode(gists)).hex()[:16]) == (4, "d0bf9c63956e983a")
+    _, summaries = load_council(world)
+    # Old summaries are on users' disks. If this fails, raise SUMMARY_VERSION and update both values. If only the
+    # fixture changed, the format is the same: update just the digest.
+    assert (SUMMARY_VERSION, digest(msgspec.msgpack.encode(summaries)).hex()[:16]) == (4, "d0bf9c63956e983a")
 
 
 def test_a_copy_of_a_council_is_independent_of_the_original(world: World) -> None:
-    kept = deepcopy(world.council)
-    before = kept.digest()
+    copied = deepcopy(world.council)
+    before = copied.digest()
     proposal = world.proposal(ADA)
     world.move(ADA, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.epoch()
-    assert kept.digest() == before != world.council.digest()
-    for envelope in world.said[len(kept.dag.ids) :]:
-        assert isinstance(kept.insert(envelope), InsertedOperation)
-    assert kept.digest() == world.council.digest()
-    assert kept.book.entries() == world.council.book.entries()
+    assert copied.digest() == before != world.council.digest()
+    for envelope in world.said[len(copied.dag.ids) :]:
+        assert isinstance(copied.insert(envelope), InsertedOperation)
+    assert copied.digest() == world.council.digest()
+    assert copied.book.entries() == world.council.book.entries()

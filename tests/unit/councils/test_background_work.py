@@ -1,6 +1,4 @@
-"""Tests of the proofs of secret votes, which take seconds to compute. This is done in a thread, so the node still
-answers.
-"""
+"""Tests that the slow proofs of secret votes are computed in a thread, so that the node stays responsive."""
 
 import threading
 from collections import Counter
@@ -34,8 +32,9 @@ PROOFS = ("verify_sealed_vote", "verify_turn", "take_turn", "decode_votes")
 
 
 class Calls(Counter[str]):
-    """Counts a node's slow calculations about secret votes, by kind. `in_the_way` lists those that ran in the node's
-    own thread.
+    """A count of the slow computations for secret votes, by function name.
+
+    `in_the_way` lists those that ran in the thread of the event loop.
     """
 
     def __init__(self) -> None:
@@ -43,11 +42,11 @@ class Calls(Counter[str]):
         self.in_the_way: list[str] = []
 
     def watched(self, name: str) -> Any:
-        real, here = getattr(secret_votes, name), threading.current_thread()
+        real, loop_thread = getattr(secret_votes, name), threading.current_thread()
 
         def call(*args: Any) -> Any:
             self[name] += 1
-            if threading.current_thread() is here:
+            if threading.current_thread() is loop_thread:
                 self.in_the_way.append(name)
             return real(*args)
 
@@ -61,8 +60,11 @@ def calls() -> Iterator[Calls]:
         yield calls
 
 
-def decided(lane: SecretCouncil, *, liar: bool = False) -> Ballot:
-    """Return a finished secret ballot with three votes. liar: whether a fourth member submits a copy of one of them."""
+def hold_secret_ballot(lane: SecretCouncil, *, liar: bool = False) -> Ballot:
+    """Return a finished secret ballot with three votes.
+
+    liar: whether a fourth member submits a copy of one of them.
+    """
     ballot = lane.open(QUESTION)
     assert ballot.votes is not None
     for who in lane.people[:3]:
@@ -74,29 +76,29 @@ def decided(lane: SecretCouncil, *, liar: bool = False) -> Ballot:
     return ballot
 
 
-def service_in(folder: Path, now: list[int] | None = None, *keys: bytes) -> CouncilService:
+def start_service(folder: Path, now: list[int] | None = None, *keys: bytes) -> CouncilService:
     clock = now or [0]
     service = CouncilService(Store(folder / "db"), lambda: clock[0], *(keys or (bytes(32),)))
     service.load()
     return service
 
 
-def index(said: list[Envelope], kind: str) -> int:
-    return next(place for place, envelope in enumerate(said) if envelope.operation.kind == kind)
+def find_first_of_kind(envelopes: list[Envelope], kind: str) -> int:
+    return next(position for position, envelope in enumerate(envelopes) if envelope.operation.kind == kind)
 
 
 async def test_secret_votes_verified_outside_the_loop_give_the_same_state(tmp_path: Path, calls: Calls) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dov")
-    ballot = decided(lane, liar=True)
+    ballot = hold_secret_ballot(lane, liar=True)
     calls.clear()
     calls.in_the_way.clear()
-    service = service_in(tmp_path)
+    service = start_service(tmp_path)
     outcomes = await service.submit([wire(envelope) for envelope in lane.world.said])
     assert all(isinstance(outcome, Accepted) for outcome in outcomes)
     council = service.get_council(lane.council.id)
     assert council.digest() == lane.council.digest()
     assert lane.result(council.box.ballots[ballot.id]) == lane.result(ballot)
-    # Each listed vote and each turn of the quorum once, for all who ask.
+    # Each listed vote and each turn of the quorum is verified only once.
     assert calls == {"verify_sealed_vote": 3, "verify_turn": 2, "decode_votes": 1}
     assert calls.in_the_way == []
     service.close()
@@ -104,16 +106,16 @@ async def test_secret_votes_verified_outside_the_loop_give_the_same_state(tmp_pa
 
 async def test_other_tasks_run_while_hundreds_of_operations_are_inserted(tmp_path: Path) -> None:
     lane = SecretCouncil("Ben", "Cyd")
-    decided(lane)
-    founding, *said = [wire(envelope) for envelope in lane.world.said]
-    service = service_in(tmp_path)
+    hold_secret_ballot(lane)
+    founding, *rest = [wire(envelope) for envelope in lane.world.said]
+    service = start_service(tmp_path)
     await service.submit([founding])
     council, sizes = service.get_council(lane.council.id), set[int]()
     with mock.patch.object(module, "_MAX_STEP", 0.0):
         async with trio.open_nursery() as nursery:
 
             async def submit() -> None:
-                outcomes = await service.submit(said, bytes(32))  # from a peer
+                outcomes = await service.submit(rest, bytes(32))  # from a peer
                 assert all(isinstance(outcome, Accepted) for outcome in outcomes)
                 nursery.cancel_scope.cancel()
 
@@ -121,12 +123,12 @@ async def test_other_tasks_run_while_hundreds_of_operations_are_inserted(tmp_pat
             while True:
                 sizes.add(len(council))
                 await trio.lowlevel.checkpoint()
-    assert len(sizes) > len(said) / 2
+    assert len(sizes) > len(rest) / 2
     assert council.digest() == lane.council.digest()
     service.close()
 
 
-async def test_a_false_proof_is_refused_beside_the_loop_too(tmp_path: Path, calls: Calls) -> None:
+async def test_false_proof_is_refused_when_verified_outside_the_loop(tmp_path: Path, calls: Calls) -> None:
     """All tellers sign the result of a secret ballot although one of them did not decrypt the votes."""
     lane = SecretCouncil("Ben", "Cyd")
     ballot = lane.open(QUESTION)
@@ -144,33 +146,33 @@ async def test_a_false_proof_is_refused_beside_the_loop_too(tmp_path: Path, call
         return envelope.operation.id
 
     second = ballot.votes.quorums[turn.quorum][1]
-    said = {"value": turn.value, "quorum": turn.quorum, "rows": 0, "proof": 1, "after": turn.id}
-    false = say("teller.unseal", said, turn.id, *turn.parts)
+    unseal = {"value": turn.value, "quorum": turn.quorum, "rows": 0, "proof": 1, "after": turn.id}
+    false_turn = say("teller.unseal", unseal, turn.id, *turn.parts)
     record = ballot.record(ballot.current, turn.value)
     signatures = sorted((key, sign(seed, DECISION_DOMAIN, decision_message(record, 0))) for key, seed in seeds.items())
-    named = {"instance": 0, "round": 0, "record": 0, "signatures": 1, "turn": false}
-    certificate = say("teller.certify", named, false, record, pack_signatures(0, signatures))
+    certify = {"instance": 0, "round": 0, "record": 0, "signatures": 1, "turn": false_turn}
+    certificate = say("teller.certify", certify, false_turn, record, pack_signatures(0, signatures))
     calls.clear()
     calls.in_the_way.clear()
-    service = service_in(tmp_path)
+    service = start_service(tmp_path)
     await service.submit([wire(envelope) for envelope in lane.world.said])
     council = service.get_council(lane.council.id)
     assert council.without_effect == lane.council.without_effect
     assert council.without_effect[certificate].rule == "certify-record"
-    assert council.box.checked[false] is False
+    assert council.box.checked[false_turn] is False
     assert (calls["verify_turn"], calls.in_the_way) == (2, [])
     service.close()
 
 
 async def test_waiting_operations_are_verified_outside_the_loop(tmp_path: Path, calls: Calls) -> None:
     lane = SecretCouncil("Ben", "Cyd")
-    decided(lane)
+    hold_secret_ballot(lane)
     calls.in_the_way.clear()
-    service = service_in(tmp_path)
-    said = lane.world.said
-    missing = index(said, "teller.count")
-    await service.submit([wire(envelope) for envelope in said[:missing]])
-    rest = [wire(envelope) for envelope in said[missing:]]
+    service = start_service(tmp_path)
+    envelopes = lane.world.said
+    missing = find_first_of_kind(envelopes, "teller.count")
+    await service.submit([wire(envelope) for envelope in envelopes[:missing]])
+    rest = [wire(envelope) for envelope in envelopes[missing:]]
     assert all(isinstance(outcome, WaitingForDependencies) for outcome in await service.submit(rest[1:]))
     await service.submit(rest[:1])
     assert service.get_council(lane.council.id).digest() == lane.council.digest()
@@ -180,14 +182,14 @@ async def test_waiting_operations_are_verified_outside_the_loop(tmp_path: Path, 
 
 async def test_the_same_operations_from_two_peers_are_verified_once(tmp_path: Path, calls: Calls) -> None:
     lane = SecretCouncil("Ben", "Cyd")
-    decided(lane)
+    hold_secret_ballot(lane)
     calls.clear()
-    service = service_in(tmp_path)
-    said = [wire(envelope) for envelope in lane.world.said]
-    await service.submit(said[:1])
+    service = start_service(tmp_path)
+    envelopes = [wire(envelope) for envelope in lane.world.said]
+    await service.submit(envelopes[:1])
     async with trio.open_nursery() as nursery:
         for _ in range(2):
-            nursery.start_soon(service.submit, said[1:])
+            nursery.start_soon(service.submit, envelopes[1:])
     assert service.get_council(lane.council.id).digest() == lane.council.digest()
     assert calls == {"verify_sealed_vote": 3, "verify_turn": 2, "decode_votes": 1}
     service.close()
@@ -208,8 +210,8 @@ async def test_a_teller_that_is_stopped_while_it_shuffles_opens_the_votes_after_
         keys.keep(key, secret)
     now = [lane.world.clock]
 
-    def begun() -> tuple[CouncilService, Teller]:
-        service = service_in(tmp_path, now, hall.node, hall.key)
+    def start_teller() -> tuple[CouncilService, Teller]:
+        service = start_service(tmp_path, now, hall.node, hall.key)
         return service, Teller(service, service._store, hall.seed, ballot_keys=BallotKeyFile(tmp_path))
 
     async def count(teller: Teller, ballot: Ballot) -> None:
@@ -217,28 +219,28 @@ async def test_a_teller_that_is_stopped_while_it_shuffles_opens_the_votes_after_
             now[0] += 1_000
             await teller.sign_due_operations(lane.council.id)
 
-    service, teller = begun()
+    service, teller = start_teller()
     await service.submit([wire(envelope) for envelope in lane.world.said])
     now[0] = ballot.body.deadline
-    shuffled = secret_votes.take_turn
-    with trio.CancelScope() as life:
+    take_turn = secret_votes.take_turn
+    with trio.CancelScope() as scope:
 
-        def stopped(*args: Any) -> Any:
-            trio.from_thread.run_sync(life.cancel)
-            return shuffled(*args)
+        def cancel_and_take_turn(*args: Any) -> Any:
+            trio.from_thread.run_sync(scope.cancel)
+            return take_turn(*args)
 
-        with mock.patch.object(secret_votes, "take_turn", stopped):
+        with mock.patch.object(secret_votes, "take_turn", cancel_and_take_turn):
             await count(teller, service.get_council(lane.council.id).box.ballots[ballot.id])
-    assert life.cancelled_caught
+    assert scope.cancelled_caught
     service.close()
 
-    service, teller = begun()
-    calls.in_the_way.clear()  # no one asks a node that starts
-    again = service.get_council(lane.council.id).box.ballots[ballot.id]
-    assert again.votes is not None
-    assert again.votes.turns == {}
-    await count(teller, again)
-    assert len(again.votes.turns) == 1
-    assert lane.result(again)["result"]["elected"] == [0]
+    service, teller = start_teller()
+    calls.in_the_way.clear()  # blocking is harmless during startup
+    reloaded = service.get_council(lane.council.id).box.ballots[ballot.id]
+    assert reloaded.votes is not None
+    assert reloaded.votes.turns == {}
+    await count(teller, reloaded)
+    assert len(reloaded.votes.turns) == 1
+    assert lane.result(reloaded)["result"]["elected"] == [0]
     assert calls.in_the_way == []
     service.close()

@@ -1,7 +1,6 @@
-"""Tests of a council with two histories (branches), since its tellers have signed two different ones. A person chooses
-one by hand.
+"""Tests of choosing between two histories (branches) of a council whose tellers signed both.
 
-The node follows it from its next start on, and deletes nothing.
+The node follows the chosen branch from its next start on, and deletes nothing.
 """
 
 from pathlib import Path
@@ -23,13 +22,13 @@ ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 pytestmark = pytest.mark.trio
 
 
-def service_at(path: Path) -> CouncilService:
+def start_service(path: Path) -> CouncilService:
     service = CouncilService(Store(path), lambda: 1_790_000_000_000, derive_public_key(seed("node", "here")))
     service.load()
     return service
 
 
-def envelopes(world: World) -> list[bytes]:
+def encode_log(world: World) -> list[bytes]:
     return [envelope.encode() for envelope in world.said]
 
 
@@ -48,13 +47,16 @@ async def test_a_chosen_branch_is_followed_from_the_next_start_on(tmp_path: Path
     yours = theirs.proposal(BEN, title="On their side")
 
     # Operations from before the split belong to both branches.
-    absences = [next(one for one in world.said if one.operation.kind == "member.absent") for world in (theirs, ours)]
+    absences = [
+        next(envelope for envelope in world.said if envelope.operation.kind == "member.absent")
+        for world in (theirs, ours)
+    ]
     for world, absence in zip((ours, theirs), absences, strict=True):
         world.council.insert(absence)
 
-    service = service_at(path)
-    await service.submit(envelopes(ours))
-    outcomes = await service.submit(envelopes(theirs))
+    service = start_service(path)
+    await service.submit(encode_log(ours))
+    outcomes = await service.submit(encode_log(theirs))
     assert any(isinstance(outcome, OnOtherBranch) for outcome in outcomes)
     assert isinstance(outcomes[-1], WaitingForDependencies)
     council = ours.council.id
@@ -66,22 +68,22 @@ async def test_a_chosen_branch_is_followed_from_the_next_start_on(tmp_path: Path
     # Until the next start nothing changes.
     assert service.get_council(council).head == head
 
-    service = service_at(path)
+    service = start_service(path)
     assert service.get_council(council).head.digest == wanted
     assert mine not in service.get_council(council)
-    await service.submit(envelopes(theirs))
+    await service.submit(encode_log(theirs))
     assert yours in service.get_council(council)
     assert service.get_council(council).digest() == theirs.council.digest()
     # The operations of the abandoned branch are kept outside the log, texts included.
-    beside = dict(service.list_rivals(council))
-    assert beside[mine] == envelopes(ours)[-1]
-    assert wanted not in beside
+    rivals = dict(service.list_rivals(council))
+    assert rivals[mine] == encode_log(ours)[-1]
+    assert wanted not in rivals
 
-    # It stays so, and there is a way back.
-    service = service_at(path)
+    # The choice survives a restart, and can be reversed.
+    service = start_service(path)
     assert service.get_council(council).digest() == theirs.council.digest()
     assert service.choose_branch(council, ours.council.head.digest) == 2
-    service = service_at(path)
+    service = start_service(path)
     assert service.get_council(council).head.digest == ours.council.head.digest
     assert service.get_council(council).digest() == ours.council.digest()
     content = service.find_attachment(council, mine, 0)
@@ -90,27 +92,23 @@ async def test_a_chosen_branch_is_followed_from_the_next_start_on(tmp_path: Path
     assert yours in dict(service.list_rivals(council))
 
 
-async def test_news_go_to_those_on_the_roll_of_the_branch_that_is_followed_now(tmp_path: Path) -> None:
-    """The council has two histories (branches) of the same length, so the number of operations does not show which one
-    is followed.
-    """
+async def test_gossip_goes_to_the_nodes_of_the_current_branch(tmp_path: Path) -> None:
+    """The two branches have the same length, so the number of operations does not show which one is followed."""
     ours, theirs = World(), World()
     ours.admit(BEN, ADA)
     theirs.admit(CLEO, ADA)
     council = ours.council.id
-    service = service_at(tmp_path / "folkmoot.db")
+    service = start_service(tmp_path / "folkmoot.db")
     gossip = Gossip(None, service, None, None)
-    await service.submit(envelopes(ours))
+    await service.submit(encode_log(ours))
     assert gossip._list_enrolled_nodes(council) == {ADA.node, BEN.node, ours.teller.node}
-    await service.submit(envelopes(theirs))
+    await service.submit(encode_log(theirs))
     service.switch_branch(council, theirs.council.head.digest)
     assert gossip._list_enrolled_nodes(council) == {ADA.node, CLEO.node, ours.teller.node}
 
 
 async def test_large_texts_are_stored_beside_the_log_and_loaded_again(tmp_path: Path) -> None:
-    """The texts are attachments of operations. Two of them would fit into an operation alone but not together, and the
-    third is too large for any.
-    """
+    """Two of the attached texts fit into an envelope singly but not together; the third does not fit at all."""
     ours, theirs = World(), World()
     for world, who in ((ours, ADA), (theirs, BEN)):
         world.admit(BEN, ADA)
@@ -120,22 +118,22 @@ async def test_large_texts_are_stored_beside_the_log_and_loaded_again(tmp_path: 
     texts = ("x" * 40_000, "y" * 40_000, "z" * 90_000)
     mine = ours.say(ADA, "comment.write", {"on": council, "text": 0}, (council,), texts=texts)
     path = tmp_path / "folkmoot.db"
-    service = service_at(path)
+    service = start_service(path)
     await service.submit([wire(envelope) for envelope in (*ours.said, *theirs.said)])
     for index, content in enumerate(ours.said[-1].contents):
         await service.add_attachment(council, mine, index, content)
     service.switch_branch(council, theirs.council.head.digest)
     assert mine in dict(service.list_rivals(council))
-    service = service_at(path)
+    service = start_service(path)
     service.switch_branch(council, ours.council.head.digest)
-    for at in (service, service_at(path)):
-        assert [at.find_attachment(council, mine, index) for index in range(3)] == list(ours.said[-1].contents)
+    for instance in (service, start_service(path)):
+        assert [instance.find_attachment(council, mine, index) for index in range(3)] == list(ours.said[-1].contents)
 
 
-async def test_a_home_with_texts_stored_in_one_file_beside_the_log_opens(tmp_path: Path) -> None:
-    """An earlier version used one file even for texts too large for one operation; now there are two.
+async def test_oversized_rival_operation_from_an_older_version_is_loaded(tmp_path: Path) -> None:
+    """Older versions stored an operation of another branch with all its texts in one record, however large.
 
-    Repairs of the data folder for other reasons keep these texts too.
+    Repairing the database for other reasons keeps these texts too.
     """
     ours, theirs = World(), World()
     for world, who in ((ours, ADA), (theirs, BEN)):
@@ -147,7 +145,7 @@ async def test_a_home_with_texts_stored_in_one_file_beside_the_log_opens(tmp_pat
     mine = ours.say(ADA, "comment.write", {"on": council, "text": 0}, (council,), texts=texts)
     config = Config(tmp_path)
     config.prepare()
-    service = service_at(config.database_path)
+    service = start_service(config.database_path)
     await service.submit([wire(envelope) for envelope in (*ours.said, *theirs.said)])
     service.switch_branch(council, theirs.council.head.digest)
     store = Store(config.database_path)
@@ -157,7 +155,7 @@ async def test_a_home_with_texts_stored_in_one_file_beside_the_log_opens(tmp_pat
     store.save(StoreBatch(operations=[(store.reserve_rows(1)[0], 99, bytes(32), b"rubbish")]))
     store.close()
     assert repair_database(config).damage == ["an operation belongs to an unknown council"]
-    service = service_at(config.database_path)
+    service = start_service(config.database_path)
     assert mine in dict(service.list_rivals(council))
     assert all(decode_envelope(raw) for _, raw in service.list_rivals(council)), "they may travel"
     service.switch_branch(council, ours.council.head.digest)
@@ -176,17 +174,17 @@ async def test_damaged_operations_outside_the_log_are_reported_and_repaired(tmp_
     mine = ours.say(ADA, "comment.write", {"on": council, "text": 0}, (council,), texts=("Here I am.",))
     config = Config(tmp_path)
     config.prepare()
-    service = service_at(config.database_path)
-    await service.submit(envelopes(ours) + envelopes(theirs))
+    service = start_service(config.database_path)
+    await service.submit(encode_log(ours) + encode_log(theirs))
     service.switch_branch(council, theirs.council.head.digest)
     store = Store(config.database_path)
-    said = ours.said[-1].encode()
-    store.replace_rival(store.load_council_numbers()[council], mine, said[:-1] + bytes((said[-1] ^ 1,)))
+    encoded = ours.said[-1].encode()
+    store.replace_rival(store.load_council_numbers()[council], mine, encoded[:-1] + bytes((encoded[-1] ^ 1,)))
     store.close()
     with pytest.raises(Refused, match="moot repair"):
-        service_at(config.database_path)
+        start_service(config.database_path)
     assert len(repair_database(config).damage) == 1
-    service = service_at(config.database_path)
+    service = start_service(config.database_path)
     assert service.get_council(council).head.digest == theirs.council.head.digest
     assert service.list_rivals(council)
     assert mine not in dict(service.list_rivals(council))

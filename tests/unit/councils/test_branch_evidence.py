@@ -1,6 +1,4 @@
-"""Tests of proofs that a council's tellers have signed another history (branch): each is stored once, and their number
-is limited.
-"""
+"""Tests of evidence that tellers signed another history (branch): each piece is stored once, up to a limit."""
 
 from pathlib import Path
 from typing import Any
@@ -21,22 +19,22 @@ from tests.small_councils import Person, World, seed
 ADA = Person("Ada")
 
 
-def records(world: World, count: int) -> list[ComposedEpoch]:
-    """Return this many different next states of the council, all with the same number, each of which is valid."""
+def compose_rival_records(world: World, count: int) -> list[ComposedEpoch]:
+    """Return `count` different valid records for the council's next epoch."""
     old = tuple(world.council.heads())
-    out = []
+    composed = []
     for _ in range(count):
         absence = world.say(ADA, "member.absent", {}, deps=old)
         record = world.council.compose((absence,))
         assert isinstance(record, ComposedEpoch)
-        out.append(record)
-    return out
+        composed.append(record)
+    return composed
 
 
-def carried(world: World, record: ComposedEpoch, round: int = 0) -> Envelope:
-    """Return the operation with which the teller publishes this state of the council.
+def publish_epoch(world: World, record: ComposedEpoch, round: int = 0) -> Envelope:
+    """Return the operation with which the teller publishes an epoch record.
 
-    record: the state. round: the round of agreement in which it signs; another one makes it a different operation.
+    round: the round of agreement in which it signs; each round gives a different operation.
     """
     teller = world.teller
     parts = (
@@ -49,7 +47,7 @@ def carried(world: World, record: ComposedEpoch, round: int = 0) -> Envelope:
     return draft.signed(teller.seed)
 
 
-def service_at(path: Path) -> CouncilService:
+def start_service(path: Path) -> CouncilService:
     service = CouncilService(Store(path), lambda: 0, bytes(32))
     service.load()
     return service
@@ -58,9 +56,9 @@ def service_at(path: Path) -> CouncilService:
 @pytest.mark.trio
 async def test_a_lying_tellers_epochs_do_not_fill_the_disk(tmp_path: Path) -> None:
     world = World(founder=ADA)
-    first, *others = [carried(world, record) for record in records(world, MAX_PER_EPOCH + 5)]
+    first, *others = [publish_epoch(world, record) for record in compose_rival_records(world, MAX_PER_EPOCH + 5)]
     world.insert(first)
-    service = service_at(tmp_path / "store.db")
+    service = start_service(tmp_path / "store.db")
     await service.submit([envelope.encode() for envelope in world.said])
     stranger = b"s" * 32
     for other in others:
@@ -68,8 +66,8 @@ async def test_a_lying_tellers_epochs_do_not_fill_the_disk(tmp_path: Path) -> No
         assert isinstance(outcome, OnOtherBranch)
     kept = service.list_rivals(world.council.id)
     assert len(kept) == MAX_PER_EPOCH
-    # After a restart there is no room for more of them either, but what someone here brings has a use.
-    service = service_at(tmp_path / "store.db")
+    # The limit still applies to peers after a restart, but not to operations that are submitted locally.
+    service = start_service(tmp_path / "store.db")
     await service.submit([others[-1].encode()], stranger)
     assert service.list_rivals(world.council.id) == kept
     await service.submit([others[-1].encode()])
@@ -79,11 +77,11 @@ async def test_a_lying_tellers_epochs_do_not_fill_the_disk(tmp_path: Path) -> No
 @pytest.mark.trio
 async def test_one_rival_in_many_operations_is_kept_once(tmp_path: Path) -> None:
     world = World(founder=ADA)
-    mine, theirs = records(world, 2)
-    carriers = [carried(world, theirs, round) for round in range(5)]
+    mine, theirs = compose_rival_records(world, 2)
+    carriers = [publish_epoch(world, theirs, round) for round in range(5)]
     assert len({carrier.operation.id for carrier in carriers}) == 5
-    world.insert(carried(world, mine))
-    service = service_at(tmp_path / "store.db")
+    world.insert(publish_epoch(world, mine))
+    service = start_service(tmp_path / "store.db")
     await service.submit([envelope.encode() for envelope in world.said])
     for carrier in carriers:
         (outcome,) = await service.submit([carrier.encode()], b"s" * 32)
@@ -91,10 +89,11 @@ async def test_one_rival_in_many_operations_is_kept_once(tmp_path: Path) -> None
     assert len(service.list_rivals(world.council.id)) == 1
 
 
-def claim(number: int, name: int, effect: dict[str, Any]) -> Envelope:
-    """Return an operation that claims to publish a signed state of a council. Its signatures are not checked here.
+def claim_epoch(number: int, name: int, effect: dict[str, Any]) -> Envelope:
+    """Return an operation that claims to publish an epoch, without valid teller signatures.
 
-    name: makes the operation unique. effect: the change in it.
+    name: a number that makes the operation unique.
+    effect: the change that the epoch makes.
     """
     fields = {"version": 1, "number": number, "previous": bytes(32), "basis": [bytes([name]) * 32], "effects": [effect]}
     parts = (Content(b"", encode(fields)), Content(b"", b"nothing"))
@@ -105,16 +104,16 @@ def claim(number: int, name: int, effect: dict[str, Any]) -> Envelope:
 
 def test_tellers_signatures_do_not_displace_members_signatures() -> None:
     evidence = BranchEvidence([])
-    lies = [claim(number, name, {"kind": "leave"}) for number in range(1, 20) for name in range(MAX_PER_EPOCH)]
+    lies = [claim_epoch(number, name, {"kind": "leave"}) for number in range(1, 20) for name in range(MAX_PER_EPOCH)]
     assert [evidence.add(lie) for lie in lies] == [True] * MAX_RIVALS + [False] * (len(lies) - MAX_RIVALS)
-    assert evidence.add(claim(1, 9, {"kind": "tellers", "by": "members"}))
-    assert not evidence.add(claim(1, 9, {"kind": "tellers", "by": "members"})), "it is here"
+    assert evidence.add(claim_epoch(1, 9, {"kind": "tellers", "by": "members"}))
+    assert not evidence.add(claim_epoch(1, 9, {"kind": "tellers", "by": "members"})), "it is here"
 
 
-def test_other_operations_outside_the_log_are_no_evidence() -> None:
+def test_operations_other_than_epochs_are_not_evidence() -> None:
     author = seed("author")
-    word = Draft(bytes(32), derive_public_key(author), 1, (bytes(32),), 0, "merge", {}).signed(author)
-    evidence = BranchEvidence([word.encode(), claim(1, 1, {}).encode()])
-    assert not evidence.add(word)
-    assert not evidence.add(claim(1, 1, {}))
-    assert evidence.add(claim(1, 2, {}))
+    merge = Draft(bytes(32), derive_public_key(author), 1, (bytes(32),), 0, "merge", {}).signed(author)
+    evidence = BranchEvidence([merge.encode(), claim_epoch(1, 1, {}).encode()])
+    assert not evidence.add(merge)
+    assert not evidence.add(claim_epoch(1, 1, {}))
+    assert evidence.add(claim_epoch(1, 2, {}))

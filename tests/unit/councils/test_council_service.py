@@ -28,7 +28,7 @@ pytestmark = pytest.mark.trio
 ADA, BEN = Person("Ada"), Person("Ben")
 
 
-def service_at(path: Path, node: bytes = NODE, teller: bytes | None = None) -> CouncilService:
+def start_service(path: Path, node: bytes = NODE, teller: bytes | None = None) -> CouncilService:
     service = CouncilService(Store(path), lambda: 1_790_000_000_000, node, teller)
     service.load()
     return service
@@ -41,10 +41,10 @@ def path(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def service(path: Path) -> CouncilService:
-    return service_at(path)
+    return start_service(path)
 
 
-def talk(world: World | None = None) -> World:
+def build_discussion(world: World | None = None) -> World:
     """Return a council of two members with a comment and a decision, or add these to `world`."""
     world = world or World()
     world.admit(BEN, ADA)
@@ -56,11 +56,11 @@ def talk(world: World | None = None) -> World:
     return world
 
 
-def envelopes(world: World) -> list[bytes]:
+def encode_log(world: World) -> list[bytes]:
     return [wire(envelope) for envelope in world.said]
 
 
-def rule(outcome: object) -> str:
+def get_refusal_rule(outcome: object) -> str:
     assert isinstance(outcome, Rejected), outcome
     return outcome.refusal.rule
 
@@ -88,34 +88,34 @@ class Watch:
 
 
 async def test_accepted_operations_survive_a_power_failure(path: Path, service: CouncilService) -> None:
-    world = talk()
-    outcomes = await service.submit(envelopes(world))
+    world = build_discussion()
+    outcomes = await service.submit(encode_log(world))
     assert {type(outcome) for outcome in outcomes} == {Accepted}
-    # Nothing is closed: a second node on a copy of the files as they are now.
+    # Start a second node on a copy of the files, without closing the database first.
     copy = path.with_name("copy.db")
     for end in ("", "-wal"):
         copy.with_name(copy.name + end).write_bytes(path.with_name(path.name + end).read_bytes())
-    again = service_at(copy)
+    again = start_service(copy)
     assert again.councils[world.council.id].digest() == world.council.digest()
     assert again.councils[world.council.id].items.ids(0, len(world.said)) == world.council.items.ids(0, len(world.said))
 
 
 async def test_any_order_with_duplicates_gives_the_same_state(tmp_path: Path) -> None:
-    world = talk()
+    world = build_discussion()
     for n in range(5):
-        service = service_at(tmp_path / f"{n}.db")
-        await service.submit(envelopes(world)[:1])
-        shuffled = envelopes(world)[1:] * 2
+        service = start_service(tmp_path / f"{n}.db")
+        await service.submit(encode_log(world)[:1])
+        shuffled = encode_log(world)[1:] * 2
         random.Random(n).shuffle(shuffled)
         await service.submit(shuffled, ADA.node)
         assert service.councils[world.council.id].digest() == world.council.digest()
 
 
 async def test_restarting_changes_nothing(path: Path, service: CouncilService) -> None:
-    world = talk()
-    await service.submit(envelopes(world))
-    again = service_at(path)
-    outcomes = await again.submit(envelopes(world))
+    world = build_discussion()
+    await service.submit(encode_log(world))
+    again = start_service(path)
+    outcomes = await again.submit(encode_log(world))
     assert {type(outcome) for outcome in outcomes} == {AlreadyStored}
     assert [envelope.encode() for envelope in again.list_envelopes(world.council.id)] == [
         envelope.encode() for envelope in service.list_envelopes(world.council.id)
@@ -123,8 +123,8 @@ async def test_restarting_changes_nothing(path: Path, service: CouncilService) -
 
 
 async def test_envelopes_are_loaded_unchanged(service: CouncilService) -> None:
-    world = talk()
-    await service.submit(envelopes(world))
+    world = build_discussion()
+    await service.submit(encode_log(world))
     by_id = {envelope.operation.id: wire(envelope) for envelope in world.said}
     for id, data in by_id.items():
         envelope = service.find_envelope(world.council.id, id)
@@ -159,18 +159,18 @@ async def test_attachments_are_forwarded_unchanged_whatever_their_sizes(
     body = {"on": world.council.id, "text": 0}
     envelope = world.draft(ADA.device_seed(), "comment.write", body, (world.council.id,), contents=contents)
     world.insert(envelope)
-    await service.submit(envelopes(world))
+    await service.submit(encode_log(world))
     for index, content in enumerate(contents):
         assert await service.add_attachment(world.council.id, envelope.operation.id, index, content) is None
     assert service.load_envelopes(world.council.id, [envelope.operation.id]) == [wire(envelope)]
-    here = service.find_envelope(world.council.id, envelope.operation.id)
-    assert here is not None
-    assert here.encode() == wire(envelope)
+    loaded = service.find_envelope(world.council.id, envelope.operation.id)
+    assert loaded is not None
+    assert loaded.encode() == wire(envelope)
 
 
 async def test_a_draft_names_the_heads(service: CouncilService) -> None:
-    world = talk()
-    await service.submit(envelopes(world))
+    world = build_discussion()
+    await service.submit(encode_log(world))
     draft = service.get_heads(world.council.id)
     assert draft.deps == tuple(sorted(world.council.heads()))
     assert draft.epoch == world.council.head.number
@@ -181,25 +181,25 @@ async def test_a_draft_names_the_heads(service: CouncilService) -> None:
 
 
 async def test_garbage_is_rejected_and_harms_nothing(service: CouncilService) -> None:
-    world = talk()
-    (garbage, truncated, *rest) = await service.submit([b"garbage", envelopes(world)[0][:-1], *envelopes(world)])
-    assert rule(garbage) == "cbor"
-    assert rule(truncated) == "cbor"
+    world = build_discussion()
+    (garbage, truncated, *rest) = await service.submit([b"garbage", encode_log(world)[0][:-1], *encode_log(world)])
+    assert get_refusal_rule(garbage) == "cbor"
+    assert get_refusal_rule(truncated) == "cbor"
     assert {type(outcome) for outcome in rest} == {Accepted}
 
 
 async def test_a_wrong_signature_is_rejected(service: CouncilService) -> None:
-    world = talk()
+    world = build_discussion()
     forged = [
         Envelope(decode_header(envelope.operation.header, bytes(64)), envelope.contents).encode()
         for envelope in world.said
     ]
-    assert rule((await service.submit(forged[:1]))[0]) == "signature"
-    await service.submit(envelopes(world)[:1])
-    assert rule((await service.submit(forged[1:2]))[0]) == "signature"
+    assert get_refusal_rule((await service.submit(forged[:1]))[0]) == "signature"
+    await service.submit(encode_log(world)[:1])
+    assert get_refusal_rule((await service.submit(forged[1:2]))[0]) == "signature"
     # The forged operation does not block the real one, not even among those that wait.
     await service.submit(forged[2:])
-    assert {type(outcome) for outcome in await service.submit(envelopes(world)[1:])} == {Accepted}
+    assert {type(outcome) for outcome in await service.submit(encode_log(world)[1:])} == {Accepted}
 
 
 async def test_one_forgery_among_many_is_found(path: Path) -> None:
@@ -207,41 +207,41 @@ async def test_one_forgery_among_many_is_found(path: Path) -> None:
     for n in range(200):
         world.say(ADA, "merge", {"n": n})
     service = CouncilService(Store(path), lambda: 0, NODE)
-    said = envelopes(world)
-    await service.submit(said[:1])
+    encoded = encode_log(world)
+    await service.submit(encoded[:1])
     last = world.said[-1]
     forgery = Envelope(decode_header(last.operation.header, bytes(64)), ()).encode()
-    outcomes = await service.submit([*said[1:-1], forgery, said[-1]])
+    outcomes = await service.submit([*encoded[1:-1], forgery, encoded[-1]])
     assert [type(outcome) for outcome in outcomes] == [Accepted] * 199 + [Rejected, Accepted]
-    assert rule(outcomes[199]) == "signature"
+    assert get_refusal_rule(outcomes[199]) == "signature"
 
 
 async def test_strangers_cannot_add_councils(service: CouncilService) -> None:
-    world = talk()
-    assert rule((await service.submit(envelopes(world)[:1], STRANGER))[0]) == "unasked"
-    assert rule((await service.submit(envelopes(world)[1:2], STRANGER))[0]) == "unknown-council"
+    world = build_discussion()
+    assert get_refusal_rule((await service.submit(encode_log(world)[:1], STRANGER))[0]) == "unasked"
+    assert get_refusal_rule((await service.submit(encode_log(world)[1:2], STRANGER))[0]) == "unknown-council"
     assert not service.councils
 
 
 async def test_council_is_accepted_from_a_peer_if_it_was_requested(service: CouncilService) -> None:
-    world = talk()
+    world = build_discussion()
     await service.fetch_council(world.council.id, [(STRANGER, ())])
-    assert isinstance((await service.submit(envelopes(world)[:1], STRANGER))[0], Accepted)
+    assert isinstance((await service.submit(encode_log(world)[:1], STRANGER))[0], Accepted)
 
 
 async def test_council_is_accepted_from_a_peer_by_the_node_of_its_teller(tmp_path: Path) -> None:
-    world = talk()
-    hall = service_at(tmp_path / "hall.db", world.teller.node, world.teller.key)
-    assert isinstance((await hall.submit(envelopes(world)[:1], ADA.node))[0], Accepted)
-    other = service_at(tmp_path / "other.db", NODE, world.teller.key)
-    assert rule((await other.submit(envelopes(world)[:1], ADA.node))[0]) == "unasked"
+    world = build_discussion()
+    hall = start_service(tmp_path / "hall.db", world.teller.node, world.teller.key)
+    assert isinstance((await hall.submit(encode_log(world)[:1], ADA.node))[0], Accepted)
+    other = start_service(tmp_path / "other.db", NODE, world.teller.key)
+    assert get_refusal_rule((await other.submit(encode_log(world)[:1], ADA.node))[0]) == "unasked"
 
 
 async def test_an_operation_with_missing_dependencies_waits_and_they_are_requested(service: CouncilService) -> None:
-    world = talk()
+    world = build_discussion()
     watch = Watch()
     service.observe(watch)
-    first, *rest = envelopes(world)
+    first, *rest = encode_log(world)
     await service.submit([first])
     outcome = (await service.submit(rest[-1:], STRANGER))[0]
     assert isinstance(outcome, WaitingForDependencies)
@@ -251,24 +251,24 @@ async def test_an_operation_with_missing_dependencies_waits_and_they_are_request
     assert service.councils[world.council.id].digest() == world.council.digest()
     # The sender is still known when the operation is finally accepted.
     assert [arrival.source for arrival in watch.arrivals if arrival.envelope == rest[-1]] == [STRANGER]
-    assert sorted(arrival.envelope for arrival in watch.arrivals) == sorted(envelopes(world))
+    assert sorted(arrival.envelope for arrival in watch.arrivals) == sorted(encode_log(world))
 
 
 async def test_events_report_only_what_is_on_disk(path: Path, service: CouncilService) -> None:
-    world = talk()
+    world = build_discussion()
     with service.subscribe() as everything, service.subscribe(b"x" * 32) as nothing:
-        await service.submit(envelopes(world))
-        told = everything.drain()
+        await service.submit(encode_log(world))
+        events = everything.drain()
         assert nothing.drain() == []
     added = [
         news.event.operation
-        for news in told
+        for news in events
         if not isinstance(news, MissedEvents) and isinstance(news.event, OperationAdded)
     ]
     assert added == [envelope.operation.id for envelope in world.said]
     epochs = [
         news.event.number
-        for news in told
+        for news in events
         if not isinstance(news, MissedEvents) and isinstance(news.event, EpochEntered)
     ]
     assert epochs == list(range(world.council.head.number + 1))
@@ -277,16 +277,14 @@ async def test_events_report_only_what_is_on_disk(path: Path, service: CouncilSe
 async def test_a_subscription_ends_with_the_service(service: CouncilService) -> None:
     world = World()
     with service.subscribe() as feed:
-        await service.submit(envelopes(world))
+        await service.submit(encode_log(world))
         service.close()
         assert len([news async for news in feed]) == 2
     assert [news async for news in service.subscribe()] == []
 
 
-def with_file(world: World, size: int) -> tuple[Envelope, Content]:
-    """Let Ada comment on the council's founding and attach a file of this size, in bytes. Return the operation and the
-    file.
-    """
+def comment_with_file(world: World, size: int) -> tuple[Envelope, Content]:
+    """Add a comment by Ada with a file of `size` bytes, and return the operation and the file."""
     text, file = Content(b"t" * 16, b"see the plan"), Content(b"f" * 16, bytes(size))
     envelope = world.draft(
         ADA.device_seed(),
@@ -299,20 +297,20 @@ def with_file(world: World, size: int) -> tuple[Envelope, Content]:
     return envelope, file
 
 
-async def test_a_large_attachment_is_wanted_until_it_comes(path: Path, service: CouncilService) -> None:
+async def test_large_attachment_is_listed_as_missing_until_it_arrives(path: Path, service: CouncilService) -> None:
     world = World()
-    envelope, file = with_file(world, 200_000)
+    envelope, file = comment_with_file(world, 200_000)
     council, operation = world.council.id, envelope.operation.id
     watch = Watch()
     service.observe(watch)
-    await service.submit(envelopes(world))
+    await service.submit(encode_log(world))
     assert watch.lacks == [(council, None)]
     (wanted,) = service.list_missing_attachments(council)
     assert (wanted.operation, wanted.index, wanted.reference) == (operation, 1, file.reference())
     assert service.find_attachment(council, operation, 0) is not None
     assert service.find_attachment(council, operation, 1) is None
     assert await service.add_attachment(council, operation, 1, file) is None
-    again = service_at(path)
+    again = start_service(path)
     assert again.list_missing_attachments(council) == []
     assert again.find_attachment(council, operation, 1) == file
     # The attachment is still sent separately from the operation.
@@ -336,8 +334,8 @@ async def test_only_the_attachment_that_was_signed_is_kept(
     service: CouncilService, place: tuple[str, str, int], content: Content, expected: str
 ) -> None:
     world = World()
-    envelope, _ = with_file(world, 200_000)
-    await service.submit(envelopes(world))
+    envelope, _ = comment_with_file(world, 200_000)
+    await service.submit(encode_log(world))
     names = {"council": world.council.id, "operation": envelope.operation.id, "other": b"x" * 32}
     refusal = await service.add_attachment(names[place[0]], names[place[1]], place[2], content)
     assert isinstance(refusal, Refusal)
@@ -345,50 +343,50 @@ async def test_only_the_attachment_that_was_signed_is_kept(
     assert len(service.list_missing_attachments(world.council.id)) == 1
 
 
-async def test_an_attachment_that_was_missing_comes_with_a_second_envelope(service: CouncilService) -> None:
+async def test_missing_attachment_is_taken_from_a_second_envelope(service: CouncilService) -> None:
     world = World()
-    envelope, _ = with_file(world, 10)
+    envelope, _ = comment_with_file(world, 10)
     bare = Envelope(envelope.operation, (None, None))
-    await service.submit([*envelopes(world)[:1], bare.encode()])
+    await service.submit([*encode_log(world)[:1], bare.encode()])
     assert len(service.list_missing_attachments(world.council.id)) == 2
     watch = Watch()
     service.observe(watch)
     for _ in range(2):
         assert isinstance((await service.submit([wire(envelope)], STRANGER))[0], AlreadyStored)
     assert service.list_missing_attachments(world.council.id) == []
-    # Peers that asked for it without success can have it now, and are notified once.
+    # Observers are notified once, so that peers that asked for the attachment earlier can get it now.
     assert watch.completions == [(world.council.id, envelope.operation.id, STRANGER)]
 
 
 async def test_an_erased_attachment_is_deleted_for_good(path: Path, service: CouncilService) -> None:
     world = World()
-    envelope, file = with_file(world, 50_000)
+    envelope, file = comment_with_file(world, 50_000)
     council, operation = world.council.id, envelope.operation.id
-    await service.submit(envelopes(world))
+    await service.submit(encode_log(world))
     assert service.find_attachment(council, operation, 1) == file
     before = len(world.said)
     world.say(ADA, "talk.erase", {"operation": operation, "attachments": [0, 1]}, (operation,))
     with service.subscribe() as feed:
-        await service.submit(envelopes(world)[before:])
-        told = [news.event for news in feed.drain() if not isinstance(news, MissedEvents)]
-    assert AttachmentsErased(operation, frozenset({0, 1})) in told
-    for here in (service, service_at(path)):
-        assert here.find_attachment(council, operation, 0) is None
-        assert here.find_attachment(council, operation, 1) is None
-        assert here.list_missing_attachments(council) == []
-        await here.submit([wire(envelope)], STRANGER)
-        assert here.find_attachment(council, operation, 0) is None
-        refusal = await here.add_attachment(council, operation, 1, file)
+        await service.submit(encode_log(world)[before:])
+        events = [news.event for news in feed.drain() if not isinstance(news, MissedEvents)]
+    assert AttachmentsErased(operation, frozenset({0, 1})) in events
+    for instance in (service, start_service(path)):
+        assert instance.find_attachment(council, operation, 0) is None
+        assert instance.find_attachment(council, operation, 1) is None
+        assert instance.list_missing_attachments(council) == []
+        await instance.submit([wire(envelope)], STRANGER)
+        assert instance.find_attachment(council, operation, 0) is None
+        refusal = await instance.add_attachment(council, operation, 1, file)
         assert isinstance(refusal, Refusal)
         assert refusal.rule == "erased"
-        assert here.councils[council].digest() == world.council.digest()
+        assert instance.councils[council].digest() == world.council.digest()
 
 
 async def test_an_attachment_erased_before_its_arrival_is_never_stored(service: CouncilService) -> None:
     world = World()
-    envelope, _ = with_file(world, 1000)
+    envelope, _ = comment_with_file(world, 1000)
     world.say(ADA, "talk.erase", {"operation": envelope.operation.id, "attachments": [1]}, (envelope.operation.id,))
-    await service.submit(envelopes(world))
+    await service.submit(encode_log(world))
     assert service.find_attachment(world.council.id, envelope.operation.id, 0) is not None
     assert service.find_attachment(world.council.id, envelope.operation.id, 1) is None
     assert service.list_missing_attachments(world.council.id) == []
@@ -404,17 +402,17 @@ async def test_a_rival_epoch_is_kept_as_proof_beside_the_log(path: Path, service
             world.say(ADA, "merge", {})
         world.move(ADA, {"kind": "admit", "request": request}, (request,))
         world.epoch()
-    await service.submit(envelopes(ours))
-    outcomes = await service.submit(envelopes(theirs), STRANGER)
+    await service.submit(encode_log(ours))
+    outcomes = await service.submit(encode_log(theirs), STRANGER)
     (aside,) = [outcome for outcome in outcomes if isinstance(outcome, OnOtherBranch)]
     assert aside.refusal.rule == "rival"
-    assert service_at(path).list_rivals(ours.council.id) == [(aside.id, envelopes(theirs)[-1])]
+    assert start_service(path).list_rivals(ours.council.id) == [(aside.id, encode_log(theirs)[-1])]
     assert service.councils[ours.council.id].head.digest == ours.council.head.digest
 
 
 async def test_nothing_is_accepted_after_the_disk_failed(service: CouncilService) -> None:
-    world = talk()
-    first, *rest = envelopes(world)
+    world = build_discussion()
+    first, *rest = encode_log(world)
     await service.submit([first])
     watch = Watch()
     service.observe(watch)
@@ -430,24 +428,24 @@ async def test_nothing_is_accepted_after_the_disk_failed(service: CouncilService
     assert "cannot be written" in str(await service.disk.wait_for_failure())
 
 
-async def test_a_store_that_does_not_fit_together_is_refused(path: Path, service: CouncilService) -> None:
-    world = talk()
-    await service.submit(envelopes(world))
+async def test_inconsistent_store_is_refused(path: Path, service: CouncilService) -> None:
+    world = build_discussion()
+    await service.submit(encode_log(world))
     service._store._db.execute("delete from operations where row = 2")
     with pytest.raises(Refused, match="is inconsistent at operation"):
-        service_at(path)
+        start_service(path)
 
 
 async def test_an_operation_that_changed_on_disk_is_found(path: Path, service: CouncilService) -> None:
-    world = talk()
-    await service.submit(envelopes(world))
+    world = build_discussion()
+    await service.submit(encode_log(world))
     service._store._db.execute("update operations set raw = (select raw from operations where row = 3) where row = 2")
     with pytest.raises(Refused, match="has a different hash"):
-        service_at(path)
+        start_service(path)
 
 
-def asking(world: World, who: Person = BEN) -> bytes:
-    """Return the encoded request of `who` to join a council, which the test's own copy of the council has not received."""
+def build_join_request(world: World, who: Person = BEN) -> bytes:
+    """Return the encoded request of `who` to join the council, without inserting it into `world`."""
     invitation = world.invite(ADA)
     body = {**who.enrolment(invitation.id), **who.listing(invitation.id)}
     draft = Draft(
@@ -464,66 +462,66 @@ def asking(world: World, who: Person = BEN) -> bytes:
 
 async def test_a_request_is_kept_until_it_is_granted(tmp_path: Path) -> None:
     world = World()
-    request = asking(world)
-    here = service_at(tmp_path / "ben.db", BEN.node)
+    request = build_join_request(world)
+    service = start_service(tmp_path / "ben.db", BEN.node)
     watch = Watch()
-    here.observe(watch)
+    service.observe(watch)
     nodes = [(Teller("hall").node, ("/ip4/127.0.0.1/tcp/1",))]
-    pending = await here.request_join(request, nodes)
+    pending = await service.request_join(request, nodes)
     assert isinstance(pending, PendingJoin)
     assert watch.pending == [pending]
-    # The hall has moved: the same ticket says where it is now.
-    pending = await here.request_join(request, [(Teller("hall").node, ("/ip4/127.0.0.1/tcp/2",))])
+    # The hall has moved, so the same request is repeated with its new address.
+    pending = await service.request_join(request, [(Teller("hall").node, ("/ip4/127.0.0.1/tcp/2",))])
     assert pending.nodes == ((Teller("hall").node, ("/ip4/127.0.0.1/tcp/2", "/ip4/127.0.0.1/tcp/1")),)
-    here = service_at(tmp_path / "ben.db", BEN.node)
-    assert here.list_pending_joins() == [pending]
-    assert here.list_councils_to_fetch() == {world.council.id: pending}
-    here.settle_join(pending.request, "delivered")
-    assert [p.state for p in here.list_pending_joins()] == ["delivered"]
-    # Meanwhile she is admitted elsewhere, and her node receives the council.
-    (outcome,) = await (await service_of(world, tmp_path)).submit([request])
+    service = start_service(tmp_path / "ben.db", BEN.node)
+    assert service.list_pending_joins() == [pending]
+    assert service.list_councils_to_fetch() == {world.council.id: pending}
+    service.settle_join(pending.request, "delivered")
+    assert [p.state for p in service.list_pending_joins()] == ["delivered"]
+    # Meanwhile Ben is admitted elsewhere, and his node receives the council.
+    (outcome,) = await (await start_hall_service(world, tmp_path)).submit([request])
     assert isinstance(outcome, Accepted)
     world.insert(decode_envelope(request))
     world.move(ADA, {"kind": "admit", "request": outcome.id}, (outcome.id,))
     world.epoch()
-    await here.submit(envelopes(world), Teller("hall").node)
-    assert [p.state for p in here.list_pending_joins()] == ["admitted"]
-    assert here.list_councils_to_fetch() == {}
-    here.settle_join(pending.request, "delivered")  # as where the power went between the two
-    assert [p.state for p in service_at(tmp_path / "ben.db", BEN.node).list_pending_joins()] == ["admitted"]
+    await service.submit(encode_log(world), Teller("hall").node)
+    assert [p.state for p in service.list_pending_joins()] == ["admitted"]
+    assert service.list_councils_to_fetch() == {}
+    service.settle_join(pending.request, "delivered")  # a late report of the delivery changes nothing
+    assert [p.state for p in start_service(tmp_path / "ben.db", BEN.node).list_pending_joins()] == ["admitted"]
 
 
-async def test_a_log_from_before_grants_no_request(tmp_path: Path) -> None:
+async def test_outdated_log_does_not_grant_a_request(tmp_path: Path) -> None:
     """Ben asks the council to list his node again, since it was removed together with his old device.
 
     The log here does not contain the removal yet, so it still lists the node. That must not be taken as the answer to
     his request.
     """
-    world = talk()
-    here = service_at(tmp_path / "ben.db", BEN.node)
-    await here.submit(envelopes(world))
+    world = build_discussion()
+    service = start_service(tmp_path / "ben.db", BEN.node)
+    await service.submit(encode_log(world))
     world.say(ADA, "member.absent", {})
     world.epoch()
-    came = envelopes(world)
+    older_log = encode_log(world)
     world.say(ADA, "member.return", {})
     world.epoch()
     listing = world.draft(BEN.device_seed(), "node.enrol", {}, deps=(world.said[-1].operation.id,))
-    assert isinstance(await here.request_join(listing.encode(), []), PendingJoin)
-    for said, state in ((came, "waiting"), (envelopes(world), "admitted")):
-        await here.submit(said)
-        assert [p.state for p in here.list_pending_joins()] == [state]
+    assert isinstance(await service.request_join(listing.encode(), []), PendingJoin)
+    for log, state in ((older_log, "waiting"), (encode_log(world), "admitted")):
+        await service.submit(log)
+        assert [p.state for p in service.list_pending_joins()] == [state]
 
 
-async def service_of(world: World, tmp_path: Path) -> CouncilService:
-    service = service_at(tmp_path / "hall.db", Teller("hall").node)
-    await service.submit(envelopes(world))
+async def start_hall_service(world: World, tmp_path: Path) -> CouncilService:
+    service = start_service(tmp_path / "hall.db", Teller("hall").node)
+    await service.submit(encode_log(world))
     return service
 
 
 async def test_request_to_join_a_council_on_this_node_is_accepted_at_once(tmp_path: Path) -> None:
     world = World()
-    request = asking(world)
-    outcome = await (await service_of(world, tmp_path)).request_join(request, [])
+    request = build_join_request(world)
+    outcome = await (await start_hall_service(world, tmp_path)).request_join(request, [])
     assert isinstance(outcome, Accepted)
 
 
@@ -536,7 +534,7 @@ async def test_an_invalid_request_to_join_is_not_sent(service: CouncilService) -
         await service.request_join(envelope.encode(), [])
 
 
-async def test_requests_can_be_taken_back_and_are_not_without_number(service: CouncilService) -> None:
+async def test_requests_are_limited_in_number_and_can_be_withdrawn(service: CouncilService) -> None:
     for n in range(64):
         await service.fetch_council(b"%032d" % n, [])
     with pytest.raises(Refused, match="Withdraw one"):
@@ -546,21 +544,19 @@ async def test_requests_can_be_taken_back_and_are_not_without_number(service: Co
     assert len(service.list_pending_joins()) == 64
 
 
-async def test_a_council_that_is_here_is_not_fetched(tmp_path: Path) -> None:
+async def test_stored_council_that_lists_this_node_is_not_fetched(tmp_path: Path) -> None:
     world = World()
-    assert await (await service_of(world, tmp_path)).fetch_council(world.council.id, []) is None
+    assert await (await start_hall_service(world, tmp_path)).fetch_council(world.council.id, []) is None
 
 
-async def test_a_council_that_is_here_from_earlier_is_fetched_again(service: CouncilService) -> None:
-    """The log of the council on this node does not (or no longer) list the node, so no peer would send anything on its
-    own.
-    """
+async def test_stored_council_that_does_not_list_this_node_is_fetched_again(service: CouncilService) -> None:
+    """The stored log does not list this node, so no peer would send updates without being asked."""
     world = World()
-    await service.submit(envelopes(world))
+    await service.submit(encode_log(world))
     assert await service.fetch_council(world.council.id, []) in service.list_pending_joins()
 
 
-async def test_petnames_and_disk(service: CouncilService) -> None:
+async def test_service_reports_petnames_disk_usage_and_peers(service: CouncilService) -> None:
     service.set_petname(BEN.key, "Benny")
     assert service.petnames() == {BEN.key: "Benny"}
     assert service.disk_bytes() > 0
@@ -568,7 +564,7 @@ async def test_petnames_and_disk(service: CouncilService) -> None:
 
 
 @pytest.mark.parametrize("together", [True, False])
-async def test_an_operation_at_which_the_program_makes_a_mistake_is_left_out_alone(
+async def test_only_the_operation_that_raises_an_unexpected_error_is_rejected(
     path: Path, monkeypatch: pytest.MonkeyPatch, together: bool
 ) -> None:
     """An operation causes an unexpected error in the program. Only this operation is left out, and the node continues.
@@ -576,32 +572,32 @@ async def test_an_operation_at_which_the_program_makes_a_mistake_is_left_out_alo
     Otherwise an attacker who finds such a bug could stop everyone's nodes at each start, as peers keep sending the
     operation.
     """
-    world = talk()
+    world = build_discussion()
     poison = world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("odd",))
     last = world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (poison,), texts=("an answer",))
-    keep = StoredCouncil.add_operations
+    add_operations = StoredCouncil.add_operations
 
-    def fail(stored: StoredCouncil, said: Sequence[tuple[Envelope, bytes]], *rest: Any, **more: Any) -> bool:
-        if any(envelope.operation.id == poison for envelope, _ in said):
+    def fail(stored: StoredCouncil, encoded: Sequence[tuple[Envelope, bytes]], *rest: Any, **more: Any) -> bool:
+        if any(envelope.operation.id == poison for envelope, _ in encoded):
             raise KeyError("a mistake")
-        return keep(stored, said, *rest, **more)
+        return add_operations(stored, encoded, *rest, **more)
 
     monkeypatch.setattr(StoredCouncil, "add_operations", fail)
     faults = FaultCounter()
     service = CouncilService(Store(path), lambda: 0, ADA.node, faults=faults)
     service.load()
-    said = envelopes(world)
-    outcomes = await service.submit(said, None) if together else [(await service.submit([one]))[0] for one in said]
+    batch = encode_log(world)
+    outcomes = await service.submit(batch, None) if together else [(await service.submit([data]))[0] for data in batch]
     assert [type(outcome) for outcome in outcomes[-2:]] == [Rejected, WaitingForDependencies]
-    assert rule(outcomes[-2]) == "mistake"
+    assert get_refusal_rule(outcomes[-2]) == "mistake"
     assert {type(outcome) for outcome in outcomes[:-2]} == {Accepted}
     assert service.disk.failure_reason is None
     assert faults.counts == {"arrivals": 1}
-    assert rule((await service.submit([said[-2]], BEN.node))[0]) == "mistake"
+    assert get_refusal_rule((await service.submit([batch[-2]], BEN.node))[0]) == "mistake"
     assert faults.counts == {"arrivals": 1}, "it is not tried again"
     monkeypatch.undo()
-    again = service_at(path)
+    again = start_service(path)
     assert again.councils[world.council.id].digest() == service.councils[world.council.id].digest()
     # The next start, maybe of a newer program, tries again.
-    assert {type(outcome) for outcome in await again.submit(said)} == {AlreadyStored, Accepted}
+    assert {type(outcome) for outcome in await again.submit(batch)} == {AlreadyStored, Accepted}
     assert last in again.councils[world.council.id]

@@ -1,4 +1,4 @@
-"""Tests: texts that a council adopts stay readable, even if their author deletes them while others decide."""
+"""Tests of what is adopted if the author of a text erases it while the council decides on it."""
 
 from collections.abc import Iterable
 from contextlib import closing
@@ -20,8 +20,8 @@ from tests.vectors.council_histories import OnTime, cast_in, charter_change, tel
 VERSIONS = pytest.mark.parametrize("rules", ["folkmoot/1", "folkmoot/3", "folkmoot/4", "folkmoot/5"])
 
 
-def house(rules: str) -> tuple[World, list[Person]]:
-    """Return a council of Ada, Ben, Cyd, Dov and Mal. rules: the version of its rules."""
+def found_council(rules: str) -> tuple[World, list[Person]]:
+    """Return a council of Ada, Ben, Cyd, Dov and Mal with this version of the rules."""
     return founded("Ben", "Cyd", "Dov", "Mal", rules=[rules], durations={"discussion": 0, "notice": 0})
 
 
@@ -29,28 +29,27 @@ def erase(world: World, who: Person, text: bytes, *others: bytes) -> bytes:
     return world.say(who, "talk.erase", {"operation": text, "attachments": [0, 1]}, (text, *others))
 
 
-def read(folder: Path, world: World, text: bytes, said: Iterable[Envelope]) -> Any:
-    """Return a proposal's text as the teller's computer stores it after receiving the operations `said` in this order,
-    or None if it is deleted.
+def load_stored_text(folder: Path, world: World, proposal: bytes, envelopes: Iterable[Envelope]) -> Any:
+    """Return a proposal's text as a node stores it after receiving `envelopes` in order, or None if it is erased.
 
-    folder: for the data of that computer. text: the id of the proposal.
+    folder: the directory for the node's database.
     """
     with closing(Store(folder / "hall.db")) as store:
         service = CouncilService(store, lambda: world.clock, bytes(32))
-        outcomes = trio.run(service.submit, [wire(one) for one in said])
-        assert all(isinstance(one, Accepted) for one in outcomes)
-        return service.find_attachment(world.council.id, text, 1)
+        outcomes = trio.run(service.submit, [wire(envelope) for envelope in envelopes])
+        assert all(isinstance(outcome, Accepted) for outcome in outcomes)
+        return service.find_attachment(world.council.id, proposal, 1)
 
 
-def adopted(world: World) -> set[bytes]:
+def get_adopted_versions(world: World) -> set[bytes]:
     return {one.version for one in world.council.head.adopted.values()}
 
 
 def decide_offline(world: World, people: list[Person], text: bytes, *, erased: bool = True) -> bytes:
-    """Let three members adopt a text. The last of them, Dov, is offline while Mal deletes it. Return the id of Dov's
-    assent.
+    """Let three members adopt a text, and return the id of the last assent, which Dov signs offline.
 
-    text: the id of the proposal. erased: whether Mal deletes it.
+    text: the id of the proposal.
+    erased: whether Mal erases the text while Dov is offline.
     """
     ada, ben, _, dov, mal = people
     motion = world.move(ada, {"kind": "adopt", "proposal": text, "version": text}, (text,))
@@ -62,40 +61,40 @@ def decide_offline(world: World, people: list[Person], text: bytes, *, erased: b
 
 
 def test_text_erased_before_the_deciding_assent_is_not_adopted(tmp_path: Path) -> None:
-    world, people = house("folkmoot/5")
+    world, people = found_council("folkmoot/5")
     text = world.proposal(people[4], "Common fund", "Mal pays back what he took.")
     decide_offline(world, people, text)
     record = world.epoch()
     assert record is not None
     assert [effect.get("why") for effect in record.effects] == ["the text was erased"]
-    assert read(tmp_path, world, text, world.said) is None
-    assert not adopted(world)
+    assert load_stored_text(tmp_path, world, text, world.said) is None
+    assert not get_adopted_versions(world)
 
 
 def test_an_erasure_after_the_known_decision_changes_nothing(tmp_path: Path) -> None:
-    world, people = house("folkmoot/5")
+    world, people = found_council("folkmoot/5")
     text = world.proposal(people[4], "Common fund", "Mal pays back what he took.")
     last = decide_offline(world, people, text, erased=False)
     erase(world, people[4], text, last)
     world.epoch()
-    assert adopted(world) == {text}
-    assert read(tmp_path, world, text, world.said) is not None
+    assert get_adopted_versions(world) == {text}
+    assert load_stored_text(tmp_path, world, text, world.said) is not None
 
 
 def test_under_older_rules_the_order_of_arrival_decides() -> None:
-    world, people = house("folkmoot/4")
+    world, people = found_council("folkmoot/4")
     text = world.proposal(people[4], "Common fund", "Mal pays back what he took.")
     decide_offline(world, people, text)
     world.epoch()
-    assert adopted(world) == {text}
+    assert get_adopted_versions(world) == {text}
 
 
-def test_newer_rules_begin_with_the_epoch_after_the_one_that_brings_them() -> None:
+def test_new_rules_apply_from_the_epoch_after_their_adoption() -> None:
     """The council changes to version 5 of its rules.
 
     Decisions made after that wait until the tellers have signed the change, and follow the new rules.
     """
-    world, people = house("folkmoot/4")
+    world, people = found_council("folkmoot/4")
     text = world.proposal(people[4], "Common fund", "Mal pays back what he took.")
     change = world.move(people[0], charter_change(world, rules=["folkmoot/5"]))
     for person in people[1:4]:
@@ -111,8 +110,11 @@ def test_newer_rules_begin_with_the_epoch_after_the_one_that_brings_them() -> No
 @VERSIONS
 @pytest.mark.parametrize("effect", [True, False], ids=["to adopt it", "about it"])
 def test_no_vote_is_held_on_a_text_that_was_erased(rules: str, effect: bool, tmp_path: Path) -> None:
-    """Dov opened the vote on the text while he was offline. effect: whether the vote would adopt it."""
-    world, people = house(rules)
+    """Dov opens the vote on the text while he is offline.
+
+    effect: whether the vote would adopt the text.
+    """
+    world, people = found_council(rules)
     duty = [TellerTasks(world.council, world.teller.seed, OnTime())]
     text = world.proposal(people[4], "Common fund", "Mal pays back what he took.")
     offline = tuple(sorted({text, world.council.branch.links[-1].operation}))
@@ -126,12 +128,12 @@ def test_no_vote_is_held_on_a_text_that_was_erased(rules: str, effect: bool, tmp
     for person in people[:4]:
         cast_in(world, ballot, person, "yes")
     tell(world, duty, 900)
-    assert not adopted(world)
-    assert read(tmp_path, world, text, world.said) is None
+    assert not get_adopted_versions(world)
+    assert load_stored_text(tmp_path, world, text, world.said) is None
 
 
 def test_ballot_with_an_erased_question_is_declined() -> None:
-    world, people = house("folkmoot/5")
+    world, people = found_council("folkmoot/5")
     duty = [TellerTasks(world.council, world.teller.seed, OnTime())]
     terms = {"question": {"rule": "majority-simple/1"}, "deadline": world.clock + 600_000, "title": 0}
     ballot = world.say(people[0], "ballot.open", {"epoch": world.council.head.digest, **terms}, texts=("Shall we?",))

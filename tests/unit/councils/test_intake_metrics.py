@@ -14,9 +14,7 @@ pytestmark = pytest.mark.trio
 
 
 async def test_operations_accepted_later_are_not_counted_as_waiting(tmp_path: Path) -> None:
-    """The operations arrive in reverse order, so the later ones wait for the first one and are accepted together with
-    it.
-    """
+    """Two operations arrive in reverse order, so one waits for the other and is accepted together with it."""
     world = World()
     for _ in range(2):
         world.proposal(world.founder)
@@ -24,7 +22,7 @@ async def test_operations_accepted_later_are_not_counted_as_waiting(tmp_path: Pa
     service.observe(tally)
     founding, first, last = map(wire, world.said)
     await service.submit([founding])
-    came = await service.submit([last, first])
-    assert [type(one) for one in came] == [WaitingForDependencies, Accepted]
-    tally.note_submitted(came)
+    outcomes = await service.submit([last, first])
+    assert [type(outcome) for outcome in outcomes] == [WaitingForDependencies, Accepted]
+    tally.note_submitted(outcomes)
     assert tally.count_waiting(service.get_council(world.council.id)) == 0

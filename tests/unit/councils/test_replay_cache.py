@@ -1,4 +1,4 @@
-"""Tests of what a node stores about comments and other operations that it has read, and of when it reads them again."""
+"""Tests of the replay summaries that a node stores, and of when it parses the operations again instead."""
 
 from collections.abc import Iterator
 from contextlib import closing
@@ -21,16 +21,14 @@ ADA, BEN = Person("Ada"), Person("Ben")
 
 
 class Home:
-    """A node's database, which is loaded several times. `heard` counts the operations that had to be parsed for the
-    last start.
-    """
+    """A node's database that is loaded repeatedly. `heard` counts the operations parsed during the last start."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self.heard = 0
 
-    def hear(self, council: Council, said: Iterator[Operation]) -> int:
-        count = hear(council, said)
+    def hear(self, council: Council, operations: Iterator[Operation]) -> int:
+        count = hear(council, operations)
         self.heard += count
         return count
 
@@ -76,8 +74,8 @@ def chat(world: World, on: bytes, count: int) -> None:
 
 
 def same(service: CouncilService, world: World) -> bool:
-    held = service.councils[world.council.id]
-    return held.digest() == world.council.digest() and list(held.items) == list(world.council.items)
+    council = service.councils[world.council.id]
+    return council.digest() == world.council.digest() and list(council.items) == list(world.council.items)
 
 
 async def test_operations_are_not_read_twice(home: Home) -> None:

@@ -1,5 +1,6 @@
-"""Tests of the processes in which a node verifies signatures. They are real here: started, stopped and killed, and some
-give wrong answers.
+"""Tests of the worker processes in which a node verifies signatures.
+
+The tests use real processes, which they start, stop and kill, and some of which give wrong answers.
 """
 
 import os
@@ -21,7 +22,7 @@ from node.storage.store import Store
 from protocol.log.operation import Envelope, Operation, decode_envelope, decode_header, verify_signatures
 from tests.small_councils import Person, World
 
-# A thousand operations are signed once for all of these: they stay on one worker.
+# These tests share a thousand signed operations, so they run on one xdist worker.
 pytestmark = [pytest.mark.trio, pytest.mark.xdist_group("examiners")]
 
 NODE = bytes(32)
@@ -32,38 +33,38 @@ WORLD = World()
 """A small council to which tests add operations as they need them."""
 
 
-def talk(count: int) -> list[bytes]:
+def build_log(count: int) -> list[bytes]:
     """Return the operations of a small council, encoded, with this many after its founding."""
     for n in range(len(WORLD.said), count + 1):
         WORLD.say(ADA, "merge", {"n": n})
     return [envelope.encode() for envelope in WORLD.said[: count + 1]]
 
 
-def forged(data: bytes) -> bytes:
+def break_signature(data: bytes) -> bytes:
     envelope = decode_envelope(data)
     return Envelope(decode_header(envelope.operation.header, bytes(64)), envelope.contents).encode()
 
 
-def operations(envelopes: list[bytes]) -> list[Operation]:
+def decode_operations(envelopes: list[bytes]) -> list[Operation]:
     return [decode_envelope(data).operation for data in envelopes]
 
 
-def in_parts(envelopes: list[bytes]) -> list[list[Operation]]:
-    return [operations(envelopes[begin : begin + 100]) for begin in range(0, len(envelopes), 100)]
+def split_into_jobs(envelopes: list[bytes]) -> list[list[Operation]]:
+    return [decode_operations(envelopes[begin : begin + 100]) for begin in range(0, len(envelopes), 100)]
 
 
 @asynccontextmanager
-async def at_hand(most: int = 1, idle: float = 600.0, patience: float = 600.0) -> AsyncIterator[SignaturePool]:
-    examining = SignaturePool(most, idle, patience, worth=500)
+async def run_pool(max_workers: int = 1, idle: float = 600.0, patience: float = 600.0) -> AsyncIterator[SignaturePool]:
+    pool = SignaturePool(max_workers, idle, patience, worth=500)
     async with trio.open_nursery() as nursery:
-        await nursery.start(examining.run)
-        yield examining
+        await nursery.start(pool.run)
+        yield pool
         nursery.cancel_scope.cancel()
 
 
-async def until(holds: Callable[[], bool]) -> None:
+async def wait_until(condition: Callable[[], bool]) -> None:
     with trio.fail_after(60):
-        while not holds():
+        while not condition():
             await trio.lowlevel.checkpoint()
 
 
@@ -75,102 +76,99 @@ def is_alive(process: int) -> bool:
     return True
 
 
-async def test_an_examiner_finds_what_this_process_finds() -> None:
-    said = talk(600)
-    said[7] = forged(said[7])
-    async with at_hand() as examining:
-        jobs = [examining.submit(part) for part in in_parts(said)]
-        assert examining.has_workers
-        # This process leaves all of it to the examiner.
+async def test_worker_gives_the_same_results_as_the_main_process() -> None:
+    batch = build_log(600)
+    batch[7] = break_signature(batch[7])
+    async with run_pool() as pool:
+        jobs = [pool.submit(part) for part in split_into_jobs(batch)]
+        assert pool.has_workers
+        # Waiting on `done` leaves all jobs to the worker.
         for job in jobs:
             await job.done.wait()
             assert job.signed == verify_signatures(job.operations)
-        assert await examining.wait_for_result(jobs[0]) == [place != 7 for place in range(100)]
-        assert len(examining.worker_pids) == 1
+        assert await pool.wait_for_result(jobs[0]) == [index != 7 for index in range(100)]
+        assert len(pool.worker_pids) == 1
 
 
 async def test_an_empty_batch_of_signatures_needs_no_check() -> None:
-    async with at_hand() as examining:
-        assert not await examining.wait_for_result(examining.submit([]))
-        assert not examining.waiting_jobs
+    async with run_pool() as pool:
+        assert not await pool.wait_for_result(pool.submit([]))
+        assert not pool.waiting_jobs
 
 
-async def test_the_last_job_is_for_this_process_unless_it_is_away() -> None:
-    said = operations(talk(600))
-    async with at_hand() as examining:
-        await examining.submit(said).done.wait()
-        os.kill(examining.worker_pids[0], signal.SIGSTOP)  # what it has stays with it
-        jobs = [examining.submit(said[:100]), examining.submit(said[100:])]
-        await examining.distribute_jobs()
-        assert list(examining.waiting_jobs) == jobs[1:]
-        await examining.distribute_jobs(away=True)
-        assert not examining.waiting_jobs
+async def test_last_job_is_left_to_the_main_process_unless_it_is_busy() -> None:
+    batch = decode_operations(build_log(600))
+    async with run_pool() as pool:
+        await pool.submit(batch).done.wait()
+        os.kill(pool.worker_pids[0], signal.SIGSTOP)  # the paused worker keeps its jobs
+        jobs = [pool.submit(batch[:100]), pool.submit(batch[100:])]
+        await pool.distribute_jobs()
+        assert list(pool.waiting_jobs) == jobs[1:]
+        await pool.distribute_jobs(away=True)
+        assert not pool.waiting_jobs
 
 
 async def test_a_few_operations_start_no_process() -> None:
-    async with at_hand() as examining:
-        job = examining.submit(operations(talk(20)))
-        assert not examining.has_workers
-        assert await examining.wait_for_result(job) == [True] * 21
+    async with run_pool() as pool:
+        job = pool.submit(decode_operations(build_log(20)))
+        assert not pool.has_workers
+        assert await pool.wait_for_result(job) == [True] * 21
 
 
 async def test_small_batches_are_added_up_until_a_pause(autojump_clock: MockClock) -> None:
-    said = operations(talk(500))
+    batch = decode_operations(build_log(500))
     for pause, worth_it in ((0.5, True), (2.0, False)):
-        examining = SignaturePool(1, idle=1.0, worth=1_500)
+        pool = SignaturePool(1, idle=1.0, worth=1_500)
         async with trio.open_nursery() as nursery:
-            await nursery.start(examining.run)
+            await nursery.start(pool.run)
             for _ in range(3):
-                assert not examining.has_workers
-                job = examining.submit(said)
-                examining.drop(job)
-                began = examining.has_workers
+                assert not pool.has_workers
+                job = pool.submit(batch)
+                pool.drop(job)
+                began = pool.has_workers
                 await trio.sleep(pause)
             assert began == worth_it
             nursery.cancel_scope.cancel()
 
 
-async def test_without_work_it_ends() -> None:
-    async with at_hand(idle=0.0) as examining:
-        job = examining.submit(operations(talk(500)))
-        await until(lambda: bool(examining.worker_pids))
-        (process,) = examining.worker_pids
-        assert await examining.wait_for_result(job) == [True] * 501
-        await until(lambda: not examining.has_workers)
-        assert not is_alive(process)
+async def test_idle_worker_exits() -> None:
+    async with run_pool(idle=0.0) as pool:
+        job = pool.submit(decode_operations(build_log(500)))
+        await wait_until(lambda: bool(pool.worker_pids))
+        (pid,) = pool.worker_pids
+        assert await pool.wait_for_result(job) == [True] * 501
+        await wait_until(lambda: not pool.has_workers)
+        assert not is_alive(pid)
 
 
 async def test_dropped_jobs_are_not_verified() -> None:
-    examining = SignaturePool(1)
-    first, second = examining.submit(operations(talk(3))), examining.submit(operations(talk(1)))
-    examining.drop(first)
-    await examining.wait_for_result(second)
+    pool = SignaturePool(1)
+    first, second = pool.submit(decode_operations(build_log(3))), pool.submit(decode_operations(build_log(1)))
+    pool.drop(first)
+    await pool.wait_for_result(second)
     assert not first.done.is_set()
-    examining.drop(second)
+    pool.drop(second)
 
 
-async def test_an_examiner_that_is_killed_loses_nothing(caplog: pytest.LogCaptureFixture) -> None:
-    said = talk(1000)
-    async with at_hand() as examining:
-        first = examining.submit(operations(said[:600]))
+async def test_jobs_of_a_killed_worker_are_still_verified(caplog: pytest.LogCaptureFixture) -> None:
+    batch = build_log(1000)
+    async with run_pool() as pool:
+        first = pool.submit(decode_operations(batch[:600]))
         await first.done.wait()
-        (process,) = examining.worker_pids
-        os.kill(process, signal.SIGSTOP)
-        jobs = [examining.submit(part) for part in in_parts(said)]
-        await until(
-            lambda: len(examining.waiting_jobs) == len(jobs) - module._MAX_JOBS_EACH
-        )  # those are with the examiner
-        os.kill(process, signal.SIGKILL)
-        assert [await examining.wait_for_result(job) for job in jobs] == [
-            verify_signatures(job.operations) for job in jobs
-        ]
-        await until(lambda: not is_alive(process))
+        (pid,) = pool.worker_pids
+        os.kill(pid, signal.SIGSTOP)
+        jobs = [pool.submit(part) for part in split_into_jobs(batch)]
+        # Wait until the worker has been given as many jobs as it can take.
+        await wait_until(lambda: len(pool.waiting_jobs) == len(jobs) - module._MAX_JOBS_EACH)
+        os.kill(pid, signal.SIGKILL)
+        assert [await pool.wait_for_result(job) for job in jobs] == [verify_signatures(job.operations) for job in jobs]
+        await wait_until(lambda: not is_alive(pid))
         assert "An examiner ended" in caplog.text
-        # The next bulk has one again.
-        await until(lambda: not examining.has_workers)
-        again = examining.submit(operations(said))
+        # The next large batch starts a new worker.
+        await wait_until(lambda: not pool.has_workers)
+        again = pool.submit(decode_operations(batch))
         await again.done.wait()
-        assert process not in examining.worker_pids
+        assert pid not in pool.worker_pids
 
 
 @pytest.mark.parametrize(
@@ -183,106 +181,104 @@ async def test_an_examiner_that_is_killed_loses_nothing(caplog: pytest.LogCaptur
     ],
     ids=["no answer", "more answers than questions", "no ear", "silent"],
 )
-async def test_an_examiner_that_makes_no_sense_is_let_go(monkeypatch: pytest.MonkeyPatch, program: str) -> None:
+async def test_misbehaving_worker_is_stopped(monkeypatch: pytest.MonkeyPatch, program: str) -> None:
     monkeypatch.setattr(module, "_WORKER_PROGRAM", f"import sys, time; {program}; sys.stdout.flush(); time.sleep(600)")
-    said = talk(800)
-    async with at_hand(patience=0.5) as examining:
-        jobs = [examining.submit(part) for part in in_parts(said)]
-        await until(lambda: bool(examining.worker_pids))
-        (process,) = examining.worker_pids
-        assert [await examining.wait_for_result(job) for job in jobs] == [
-            verify_signatures(job.operations) for job in jobs
-        ]
-        await until(lambda: not is_alive(process))
+    batch = build_log(800)
+    async with run_pool(patience=0.5) as pool:
+        jobs = [pool.submit(part) for part in split_into_jobs(batch)]
+        await wait_until(lambda: bool(pool.worker_pids))
+        (pid,) = pool.worker_pids
+        assert [await pool.wait_for_result(job) for job in jobs] == [verify_signatures(job.operations) for job in jobs]
+        await wait_until(lambda: not is_alive(pid))
 
 
 async def test_without_worker_processes_the_node_verifies_signatures_itself(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sys, "executable", str(tmp_path / "no such program"))
-    async with at_hand() as examining:
-        job = examining.submit(operations(talk(600)))
-        await until(lambda: not examining.has_workers)
-        assert await examining.wait_for_result(job) == [True] * 601
+    async with run_pool() as pool:
+        job = pool.submit(decode_operations(build_log(600)))
+        await wait_until(lambda: not pool.has_workers)
+        assert await pool.wait_for_result(job) == [True] * 601
         assert "No process for checking signatures could be started" in caplog.text
-        examining.submit(operations(talk(600)))
-        assert not examining.has_workers
+        pool.submit(decode_operations(build_log(600)))
+        assert not pool.has_workers
 
 
-async def test_the_end_of_a_node_ends_them() -> None:
-    async with at_hand() as examining:
-        job = examining.submit(operations(talk(900)))
-        await until(lambda: bool(examining.worker_pids))
-        processes = list(examining.worker_pids)
-    assert await examining.wait_for_result(job) == [True] * 901
-    assert not any(map(is_alive, processes))
+async def test_workers_exit_when_the_pool_stops() -> None:
+    async with run_pool() as pool:
+        job = pool.submit(decode_operations(build_log(900)))
+        await wait_until(lambda: bool(pool.worker_pids))
+        pids = list(pool.worker_pids)
+    assert await pool.wait_for_result(job) == [True] * 901
+    assert not any(map(is_alive, pids))
 
 
-async def test_a_service_takes_a_bulk_in_the_order_in_which_it_came(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_service_inserts_a_large_batch_in_order(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.councils.batch_intake._MAX_JOB_BYTES", 1 << 15)  # many jobs of few operations
-    said = talk(1000)
-    async with at_hand(2) as examining:
+    batch = build_log(1000)
+    async with run_pool(2) as pool:
         store = Store(tmp_path / "hall.db")
-        service = CouncilService(store, lambda: 0, NODE, examining=examining)
-        wrong = [*said[:500], forged(said[500]), b"no operation", *said[500:]]
+        service = CouncilService(store, lambda: 0, NODE, examining=pool)
+        wrong = [*batch[:500], break_signature(batch[500]), b"no operation", *batch[500:]]
         outcomes = await service.submit(wrong)
         assert [type(outcome) for outcome in outcomes] == [Accepted] * 500 + [Rejected] * 2 + [Accepted] * 501
         assert [o.refusal.rule for o in outcomes if isinstance(o, Rejected)] == ["signature", "cbor"]
-        assert {type(outcome) for outcome in await service.submit(said)} == {AlreadyStored}
+        assert {type(outcome) for outcome in await service.submit(batch)} == {AlreadyStored}
         (council,) = service.councils.values()
-        assert len(council) == len(said)
-        assert sum(len(chunk) for chunk in store.load_operation_chunks()) == len(said)
-        # In parts, as they come from a peer.
-        other = CouncilService(Store(tmp_path / "other.db"), lambda: 0, NODE, examining=examining)
-        told = []
+        assert len(council) == len(batch)
+        assert sum(len(chunk) for chunk in store.load_operation_chunks()) == len(batch)
+        # Submit the operations in parts, as they would arrive from a peer.
+        other = CouncilService(Store(tmp_path / "other.db"), lambda: 0, NODE, examining=pool)
+        results = []
         with other.open_intake() as intake:
-            for begin in range(0, len(said), 300):
-                told += await intake.put(said[begin : begin + 300])
-            told += await intake.finish()
-        assert [type(outcome) for outcome in told] == [Accepted] * len(said)
+            for begin in range(0, len(batch), 300):
+                results += await intake.put(batch[begin : begin + 300])
+            results += await intake.finish()
+        assert [type(outcome) for outcome in results] == [Accepted] * len(batch)
         (copy,) = other.councils.values()
         assert copy.digest() == council.digest()
 
 
 async def test_remaining_jobs_are_dropped_when_an_intake_ends_early(tmp_path: Path) -> None:
-    said = talk(700)
-    async with at_hand() as examining:
-        service = CouncilService(Store(tmp_path / "hall.db"), lambda: 0, NODE, examining=examining)
-        await service.submit(said[:1])
+    batch = build_log(700)
+    async with run_pool() as pool:
+        service = CouncilService(Store(tmp_path / "hall.db"), lambda: 0, NODE, examining=pool)
+        await service.submit(batch[:1])
         with service.open_intake() as intake:
-            await intake.put(said[1:])
-        assert not examining.waiting_jobs
-        assert len(await service.submit(said)) == len(said)
+            await intake.put(batch[1:])
+        assert not pool.waiting_jobs
+        assert len(await service.submit(batch)) == len(batch)
 
 
-async def test_a_bulk_waits_for_the_disk_once_a_second_and_at_its_end(tmp_path: Path, mock_clock: MockClock) -> None:
-    said = talk(900)
+async def test_large_batch_is_synced_to_disk_once_a_second_and_at_its_end(
+    tmp_path: Path, mock_clock: MockClock
+) -> None:
+    batch = build_log(900)
     store = Store(tmp_path / "hall.db")
     service = CouncilService(store, lambda: 0, NODE)
     log = store.path.with_name(f"{store.path.name}-wal")
 
     def is_settled() -> bool:
         size = log.stat().st_size
-        store.flush()  # writes something only when something is left to wait for
+        store.flush()  # writes only if some data has not been synced yet
         return log.stat().st_size == size
 
-    await service.submit(said[:1])
+    await service.submit(batch[:1])
     assert is_settled()
     with service.open_intake() as intake:
-        await intake.put(said[1:300])
+        await intake.put(batch[1:300])
         assert not is_settled()
         mock_clock.jump(1.5)
-        await intake.put(said[300:600])
+        await intake.put(batch[300:600])
         assert is_settled()
-        await intake.put(said[600:700])
+        await intake.put(batch[600:700])
         assert not is_settled()
-        await intake.put(said[700:800])
+        await intake.put(batch[700:800])
     assert is_settled()
-    await service.submit(said[800:])
+    await service.submit(batch[800:])
     assert is_settled()
 
 
-async def test_every_core_but_this_one_has_an_examiner() -> None:
+async def test_default_pool_has_at_most_four_workers() -> None:
     assert 0 <= get_default_pool_size() <= 4

@@ -1,6 +1,4 @@
-"""Tests of the cache from which a node restores councils that it has read, and of the cases in which it reads them
-again.
-"""
+"""Tests of the cache from which a node restores councils at startup, and of when it reads their logs instead."""
 
 import pickle
 from collections.abc import Callable
@@ -40,7 +38,7 @@ async def test_a_start_reads_only_new_operations(home: Home) -> None:
     await again.submit([wire(envelope) for envelope in world.said[more:]])
     assert same(home.start(), world)
     assert home.heard == 3
-    assert kept(home).read_bytes() == before  # so little is read as fast as it would be kept
+    assert kept(home).read_bytes() == before  # so few new operations are not worth saving the cache again
     assert [one.operation for one in home.start().list_envelopes(world.council.id)] == [
         one.operation for one in sorted(world.said, key=lambda one: (one.operation.depth, one.operation.id))
     ]
@@ -80,7 +78,7 @@ async def test_the_cache_of_another_version_is_not_used(
         (lambda data: b"", "another version"),
     ],
 )
-async def test_a_damaged_file_is_passed_over(
+async def test_damaged_cache_is_ignored_and_rewritten(
     home: Home, caplog: pytest.LogCaptureFixture, change: Callable[[bytes], bytes], words: str
 ) -> None:
     world = await village(home)
@@ -109,7 +107,7 @@ async def test_a_full_disk_does_not_prevent_reading(home: Home, caplog: pytest.L
     assert "could not be saved for the next start" in caplog.text
 
 
-async def test_a_reload_after_a_mistake_reads_the_whole_log(home: Home) -> None:
+async def test_reload_after_an_internal_error_restores_the_state(home: Home) -> None:
     world = await village(home)
     home.start()
     service = CouncilService(Store(home.path), lambda: 0, bytes(32))

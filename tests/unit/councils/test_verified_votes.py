@@ -15,15 +15,15 @@ from tests.small_councils import wire
 pytestmark = pytest.mark.trio
 
 
-async def test_a_vote_that_names_no_ballot_is_no_fault(tmp_path: Path) -> None:
+async def test_vote_with_a_malformed_ballot_id_causes_no_error(tmp_path: Path) -> None:
     lane = SecretCouncil("Ben")
     service = CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32))
     await service.submit([wire(envelope) for envelope in lane.world.said])
-    for named in ([1], {"a": 1}, 7, None):
-        body = {"ballot": named, "revision": 0, "choice": "yes"}
+    for ballot in ([1], {"a": 1}, 7, None):
+        body = {"ballot": ballot, "revision": 0, "choice": "yes"}
         envelope = lane.world.draft(lane.people[0].device_seed(), "ballot.cast", body)
-        (came,) = await service.submit([wire(envelope)])
-        assert isinstance(came, Accepted)  # without effect, as everywhere
+        (outcome,) = await service.submit([wire(envelope)])
+        assert isinstance(outcome, Accepted)  # stored without effect, as on every node
     service.close()
 
 
@@ -39,12 +39,12 @@ async def test_sealed_votes_are_checked_once(tmp_path: Path) -> None:
     copied = lane.hand_in(ballot, lane.people[3], stolen)
     lane.run(900)
 
-    def began() -> CouncilService:
+    def start_service() -> CouncilService:
         service = CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32))
         service.load()
         return service
 
-    service = began()
+    service = start_service()
     await service.submit([wire(envelope) for envelope in lane.world.said])
     result = lane.result(ballot)
     assert service.get_council(lane.council.id).digest() == lane.council.digest()
@@ -53,7 +53,7 @@ async def test_sealed_votes_are_checked_once(tmp_path: Path) -> None:
         mock.patch.object(secret_votes, "verify_sealed_vote", side_effect=AssertionError),
         mock.patch.object(secret_votes, "verify_turn", side_effect=AssertionError),
     ):
-        again = began()
+        again = start_service()
         council = again.get_council(lane.council.id)
         assert council.digest() == lane.council.digest()
         assert lane.result(council.box.ballots[ballot.id]) == result

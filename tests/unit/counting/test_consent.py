@@ -8,7 +8,7 @@ from protocol.errors import Malformed
 from tests.table_tests import holds_for
 
 
-def question(agree: int, abstain: int, disagree: int, block: int) -> QuestionElection:
+def build_question(agree: int, abstain: int, disagree: int, block: int) -> QuestionElection:
     counts = {"agree": agree, "abstain": abstain, "disagree": disagree, "block": block}
     return QuestionElection(tuple((1, answer) for answer, count in counts.items() for _ in range(count)), 30)
 
@@ -28,32 +28,32 @@ def question(agree: int, abstain: int, disagree: int, block: int) -> QuestionEle
         ((4, 0, 4, 0), "stops", None, "rejected"),
     ],
 )
-def test_a_block_means_what_the_charter_says(
+def test_effect_of_a_block_follows_the_setting(
     counts: tuple[int, int, int, int], block: Block, block_threshold: Threshold | None, outcome: str
 ) -> None:
-    result = consent(question(*counts), block=block, block_threshold=block_threshold)
+    result = consent(build_question(*counts), block=block, block_threshold=block_threshold)
     assert result.rule == "consent/1"
     assert result.rounds[0].outcome == outcome
     assert result.elected == (ADOPTED_RESULT if outcome == "adopted" else ())
 
 
 def test_members_who_stand_aside_do_not_count_for_the_threshold() -> None:
-    assert consent(question(9, 20, 1, 0), threshold=at_least(9, 10)).elected == ADOPTED_RESULT
-    assert consent(question(8, 20, 1, 0), threshold=at_least(9, 10)).elected == ()
+    assert consent(build_question(9, 20, 1, 0), threshold=at_least(9, 10)).elected == ADOPTED_RESULT
+    assert consent(build_question(8, 20, 1, 0), threshold=at_least(9, 10)).elected == ()
 
 
-def test_quorum_comes_before_blocks() -> None:
-    assert consent(question(5, 0, 0, 1), quorum=at_least(1, 2)).rounds[0].outcome == "no quorum"
-    assert consent(question(15, 0, 0, 1), quorum=at_least(1, 2)).rounds[0].outcome == "blocked"
+def test_quorum_is_checked_before_blocks() -> None:
+    assert consent(build_question(5, 0, 0, 1), quorum=at_least(1, 2)).rounds[0].outcome == "no quorum"
+    assert consent(build_question(15, 0, 0, 1), quorum=at_least(1, 2)).rounds[0].outcome == "blocked"
 
 
 @pytest.mark.parametrize(("block", "threshold"), [("share", None), ("stops", at_least(1, 5))])
-def test_a_share_of_blocks_is_stated_exactly_when_it_is_needed(block: Block, threshold: Threshold | None) -> None:
+def test_block_threshold_is_required_only_for_the_share_setting(block: Block, threshold: Threshold | None) -> None:
     with pytest.raises(Malformed) as fault:
-        consent(question(1, 0, 0, 0), block=block, block_threshold=threshold)
+        consent(build_question(1, 0, 0, 0), block=block, block_threshold=threshold)
     assert fault.value.rule == "consent.block"
 
 
-def test_yes_is_no_answer_to_a_consent_question() -> None:
+def test_yes_is_refused_as_an_answer_to_a_consent_question() -> None:
     with pytest.raises(Malformed, match="agree, abstain, disagree, block"):
         consent(QuestionElection(((1, "yes"),), 1))

@@ -32,7 +32,7 @@ NAMES = ("Ada", "Ben", "Cleo")
         (lambda: RankedElection(NAMES, ((1, ((-1,),)),)), "ballot.unknown"),
         (lambda: RankedElection(NAMES, ((-1, ((0,),)),)), "ballot.weight"),
         (lambda: RankedElection(NAMES, ((True, ((0,),)),)), "ballot.weight"),
-        (lambda: RankedElection(NAMES, ((1.0, ((0,),)),)), "ballot.weight"),  # type: ignore[arg-type]  # what is refused
+        (lambda: RankedElection(NAMES, ((1.0, ((0,),)),)), "ballot.weight"),  # type: ignore[arg-type]  # on purpose
         (lambda: ApprovalElection((), ()), "election.empty"),
         (lambda: ApprovalElection(NAMES, (), seats=-1), "election.seats"),
         (lambda: ApprovalElection(NAMES, ((1, frozenset({7})),)), "ballot.unknown"),
@@ -69,7 +69,7 @@ def test_unranked_last_adds_one_tier_with_everyone_left_out() -> None:
     assert election.ballots == ((1, ((1,), (0, 2))), (2, ((2,), (0, 1))), (3, ((0, 1, 2),)))
 
 
-def test_grouping_puts_equal_rankings_together_without_the_withdrawn() -> None:
+def test_grouping_merges_equal_rankings_and_omits_withdrawn_candidates() -> None:
     election = RankedElection(
         NAMES,
         ((1, ((0,), (1,))), (Fraction(1, 2), ((2, 0), (1,))), (2, ((0, 2), (1,))), (1, ((2,),))),

@@ -25,7 +25,7 @@ def approvals(*named: int) -> Support:
     return tuple((project, 1) for project in named)
 
 
-def test_the_rules_differ_in_what_a_project_is_worth() -> None:
+def test_cost_and_cardinality_rules_value_projects_differently() -> None:
     # Six voters have 10 each. By number the cheap project is the better bargain, by cost the popular one.
     election = budget(60, (36, 10), (4, (0,)), (1, (0, 1)), (1, (1,)))
     by_cost = equal_shares_cost(election)
@@ -36,7 +36,7 @@ def test_the_rules_differ_in_what_a_project_is_worth() -> None:
 
 
 def test_the_rounds_explain_the_count() -> None:
-    # Three voters have 20 each; 0 costs its two supporters 15 each; of 1 the poorer pays her last 5.
+    # Three voters have 20 each. Project 0 costs its two supporters 15 each, so one of them has only 5 for project 1.
     election = budget(60, (30, 15, 25), (1, (0, 1)), (1, (0,)), (1, (1, 2)))
     assert equal_shares_cost(election).rounds == (
         Purchase(0, Fraction(1, 2), Fraction(15), Fraction(2), Fraction(0), Fraction(30)),
@@ -45,7 +45,7 @@ def test_the_rounds_explain_the_count() -> None:
     )
 
 
-def test_points_are_worth_what_they_say() -> None:
+def test_project_with_more_points_is_bought() -> None:
     projects = (Project("a", 30), Project("b", 30))
     election = BudgetElection(projects, 40, ((1, ((0, 1), (1, 3))), (1, ((0, 3), (1, 3)))))
     result = equal_shares_points(election)
@@ -53,7 +53,7 @@ def test_points_are_worth_what_they_say() -> None:
     assert result.rounds[0] == Purchase(1, Fraction(5), Fraction(15), Fraction(2), Fraction(0), Fraction(10))
 
 
-def test_unequal_points_are_paid_in_proportion_until_a_purse_is_empty() -> None:
+def test_payments_are_proportional_to_points_up_to_a_voters_budget() -> None:
     election = BudgetElection((Project("a", 14),), 20, ((1, ((0, 1),)), (1, ((0, 9),))))
     assert equal_shares_points(election).rounds == (
         Purchase(0, Fraction(4), Fraction(36), Fraction(2), Fraction(1), Fraction(6)),
@@ -61,7 +61,7 @@ def test_unequal_points_are_paid_in_proportion_until_a_purse_is_empty() -> None:
 
 
 def test_voters_without_budget_pay_for_nothing_more() -> None:
-    # The first voter's 10 go into 0, which two want; the second still has 5 for 1, and the third 10.
+    # Three voters have 10 each. Project 1 is bought first, because it costs each of them only 4.
     election = budget(30, (15, 12), (1, (0, 1)), (1, (0, 1)), (1, (1,)))
     rounds = equal_shares_cardinality(election).rounds
     assert rounds[0] == Purchase(1, Fraction(4), Fraction(4), Fraction(3), Fraction(0), Fraction(18))
@@ -72,7 +72,7 @@ def test_voters_without_budget_pay_for_nothing_more() -> None:
     )
 
 
-def test_fractions_of_money_of_points_and_of_weight() -> None:
+def test_fractional_costs_points_and_weights_are_counted_exactly() -> None:
     half = Fraction(1, 2)
     projects = (Project("a", Fraction(5, 2)), Project("b", Fraction(7, 3)))
     election = BudgetElection(
@@ -91,7 +91,7 @@ def test_the_share_of_an_empty_vote_is_not_spent() -> None:
     assert equal_shares_cost(budget(20, (11,), (1, (0,)), (1, ()))).elected == ()
 
 
-def test_voters_without_weight_and_elections_without_voters() -> None:
+def test_nothing_is_bought_without_voters_that_have_weight() -> None:
     election = budget(20, (10,), (0, (0,)), (1, ()))
     result = equal_shares_cardinality(election)
     assert (result.elected, result.rounds) == ((), (Shortfall(0, Fraction(0), Fraction(0)),))
@@ -102,7 +102,7 @@ def test_voters_without_weight_and_elections_without_voters() -> None:
     )
 
 
-def test_support_of_no_points_is_none() -> None:
+def test_zero_points_do_not_count_as_support() -> None:
     election = BudgetElection((Project("a", 1),), 9, ((1, ((0, 0),)),))
     for rule in (equal_shares_cost, equal_shares_cardinality, equal_shares_points):
         assert rule(election).elected == ()
@@ -129,14 +129,14 @@ def test_a_tie_goes_to_the_decider_and_is_reported() -> None:
     assert (every.elected, every.ties.outcomes, every.ties.complete) == ((0,), ((0,), (1,)), True)
 
 
-def test_equal_projects_without_common_payers_are_no_tie() -> None:
+def test_equal_projects_without_common_payers_are_not_tied() -> None:
     election = budget(20, (10, 10), (1, (0,)), (1, (1,)))
     result = equal_shares_cost(election, all_ties=True)
     assert (result.elected, result.ties) == ((0, 1), None)
 
 
 def test_a_chain_of_common_payers_is_one_tie() -> None:
-    # 0 and 2 have no payer in common, but both share one with 1; 3 is separate.
+    # Projects 0 and 2 have no payer in common, but both share one with project 1. Project 3 is separate.
     election = budget(40, (10, 10, 10, 10), (1, (0, 1)), (1, (1, 2)), (1, (0,)), (1, (2,)), (2, (3,)))
     result = equal_shares_cardinality(election, all_ties=True)
     assert result.ties is not None
@@ -144,7 +144,7 @@ def test_a_chain_of_common_payers_is_one_tie() -> None:
     assert all(3 in outcome for outcome in result.ties.outcomes)
 
 
-def test_a_committee_is_a_budget_of_its_seats() -> None:
+def test_committee_election_is_converted_to_a_budget_of_seats() -> None:
     approvals = ApprovalElection(
         ("Ann", "Ann", "Cyd"), ((4, frozenset({0, 1})), (2, frozenset({2}))), seats=3, title="The board"
     )

@@ -30,13 +30,12 @@ ALL = {
 
 
 @pytest.mark.parametrize("name", ALL)
-def test_names(name: str) -> None:
-    """The result of a count has the name of the rule by which it was counted."""
+def test_result_has_the_name_of_its_rule(name: str) -> None:
     assert ALL[name](budget(10, (10,), (1, (0,)))).rule == name
 
 
 def test_shares_are_raised_until_nothing_more_fits() -> None:
-    # Two voters have 10 each. With 12 the one who wants 0 can pay for it, and everything is spent.
+    # Two voters have 10 each. With 12 each, the supporter of project 0 can pay for it, and the budget is spent.
     result = equal_shares_cost_add1(budget(20, (12, 8), (1, (0,)), (1, (1,))))
     assert result.elected == (0, 1)
     assert result.rounds == (
@@ -47,7 +46,7 @@ def test_shares_are_raised_until_nothing_more_fits() -> None:
 
 
 def test_shares_are_not_raised_beyond_the_budget() -> None:
-    # Three voters have 10 each. With 12 both others could be paid for, together for 33 of 30.
+    # Three voters have 10 each. With 12 each, all projects would be bought, for 33 out of a budget of 30.
     result = equal_shares_cost_add1(budget(30, (12, 9, 12), (1, (0,)), (1, (1,)), (1, (2,))))
     assert result.elected == (1,)
     assert result.rounds == (
@@ -64,8 +63,8 @@ def test_shares_are_not_raised_where_everything_is_spent() -> None:
     assert isinstance(result.rounds[0], Purchase)
 
 
-def test_how_small_the_unit_of_money_is_changes_nothing() -> None:
-    # Four voters have 10 each. The one who wants the first needs 30, and has it when shares are raised by 20.
+def test_result_does_not_depend_on_the_unit_of_money() -> None:
+    # Four voters have 10 each. The supporter of project 0 needs 30, which takes a raise of 20.
     for unit in (1, 100, 10**15):
         election = budget(40 * unit, (30 * unit, 50 * unit), (1, (0,)), (1, (1,)), (1, ()), (1, ()))
         result = equal_shares_cost_add1(election)
@@ -77,8 +76,8 @@ def test_a_share_is_raised_for_each_voter_of_weight_one() -> None:
     assert equal_shares_cost_add1(election).rounds[0] == RaisedShares(4)
 
 
-def test_the_rest_goes_to_what_is_worth_most_for_its_money() -> None:
-    # Ten voters have 10 each: no one can pay alone, and of the two that fit the first has more supporters.
+def test_remaining_money_goes_to_the_best_value_for_money() -> None:
+    # Ten voters have 10 each, so no group can afford its project. Projects 0 and 1 fit, and 0 has more supporters.
     election = budget(100, (60, 40, 200), (4, (0,)), (3, (1,)), (3, (2,)))
     by_cost = equal_shares_cost_utilitarian(election)
     assert by_cost.elected == (0, 1)
@@ -87,7 +86,7 @@ def test_the_rest_goes_to_what_is_worth_most_for_its_money() -> None:
         AddedProject(1, Fraction(3), Fraction(0)),
         Shortfall(2, Fraction(3), Fraction(30)),
     )
-    # Each worth 1: 3 for 40 is a better bargain than 4 for 60.
+    # If every project is worth 1, then 3 supporters for 40 are a better bargain than 4 for 60.
     assert equal_shares_cardinality_utilitarian(election).elected == (1, 0)
 
 
@@ -96,7 +95,7 @@ def test_a_project_without_votes_is_not_added() -> None:
     assert equal_shares_cost_add1(budget(100, (60, 40), (4, (0,)))).elected == (0,)
 
 
-def test_equals_that_all_fit_are_no_tie() -> None:
+def test_equal_projects_that_all_fit_are_not_tied() -> None:
     election = budget(100, (50, 50), (2, (0,)), (2, (1,)), (1, ()))
     result = equal_shares_cost_utilitarian(election, all_ties=True)
     assert (result.elected, result.ties) == ((0, 1), None)
@@ -113,7 +112,7 @@ def test_tie_for_the_remaining_money_is_recorded() -> None:
 
 
 def test_ties_among_purchases_decide_what_still_fits() -> None:
-    # The two have 20 together for 0 or 1, which cost the same; the third, with 10, wants 2 for 15.
+    # Two voters have 20 together for project 0 or 1, which cost the same. The third has 10, and project 2 costs 15.
     election = budget(30, (20, 20, 15, 5), (1, (0, 1, 3)), (1, (0, 1)), (1, (2,)))
     result = equal_shares_cost_utilitarian(election, all_ties=True)
     assert result.elected == (0, 3)
@@ -122,8 +121,9 @@ def test_ties_among_purchases_decide_what_still_fits() -> None:
 
 
 def test_all_outcomes_are_listed_if_ties_change_the_raises() -> None:
-    # Two have 10 each for 0 or 1; the third has 10 for 2. When shares have risen to 16 she can pay: together with 1
-    # that is the budget, with 0 too much, and then 0 stands. No one gets 1 alone: who prefers it once does so again.
+    # Two voters have 10 each for project 0 or 1, and the third can pay for project 2 once shares have risen to 16.
+    # Projects 1 and 2 use up the budget exactly. Projects 0 and 2 exceed it, so the earlier result, 0 alone, is kept.
+    # Project 1 alone is never the outcome, because the tie is decided the same way after each raise.
     election = budget(30, (20, 14, 16), (1, (0, 1)), (1, (0, 1)), (1, (2,)))
     result = equal_shares_cost_add1(election, all_ties=True)
     assert result.ties is not None
@@ -135,7 +135,7 @@ def test_all_outcomes_are_listed_if_ties_change_the_raises() -> None:
     other_way = equal_shares_cost_add1(election, decider=ByOrder(((1,),)))
     assert other_way.ties is not None
     assert other_way.elected == (1, 2)
-    # However high shares are, that tie is the same question, and is decided once.
+    # The same tie occurs after every raise, and is decided only once.
     assert len(other_way.ties.lots) == 1
 
 
@@ -144,7 +144,7 @@ def test_without_ties_there_is_nothing_to_list(rule: CompletedRule) -> None:
     assert rule(budget(20, (12, 8), (1, (0,)), (1, (1,))), all_ties=True).ties is None
 
 
-def test_more_outcomes_than_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_too_many_outcomes_are_marked_incomplete(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(equal_shares_completions, "_MOST_COUNTS", 3)
     election = budget(20, (10,) * 5, (1, (0, 1, 2, 3, 4)), *[(1, ())] * 9)
     result = equal_shares_cost_utilitarian(election, all_ties=True)
@@ -154,7 +154,7 @@ def test_more_outcomes_than_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_ties_are_incomplete_beyond_the_limit_of_counts(monkeypatch: pytest.MonkeyPatch) -> None:
-    # Twice two have 10 each for one of two; the fifth must have 15 more to pay for hers.
+    # Five voters have 20 each. Each pair can afford one of its two projects, and the fifth voter needs 15 more.
     pairs = [(1, (0, 1)), (1, (0, 1)), (1, (2, 3)), (1, (2, 3))]
     election = budget(100, (40, 40, 40, 40, 35), *pairs, (1, (4,)))
     whole = equal_shares_cost_add1(election, all_ties=True).ties

@@ -21,7 +21,7 @@ def test_knoxville_wins_the_tennessee_example_by_run_off() -> None:
     assert result.ties is None
 
 
-def test_exhausted_ballots_and_equal_ranks() -> None:
+def test_equal_ranks_split_a_vote_and_exhausted_ballots_are_counted() -> None:
     split = instant_run_off(ranked("ABC", (4, "A"), (3, "B"), (1, "C A=B"), (1, "C")))
     assert [round.votes for round in split.rounds] == [(4, 3, 2), (Fraction(9, 2), Fraction(7, 2), 0)]
     assert [round.exhausted for round in split.rounds] == [0, 1]

@@ -9,7 +9,7 @@ from protocol.counting.thresholds import at_least, more_than
 from protocol.errors import Malformed
 
 
-def question(yes: int, no: int, abstain: int = 0, *, roll: Weight = 30) -> QuestionElection:
+def build_question(yes: int, no: int, abstain: int = 0, *, roll: Weight = 30) -> QuestionElection:
     return QuestionElection(((1, "yes"),) * yes + ((1, "no"),) * no + ((1, "abstain"),) * abstain, roll)
 
 
@@ -17,8 +17,8 @@ def question(yes: int, no: int, abstain: int = 0, *, roll: Weight = 30) -> Quest
     ("yes", "no", "abstain", "outcome"),
     [(3, 2, 20, "adopted"), (2, 2, 1, "rejected"), (2, 3, 0, "rejected"), (1, 0, 0, "adopted"), (0, 0, 5, "rejected")],
 )
-def test_simple_majority_does_not_look_at_abstentions(yes: int, no: int, abstain: int, outcome: str) -> None:
-    result = simple_majority(question(yes, no, abstain))
+def test_simple_majority_ignores_abstentions(yes: int, no: int, abstain: int, outcome: str) -> None:
+    result = simple_majority(build_question(yes, no, abstain))
     assert result.rule == "majority-simple/1"
     assert result.rounds[0].outcome == outcome
     assert result.elected == (ADOPTED_RESULT if outcome == "adopted" else ())
@@ -27,8 +27,8 @@ def test_simple_majority_does_not_look_at_abstentions(yes: int, no: int, abstain
 
 
 @pytest.mark.parametrize(("yes", "outcome"), [(15, "rejected"), (16, "adopted")])
-def test_absolute_majority_is_of_the_roll(yes: int, outcome: str) -> None:
-    round = absolute_majority(question(yes, 0)).rounds[0]
+def test_absolute_majority_needs_more_than_half_of_the_roll(yes: int, outcome: str) -> None:
+    round = absolute_majority(build_question(yes, 0)).rounds[0]
     assert (round.outcome, round.whole, round.base) == (outcome, 30, "roll")
 
 
@@ -38,22 +38,23 @@ def test_absolute_majority_is_of_the_roll(yes: int, outcome: str) -> None:
 def test_qualified_majority_refers_to_its_base(
     base: Literal["decided", "cast", "roll"], whole: int, outcome: str
 ) -> None:
-    result = qualified_majority(question(6, 3, 3), threshold=at_least(2, 3), base=base)
+    result = qualified_majority(build_question(6, 3, 3), threshold=at_least(2, 3), base=base)
     assert (result.rounds[0].whole, result.rounds[0].outcome) == (whole, outcome)
 
 
 @pytest.mark.parametrize(("cast", "outcome"), [(9, "no quorum"), (10, "adopted"), (0, "no quorum")])
 def test_quorum_counts_everyone_who_took_part(cast: int, outcome: str) -> None:
     yes = min(cast, 1)
-    result = simple_majority(question(yes, 0, cast - yes), quorum=at_least(1, 3))
+    result = simple_majority(build_question(yes, 0, cast - yes), quorum=at_least(1, 3))
     assert result.rounds[0].outcome == outcome
     assert result.rounds[0].cast == cast
 
 
 def test_quorum_of_more_than_a_share_must_be_exceeded() -> None:
-    assert simple_majority(question(10, 0), quorum=more_than(1, 3)).rounds[0].outcome == "no quorum"
+    assert simple_majority(build_question(10, 0), quorum=more_than(1, 3)).rounds[0].outcome == "no quorum"
     assert (
-        qualified_majority(question(11, 0), threshold=at_least(1, 1), quorum=more_than(1, 3)).elected == ADOPTED_RESULT
+        qualified_majority(build_question(11, 0), threshold=at_least(1, 1), quorum=more_than(1, 3)).elected
+        == ADOPTED_RESULT
     )
 
 

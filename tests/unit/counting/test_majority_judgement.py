@@ -7,58 +7,60 @@ from protocol.counting.majority_judgement import majority_judgement
 from protocol.errors import Malformed
 
 
-def election(*columns: str, best: int = 5, weights: tuple[int | Fraction, ...] = (), seats: int = 1) -> ScoreElection:
-    """Return an election with one string of grades for each candidate. Each character is the grade by one voter, `-` if
-    there is none.
+def build_election(
+    *columns: str, best: int = 5, weights: tuple[int | Fraction, ...] = (), seats: int = 1
+) -> ScoreElection:
+    """Return an election from one string of grades per candidate, with one character per voter (`-` for no grade).
 
-    best: the highest grade. weights: that of each voter, by default 1. seats: how many are elected.
+    best: the highest grade.
+    weights: each voter's weight, 1 by default.
     """
     rows = zip(*columns, strict=True)
     ballots = [tuple(None if grade == "-" else int(grade) for grade in row) for row in rows]
-    given = weights or (1,) * len(ballots)
+    voter_weights = weights or (1,) * len(ballots)
     names = tuple(f"option {number}" for number in range(len(columns)))
-    return ScoreElection(names, tuple(zip(given, ballots, strict=True)), best, seats)
+    return ScoreElection(names, tuple(zip(voter_weights, ballots, strict=True)), best, seats)
 
 
 def test_the_best_median_wins_and_not_the_best_mean() -> None:
-    result = majority_judgement(election("33333", "55500", "22255"))
+    result = majority_judgement(build_election("33333", "55500", "22255"))
     assert result.rule == "majority-judgement/1"
     assert result.rounds[0].medians == (3, 5, 2)
     assert result.ranking == ((1,), (0,), (2,))
 
 
 def test_the_lower_of_the_middle_two_is_the_median() -> None:
-    assert majority_judgement(election("1155", "2222")).rounds[0].medians == (1, 2)
+    assert majority_judgement(build_election("1155", "2222")).rounds[0].medians == (1, 2)
 
 
 def test_equal_medians_are_separated_by_removing_median_grades() -> None:
-    # Both 3; without one 3 the first has the middle two 3 and 4, the second 2 and 3.
-    result = majority_judgement(election("22344", "12334"))
+    # Both medians are 3. The grades left after removing medians favour the first option.
+    result = majority_judgement(build_election("22344", "12334"))
     assert result.rounds[0].medians == (3, 3)
     assert result.ranking == ((0,), (1,))
 
 
-def test_only_the_very_same_grades_stay_equal() -> None:
-    result = majority_judgement(election("135", "531", "134"), all_ties=True)
+def test_only_identical_grades_are_tied() -> None:
+    result = majority_judgement(build_election("135", "531", "134"), all_ties=True)
     assert result.ranking == ((0, 1), (2,))
     assert result.ties is not None
     assert result.ties.outcomes == ((0,), (1,))
 
 
-def test_no_grade_is_the_worst() -> None:
-    result = majority_judgement(election("5--", "111"))
+def test_missing_grade_counts_as_the_worst() -> None:
+    result = majority_judgement(build_election("5--", "111"))
     assert result.ranking == ((1,), (0,))
     assert result.rounds[0].grades[0] == (2, 0, 0, 0, 0, 1)
 
 
 def test_fractional_weights_count_in_the_median() -> None:
     half = Fraction(1, 2)
-    result = majority_judgement(election("012", "020", best=2, weights=(half, half, 2)))
+    result = majority_judgement(build_election("012", "020", best=2, weights=(half, half, 2)))
     assert result.rounds[0].medians == (2, 0)
     assert result.rounds[0].cast == 3
 
 
-def test_grades_with_decimals_are_for_another_rule() -> None:
+def test_fractional_grades_are_refused() -> None:
     halves = ScoreElection(("a", "b"), ((1, (Fraction(1, 2), 1)),), 1)
     with pytest.raises(Malformed, match=r"whole grades, not 1/2\. Count them with score/1"):
         majority_judgement(halves)

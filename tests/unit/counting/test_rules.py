@@ -18,7 +18,7 @@ from protocol.errors import Refusal
 from tests.table_tests import holds_for
 
 
-def test_every_name_has_a_version_and_they_are_sorted() -> None:
+def test_rule_names_are_versioned_and_sorted() -> None:
     assert list(COUNTING_RULES) == sorted(COUNTING_RULES)
     for name, rule in COUNTING_RULES.items():
         assert rule.name == name
@@ -37,19 +37,19 @@ def test_results_carry_the_name_of_the_rule(name: str) -> None:
         Pool: Pool(("A", "B"), 1),
     }
     settings = {"threshold": at_least(2, 3), "seed": b"seed"}
-    given = {key: settings[key] for key in rule.required}
-    result = count_election(name, elections.get(rule.takes) or example(rule), **given)
+    required = {key: settings[key] for key in rule.required}
+    result = count_election(name, elections.get(rule.takes) or build_example_election(rule), **required)
     assert isinstance(result, Result)
     assert result.rule == name
 
 
-def example(rule: CountingRule) -> object:
+def build_example_election(rule: CountingRule) -> object:
     if rule.takes is ScoreElection:
         return ScoreElection(("A", "B"), ((1, (1, 0)),), best=1)
     return BudgetElection((Project("well", 1), Project("oven", 2)), 2, ((1, ((0, 1),)),))
 
 
-def test_an_unknown_rule_or_version() -> None:
+def test_unknown_rule_or_version_is_refused() -> None:
     for name in ("schulze", "schulze-winning/2", ""):
         refusal = find_rule(name)
         assert isinstance(refusal, Refusal)

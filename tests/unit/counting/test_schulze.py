@@ -31,7 +31,7 @@ FORTY_FIVE = ranked(
 """The example with 45 voters from https://en.wikipedia.org/wiki/Schulze_method"""
 
 
-def test_the_example_of_forty_five_voters() -> None:
+def test_result_matches_the_published_example_with_45_voters() -> None:
     result = schulze_winning(FORTY_FIVE)
     assert result.rule == "schulze-winning/1"
     assert result.ranking == ((4,), (0,), (2,), (1,), (3,))
@@ -73,7 +73,7 @@ def test_withdrawn_candidates_are_neither_compared_nor_ranked() -> None:
     assert result.rounds[0].pairwise[1] == (0, 0, 0)
 
 
-def test_no_option_is_taken_that_does_not_beat_the_status_quo() -> None:
+def test_options_that_do_not_beat_the_status_quo_are_dropped() -> None:
     # A and B have supporters, but more people would rather leave things as they are (S).
     election = ranked("ABS", (4, "A S B"), (3, "B S A"), (2, "S B A"))
     result = schulze_winning(election, status_quo=2)
@@ -83,7 +83,7 @@ def test_no_option_is_taken_that_does_not_beat_the_status_quo() -> None:
     assert schulze_winning(election).elected == (2,)
 
 
-def test_an_option_that_wins_narrowly_falls_at_a_greater_threshold() -> None:
+def test_narrow_winner_is_dropped_under_a_higher_threshold() -> None:
     election = ranked("ABS", (5, "A B S"), (1, "B S A"), (3, "S B A"))
     assert schulze_winning(election, status_quo=2).elected == (0,)
     result = schulze_winning(election, status_quo=2, threshold=at_least(2, 3))
@@ -97,7 +97,7 @@ def test_a_tie_with_the_status_quo_fails() -> None:
     assert schulze_margins(ranked("AS", (3, "A S"), (3, "S A")), status_quo=1).elected == (1,)
 
 
-def test_faults_in_the_settings() -> None:
+def test_invalid_settings_are_refused() -> None:
     election = RankedElection(("A", "S"), (), withdrawn=frozenset({1}))
     with pytest.raises(Malformed) as fault:
         schulze_winning(election, status_quo=1)

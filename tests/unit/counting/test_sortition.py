@@ -20,14 +20,14 @@ def test_the_draw_does_not_depend_on_the_order_of_the_list() -> None:
     assert sortition(Pool(people, 5), seed=b"another seed").elected != drawn.elected
 
 
-def test_everyone_is_as_likely_as_anyone() -> None:
+def test_all_selections_are_about_equally_likely() -> None:
     pool = Pool(("Ada", "Ben", "Cleo", "Dov"), 2)
     sets = Counter(tuple(sorted(sortition(pool, seed=number.to_bytes(4, "big")).elected)) for number in range(6_000))
     assert len(sets) == 6
     assert all(900 < count < 1_100 for count in sets.values())
 
 
-def test_quotas_and_alternates() -> None:
+def test_each_class_gets_its_quota_of_seats_and_an_order_of_alternates() -> None:
     people = tuple("abcdefgh")
     classes = ("users", "workers") * 4
     result = sortition(Pool(people, 3, classes, (("workers", THIRD), ("users", 2 * THIRD))), seed=b"seed")

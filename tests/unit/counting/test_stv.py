@@ -1,5 +1,6 @@
-"""Tests of Scottish STV, compared with counts by hand, in hundred-thousandths of a vote. `tests/oracles` counts real
-wards.
+"""Tests of Scottish STV against counts by hand, in hundred-thousandths of a vote.
+
+`tests/oracles` checks the results of real wards.
 """
 
 from fractions import Fraction
@@ -13,11 +14,11 @@ from protocol.counting.ties import ByOrder
 from .test_schulze import ranked
 
 
-def votes(stage: Stage) -> tuple[str, ...]:
+def format_stage_votes(stage: Stage) -> tuple[str, ...]:
     return tuple(format_votes(units) for units in stage.votes)
 
 
-def test_a_surplus_is_cut_to_five_decimals() -> None:
+def test_surplus_is_truncated_to_five_decimals() -> None:
     result = stv_scottish(ranked("ABC", (4, "A B"), (3, "A C"), (2, "A"), (3, "B"), (3, "C"), seats=2))
     assert result.rule == "stv-scottish/1"
     first, surplus, exclusion = result.rounds
@@ -36,7 +37,7 @@ def test_a_surplus_is_cut_to_five_decimals() -> None:
 
 def test_papers_keep_the_value_at_which_they_were_received() -> None:
     result = stv_scottish(ranked("ABCD", (10, "A B D"), (3, "B C"), (2, "C"), (1, "D"), seats=3))
-    assert [votes(stage) for stage in result.rounds] == [
+    assert [format_stage_votes(stage) for stage in result.rounds] == [
         ("10.00000", "3.00000", "2.00000", "1.00000"),
         ("5.00000", "8.00000", "2.00000", "1.00000"),
         ("5.00000", "5.00000", "3.12500", "2.87500"),
@@ -57,7 +58,7 @@ def test_ties_at_exclusion_are_broken_by_the_most_recent_difference() -> None:
     election = ranked("ACDE", (2, "A C"), (14, "A"), (2, "C"), (3, "D"), (1, "E"), seats=2)
     result = stv_scottish(election, all_ties=True)
     assert [stage.candidate for stage in result.rounds] == [None, 0, 3, 1]
-    assert votes(result.rounds[2])[1:3] == ("3.00000", "3.00000")
+    assert format_stage_votes(result.rounds[2])[1:3] == ("3.00000", "3.00000")
     assert result.elected == (0, 2)
     assert result.ties is None
 
@@ -87,7 +88,11 @@ def test_many_candidates_without_votes_have_every_outcome_listed() -> None:
 def test_the_last_exclusion_still_has_its_papers_passed_on() -> None:
     result = stv_scottish(ranked("ABC", (4, "A"), (3, "B"), (2, "C B"), seats=1))
     last = result.rounds[-1]
-    assert (last.action, last.candidate, votes(last)) == ("exclusion", 2, ("4.00000", "5.00000", "0.00000"))
+    assert (last.action, last.candidate, format_stage_votes(last)) == (
+        "exclusion",
+        2,
+        ("4.00000", "5.00000", "0.00000"),
+    )
     assert result.elected == (1,)
     assert result.ranking == ((1,), (0,), (2,))
 
@@ -97,9 +102,9 @@ def test_simultaneous_winners_are_ordered_by_votes_then_by_earlier_votes() -> No
     # C's papers bring A and B to 9 each at the same stage; B had more before.
     election = ranked("ABCDE", (6, "A"), (7, "B"), (3, "C A"), (2, "C B"), (4, "D"), (3, "E"), seats=2)
     result = stv_scottish(election)
-    assert votes(result.rounds[-1])[:2] == ("9.00000", "9.00000")
+    assert format_stage_votes(result.rounds[-1])[:2] == ("9.00000", "9.00000")
     assert result.rounds[-1].elected == (1, 0)
-    # So are those who take the last seats without the quota.
+    # Candidates who take the last seats without the quota are ordered in the same way.
     assert stv_scottish(ranked("ABC", (2, "A"), (3, "B"), (1, "C A"), (9, "C"), seats=3)).elected == (2, 1, 0)
 
 
@@ -111,22 +116,22 @@ def test_candidates_who_were_never_compared_share_the_last_rank() -> None:
 
 
 @pytest.mark.parametrize("seats", [2, 3])
-def test_as_many_seats_as_candidates_or_more(seats: int) -> None:
+def test_all_candidates_are_elected_if_there_are_enough_seats(seats: int) -> None:
     result = stv_scottish(ranked("AB", (1, "B"), (0, "A"), seats=seats))
     assert result.elected == (1, 0)
     assert len(result.rounds) == 1
 
 
-def test_two_in_one_tier_end_a_ballot() -> None:
+def test_ballot_ends_at_an_equal_ranking() -> None:
     result = stv_scottish(ranked("ABC", (2, "A B=C"), (1, "B"), (3, "B=C A"), (2, "C A"), seats=1))
-    assert votes(result.rounds[0]) == ("2.00000", "1.00000", "2.00000")
+    assert format_stage_votes(result.rounds[0]) == ("2.00000", "1.00000", "2.00000")
     assert result.rounds[0].quota == 3 * VOTE_UNIT
 
 
-def test_the_withdrawn_are_passed_over() -> None:
+def test_withdrawn_candidates_are_skipped() -> None:
     ballots = ((3, ((2,), (0,))), (2, ((1,),)), (1, ((2, 1),)), (4, ((2,),)), (1, ((0, 1), (2,))))
     result = stv_scottish(RankedElection(("A", "B", "C"), ballots, withdrawn=frozenset({2})))
-    assert votes(result.rounds[0]) == ("3.00000", "3.00000", "0.00000")
+    assert format_stage_votes(result.rounds[0]) == ("3.00000", "3.00000", "0.00000")
     assert result.rounds[0].quota == 4 * VOTE_UNIT
 
 
@@ -137,12 +142,12 @@ def test_election_without_votes_is_decided_by_lot() -> None:
     assert result.ties.outcomes == ((0, 1), (0, 2), (1, 2))
 
 
-def test_fractions_of_votes_are_cut_where_they_are_credited() -> None:
+def test_fractional_votes_are_truncated_when_credited() -> None:
     third = Fraction(1, 3)
     result = stv_scottish(ranked("AB", (third, "A"), (third, "A B"), (4 * third, "B"), seats=1))
-    assert votes(result.rounds[0]) == ("0.66666", "1.33333")
+    assert format_stage_votes(result.rounds[0]) == ("0.66666", "1.33333")
     assert (result.rounds[0].lost, result.rounds[0].quota) == (1, 2 * VOTE_UNIT)
-    assert votes(result.rounds[1]) == ("0.00000", "1.66666")
+    assert format_stage_votes(result.rounds[1]) == ("0.00000", "1.66666")
     assert result.rounds[1].exhausted == 33_333
 
 

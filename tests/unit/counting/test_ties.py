@@ -23,7 +23,7 @@ from protocol.counting.ties import (
 from protocol.errors import Malformed
 
 
-def test_seniority_favours_the_first_and_puts_the_last_out() -> None:
+def test_fixed_order_elects_the_first_and_excludes_the_last() -> None:
     order = ByOrder(((4,), (1, 2), (0,)))
     assert order.pick((0, 1, 4), round=0, purpose="elect", favours=True) == 4
     assert order.pick((0, 1, 4), round=0, purpose="exclude", favours=False) == 0
@@ -32,7 +32,7 @@ def test_seniority_favours_the_first_and_puts_the_last_out() -> None:
     assert LISTED_ORDER.pick((1, 2), round=0, purpose="exclude", favours=False) == 2
 
 
-def test_a_lot_follows_where_seniority_leaves_equals() -> None:
+def test_lot_decides_ties_that_the_fixed_order_leaves() -> None:
     seed = b"seed"
     order = ByOrder(((1, 2, 3),), then=ByLot(seed))
     drawn = ByLot(seed).pick((1, 2, 3), round=2, purpose="elect", favours=True)
@@ -53,7 +53,7 @@ def test_a_lot_depends_on_the_seed_and_the_question_alone() -> None:
     assert Counter(first).keys() == {0, 1, 2}
 
 
-def test_the_stream_is_the_documented_one() -> None:
+def test_random_stream_matches_its_specification() -> None:
     key = sha256(b"label\0seed").digest()
     blocks = b"".join(sha256(key + number.to_bytes(8, "big")).digest() for number in range(4))
     stream = RandomStream(b"seed", b"label")
@@ -66,14 +66,14 @@ def test_the_stream_is_the_documented_one() -> None:
     assert RandomStream(b"seed", b"label").below(1) == 0
 
 
-def test_every_number_of_the_stream_is_about_as_likely() -> None:
+def test_random_stream_is_about_uniform() -> None:
     stream = RandomStream(b"uniform", b"label")
     counts = Counter(stream.below(5) for _ in range(10_000))
     assert set(counts) == set(range(5))
     assert all(1_850 < count < 2_150 for count in counts.values())
 
 
-def test_the_seed_takes_nonces_in_any_order_and_nothing_else_by_accident() -> None:
+def test_seed_depends_on_all_inputs_but_not_on_the_order_of_nonces() -> None:
     seed = compute_lot_seed(b"ballot", 0, [b"one", b"two"])
     assert len(seed) == 32
     assert seed == compute_lot_seed(b"ballot", 0, [b"two", b"one"])
@@ -94,31 +94,32 @@ def test_only_ties_between_several_candidates_are_recorded() -> None:
     assert draws.ties == Ties((DecidedTie(1, "exclude", (2, 4), 4),))
 
 
-def elimination(decider: Decider, people: int, *, alike: bool) -> Result[None]:
-    """Exclude people by lot until two are left. decider: draws the lots. people: how many there are.
+def run_elimination(decider: Decider, people: int, *, alike: bool) -> Result[None]:
+    """Exclude people, as chosen by `decider`, until two are left.
 
-    alike: whether two draws are equal if the same people have been excluded, in whatever order.
+    people: how many there are at the start.
+    alike: whether two states are equal if the same people have been excluded, in whatever order.
     """
     draws = Draws(decider)
-    left = list(range(people))
-    gone: list[int] = []
-    while len(left) > 2:
+    remaining = list(range(people))
+    excluded: list[int] = []
+    while len(remaining) > 2:
         loser = draws.pick(
-            left,
-            round=len(gone),
+            remaining,
+            round=len(excluded),
             purpose="exclude",
             favours=False,
-            state=lambda: tuple(sorted(gone)) if alike else tuple(gone),
+            state=lambda: tuple(sorted(excluded)) if alike else tuple(excluded),
         )
-        left.remove(loser)
-        gone.append(loser)
-    return Result("elimination/1", tuple(left), (), (), draws.ties)
+        remaining.remove(loser)
+        excluded.append(loser)
+    return Result("elimination/1", tuple(remaining), (), (), draws.ties)
 
 
 @pytest.mark.parametrize("alike", [True, False])
 def test_all_outcomes_of_successive_ties_are_listed(alike: bool) -> None:
     result = add_all_outcomes(
-        lambda decider: elimination(decider, 5, alike=alike), elimination(LISTED_ORDER, 5, alike=alike)
+        lambda decider: run_elimination(decider, 5, alike=alike), run_elimination(LISTED_ORDER, 5, alike=alike)
     )
     assert result.elected == (0, 1)
     assert result.ties is not None
@@ -127,14 +128,14 @@ def test_all_outcomes_of_successive_ties_are_listed(alike: bool) -> None:
 
 
 def test_a_count_without_ties_has_nothing_to_list() -> None:
-    result = elimination(LISTED_ORDER, 2, alike=True)
-    assert add_all_outcomes(lambda decider: elimination(decider, 2, alike=True), result) is result
+    result = run_elimination(LISTED_ORDER, 2, alike=True)
+    assert add_all_outcomes(lambda decider: run_elimination(decider, 2, alike=True), result) is result
 
 
 def test_outcomes_beyond_the_limit_are_marked_incomplete(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ties, "MAX_COUNTS", 3)
     result = add_all_outcomes(
-        lambda decider: elimination(decider, 5, alike=False), elimination(LISTED_ORDER, 5, alike=False)
+        lambda decider: run_elimination(decider, 5, alike=False), run_elimination(LISTED_ORDER, 5, alike=False)
     )
     assert result.ties is not None
     assert not result.ties.complete
@@ -147,7 +148,7 @@ def test_outcomes_beyond_the_limit_are_marked_incomplete(monkeypatch: pytest.Mon
 
 def test_many_equal_candidates_are_still_listed() -> None:
     result = add_all_outcomes(
-        lambda decider: elimination(decider, 10, alike=True), elimination(LISTED_ORDER, 10, alike=True)
+        lambda decider: run_elimination(decider, 10, alike=True), run_elimination(LISTED_ORDER, 10, alike=True)
     )
     assert result.ties is not None
     assert (result.ties.complete, len(result.ties.outcomes)) == (True, 45)
@@ -157,20 +158,20 @@ def test_seats_are_filled_from_tiers() -> None:
     assert fill_seats(((2,), (0, 1)), 3, round=0, decider=LISTED_ORDER, all_ties=True) == ((2, 0, 1), None)
     assert fill_seats(((2,), (1, 0), (3,)), 3, round=0, decider=LISTED_ORDER, all_ties=True) == ((2, 0, 1), None)
     assert fill_seats(((2,),), 3, round=0, decider=LISTED_ORDER, all_ties=True) == ((2,), None)
-    elected, found = fill_seats(((2,), (0, 1)), 2, round=0, decider=LISTED_ORDER, all_ties=False)
-    assert (elected, found) == ((2, 0), Ties((DecidedTie(0, "elect", (0, 1), 0),)))
+    elected, tie_record = fill_seats(((2,), (0, 1)), 2, round=0, decider=LISTED_ORDER, all_ties=False)
+    assert (elected, tie_record) == ((2, 0), Ties((DecidedTie(0, "elect", (0, 1), 0),)))
 
 
 def test_tied_seats_stay_open_or_lead_to_a_run_off_without_lots() -> None:
-    elected, found = fill_seats(((5,), (0, 1, 2)), 2, round=0, decider=LISTED_ORDER, all_ties=True)
-    result: Result[None] = Result("some/1", elected, (), (), found)
+    elected, tie_record = fill_seats(((5,), (0, 1, 2)), 2, round=0, decider=LISTED_ORDER, all_ties=True)
+    result: Result[None] = Result("some/1", elected, (), (), tie_record)
     assert settle_ties("fails", result) == Settlement((5,), 1, ())
     assert settle_ties("run-off", result) == Settlement((5,), 1, (0, 1, 2))
     clear: Result[None] = Result("some/1", (1, 0), (), ())
     assert settle_ties("fails", clear) == Settlement((1, 0), 0, ())
 
 
-def test_a_tie_cannot_be_settled_on_half_of_its_outcomes() -> None:
+def test_tie_cannot_be_settled_unless_all_outcomes_are_listed() -> None:
     open_tie: Result[None] = Result("some/1", (0,), (), (), Ties((DecidedTie(0, "elect", (0, 1), 0),)))
     cut: Result[None] = Result(
         "some/1", (0,), (), (), Ties((DecidedTie(0, "elect", (0, 1), 0),), ((0,),), complete=False)

@@ -25,7 +25,7 @@ from protocol.errors import Malformed
 HALF = Fraction(1, 2)
 
 
-def test_the_weighted_result_has_the_equal_one_beside_it() -> None:
+def test_weighted_election_is_also_counted_with_equal_votes() -> None:
     election = ApprovalElection(("Ada", "Ben"), ((3, frozenset({0})), (1, frozenset({1})), (1, frozenset({1}))))
     both = count_with_equal_votes(approval, election)
     assert both.result.elected == (0,)
@@ -57,7 +57,7 @@ def test_a_weighted_question_without_the_number_of_people_is_refused() -> None:
     assert fault.value.rule == "election.people"
 
 
-def test_one_vote_each_in_budgets_and_rankings() -> None:
+def test_budgets_and_rankings_can_be_converted_to_equal_votes() -> None:
     budget = BudgetElection((Project("well", 1),), 1, ((HALF, ((0, 1),)),))
     assert is_weighted(budget)
     assert equalize_votes(budget).voters == ((1, ((0, 1),)),)
@@ -67,7 +67,7 @@ def test_one_vote_each_in_budgets_and_rankings() -> None:
     assert equalize_votes(ranked).ballots == ((1, ((0,),)), (1, ((1,),)), (1, ((1,),)))
 
 
-def test_classes_weigh_their_shares() -> None:
+def test_weight_of_each_class_matches_its_share() -> None:
     people = {"workers": 10, "users": 50, "authority": 1}
     weights = compute_person_weights(people, dict.fromkeys(people, Fraction(1, 3)))
     assert weights == {"authority": Fraction(61, 3), "users": Fraction(61, 150), "workers": Fraction(61, 30)}
@@ -92,7 +92,7 @@ def test_invalid_shares_are_refused_with_their_rule(
     assert fault.value.rule == rule
 
 
-def test_a_majority_in_each_class() -> None:
+def test_adoption_needs_a_majority_in_each_class() -> None:
     yes = QuestionElection(((1, "yes"),), 1)
     no = QuestionElection(((1, "yes"), (1, "no")), 2)
     adopted, results = count_in_each_class(simple_majority, {"users": yes, "workers": no})

@@ -1,6 +1,4 @@
-"""Tests of the readable part of certificates (files that prove a ballot's result) from earlier versions, with their
-sentences.
-"""
+"""Tests that certificates (proofs of a ballot's result) are still accepted with the wording of earlier releases."""
 
 import json
 from pathlib import Path
@@ -16,7 +14,7 @@ from node.parsing.pledges import PledgeRound
 from protocol.council.voting.certificate import Certificate, read_certificate
 from protocol.tellers.ballot_question import BallotQuestion
 
-# Written by the release whose commit is 7c2aa63, one result a line.
+# The release at commit 7c2aa63 wrote these sentences. Each line of the file holds one result.
 EARLIER = [
     json.loads(line) for line in Path(__file__).with_name("earlier_sentences.jsonl").read_text("utf-8").splitlines()
 ]
@@ -26,9 +24,9 @@ def read_vector(vector: dict[str, Any]) -> Certificate:
     return read_certificate(bytes.fromhex(vector["file"]))
 
 
-def describe(of: dict[str, Any]) -> dict[str, Any]:
-    question = (PledgeRound if of["pledges"] else BallotQuestion)(*of["question"])
-    result = of["result"]
+def describe_example(example: dict[str, Any]) -> dict[str, Any]:
+    question = (PledgeRound if example["pledges"] else BallotQuestion)(*example["question"])
+    result = example["result"]
     return {
         "terms": describe_terms(question),
         "words": describe_outcome(question, result),
@@ -40,7 +38,7 @@ def describe(of: dict[str, Any]) -> dict[str, Any]:
 
 @pytest.mark.parametrize("earlier", EARLIER, ids=lambda one: one["question"][0])
 def test_sentences_of_an_earlier_release_are_recognised(earlier: dict[str, Any]) -> None:
-    current = describe(earlier)
+    current = describe_example(earlier)
     assert say_the_same({name: earlier[name] for name in current}, current)
 
 
@@ -78,5 +76,5 @@ def test_a_sentence_with_another_meaning_is_not_recognised(written: Any, derived
     assert not say_the_same({"words": written}, {"words": derived})
 
 
-def test_words_of_members_are_never_confused_with_sentences() -> None:
+def test_members_text_that_resembles_old_wording_matches_itself() -> None:
     assert say_the_same({"title": "Nobody leaves, and nobody stays"}, {"title": "Nobody leaves, and nobody stays"})

@@ -54,28 +54,28 @@ SHEET: Final = Minutes(
 in_a_browser = pytest.mark.skipif(find_browser() is None, reason="there is no Chromium here that prints")
 
 
-def html(**changes: Any) -> str:
-    """Return the page with a ballot's minutes. changes: other values for their data."""
+def render_minutes(**changes: Any) -> str:
+    """Return the HTML minutes of the sample ballot, with the fields in `changes` replaced."""
     return format_minutes_html(replace(SHEET, **changes))
 
 
-def look(folder: Path, page: str, *how: str) -> str:
-    """Open a page in a narrow browser window, and return the browser's output. how: further options of the browser."""
+def run_browser(folder: Path, page: str, *options: str) -> str:
+    """Open a page in a headless browser with these command-line options, and return the browser's output."""
     source = folder / "page.html"
     source.write_text(page, encoding="utf-8")
-    words = [str(find_browser()), "--headless", "--no-sandbox", "--disable-gpu", f"--user-data-dir={folder}/profile"]
-    return subprocess.run([*words, *how, source.as_uri()], capture_output=True, text=True, check=True).stdout
+    command = [str(find_browser()), "--headless", "--no-sandbox", "--disable-gpu", f"--user-data-dir={folder}/profile"]
+    return subprocess.run([*command, *options, source.as_uri()], capture_output=True, text=True, check=True).stdout
 
 
-def pages(folder: Path, page: str) -> int:
+def count_printed_pages(folder: Path, page: str) -> int:
     """Return the number of paper pages that this HTML page fills."""
     print_pdf(page, folder / "page.pdf")
     return len(re.findall(rb"/Type\s*/Page\b(?!s)", (folder / "page.pdf").read_bytes()))
 
 
-def test_figures_beside_a_name_that_is_written_to_the_left_keep_their_order() -> None:
+def test_figures_keep_their_order_beside_a_right_to_left_name() -> None:
     workers = "\u0639\u0645\u0627\u0644"
-    page = html(classes=(f"{workers}: 2-1 of 3, adopted",), text=f"{workers} 2-1")
+    page = render_minutes(classes=(f"{workers}: 2-1 of 3, adopted",), text=f"{workers} 2-1")
     assert f"&#8296;{workers}&#8297;: 2-1 of 3, adopted" in page
     assert f"<blockquote>{workers} 2-1</blockquote>" in page
 
@@ -89,21 +89,21 @@ def test_bars_of_chinese_names_line_up_in_the_text() -> None:
 @in_a_browser
 def test_a_long_word_does_not_make_the_page_wider(tmp_path: Path) -> None:
     word = "W" * 200
-    page = html(
+    page = render_minutes(
         title=word, text=word, options=(word,), bars=(ResultBar(word, "2", 1, True),), outcome=f"Chosen: {word}."
     )
     measure = (
         "<script>document.title = document.documentElement.scrollWidth - document.documentElement.clientWidth</script>"
     )
-    assert "<title>0</title>" in look(tmp_path, page + measure, "--dump-dom", "--window-size=500,800")
+    assert "<title>0</title>" in run_browser(tmp_path, page + measure, "--dump-dom", "--window-size=500,800")
 
 
 @in_a_browser
-def test_marks_piled_on_a_letter_are_not_drawn_over_the_result(tmp_path: Path) -> None:
+def test_stacked_combining_marks_do_not_cover_the_result(tmp_path: Path) -> None:
     seen = []
     for text in ("Z", "Z" + "\u0300\u0301\u0302" * 200):
         picture = tmp_path / "top.png"
-        look(tmp_path, html(text=text), f"--screenshot={picture}", "--window-size=800,200")
+        run_browser(tmp_path, render_minutes(text=text), f"--screenshot={picture}", "--window-size=800,200")
         seen.append(picture.read_bytes())
     assert seen[0] == seen[1]
 
@@ -111,4 +111,4 @@ def test_marks_piled_on_a_letter_are_not_drawn_over_the_result(tmp_path: Path) -
 @in_a_browser
 def test_a_long_result_begins_on_the_first_page(tmp_path: Path) -> None:
     rounds = tuple(f"Round {number}: {'somebody 12, ' * 14}nobody leaves." for number in range(18))
-    assert pages(tmp_path, html(rounds=rounds)) == 2
+    assert count_printed_pages(tmp_path, render_minutes(rounds=rounds)) == 2

@@ -12,12 +12,12 @@ from tests.table_tests import holds_for
 HEAD = '{"title": "Who \\"leads\\"?"}\n=a:[Ann]\n=b:[Bo, the elder]\n'
 
 
-def elections(text: str) -> dict[type, Any]:
+def read_elections(text: str) -> dict[type, Any]:
     return {type(election): election for election in read_abif(text.split("\n")).elections}
 
 
 def test_rankings_are_read() -> None:
-    (election,) = elections(HEAD + "# two more\n 27: a>b=[Cy, Jr.] \n3:Dee Ray > a\n2:\n").values()
+    (election,) = read_elections(HEAD + "# two more\n 27: a>b=[Cy, Jr.] \n3:Dee Ray > a\n2:\n").values()
     assert election == RankedElection(
         ("Ann", "Bo, the elder", "Cy, Jr.", "Dee Ray"),
         ((27, ((0,), (1, 2))), (3, ((3,), (0,))), (2, ())),
@@ -26,21 +26,21 @@ def test_rankings_are_read() -> None:
 
 
 def test_grades_are_read_as_scores_and_rankings() -> None:
-    found = elections("{max_rating: 5}\n2:Ann/4,Bo/4,Cy/0.5\n1:Bo/3,Ann\n")
-    assert [*found] == [ScoreElection, RankedElection]
-    assert found[ScoreElection].best == 5
-    assert [grades for _, grades in found[ScoreElection].ballots][1] == (None, 3, None)
-    assert found[RankedElection].ballots == ((2, ((0, 1), (2,))), (1, ((1,),)))
+    by_type = read_elections("{max_rating: 5}\n2:Ann/4,Bo/4,Cy/0.5\n1:Bo/3,Ann\n")
+    assert [*by_type] == [ScoreElection, RankedElection]
+    assert by_type[ScoreElection].best == 5
+    assert [grades for _, grades in by_type[ScoreElection].ballots][1] == (None, 3, None)
+    assert by_type[RankedElection].ballots == ((2, ((0, 1), (2,))), (1, ((1,),)))
 
 
-def test_grades_in_a_ranking() -> None:
-    found = elections("2:Ann/5>Bo/3\n1:Bo>Ann/1\n")
-    assert [*found] == [RankedElection, ScoreElection]
-    assert found[RankedElection].ballots == ((2, ((0,), (1,))), (1, ((1,), (0,))))
+def test_ranking_with_grades_is_read_as_a_ranking_first() -> None:
+    by_type = read_elections("2:Ann/5>Bo/3\n1:Bo>Ann/1\n")
+    assert [*by_type] == [RankedElection, ScoreElection]
+    assert by_type[RankedElection].ballots == ((2, ((0,), (1,))), (1, ((1,), (0,))))
 
 
 def test_a_full_name_means_the_same_candidate_as_its_short_form() -> None:
-    assert elections(HEAD + "1:[Bo, the elder]>a\n")[RankedElection].ballots == ((1, ((1,), (0,))),)
+    assert read_elections(HEAD + "1:[Bo, the elder]>a\n")[RankedElection].ballots == ((1, ((1,), (0,))),)
 
 
 @pytest.mark.parametrize(
@@ -54,11 +54,11 @@ def test_a_full_name_means_the_same_candidate_as_its_short_form() -> None:
 def test_each_kind_of_ballot_is_recognised(question: BallotQuestion, choices: list[Any], sort: type) -> None:
     text = FORMATS[".abif"]("Which?", question, choices)
     assert is_abif(text.split("\n"))
-    found = elections(text)
-    assert next(iter(found)) is sort
-    assert found[sort].candidates == tuple(question.options)
-    assert found[sort].title == "Which?"
-    assert sum(weight for weight, _ in found[sort].ballots) == len(choices)
+    by_type = read_elections(text)
+    assert next(iter(by_type)) is sort
+    assert by_type[sort].candidates == tuple(question.options)
+    assert by_type[sort].title == "Which?"
+    assert sum(weight for weight, _ in by_type[sort].ballots) == len(choices)
 
 
 @holds_for(

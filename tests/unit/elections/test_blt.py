@@ -28,19 +28,19 @@ GARDENING = """\
 """
 
 
-def ranked(file: ElectionFile) -> RankedElection:
+def get_ranked_election(file: ElectionFile) -> RankedElection:
     (election,) = file.elections
     assert isinstance(election, RankedElection)
     return election
 
 
-def read(text: str) -> RankedElection:
-    return ranked(read_blt(text.split("\n")))
+def read_ranked(text: str) -> RankedElection:
+    return get_ranked_election(read_blt(text.split("\n")))
 
 
-def test_everything_the_format_has() -> None:
+def test_all_features_of_the_format_are_read() -> None:
     file = read_blt(GARDENING.split("\n"))
-    election = ranked(file)
+    election = get_ranked_election(file)
     assert (file.format, file.seats, file.unranked_last) == ("blt", 2, True)
     assert election.candidates == ("Diane", "Bob", "Chuck #3", 'Amy "Ace" Lo')
     assert (election.seats, election.withdrawn, election.title) == (2, frozenset({1}), "Gardening Club Election")
@@ -56,7 +56,7 @@ def test_everything_the_format_has() -> None:
 
 
 def test_ballots_with_identifiers_are_read() -> None:
-    assert read('2 1\n(a 1) 1 2 0\n(b) 1 1 2 0\n0\n"A"\n"B"\n').ballots == ((1, ((1,),)), (1, ((0,), (1,))))
+    assert read_ranked('2 1\n(a 1) 1 2 0\n(b) 1 1 2 0\n0\n"A"\n"B"\n').ballots == ((1, ((1,),)), (1, ((0,), (1,))))
 
 
 @holds_for(
@@ -78,18 +78,18 @@ def test_ballots_with_identifiers_are_read() -> None:
         ("\u201cA\u201d\n\u201eB\u201c\nT", ("A", "B"), "T"),
     ],
 )
-def test_names_as_they_are_published(names: str, candidates: tuple[str, ...], title: str) -> None:
-    election = read(f"2 1\n1 1 0\n0\n{names}\n")
+def test_published_forms_of_names_are_read(names: str, candidates: tuple[str, ...], title: str) -> None:
+    election = read_ranked(f"2 1\n1 1 0\n0\n{names}\n")
     assert (election.candidates, election.title) == (candidates, title)
 
 
-def test_one_party_and_no_title_moves_no_name_to_another() -> None:
-    assert read('3 1\n2 3 0\n0\n"A" "Party"\n"B"\n"C"\n').candidates == ("A (Party)", "B", "C")
+def test_names_stay_aligned_with_one_party_and_no_title() -> None:
+    assert read_ranked('3 1\n2 3 0\n0\n"A" "Party"\n"B"\n"C"\n').candidates == ("A (Party)", "B", "C")
 
 
-def test_commas_at_the_ends_of_lines() -> None:
-    assert read("2 1,\n786 1 0,\n3 2 1 0,\n0,\nA,\nB,\n").ballots == ((786, ((0,),)), (3, ((1,), (0,))))
-    assert read("2 1\n3,2,1,0\n2,0 # blank\n0\nA\nB\n").ballots == ((3, ((1,), (0,))), (2, ()))
+def test_trailing_and_separating_commas_are_accepted() -> None:
+    assert read_ranked("2 1,\n786 1 0,\n3 2 1 0,\n0,\nA,\nB,\n").ballots == ((786, ((0,),)), (3, ((1,), (0,))))
+    assert read_ranked("2 1\n3,2,1,0\n2,0 # blank\n0\nA\nB\n").ballots == ((3, ((1,), (0,))), (2, ()))
 
 
 @holds_for(
@@ -130,7 +130,7 @@ def test_commas_at_the_ends_of_lines() -> None:
 )
 def test_invalid_files_are_refused_with_the_line(text: str, rule: str, line: int, said: str) -> None:
     with pytest.raises(Malformed) as fault:
-        read(text)
+        read_ranked(text)
     assert fault.value.rule == rule
     assert fault.value.message.startswith(f"Line {line}: ")
     assert said in fault.value.message
@@ -139,7 +139,7 @@ def test_invalid_files_are_refused_with_the_line(text: str, rule: str, line: int
 
 def test_a_skipped_preference_ends_a_ballot_under_rules_that_require_it() -> None:
     file = read_blt(["3 1", "1 1 - 3 0", "1 - 2 0", "1 3 2 - 0", "0", "A", "B", "C", "T", ""])
-    assert ranked(file).ballots == ((1, ((0,), (2,))), (1, ((1,),)), (1, ((2,), (1,))))
+    assert get_ranked_election(file).ballots == ((1, ((0,), (2,))), (1, ((1,),)), (1, ((2,), (1,))))
     assert file.until_gap is not None
     assert file.until_gap.ballots == ((1, ((0,),)), (1, ()), (1, ((2,), (1,))))
     assert read_blt(["1 1", "1 1 - 0", "0", "A", "T", ""]).until_gap is None
@@ -165,8 +165,8 @@ def test_possible_mistakes_are_noted(names: str, said: tuple[str, ...]) -> None:
 
 
 @pytest.mark.parametrize(("weight", "advice"), [("12.345", "12345 or 12.3450"), ("1,5", "1.5, or a space after")])
-def test_the_advice_for_a_weight_has_its_own_number(weight: str, advice: str) -> None:
+def test_advice_for_an_ambiguous_weight_quotes_that_weight(weight: str, advice: str) -> None:
     text = "5 1\n{} 1 0\n0\nA\nB\nC\nD\nE\nT\n"
     with pytest.raises(Malformed, match=f"write {advice}"):
-        read(text.format(weight))
-    assert read(text.format("12.3450")).ballots == ((Fraction(2469, 200), ((0,),)),)
+        read_ranked(text.format(weight))
+    assert read_ranked(text.format("12.3450")).ballots == ((Fraction(2469, 200), ((0,),)),)

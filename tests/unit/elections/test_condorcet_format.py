@@ -9,19 +9,19 @@ from tests.table_tests import holds_for
 HEAD = "#/Candidates: Ann ; Bo;Cyd\n"
 
 
-def read(text: str) -> tuple[ElectionFile, RankedElection]:
+def read_ranked(text: str) -> tuple[ElectionFile, RankedElection]:
     file = read_cvotes(text.split("\n"))
     (election,) = file.elections
     assert isinstance(election, RankedElection)
     return file, election
 
 
-def ballots(votes: str, head: str = HEAD) -> tuple[object, ...]:
-    return read(head + votes)[1].ballots
+def read_ballots(votes: str, head: str = HEAD) -> tuple[object, ...]:
+    return read_ranked(head + votes)[1].ballots
 
 
 def test_parameters_are_read_in_any_case() -> None:
-    file, election = read(
+    file, election = read_ranked(
         "# My election\n#/Candidates: Ann ; Bo ; Cyd\n#/number of seats: 2\n#/Implicit Ranking: FALSE\n"
         "#/Voting Methods: Schulze\n#/Something else: 1\n\nAnn\n"
     )
@@ -30,13 +30,12 @@ def test_parameters_are_read_in_any_case() -> None:
 
 
 def test_the_formats_defaults_apply() -> None:
-    file, election = read("Ann > Bo")
+    file, election = read_ranked("Ann > Bo")
     assert (file.seats, election.seats, file.unranked_last) == (None, 1, True)
 
 
-def test_votes() -> None:
-    """Weights, ties, notes, tags and empty rankings of an election file in the Condorcet format are read."""
-    assert ballots(
+def test_quantities_ties_comments_tags_and_empty_rankings_are_read() -> None:
+    assert read_ballots(
         "Ann > Bo = Cyd * 42\n"
         "julien@x.org , signature:55 || Ann>Bo # a note * 3\n"
         "  Cyd\n"
@@ -48,36 +47,36 @@ def test_votes() -> None:
 
 
 def test_votes_for_non_candidates_are_skipped_and_noted() -> None:
-    assert read(HEAD + "Ann > Bo")[0].notes == ()
-    assert read(HEAD + "Anne > Bo\nDee")[0].notes == (
+    assert read_ranked(HEAD + "Ann > Bo")[0].notes == ()
+    assert read_ranked(HEAD + "Anne > Bo\nDee")[0].notes == (
         "These names in the votes are not candidates, and were ignored: Anne, Dee.",
     )
-    (note,) = read(HEAD + "A1>A2>A3>A4>A5>A6>A7")[0].notes
+    (note,) = read_ranked(HEAD + "A1>A2>A3>A4>A5>A6>A7")[0].notes
     assert note.endswith(": A1, A2, A3, A4, A5 and 2 others.")
 
 
 def test_weights_count_only_where_they_are_allowed() -> None:
     votes = "Ann ^7 * 2\nBo ^3\nCyd * 5"
-    assert ballots(votes) == ((2, ((0,),)), (1, ((1,),)), (5, ((2,),)))
-    (note,) = read(HEAD + votes)[0].notes
+    assert read_ballots(votes) == ((2, ((0,),)), (1, ((1,),)), (5, ((2,),)))
+    (note,) = read_ranked(HEAD + votes)[0].notes
     assert note.startswith("Line 2: the weights after ^ were ignored")
     allowed = HEAD + "#/Weight allowed: true\n"
-    assert read(allowed + votes)[0].notes == ()
-    assert ballots(votes, allowed) == ((14, ((0,),)), (3, ((1,),)), (5, ((2,),)))
+    assert read_ranked(allowed + votes)[0].notes == ()
+    assert read_ballots(votes, allowed) == ((14, ((0,),)), (3, ((1,),)), (5, ((2,),)))
 
 
-def test_candidates_from_the_votes_in_the_order_of_people() -> None:
-    assert read("10 > 2\nb > A > 2\n" + "9" * 16 + "\n")[1].candidates == ("2", "10", "9" * 16, "A", "b")
+def test_candidates_taken_from_the_votes_are_sorted_naturally() -> None:
+    assert read_ranked("10 > 2\nb > A > 2\n" + "9" * 16 + "\n")[1].candidates == ("2", "10", "9" * 16, "A", "b")
 
 
-def test_names_with_commas() -> None:
-    assert read("Ray, Ann > Lee, Bo\nLee, Bo\n")[1].candidates == ("Lee, Bo", "Ray, Ann")
-    assert read("#/Candidates: Ray, Ann ;\nRay, Ann\n")[1].candidates == ("Ray, Ann",)
+def test_names_may_contain_commas() -> None:
+    assert read_ranked("Ray, Ann > Lee, Bo\nLee, Bo\n")[1].candidates == ("Lee, Bo", "Ray, Ann")
+    assert read_ranked("#/Candidates: Ray, Ann ;\nRay, Ann\n")[1].candidates == ("Ray, Ann",)
 
 
 @pytest.mark.parametrize("head", ["", HEAD])
 def test_the_number_of_votes_may_come_first(head: str) -> None:
-    assert ballots("42: Ann > Bo > Cyd\n1 :Cyd\nann@x.org || 3:Bo\n", head) == (
+    assert read_ballots("42: Ann > Bo > Cyd\n1 :Cyd\nann@x.org || 3:Bo\n", head) == (
         (42, ((0,), (1,), (2,))),
         (1, ((2,),)),
         (3, ((1,),)),
@@ -85,20 +84,20 @@ def test_the_number_of_votes_may_come_first(head: str) -> None:
 
 
 def test_a_name_may_begin_with_a_number() -> None:
-    assert ballots("2: Electric\n3: Steam * 4\n", "#/Candidates: 2: Electric ; 3: Steam\n") == (
+    assert read_ballots("2: Electric\n3: Steam * 4\n", "#/Candidates: 2: Electric ; 3: Steam\n") == (
         (1, ((0,),)),
         (4, ((1,),)),
     )
 
 
 def test_the_formats_default_of_a_hundred_seats_is_ignored() -> None:
-    file, election = read(HEAD + "#/Number of Seats: 100\nAnn")
+    file, election = read_ranked(HEAD + "#/Number of Seats: 100\nAnn")
     assert (file.seats, election.seats) == (1, 1)
     assert file.notes == (
         "CondorcetVote writes 100 seats if no number was chosen, so 1 seat was assumed, unless you added --seats.",
     )
     many = "#/Candidates: " + ";".join(map(str, range(100))) + "\n#/Number of Seats: 100\n1"
-    assert read(many)[0].seats == 100
+    assert read_ranked(many)[0].seats == 100
 
 
 @holds_for(
@@ -138,7 +137,7 @@ def test_the_formats_default_of_a_hundred_seats_is_ignored() -> None:
 )
 def test_invalid_files_are_refused_with_the_line(text: str, line: int | None, rule: str, said: str) -> None:
     with pytest.raises(Malformed) as fault:
-        read(text)
+        read_ranked(text)
     assert fault.value.rule == rule
     assert fault.value.message.startswith(f"Line {line}: ") or line is None
     assert said in fault.value.message

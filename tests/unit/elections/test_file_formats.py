@@ -29,54 +29,56 @@ FORMATS = {".blt": "blt", ".cat": "cat", ".cvotes": "cvotes", ".abif": "abif", "
 )
 
 
-def written(folder: Path, name: str, data: bytes | str) -> Path:
+def write_file(folder: Path, name: str, data: bytes | str) -> Path:
     path = folder / name
     path.write_bytes(data.encode() if isinstance(data, str) else data)
     return path
 
 
 @pytest.mark.parametrize("suffix", [*SUFFIXES, ".BLT"])
-def test_the_end_of_the_name_says_the_form(tmp_path: Path, suffix: str) -> None:
+def test_extension_determines_the_format(tmp_path: Path, suffix: str) -> None:
     data = SMALLEST.get(suffix.lower(), SMALLEST[".soc"])
-    assert read_election(written(tmp_path, f"election{suffix}", data)).format == FORMATS.get(suffix.lower(), "preflib")
+    assert read_election(write_file(tmp_path, f"election{suffix}", data)).format == FORMATS.get(
+        suffix.lower(), "preflib"
+    )
 
 
 @pytest.mark.parametrize("suffix", TABLES)
 def test_a_table_is_the_same_however_it_was_saved(tmp_path: Path, suffix: str) -> None:
-    (election,) = read_election(written(tmp_path, f"election{suffix}", SMALLEST[suffix])).elections
+    (election,) = read_election(write_file(tmp_path, f"election{suffix}", SMALLEST[suffix])).elections
     assert election == RankedElection(("Ann", "Bo"), ((1, ((0,), (1,))), (1, ((1,),))))
 
 
-def test_a_workbook_of_another_name(tmp_path: Path) -> None:
-    assert read_election(written(tmp_path, "election.csv", SMALLEST[".ods"])).format == "table"
+def test_workbook_with_the_wrong_extension_is_recognised(tmp_path: Path) -> None:
+    assert read_election(write_file(tmp_path, "election.csv", SMALLEST[".ods"])).format == "table"
 
 
 @pytest.mark.parametrize("name", ["ward.csv", "ward.tsv", "ward.txt"])
-def test_ballots_of_a_council_are_read_whatever_their_file_is_called(tmp_path: Path, name: str) -> None:
+def test_ballot_files_with_a_table_extension_are_recognised(tmp_path: Path, name: str) -> None:
     """Election offices publish BLT files as .csv, with the party after each name."""
     text = '2 1\n4 1 2 0\n3 2 0\n0\n"Ann ASH" "Green Party (G)"\n"Bo BIRCH" "Oak Union (OU)"\n"Ward 1 - Mill"\n'
-    expected = read_election(written(tmp_path, "ward.blt", text))
-    assert read_election(written(tmp_path, name, text)) == expected
-    assert read_election(written(tmp_path, name, text.replace("2 1\n", "2 1,,,\n", 1))) == expected
+    expected = read_election(write_file(tmp_path, "ward.blt", text))
+    assert read_election(write_file(tmp_path, name, text)) == expected
+    assert read_election(write_file(tmp_path, name, text.replace("2 1\n", "2 1,,,\n", 1))) == expected
     for suffix, votes in ((".soc", SMALLEST[".soc"]), (".abif", b"=a:[Ann]\n1:a\n")):
-        assert read_election(written(tmp_path, name, votes)).format == FORMATS.get(suffix, "preflib")
+        assert read_election(write_file(tmp_path, name, votes)).format == FORMATS.get(suffix, "preflib")
 
 
 @pytest.mark.parametrize("suffix", [".blt", ".soc", ".pb"])
-def test_a_text_of_another_name(tmp_path: Path, suffix: str) -> None:
-    assert read_election(written(tmp_path, f"election{suffix}.txt", SMALLEST[suffix])).format == FORMATS.get(
+def test_format_of_a_txt_file_is_detected(tmp_path: Path, suffix: str) -> None:
+    assert read_election(write_file(tmp_path, f"election{suffix}.txt", SMALLEST[suffix])).format == FORMATS.get(
         suffix, "preflib"
     )
     listed = "#/Candidates: Ann\nAnn\n"
-    assert read_election(written(tmp_path, "election.cvotes.txt", listed)).format == "cvotes"
+    assert read_election(write_file(tmp_path, "election.cvotes.txt", listed)).format == "cvotes"
     for votes in ("=a:[Ann]\n1:a\n", '{"title": "T"}\n1:Ann\n', "# c\n 12: Ann > Bo\n"):
-        assert read_election(written(tmp_path, "election.abif.txt", votes)).format == "abif"
+        assert read_election(write_file(tmp_path, "election.abif.txt", votes)).format == "abif"
 
 
 def test_budget_saved_by_a_spreadsheet_is_read(tmp_path: Path) -> None:
     rows: list[list[str | float]] = [[*line.split(";")] for line in BUDGET.splitlines()]
     texts = [",".join(f'"{cell}"' if "," in str(cell) else str(cell) for cell in row) for row in rows]
-    (expected, _) = read_election(written(tmp_path, "b.pb", BUDGET)).elections
+    (expected, _) = read_election(write_file(tmp_path, "b.pb", BUDGET)).elections
     assert isinstance(expected, BudgetElection)
     for name, data in (
         ("b.csv", "\n".join(texts).encode()),
@@ -84,20 +86,20 @@ def test_budget_saved_by_a_spreadsheet_is_read(tmp_path: Path) -> None:
         ("b.xlsx", xlsx(sheet(rows))),
         ("b.ods", ods(table(rows))),
     ):
-        assert read_election(written(tmp_path, name, data)).elections[0] == expected
+        assert read_election(write_file(tmp_path, name, data)).elections[0] == expected
 
 
 def test_the_sheet_with_the_votes_is_found_and_named(tmp_path: Path) -> None:
     data = xlsx(sheet([["Who came", "When"], ["Ann", "early"]]), sheet(RANKED))
-    file = read_election(written(tmp_path, "e.xlsx", data))
+    file = read_election(write_file(tmp_path, "e.xlsx", data))
     assert file.notes[0] == "The sheet 'Sheet2' was read, of 2."
     with pytest.raises(Malformed, match="no votes were found"):
-        read_election(written(tmp_path, "e.xlsx", xlsx(sheet([["Who came", "When"], ["Ann", "early"]]))))
+        read_election(write_file(tmp_path, "e.xlsx", xlsx(sheet([["Who came", "When"], ["Ann", "early"]]))))
 
 
 def test_table_options_are_refused_for_other_formats(tmp_path: Path) -> None:
     with pytest.raises(Malformed, match="--question and --ballots are only for spreadsheets"):
-        read_election(written(tmp_path, "e.blt", SMALLEST[".blt"]), question="Who")
+        read_election(write_file(tmp_path, "e.blt", SMALLEST[".blt"]), question="Who")
 
 
 def test_unknown_file_extension_is_refused(tmp_path: Path) -> None:

@@ -15,16 +15,16 @@ PROJECTS = (
 VOTES = "VOTES\nvoter_id;age;vote\n1;30;7,A\n2;;9\n3;40;\n"
 
 
-def read(text: str) -> ElectionFile:
+def read_budget(text: str) -> ElectionFile:
     return read_pabulib(text.split("\n"))
 
 
-def of_kind(kind: str, votes: str) -> ElectionFile:
-    return read(META.replace("approval", kind) + PROJECTS + votes)
+def read_with_vote_type(kind: str, votes: str) -> ElectionFile:
+    return read_budget(META.replace("approval", kind) + PROJECTS + votes)
 
 
 def test_approval_budget_is_read() -> None:
-    file = read(META + PROJECTS + VOTES)
+    file = read_budget(META + PROJECTS + VOTES)
     assert file.elections == (
         BudgetElection(
             (Project("7", 500, "Oven"), Project("A", Fraction(1001, 4), 'A "big"; well'), Project("9", 0, "Bench")),
@@ -39,28 +39,28 @@ def test_approval_budget_is_read() -> None:
     assert (file.format, file.seats, file.notes) == ("pabulib", None, ())
 
 
-def test_orders_sections_and_names_as_they_are_published() -> None:
+def test_sections_may_vary_in_order_and_case() -> None:
     loose = (
         "\nvotes;;\nVOTER_ID;Vote\n1; 7 ,9,\n2;none\n"
         "Meta\ndescription;Old Town\nBudget;10\nvote_type;Choose-1\n;\n"
         "projects\nProject_ID;Cost\n7;1\n9;2\n"
     )
-    budget = read(loose).elections[0]
+    budget = read_budget(loose).elections[0]
     assert isinstance(budget, BudgetElection)
     assert [project.id for project in budget.projects] == ["7", "9"]
     assert [support for _, support in budget.voters] == [((0, 1), (1, 1)), ()]
 
 
 @pytest.mark.parametrize(("sign", "end"), [(";", ",,"), (",", ",,"), ("\t", "\t")])
-def test_as_spreadsheets_save_it(sign: str, end: str) -> None:
+def test_file_saved_by_a_spreadsheet_is_read(sign: str, end: str) -> None:
     votes = 'VOTES\nvoter_id;age;vote\n1;30;"7,A"\n2;;9\n3;40;\n'
     text = (META.replace("1 000,50", "1000.50") + PROJECTS + votes).replace("; well", "").replace(";", sign)
     plain = META + PROJECTS.replace("; well", "") + VOTES
-    assert read(text.replace("\n", end + "\n")).elections == read(plain).elections
+    assert read_budget(text.replace("\n", end + "\n")).elections == read_budget(plain).elections
 
 
 def test_ordinal_votes_are_approvals_and_rankings() -> None:
-    file = of_kind("ordinal", "VOTES\nvote\n9,7\n7,9,7\n\n")
+    file = read_with_vote_type("ordinal", "VOTES\nvote\n9,7\n7,9,7\n\n")
     budget, ranked = file.elections
     assert isinstance(budget, BudgetElection)
     assert budget.voters == ((1, ((0, 1), (2, 1))), (1, ((0, 1), (2, 1))))
@@ -68,7 +68,7 @@ def test_ordinal_votes_are_approvals_and_rankings() -> None:
 
 
 def test_cumulative_votes_are_points_and_grades() -> None:
-    file = of_kind("cumulative", "VOTES\nvoter_id;vote;points\n1;9,7;1,4\n2;;\n3;7,7;2,3\n4;None;None\n")
+    file = read_with_vote_type("cumulative", "VOTES\nvoter_id;vote;points\n1;9,7;1,4\n2;;\n3;7,7;2,3\n4;None;None\n")
     budget, score = file.elections
     assert isinstance(budget, BudgetElection)
     assert [support for _, support in budget.voters] == [((0, 4), (2, 1)), (), ((0, 3),), ()]
@@ -82,7 +82,7 @@ def test_cumulative_votes_are_points_and_grades() -> None:
 
 @pytest.mark.parametrize(("points", "best"), [("1.5", 2), ("0.25", 1), ("0", 1)])
 def test_points_with_decimals_are_grades_too(points: str, best: int) -> None:
-    budget, score = of_kind("scoring", f"VOTES\nvote;points\n7;{points}\n").elections
+    budget, score = read_with_vote_type("scoring", f"VOTES\nvote;points\n7;{points}\n").elections
     assert isinstance(budget, BudgetElection)
     assert budget.voters == ((1, ((0, Fraction(points)),)),)
     assert isinstance(score, ScoreElection)
@@ -96,8 +96,12 @@ def test_points_with_decimals_are_grades_too(points: str, best: int) -> None:
         ("scoring", "vote;points\n7,A;1.5,1\n7;1\n9;3\n", "2,5", [((0, Fraction(3, 2)),), ((0, 1),), ((2, 3),)]),
     ],
 )
-def test_too_little_support_cannot_be_bought(kind: str, votes: str, least: str, left: list[object]) -> None:
-    file = read(META.replace("approval", f"{kind}\nmin_project_score_threshold;{least}") + PROJECTS + "VOTES\n" + votes)
+def test_project_below_the_minimum_score_cannot_be_bought(
+    kind: str, votes: str, least: str, left: list[object]
+) -> None:
+    file = read_budget(
+        META.replace("approval", f"{kind}\nmin_project_score_threshold;{least}") + PROJECTS + "VOTES\n" + votes
+    )
     budget = file.elections[0]
     assert isinstance(budget, BudgetElection)
     assert [support for _, support in budget.voters] == left
@@ -107,21 +111,21 @@ def test_too_little_support_cannot_be_bought(kind: str, votes: str, least: str, 
     )
 
 
-def test_a_file_that_says_otherwise_of_itself_is_noted() -> None:
-    assert read(META.replace("num_votes;3", "num_votes;4") + PROJECTS + VOTES).notes == (
+def test_wrong_vote_count_in_the_metadata_is_noted() -> None:
+    assert read_budget(META.replace("num_votes;3", "num_votes;4") + PROJECTS + VOTES).notes == (
         "META says 4 votes, the file has 3; those in the file were counted.",
     )
 
 
 def test_projects_above_the_budget_are_noted() -> None:
-    file = read(META + PROJECTS.replace(";500;", ";2 000 €;") + VOTES)
+    file = read_budget(META + PROJECTS.replace(";500;", ";2 000 €;") + VOTES)
     assert file.notes == ("These projects cost more than the whole budget, so they cannot be bought: 7.",)
 
 
 def test_duplicate_voters_are_noted() -> None:
-    file = read(META.replace("num_votes;3\n", "") + PROJECTS + VOTES.replace("3;40", "1;40") + ";;A\n;;A\n")
+    file = read_budget(META.replace("num_votes;3\n", "") + PROJECTS + VOTES.replace("3;40", "1;40") + ";;A\n;;A\n")
     assert file.notes == ("Line 16: voter 1 also has a vote above. Both were counted.",)
-    many = read(META.replace("num_votes;3\n", "") + PROJECTS + VOTES + "1;;A\n" * 9).notes
+    many = read_budget(META.replace("num_votes;3\n", "") + PROJECTS + VOTES + "1;;A\n" * 9).notes
     assert (len(many), many[-1]) == (6, "And 4 more like this.")
 
 
@@ -170,7 +174,7 @@ def test_duplicate_voters_are_noted() -> None:
 )
 def test_invalid_files_are_refused_with_the_line(text: str, rule: str, line: int | None, said: str) -> None:
     with pytest.raises(Malformed) as fault:
-        read(text)
+        read_budget(text)
     assert fault.value.rule == rule
     assert fault.value.message.startswith(f"Line {line}: ") or line is None
     assert said in fault.value.message

@@ -65,7 +65,7 @@ def test_format_from_before_2022_is_read() -> None:
 
 
 @pytest.mark.parametrize("text", [NEW.replace("VOTERS: 6", "VOTERS: 7"), OLD.replace("6,6,3", "7,7,3")])
-def test_a_header_that_counts_otherwise_is_noted(text: str) -> None:
+def test_wrong_voter_count_in_the_header_is_noted(text: str) -> None:
     assert read_preflib(text.split("\n")).notes == (
         "The header says 7 voters, the ballots are 6; the ballots were counted.",
     )
@@ -80,7 +80,7 @@ def test_candidates_numbered_from_0_are_read(text: str) -> None:
     assert election == RankedElection(("A", "B"), ((2, ((1,), (0,))), (1, ((0, 1),))))
 
 
-def test_numbered_from_0_without_names() -> None:
+def test_unnamed_candidates_numbered_from_0_are_read() -> None:
     (election,) = read_preflib(["# NUMBER ALTERNATIVES: 2", "2: 1,0", ""]).elections
     assert election == RankedElection(("Candidate 0", "Candidate 1"), ((2, ((1,), (0,))),))
 
@@ -93,7 +93,7 @@ def test_two_categories_are_approvals_and_grades() -> None:
     )
 
 
-def test_more_categories_are_grades_alone() -> None:
+def test_more_than_two_categories_are_read_only_as_grades() -> None:
     (election,) = read_preflib(
         CATEGORIES.replace("CATEGORIES: 2", "CATEGORIES: 3").split("\n"), categories=True
     ).elections

@@ -1,6 +1,4 @@
-"""Tests of `moot app`, with which scripts read what members entered in an app (an HTML file of a proposal), and write
-into it.
-"""
+"""Tests of `moot app`, with which scripts read and add entries of an app (an HTML file attached to a proposal)."""
 
 import re
 from pathlib import Path
@@ -10,7 +8,7 @@ from node.features.app.starter_files import EXAMPLES
 from tests.homes import Home, running
 
 
-def test_a_script_says_what_a_page_would_and_reads_it(tmp_path: Path) -> None:
+def test_script_can_add_list_and_erase_entries(tmp_path: Path) -> None:
     (tmp_path / "cakes.html").write_text("<!doctype html><h1>Cakes</h1>")
     with running(tmp_path / "home") as node:
         ana = node.home
@@ -19,7 +17,7 @@ def test_a_script_says_what_a_page_would_and_reads_it(tmp_path: Path) -> None:
         proposed = ana.sign("propose", "Cakes", "--text", "A list.", "--attach", str(tmp_path / "cakes.html"), "--json")
         proposal = proposed.json["proposal"]
         assert ana.moot("app", "list", "Cakes").out.startswith("There are no entries yet.")
-        for data, why in (
+        for data, message in (
             ('{"price": 1.5}', "for 1.5 euros, write"),
             ('{"n": 9007199254740992}', "without decimals"),
             ("[1]", "a JSON object"),
@@ -27,15 +25,15 @@ def test_a_script_says_what_a_page_would_and_reads_it(tmp_path: Path) -> None:
         ):
             refused = ana.moot("app", "say", "Cakes", "bring", "Apple cake", "--data", data)
             assert (refused.code, refused.out) == (1, "")
-            assert why in refused.err
+            assert message in refused.err
         assert "a title for people" in ana.moot("app", "say", "Cakes", "bring", " ").err
-        said = ana.sign("app", "say", "cakes", "bring", "Apple cake", "--data", '{"slices": 12}', "--json").json
-        assert said["app"] == proposal
+        added = ana.sign("app", "say", "cakes", "bring", "Apple cake", "--data", '{"slices": 12}', "--json").json
+        assert added["app"] == proposal
         assert ana.moot("app", "list", "Cakes").out == "Apple cake, ana (bring)\n"
         (entry,) = ana.moot("app", "list", proposal, "--json").json["entries"]
-        assert (entry["id"], entry["version"], entry["data"]) == (said["entry"], proposal, {"slices": 12})
+        assert (entry["id"], entry["version"], entry["data"]) == (added["entry"], proposal, {"slices": 12})
         assert (entry["title"], entry["text"], entry["comments"]) == ("Apple cake", None, [])
-        ana.sign("erase", said["entry"])
+        ana.sign("erase", added["entry"])
         assert ana.moot("app", "list", "Cakes").out == "(deleted), ana (bring)\n"
 
 

@@ -1,4 +1,4 @@
-"""The pages of assemblies, from the invitation to the minutes, without a browser."""
+"""Tests of the pages of assemblies, from the invitation to the minutes, without a browser."""
 
 from pathlib import Path
 from typing import Any
@@ -22,21 +22,24 @@ STATUTES = ("Meet twice a year", "special", None, None, False)
 BOARD = ("The board", "approval/1", None, "board", False)
 
 
-def address_of(call: bytes) -> str:
+def build_assembly_path(call: bytes) -> str:
     return f"/assembly/{format_operation_id(call)}"
 
 
-def give(us: GathersNow, call: bytes, who: Any, to: Any, *before: bytes) -> bytes:
-    """Let someone vote for a member. before: what that replaces."""
-    more = {"replaces": before[0]} if before else {}
-    body = {"call": call, "to": None if to is None else us.member(to), "revision": len(before), **more}
-    return us.world.say(who, "proxy.give", body, (call, *before))
+def appoint_proxy(us: GathersNow, call: bytes, who: Any, to: Any, *replaced: bytes) -> bytes:
+    """Let `who` appoint `to` as proxy, and return the operation's id.
+
+    replaced: the id of an earlier appointment, if there is one.
+    """
+    more = {"replaces": replaced[0]} if replaced else {}
+    body = {"call": call, "to": None if to is None else us.member(to), "revision": len(replaced), **more}
+    return us.world.say(who, "proxy.give", body, (call, *replaced))
 
 
 async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Path) -> None:
     us = GathersNow()
     call = us.call(ROOF, STATUTES, BOARD)
-    address = address_of(call)
+    address = build_assembly_path(call)
     async with opened(tmp_path, us.world) as hall:
         page = plain(await hall.page(BEN, address))
         assert "The hall had the invitation on" in page
@@ -72,23 +75,23 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
 async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: Path) -> None:
     us = GathersNow()
     call = us.call(ROOF)
-    given = give(us, call, DOV, BEN)
+    appointment = appoint_proxy(us, call, DOV, BEN)
     us.reach(call)
     roof = us.open(call, 0)
     async with opened(tmp_path, us.world) as hall:
-        assert "Dov’s answer" in plain(await hall.page(BEN, address_of(call)))
+        assert "Dov’s answer" in plain(await hall.page(BEN, build_assembly_path(call)))
         path = f"/b/{format_operation_id(roof)}/proxy/{format_operation_id(us.member(DOV))}"
         status, draft = await hall.press(BEN, path, {})
-        assert (status, draft["revision"], draft["given"]) == (200, 0, format_operation_id(given))
+        assert (status, draft["revision"], draft["given"]) == (200, 0, format_operation_id(appointment))
         assert (await hall.press(CYD, path, {}))[0] == 400, "no one asked her"
         body = {"ballot": roof, "revision": 0, "choice": "no", "for": us.member(DOV)}
-        us.world.say(BEN, "proxy.cast", body, (roof, given))
+        us.world.say(BEN, "proxy.cast", body, (roof, appointment))
         cast_in(us.world, roof, ADA, "yes")
         await hall.hears()
-        assert "2 of 4 have answered." in plain(await hall.page(ADA, address_of(call)))
+        assert "2 of 4 have answered." in plain(await hall.page(ADA, build_assembly_path(call)))
         us.wait(3 * MINUTE)
         await hall.hears()
-        minutes = f"{address_of(call)}/minutes"
+        minutes = f"{build_assembly_path(call)}/minutes"
         page = plain(await hall.page(ADA, minutes))
         assert "Rejected. 1 yes, 1 no. " in page
         assert "Dov No Through Ben" in page
@@ -98,14 +101,14 @@ async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: 
         )
 
 
-async def test_the_chair_gets_exactly_what_the_agenda_announced(tmp_path: Path) -> None:
+async def test_chair_can_open_only_the_votes_on_the_agenda(tmp_path: Path) -> None:
     us = GathersNow("coop-at")
     text = us.world.proposal(BEN, "New statutes", "We meet twice a year.")
     call = us.call(ROOF, ("New statutes", "special", text, None, True), BOARD)
     us.reach(call)
     async with opened(tmp_path, us.world) as hall:
         asked = {"items": [0, 1, 2], "candidates": [format_operation_id(us.member(BEN))]}
-        status, drafts = await hall.press(ADA, f"{address_of(call)}/openings", asked)
+        status, drafts = await hall.press(ADA, f"{build_assembly_path(call)}/openings", asked)
         assert status == 200
         bodies = [decode(bytes.fromhex(one["body"]), 1 << 16) for one in drafts]
         assert bodies[1]["effect"] == {"kind": "adopt", "proposal": text, "version": text}
@@ -116,7 +119,7 @@ async def test_the_chair_gets_exactly_what_the_agenda_announced(tmp_path: Path) 
         us.wait(3 * MINUTE)
 
         # A text that was rejected can be asked again once it has changed.
-        def ready() -> list[int]:
+        def list_openable() -> list[int]:
             items = queries.list_items(hall.node.service, hall.node.service.councils[us.world.council.id], assembly())
             return [
                 one.place for one in items if queries.can_open(hall.node.service.councils[us.world.council.id], one)
@@ -126,11 +129,11 @@ async def test_the_chair_gets_exactly_what_the_agenda_announced(tmp_path: Path) 
             return hall.node.service.councils[us.world.council.id].assemblies[call]
 
         await hall.hears()
-        assert ready() == [0, 2]
+        assert list_openable() == [0, 2]
         us.world.say(CYD, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("Once.",))
         await hall.hears()
-        assert ready() == [0, 1, 2]
-        assert "The text has changed since the vote" in plain(await hall.page(ADA, address_of(call)))
+        assert list_openable() == [0, 1, 2]
+        assert "The text has changed since the vote" in plain(await hall.page(ADA, build_assembly_path(call)))
 
 
 async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path: Path) -> None:
@@ -141,10 +144,10 @@ async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path:
     cast_in(us.world, first, ADA, "yes")
     us.wait(3 * MINUTE)
     async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(ADA, address_of(call)))
+        page = plain(await hall.page(ADA, build_assembly_path(call)))
         assert "Too few took part, so there is no result." in page
         assert "Second vote. Needed: 1" in page
-        (draft,) = (await hall.press(ADA, f"{address_of(call)}/openings", {"items": [0]}))[1]
+        (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
         council = hall.node.service.councils[us.world.council.id]
         certificate = decode(bytes.fromhex(draft["body"]), 1 << 16)["again"]
         assert certificate in council.box.ballots[first].certificates
@@ -154,32 +157,32 @@ async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path:
         assert result.outcome == "no quorum"
 
 
-async def test_an_invitation_that_came_too_late_says_so(tmp_path: Path) -> None:
+async def test_late_invitation_shows_that_the_assembly_cannot_decide(tmp_path: Path) -> None:
     us = GathersNow()
     call = us.call(ROOF, after=3 * DAY)
     async with opened(tmp_path, us.world) as hall:
-        assert "This assembly can decide nothing." in plain(await hall.page(BEN, address_of(call)))
+        assert "This assembly can decide nothing." in plain(await hall.page(BEN, build_assembly_path(call)))
         us.world.say(ADA, "ballot.withdraw", {"ballot": call}, (call,))
         await hall.hears()
-        assert "This assembly is cancelled." in plain(await hall.page(BEN, address_of(call)))
+        assert "This assembly is cancelled." in plain(await hall.page(BEN, build_assembly_path(call)))
 
 
-async def test_letters_have_the_agenda_and_a_slip_but_no_code_from_the_hall(tmp_path: Path) -> None:
+async def test_letters_have_a_proxy_slip_but_no_code_from_the_hall(tmp_path: Path) -> None:
     us = GathersNow()
     call = us.call(ROOF)
     async with opened(tmp_path, us.world) as hall:
-        page = await hall.page(ADA, f"{address_of(call)}/letters?who={format_operation_id(us.member(DOV))}")
+        page = await hall.page(ADA, f"{build_assembly_path(call)}/letters?who={format_operation_id(us.member(DOV))}")
         assert "For Dov" in plain(page)
         assert "This person votes for me:" in plain(page)
         assert '<b class="digits" dir="ltr"></b>' in page, "only the phone that printed it knows the code"
 
 
-async def test_a_proof_needs_a_result_and_its_checker_no_connection(tmp_path: Path) -> None:
+async def test_proof_needs_a_result_and_the_checker_page_works_offline(tmp_path: Path) -> None:
     us = GathersNow()
     call = us.call(ROOF)
     async with opened(tmp_path, us.world) as hall:
-        assert "Save the proof" not in plain(await hall.page(ADA, f"{address_of(call)}/minutes"))
-        assert 400 <= (await hall.asks(ADA, f"{address_of(call)}/proof"))[0] < 500
+        assert "Save the proof" not in plain(await hall.page(ADA, f"{build_assembly_path(call)}/minutes"))
+        assert 400 <= (await hall.asks(ADA, f"{build_assembly_path(call)}/proof"))[0] < 500
         assert "Choose the file" in plain(await hall.page(None, "//check"))
         page = await hall.page(None, "//check/page")
         assert "Choose the file" in page
@@ -200,18 +203,18 @@ async def test_owners_vote_by_their_shares(tmp_path: Path) -> None:
         page = await hall.page(ADA, "/assembly/shares")
         assert 'value="700"' in page
         assert "All together: 1,000" in plain(page)
-        (draft,) = (await hall.press(ADA, f"{address_of(call)}/openings", {"items": [0]}))[1]
+        (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
         assert decode(bytes.fromhex(draft["body"]), 1 << 16)["of"] == "both"
         roof = us.open(call, 0)
         cast_in(us.world, roof, BEN, "no")
         cast_in(us.world, roof, CYD, "no")
         await hall.hears()
-        page = plain(await hall.page(DOV, address_of(call)))
+        page = plain(await hall.page(DOV, build_assembly_path(call)))
         assert "Needed: 500 of 1,000 shares. So far: 299." in page, "half of the members are not enough"
         cast_in(us.world, roof, ADA, "yes")
         us.wait(3 * MINUTE)
         await hall.hears()
-        minutes = f"{address_of(call)}/minutes"
+        minutes = f"{build_assembly_path(call)}/minutes"
         page = plain(await hall.page(DOV, minutes))
         assert "Rejected. By shares: 700 yes, 299 no. By members: 1 yes, 2 no." in page
         assert "People with 999 of 1,000 shares took part. Needed: 500." in page
@@ -219,7 +222,7 @@ async def test_owners_vote_by_their_shares(tmp_path: Path) -> None:
         assert "Without Ben: By shares: 700 yes, 99 no. By members: 1 yes, 1 no. Rejected." in page
 
 
-async def test_what_a_lost_phone_signed_can_be_signed_again(tmp_path: Path) -> None:
+async def test_proxy_and_vote_from_a_revoked_phone_can_be_signed_again(tmp_path: Path) -> None:
     us = GathersNow()
     keys = DOV.enrolment(us.member(DOV), 1)
     us.world.say(
@@ -229,16 +232,18 @@ async def test_what_a_lost_phone_signed_can_be_signed_again(tmp_path: Path) -> N
     )
     us.world.epoch()
     call = us.call(ROOF)
-    given = us.world.say(DOV, "proxy.give", {"call": call, "to": us.member(BEN), "revision": 0}, (call,), device=1)
+    appointment = us.world.say(
+        DOV, "proxy.give", {"call": call, "to": us.member(BEN), "revision": 0}, (call,), device=1
+    )
     us.reach(call)
     roof = us.open(call, 0)
     us.world.say(DOV, "ballot.cast", {"ballot": roof, "revision": 0, "choice": "yes"}, (roof,), device=1)
     revoke(us.world, DOV, 1)
     us.world.epoch()
     async with opened(tmp_path, us.world) as hall:
-        page = await hall.page(DOV, f"{address_of(call)}/proxy")
-        assert f'data-revision="1" data-replaces="{format_operation_id(given)}"' in page
-        page = await hall.page(DOV, address_of(call))
+        page = await hall.page(DOV, f"{build_assembly_path(call)}/proxy")
+        assert f'data-revision="1" data-replaces="{format_operation_id(appointment)}"' in page
+        page = await hall.page(DOV, build_assembly_path(call))
         assert "0 of 4 have answered." in plain(page)
         assert 'value="yes" checked' not in page, "an answer that is already ticked would not be sent"
 
@@ -246,16 +251,18 @@ async def test_what_a_lost_phone_signed_can_be_signed_again(tmp_path: Path) -> N
 async def test_votes_beyond_the_limit_for_proxies_are_not_shown_as_answers(tmp_path: Path) -> None:
     us = GathersNow("coop-at")
     call = us.call(ROOF)
-    given = {us.member(who): give(us, call, who, BEN) for who in (CYD, DOV)}
+    appointments = {us.member(who): appoint_proxy(us, call, who, BEN) for who in (CYD, DOV)}
     us.reach(call)
     roof = us.open(call, 0)
-    for owner, asked in given.items():
-        us.world.say(BEN, "proxy.cast", {"ballot": roof, "revision": 0, "choice": "no", "for": owner}, (roof, asked))
+    for owner, appointment in appointments.items():
+        us.world.say(
+            BEN, "proxy.cast", {"ballot": roof, "revision": 0, "choice": "no", "for": owner}, (roof, appointment)
+        )
     async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(BEN, address_of(call)))
+        page = plain(await hall.page(BEN, build_assembly_path(call)))
         assert "1 of 4 have answered." in page
         assert "Your rules let you vote for only one other person." in page
-        slips = await hall.page(ADA, f"{address_of(call)}/slips")
+        slips = await hall.page(ADA, f"{build_assembly_path(call)}/slips")
         assert f'<option value="{format_operation_id(us.member(BEN))}" disabled>' in slips
 
 
@@ -271,7 +278,7 @@ async def test_minutes_keep_the_rules_under_which_the_assembly_was_called(tmp_pa
     charter = {**old.data(), "assembly": {**old.data()["assembly"], "notice": 30 * 86_400, "majorities": majorities}}
     decide(us.world, [ADA, BEN, CYD], {"kind": "charter", "charter": charter, "replaces": old.digest()})
     async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(BEN, address_of(call)))
+        page = plain(await hall.page(BEN, build_assembly_path(call)))
         assert "15 days before the assembly. Required: 14 days." in page
         assert "At least 3 of 4 votes" in page
 
@@ -284,6 +291,6 @@ async def test_a_second_vote_can_be_opened_on_the_next_day(tmp_path: Path) -> No
     us.wait(12 * MINUTE)
     us.wait(DAY)
     async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(ADA, address_of(call)))
+        page = plain(await hall.page(ADA, build_assembly_path(call)))
         assert "Second vote. Needed: 1" in page
         assert "How long can people vote? 10 minutes Open" in page, "shorter votes would be declined"

@@ -1,4 +1,4 @@
-"""The page with which a council allows its general assemblies to decide."""
+"""Tests of the page on which a council allows its general assemblies to decide."""
 
 import re
 from pathlib import Path
@@ -15,7 +15,7 @@ from tests.page_client import opened
 from tests.small_councils import small_charter
 from tests.unit.web.pages.test_pledge_rounds import ADA, council, plain
 
-SAY = Language()
+LANGUAGE = Language()
 
 
 @pytest.mark.parametrize("kind", SUGGESTED_RULES)
@@ -23,10 +23,10 @@ def test_suggested_rules_make_a_valid_charter(kind: str) -> None:
     old = small_charter(rules=[NEWEST_RULES])
     rules = {"rules": [NEWEST_RULES, ASSEMBLY_RULES], "assembly": build_assembly_rules(SUGGESTED_RULES[kind])}
     new = parse_charter({**old.data(), **rules}).data()
-    told = describe_rule_changes(old.data(), new, 20, SAY)
-    assert told[0] == "General assemblies can decide, with short votes on an agenda."
-    assert not [line for line in told if "Another rule" in line]
-    assert describe_rule_changes(new, old.data(), 20, SAY) == ["General assemblies can no longer decide anything."]
+    lines = describe_rule_changes(old.data(), new, 20, LANGUAGE)
+    assert lines[0] == "General assemblies can decide, with short votes on an agenda."
+    assert not [line for line in lines if "Another rule" in line]
+    assert describe_rule_changes(new, old.data(), 20, LANGUAGE) == ["General assemblies can no longer decide anything."]
 
 
 @pytest.mark.trio
@@ -68,21 +68,21 @@ async def test_values_that_the_form_does_not_offer_are_ignored(tmp_path: Path) -
         assert "up to 20 other people" in page
 
 
-def test_a_changed_rule_is_described_alone() -> None:
+def test_only_the_changed_rule_is_described() -> None:
     rules = build_assembly_rules(SUGGESTED_RULES["coop-at"])
     first = parse_charter(
         {**small_charter(rules=[NEWEST_RULES]).data(), "rules": [NEWEST_RULES, ASSEMBLY_RULES], "assembly": rules}
     )
     second = {**first.data(), "assembly": {**rules, "proxies": 0}}
-    assert describe_rule_changes(first.data(), second, 20, SAY) == [
+    assert describe_rule_changes(first.data(), second, 20, LANGUAGE) == [
         "No one can vote for someone else.",
         "Invitations to assemblies that were sent before this change become invalid.",
     ]
     broken = {**first.data(), "assembly": {"notice": "soon"}}
-    assert describe_rule_changes(first.data(), broken, 20, SAY) == ["Another rule changes too: assembly."]
+    assert describe_rule_changes(first.data(), broken, 20, LANGUAGE) == ["Another rule changes too: assembly."]
 
 
-def test_a_terminal_describes_assemblies_too() -> None:
+def test_assembly_rules_are_described_for_the_terminal() -> None:
     rules = build_assembly_rules(SUGGESTED_RULES["coop-de"])
     assert describe_assemblies(rules) == [
         "general assemblies can decide what was on an agenda that everyone had 14 days before",

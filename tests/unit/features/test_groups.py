@@ -28,35 +28,35 @@ ADA, BEN, CYD, DOV = map(Person, ("Ada", "Ben", "Cyd", "Dov"))
 @pytest.fixture
 def street() -> World:
     world = World(ADA, small_charter(rules=[NEWEST_RULES]), named=True)
-    for place, who in enumerate((BEN, CYD, DOV)):
-        world.admit(who, *(ADA, BEN, CYD)[: place + 1])
+    for index, who in enumerate((BEN, CYD, DOV)):
+        world.admit(who, *(ADA, BEN, CYD)[: index + 1])
     return world
 
 
-async def signed_group(hall: Opened, founder: Person, *others: Person, name: str = "Bean patrol") -> list[bytes]:
+async def sign_group_founding(hall: Opened, founder: Person, *others: Person, name: str = "Bean patrol") -> list[bytes]:
     """Return the operations with which a phone founds a group and chooses its members."""
     people = [format_operation_id(membership(hall.world, one)) for one in others]
     status, draft = await hall.press(founder, "/groups/draft", {"name": f" {name} ", "people": people})
     assert status == 200, draft
     body: Any = decode(bytes.fromhex(draft["body"]), 1 << 16)
     key, time = founder.device_seed(), hall.world.clock
-    made = Draft(b"", public_key(key), 0, (), time, "council.found", body, (attachment(founder.name),)).signed(key)
-    choices = [_choice(made, key, parse_did_key(person)) for person in draft["people"]]
-    return [made.encode(), *(one.encode() for one in choices)]
+    founding = Draft(b"", public_key(key), 0, (), time, "council.found", body, (attachment(founder.name),)).signed(key)
+    choices = [_sign_choice(founding, key, parse_did_key(person)) for person in draft["people"]]
+    return [founding.encode(), *(one.encode() for one in choices)]
 
 
-def _choice(founding: Envelope, key: bytes, person: bytes) -> Envelope:
+def _sign_choice(founding: Envelope, key: bytes, person: bytes) -> Envelope:
     id, time = founding.operation.id, founding.operation.time
     return Draft(id, public_key(key), 1, (id,), time, "council.choose", {"person": person}, ()).signed(key)
 
 
 async def test_group_is_founded_and_joined_without_recovery_words(street: World, tmp_path: Path) -> None:
     async with opened(tmp_path, street) as hall:
-        sent = await signed_group(hall, ADA, BEN, CYD)
+        sent = await sign_group_founding(hall, ADA, BEN, CYD)
         for _ in range(2):  # the first answer was lost
-            status, told = await hall.press(ADA, "/groups", encode(sent))
-            assert status == 200, told
-        path = f"//c/{told['council']}"
+            status, reply = await hall.press(ADA, "/groups", encode(sent))
+            assert status == 200, reply
+        path = f"//c/{reply['council']}"
         assert (await hall.asks(ADA, path))[0] == 200
         assert (await hall.asks(BEN, path))[0] == 403
         assert "“Bean patrol”" in await hall.page(BEN)
@@ -74,8 +74,8 @@ async def test_group_is_founded_and_joined_without_recovery_words(street: World,
             "grant": bytes.fromhex(grant["grant"]),
             "possession": sign(BEN.device_seed(), POSSESSION_DOMAIN, enrolment_message(choice, BEN.key, BEN.device())),
         }
-        said = Draft(group.id, BEN.device(), 2, (choice,), street.clock, "council.accept", body, ())
-        accepted = said.signed(BEN.device_seed()).encode()
+        draft = Draft(group.id, BEN.device(), 2, (choice,), street.clock, "council.accept", body, ())
+        accepted = draft.signed(BEN.device_seed()).encode()
         assert (await hall.press(DOV, "/groups/join", accepted))[0] == 403
         await hall.press(BEN, "/groups/refuse", {"choice": format_operation_id(choice)})
         assert "does not want to join" in await hall.page(ADA, f"{path}/us")
@@ -87,7 +87,7 @@ async def test_only_groups_of_the_sender_are_stored(
     street: World, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with opened(tmp_path, street) as hall:
-        sent = await signed_group(hall, ADA, BEN)
+        sent = await sign_group_founding(hall, ADA, BEN)
         assert (await hall.press(BEN, "/groups", encode(sent)))[0] == 403
         assert (await hall.press(ADA, "/groups", encode([sent[0], street.said[1].encode()])))[0] == 403
         assert (await hall.press(ADA, "/groups", encode([street.said[0].encode()])))[0] == 403
@@ -95,23 +95,23 @@ async def test_only_groups_of_the_sender_are_stored(
             assert (await hall.press(ADA, "/groups", encode(wrong)))[0] == 400
         me = format_operation_id(membership(street, ADA))
         for name, people, rule in (("Garden", [me], "group-people"), (" ", [_id(street, BEN)], "group-name")):
-            status, told = await hall.press(ADA, "/groups/draft", {"name": name, "people": people})
-            assert (status, told["rule"]) == (400, rule)
+            status, reply = await hall.press(ADA, "/groups/draft", {"name": name, "people": people})
+            assert (status, reply["rule"]) == (400, rule)
         assert len(hall.node.service.councils) == 1
         monkeypatch.setattr(pages, "MAX_FOUNDED", 1)
         assert (await hall.press(ADA, "/groups", encode(sent)))[0] == 200
-        status, told = await hall.press(ADA, "/groups", encode(await signed_group(hall, ADA, CYD, name="Roof")))
-        assert (status, told["rule"]) == (400, "group-many")
+        status, reply = await hall.press(ADA, "/groups", encode(await sign_group_founding(hall, ADA, CYD, name="Roof")))
+        assert (status, reply["rule"]) == (400, "group-many")
         monkeypatch.setattr(pages, "MAX_GROUPS", 1)
-        status, told = await hall.press(BEN, "/groups", encode(await signed_group(hall, BEN, CYD)))
-        assert (status, told["rule"]) == (400, "group-full")
+        status, reply = await hall.press(BEN, "/groups", encode(await sign_group_founding(hall, BEN, CYD)))
+        assert (status, reply["rule"]) == (400, "group-full")
 
 
 async def found_group(hall: Opened) -> str:
     """Let Ada start the group Bean patrol and ask Ben to join. Return its id."""
-    status, told = await hall.press(ADA, "/groups", encode(await signed_group(hall, ADA, BEN)))
-    assert status == 200, told
-    return str(told["council"])
+    status, reply = await hall.press(ADA, "/groups", encode(await sign_group_founding(hall, ADA, BEN)))
+    assert status == 200, reply
+    return str(reply["council"])
 
 
 async def test_a_download_has_one_council_and_does_not_name_the_groups(street: World, tmp_path: Path) -> None:
@@ -138,21 +138,21 @@ async def test_a_move_waits_for_a_group_until_it_has_answered_or_a_week_has_pass
     street: World, tmp_path: Path
 ) -> None:
     async with opened(tmp_path, street) as hall:
-        group, service, begun = await found_group(hall), hall.node.service, street.clock
+        group, service, start = await found_group(hall), hall.node.service, street.clock
         assert (await hall.press(ADA, f"//c/{group}/groups/behind", {}))[0] == 403
         group_moves.save_planned_move(service, street.council.id, CYD.node)
         until = group_moves.get_groups_status(hall.hall.local).until
-        assert until == begun + 7 * 86_400_000
+        assert until == start + 7 * 86_400_000
         assert len(list(list_own_requests(service, ADA.key))) == 1
         assert "Should the group" in await hall.page(ADA)
         assert "Should the group" not in await hall.page(CYD)
         assert (await hall.press(CYD, f"//c/{group}/groups/behind", {}))[0] == 403
-        status, told = await hall.press(ADA, f"//c/{group}/groups/along", {})
-        assert (status, told["rule"]) == (400, "group-computer")
+        status, reply = await hall.press(ADA, f"//c/{group}/groups/along", {})
+        assert (status, reply["rule"]) == (400, "group-computer")
         street.clock = until
         assert group_moves.get_groups_status(hall.hall.local).until is None
         assert "The council can move at any time now." in await hall.page(ADA)
-        street.clock = begun
+        street.clock = start
         assert (await hall.press(ADA, f"//c/{group}/groups/behind", {}))[0] == 200
         assert group_moves.get_groups_status(hall.hall.local).until is None
         assert not list(list_own_requests(service, ADA.key))
@@ -179,6 +179,6 @@ async def test_every_phone_has_a_signature_with_which_it_can_join(street: World,
         council = service.councils[street.council.id]
         for person, device in ((ADA, 0), (BEN, 0), (BEN, 1), (fresh, 0), (DOV, 0)):
             key = person.device(device)
-            found = find_device_grant(service, council, Membership(membership(street, person)), key)
-            assert found is not None
-            assert verify(person.key, ENROLMENT_DOMAIN, enrolment_message(found.context, person.key, key), found.grant)
+            grant = find_device_grant(service, council, Membership(membership(street, person)), key)
+            assert grant is not None
+            assert verify(person.key, ENROLMENT_DOMAIN, enrolment_message(grant.context, person.key, key), grant.grant)

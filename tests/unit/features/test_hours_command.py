@@ -5,13 +5,13 @@ from pathlib import Path
 from tests.homes import PATIENCE, Home, two_members
 
 
-def told(home: Home, *words: str) -> str:
-    done = home.moot("hours", *words)
-    assert (done.code, done.err) == (0, "")
-    return done.out
+def run_hours(home: Home, *args: str) -> str:
+    result = home.moot("hours", *args)
+    assert (result.code, result.err) == (0, "")
+    return result.out
 
 
-def arrives(home: Home, entry: str) -> None:
+def wait_for_entry(home: Home, entry: str) -> None:
     assert home.moot("show", entry, "--wait", "here", "--seconds", PATIENCE).code == 0
 
 
@@ -20,41 +20,41 @@ def test_an_hour_counts_once_the_helped_person_confirms_it(tmp_path: Path) -> No
         wrote = ben.sign("hours", "gave", "2h", "ana", "shelves").out
         assert wrote == "You helped ana for 2 hours. 'shelves' It counts in three days, unless someone objects.\n"
         entry = ben.moot("hours", "list", "--json").json["entries"][0]["entry"]
-        arrives(ana, entry)
-        asked = told(ana, "list")
+        wait_for_entry(ana, entry)
+        asked = run_hours(ana, "list")
         assert asked.startswith("ben helped you for 2 hours. 'shelves' Is this correct? ")
         assert "You have given as much time as you have received.\nAn hour here is a promise" in asked
         assert "ben recorded help that you received. You can object " in ana.moot().out
         assert ana.sign("hours", "yes", entry).out == "ben helped you for 2 hours. 'shelves' It counts.\n"
         got = ana.sign("hours", "got", "30m", "ben").out
         assert got == "ben helped you for 30 minutes. It counts.\n", "what she owes is not for whoever looks on"
-        asked = told(ana, "list")
+        asked = run_hours(ana, "list")
         assert "Is this correct?" not in asked
         assert "You have 2 hours and 30 minutes to give back.\n" in asked
         last = ana.moot("hours", "list", "--json").json["entries"][0]["entry"]
-        arrives(ben, last)
-        assert "You have given 2 hours and 30 minutes more than you have received.\n" in told(ben, "list")
+        wait_for_entry(ben, last)
+        assert "You have given 2 hours and 30 minutes more than you have received.\n" in run_hours(ben, "list")
 
         ours = ben.sign("hours", "gave", "1h", "--for-us", "snow").out
         assert ours == "You spent 1 hour on something for all of us. 'snow' It counts once someone else confirms it.\n"
         again = ben.sign("hours", "gave", "1h", "ana", "--json").json["entries"][0]
-        arrives(ana, ben.sign("hours", "gave", "45m", "ana", "--json").json["entries"][0])
-        assert "2 entries by ben: 1 hour and 45 minutes from ben. Is all of this correct?" in told(ana, "list")
+        wait_for_entry(ana, ben.sign("hours", "gave", "45m", "ana", "--json").json["entries"][0])
+        assert "2 entries by ben: 1 hour and 45 minutes from ben. Is all of this correct?" in run_hours(ana, "list")
         both = ana.sign("hours", "no", "--of", "ben").out
         shown = [line.partition("  ")[2].partition(".")[0] for line in both.splitlines()]
         assert shown == ["ben helped you for 45 minutes", "ben helped you for 1 hour", ""], (
             "all that she signs comes first"
         )
         assert both.endswith("\nYou said this was wrong.\n")
-        arrives(ben, again)
-        arrives(ana, ben.sign("comment", again, "--text", "It was so.", "--json").json["comment"])
+        wait_for_entry(ben, again)
+        wait_for_entry(ana, ben.sign("comment", again, "--text", "It was so.", "--json").json["comment"])
         party = ben.sign("hours", "gave", "3h", "--for-us", "roof", "--and", "ana").out
         assert party.startswith(
             "You spent 3 hours on something for all of us. 'roof' It counts once someone else confirms"
         )
         assert party.endswith("ana spent 3 hours on something for all of us. You recorded this. 'roof' It counts.\n")
-        assert told(ben, "list", "--of", "ana", "--year", "1999").startswith("You have given ")
-        assert "'shelves'" in told(ben, "list", "--of", "ana")
+        assert run_hours(ben, "list", "--of", "ana", "--year", "1999").startswith("You have given ")
+        assert "'shelves'" in run_hours(ben, "list", "--of", "ana")
         gift = ben.sign("hours", "gift", "30m", "ana", "get well").out
         assert gift == "You gave ana 30 minutes as a gift. 'get well' It counts.\n"
         undone = ben.sign("hours", "undo", entry).out

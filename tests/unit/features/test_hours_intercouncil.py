@@ -1,6 +1,4 @@
-"""Tests of hours that communes help each other, without a browser: what the accounts of each show, and entries that
-only one of them has.
-"""
+"""Tests of hours of help between communes: what each one's accounts show, and entries that only one of them has."""
 
 import re
 from collections.abc import AsyncIterator
@@ -22,93 +20,101 @@ from tests.unit.features.test_hours_pages import words
 pytestmark = pytest.mark.trio
 
 
-def hamlet(name: str) -> Assembly:
+def found_commune(name: str) -> Assembly:
     """Return a commune of three members with this name."""
     first, *others = (f"{name} {number}" for number in range(3))
     halls, durations = (Teller(f"{name} hall"),), {"notice": 0, "discussion": 0}
     return Assembly(*founded(*others, founder=Person(first), halls=halls, name=name, durations=durations))
 
 
-def valley(*below: Assembly) -> Assembly:
+def found_federation(*below: Assembly) -> Assembly:
     """Return the federation of these communes, each represented by its first member."""
     above = Assembly(parent_of(), VALLEY, list(below))
-    for place, child in enumerate(below):
+    for index, child in enumerate(below):
         decide(child.world, child.people, {"kind": "join", "parent": above.id})
         decide(child.world, child.people, mandate(child.world, above.world, child.people[0]))
-        above.bring(place)
+        above.bring(index)
     return above
 
 
-def entry(
-    world: World, who: Person, gave: tuple[str, bytes], had: tuple[str, bytes], minutes: int, **more: Any
+def record_hours(
+    world: World, who: Person, giver: tuple[str, bytes], receiver: tuple[str, bytes], minutes: int, **more: Any
 ) -> bytes:
-    lines = sorted([[*gave, minutes], [*had, -minutes]])
+    lines = sorted([[*giver, minutes], [*receiver, -minutes]])
     return world.say(who, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines}, **more)
 
 
 @asynccontextmanager
-async def at(folder: Path, own: Assembly, above: Assembly) -> AsyncIterator[Opened]:
+async def open_commune_hall(folder: Path, own: Assembly, above: Assembly) -> AsyncIterator[Opened]:
     async with opened(folder, own.world) as hall:
-        await hall.node.service.submit([wire(one) for one in above.world.said])
+        await hall.node.service.submit([wire(envelope) for envelope in above.world.said])
         yield hall
 
 
 async def test_help_between_communes_takes_three_entries(tmp_path: Path) -> None:
-    mill, hill = hamlet("Mill Street"), hamlet("Hill Farm")
-    above = valley(mill, hill)
+    mill, hill = found_commune("Mill Street"), found_commune("Hill Farm")
+    above = found_federation(mill, hill)
     street, farm = above.seats
     ana, fay = mill.people[1], hill.people[1]
-    async with at(tmp_path / "mill", mill, above) as one, at(tmp_path / "hill", hill, above) as other:
+    async with (
+        open_commune_hall(tmp_path / "mill", mill, above) as mill_hall,
+        open_commune_hall(tmp_path / "hill", hill, above) as hill_hall,
+    ):
 
-        async def reads(hall: Opened, who: Person, path: str = "/hours/others") -> str:
+        async def read_page(hall: Opened, who: Person, path: str = "/hours/others") -> str:
             await hall.hears()
             known = hall.node.service.councils[above.id].dag.rows
-            await hall.node.service.submit([wire(said) for said in above.world.said if said.operation.id not in known])
+            await hall.node.service.submit(
+                [wire(envelope) for envelope in above.world.said if envelope.operation.id not in known]
+            )
             return words(await hall.page(who, path))
 
-        for hall, who in ((one, ana), (other, fay)):
-            page = await reads(hall, who)
+        for hall, who in ((mill_hall, ana), (hill_hall, fay)):
+            page = await read_page(hall, who)
             assert "The valley We have given the others as much as we have received. Our own records match." in page
-        assert f'<option value="seat:{format_operation_id(farm)}" dir="auto">Hill Farm</option>' in await one.page(
-            ana, "/hours"
+        assert (
+            f'<option value="seat:{format_operation_id(farm)}" dir="auto">Hill Farm</option>'
+            in await mill_hall.page(ana, "/hours")
         )
 
-        # Ana writes down that someone of Hill Farm helped her: it counts at once.
-        entry(mill.world, ana, (COUNCIL_ACCOUNT, farm), (MEMBER_ACCOUNT, membership(mill.world, ana)), 120)
-        assert "Hill Farm helped you for 2 hours." in await reads(one, ana, "/hours")
-        page = await reads(one, ana)
+        # Ana records that a member of Hill Farm helped her, which counts at once.
+        record_hours(mill.world, ana, (COUNCIL_ACCOUNT, farm), (MEMBER_ACCOUNT, membership(mill.world, ana)), 120)
+        assert "Hill Farm helped you for 2 hours." in await read_page(mill_hall, ana, "/hours")
+        page = await read_page(mill_hall, ana)
         assert "Not recorded in The valley yet: Hill Farm helped us for 2 hours on 1 March 2027." in page
         assert "can do this on our behalf." in page
-        assert "Record it there" in await reads(one, mill.people[0])
+        assert "Record it there" in await read_page(mill_hall, mill.people[0])
         assert (
             "Some hours with other communes are missing from our records, or from those of The valley."
-            in await reads(one, mill.people[0], "")
+            in await read_page(mill_hall, mill.people[0], "")
         )
-        assert "are missing" not in await reads(one, ana, "")
+        assert "are missing" not in await read_page(mill_hall, ana, "")
 
         # The delegate of Mill Street records it in the valley, where it counts at once.
-        entry(above.world, mill.people[0], (MEMBER_ACCOUNT, farm), (MEMBER_ACCOUNT, street), 120, device=5)
-        page = await reads(one, ana)
+        record_hours(above.world, mill.people[0], (MEMBER_ACCOUNT, farm), (MEMBER_ACCOUNT, street), 120, device=5)
+        page = await read_page(mill_hall, ana)
         assert "We have 2 hours to give back to the others. Our own records match." in page
-        page = await reads(other, fay)
+        page = await read_page(hill_hall, fay)
         assert "We have given the others 2 hours more than we have received." in page
         assert (
             "The valley has this entry, but our own records differ. Which of us was it? "
             "We helped Mill Street for 2 hours on 1 March 2027." in page
         )
 
-        # And someone of Hill Farm says who of them it was.
-        entry(hill.world, hill.people[2], (MEMBER_ACCOUNT, membership(hill.world, fay)), (COUNCIL_ACCOUNT, street), 120)
-        assert "Our own records match." in await reads(other, fay)
-        assert "You have given 2 hours more than you have received." in await reads(other, fay, "/hours")
+        # A member of Hill Farm records which of its members helped.
+        record_hours(
+            hill.world, hill.people[2], (MEMBER_ACCOUNT, membership(hill.world, fay)), (COUNCIL_ACCOUNT, street), 120
+        )
+        assert "Our own records match." in await read_page(hill_hall, fay)
+        assert "You have given 2 hours more than you have received." in await read_page(hill_hall, fay, "/hours")
 
 
 async def test_a_delegate_is_asked_about_entries_missing_in_her_council(tmp_path: Path) -> None:
-    mill, hill = hamlet("Mill Street"), hamlet("Hill Farm")
-    above = valley(mill, hill)
+    mill, hill = found_commune("Mill Street"), found_commune("Hill Farm")
+    above = found_federation(mill, hill)
     street, farm = above.seats
-    asked = entry(above.world, hill.people[0], (MEMBER_ACCOUNT, farm), (MEMBER_ACCOUNT, street), 90, device=5)
-    async with at(tmp_path, mill, above) as hall:
+    asked = record_hours(above.world, hill.people[0], (MEMBER_ACCOUNT, farm), (MEMBER_ACCOUNT, street), 90, device=5)
+    async with open_commune_hall(tmp_path, mill, above) as hall:
         page = words(await hall.page(mill.people[0], "/hours/others"))
         assert (
             "In The valley, we are asked to confirm this: "
@@ -125,7 +131,7 @@ async def test_a_delegate_is_asked_about_entries_missing_in_her_council(tmp_path
 
 
 async def test_a_council_without_neighbours_is_offered_no_shared_hours(tmp_path: Path) -> None:
-    mill = hamlet("Mill Street")
+    mill = found_commune("Mill Street")
     async with opened(tmp_path, mill.world) as hall:
         assert "We do not share a council with any other commune yet." in words(
             await hall.page(mill.people[0], "/hours/others")
@@ -135,12 +141,12 @@ async def test_a_council_without_neighbours_is_offered_no_shared_hours(tmp_path:
 
 @pytest.mark.long
 async def test_circular_hours_cancel_out_once_the_last_entry_is_confirmed(tmp_path: Path) -> None:
-    mill, hill, port = hamlet("Mill Street"), hamlet("Hill Farm"), hamlet("Port")
-    above = valley(mill, hill, port)
+    mill, hill, port = found_commune("Mill Street"), found_commune("Hill Farm"), found_commune("Port")
+    above = found_federation(mill, hill, port)
     street, farm, quay = above.seats
     for who, gave, had in ((mill, farm, street), (port, street, quay), (port, quay, farm)):
-        last = entry(above.world, who.people[0], (MEMBER_ACCOUNT, gave), (MEMBER_ACCOUNT, had), 60, device=5)
-    async with at(tmp_path, mill, above) as hall:
+        last = record_hours(above.world, who.people[0], (MEMBER_ACCOUNT, gave), (MEMBER_ACCOUNT, had), 60, device=5)
+    async with open_commune_hall(tmp_path, mill, above) as hall:
         page = words(await hall.page(mill.people[0], "/hours/others"))
         assert "We have given the others as much as we have received." in page
         assert above.world.council.book.balances()[Account(MEMBER_ACCOUNT, farm)] == 60

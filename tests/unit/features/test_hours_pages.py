@@ -1,6 +1,6 @@
 """Tests of the pages about hours of help, without a browser.
 
-Each question says who is asked, who wrote the accounting entry, and all that she signs.
+Each request for confirmation shows who wrote the entry, and everything that the reader would sign.
 """
 
 import re
@@ -24,8 +24,8 @@ async def hall(tmp_path: Path) -> AsyncIterator[Opened]:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     for who in (BEN, CLEO):
         admitted(world, who, [ADA, BEN][: len(world.council.head.members)])
-    async with opened(tmp_path / "hall", world) as found:
-        yield found
+    async with opened(tmp_path / "hall", world) as opened_hall:
+        yield opened_hall
 
 
 def words(page: str) -> str:
@@ -35,12 +35,12 @@ def words(page: str) -> str:
 
 
 async def asks(hall: Opened, who: object = ADA, path: str = "/hours") -> str:
-    """Return the text that a member reads on a page about hours of help. path: that of the page."""
+    """Sync the hall, and return the text of the page at `path` as `who` sees it."""
     await hall.hears()
     return words(await hall.page(who, path))
 
 
-async def test_each_question_names_its_reader_and_who_says_so(hall: Opened) -> None:
+async def test_confirmation_request_addresses_its_reader_and_names_the_author(hall: Opened) -> None:
     write(hall.world, BEN, (BEN, 120), (ADA, -120))
     write(hall.world, CLEO, (BEN, 45), (ADA, -45))
     page = await asks(hall)
@@ -52,7 +52,7 @@ async def test_each_question_names_its_reader_and_who_says_so(hall: Opened) -> N
     assert "Ben helped Ada for 45 minutes. You recorded this." in await asks(hall, CLEO)
 
 
-async def test_a_page_asks_about_twenty_at_most(hall: Opened) -> None:
+async def test_page_shows_at_most_twenty_entries_to_confirm(hall: Opened) -> None:
     world = hall.world
     for number in range(70):
         write(world, BEN, (BEN if number % 2 else CLEO, 60), (ADA, -60))
@@ -70,11 +70,11 @@ async def test_a_page_asks_about_twenty_at_most(hall: Opened) -> None:
     assert "20 entries by Ben" in page
 
 
-async def test_a_late_no_is_shown(hall: Opened) -> None:
+async def test_objection_after_confirmation_is_shown(hall: Opened) -> None:
     """Ada's phone was lost, and the person who found it had confirmed the entry in her name. She objects afterwards."""
-    help = write(hall.world, ADA, (BEN, 120), (ADA, -120))
+    entry = write(hall.world, ADA, (BEN, 120), (ADA, -120))
     write(hall.world, ADA, (CLEO, 60), (ADA, -60))
-    sign(hall.world, ADA, help, no=True)
+    sign(hall.world, ADA, entry, no=True)
     page = await asks(hall)
     assert "You have 3 hours to give back. You say that 2 hours of this is wrong." in page
     assert "You now say this was wrong. It still counts." in page
@@ -109,7 +109,7 @@ async def test_possible_duplicate_entries_are_pointed_out(hall: Opened) -> None:
     assert page.count("If this is the same, press No.") == 2, "not of a third person, nor days apart, nor taken back"
 
 
-async def test_a_long_word_is_cut(hall: Opened) -> None:
+async def test_long_description_is_truncated(hall: Opened) -> None:
     lines = lines_of(hall.world, (BEN, 60), (ADA, -60))
     entry = {"day": "2027-03-01", "unit": "min", "lines": lines, "text": 0}
     hall.world.say(BEN, "book.entry", entry, texts=("a" * 15_000,))
@@ -120,9 +120,7 @@ async def test_a_long_word_is_cut(hall: Opened) -> None:
 
 
 async def test_an_entry_with_an_unknown_reference_is_shown_plainly(hall: Opened) -> None:
-    """The accounting entry refers to another operation in a way that this program does not know. In a newer program, it
-    may be a gift.
-    """
+    """The entry refers to an operation in a way that this program does not know, as a newer program's might."""
     on = hall.world.proposal(ADA)
     write(hall.world, BEN, (BEN, 300), (ADA, -300), needs=(on,), on=on)
     write(hall.world, BEN, (BEN, 60), (None, -60), needs=(on,), on=on)
@@ -136,28 +134,28 @@ async def test_an_entry_with_an_unknown_reference_is_shown_plainly(hall: Opened)
 
 async def test_the_helper_can_undo_an_entry(hall: Opened) -> None:
     world = hall.world
-    help = write(world, ADA, (BEN, 120), (ADA, -120))
-    place = f"/w/{format_operation_id(help)}"
-    assert "Undo this entry" in await asks(hall, BEN, place)
-    assert "Undo this entry" not in await asks(hall, CLEO, place)
-    write(world, BEN, (ADA, 120), (BEN, -120), needs=(help,), on=help)
-    assert "This was undone and no longer counts." in await asks(hall, BEN, place)
-    assert "Undo this entry" not in await asks(hall, BEN, place)
+    entry = write(world, ADA, (BEN, 120), (ADA, -120))
+    path = f"/w/{format_operation_id(entry)}"
+    assert "Undo this entry" in await asks(hall, BEN, path)
+    assert "Undo this entry" not in await asks(hall, CLEO, path)
+    write(world, BEN, (ADA, 120), (BEN, -120), needs=(entry,), on=entry)
+    assert "This was undone and no longer counts." in await asks(hall, BEN, path)
+    assert "Undo this entry" not in await asks(hall, BEN, path)
     page = await asks(hall)
     assert "You have given as much time as you have received." in page
     assert "Ben says this was wrong after all: Ben helped you for 2 hours." in page
     assert "You say this was wrong after all: You helped Ada for 2 hours." in await asks(hall, BEN)
-    write(world, BEN, (ADA, 60), (BEN, -60), needs=(help,), on=help)
+    write(world, BEN, (ADA, 60), (BEN, -60), needs=(entry,), on=entry)
     assert "From you to Ben: 1 hour." in await asks(hall)
 
 
 async def test_a_mistaken_entry_is_undone_with_the_helpers_agreement(hall: Opened) -> None:
     world = hall.world
-    help = write(world, ADA, (BEN, 120), (ADA, -120))
-    place = f"/w/{format_operation_id(help)}"
-    assert "Undo this entry" in await asks(hall, ADA, place)
-    back = write(world, ADA, (ADA, 120), (BEN, -120), needs=(help,), on=help)
-    assert "Undo this entry" not in await asks(hall, ADA, place)
+    entry = write(world, ADA, (BEN, 120), (ADA, -120))
+    path = f"/w/{format_operation_id(entry)}"
+    assert "Undo this entry" in await asks(hall, ADA, path)
+    back = write(world, ADA, (ADA, 120), (BEN, -120), needs=(entry,), on=entry)
+    assert "Undo this entry" not in await asks(hall, ADA, path)
     assert "You have 2 hours to give back." in await asks(hall, ADA)
     asked = "Ada says this was wrong after all: You helped Ada for 2 hours."
     assert asked in await asks(hall, BEN, "")
@@ -166,30 +164,30 @@ async def test_a_mistaken_entry_is_undone_with_the_helpers_agreement(hall: Opene
     assert "You have given as much time as you have received." in await asks(hall, ADA)
 
 
-async def test_an_entry_is_talked_about_where_its_news_lead(hall: Opened) -> None:
+async def test_reply_notification_links_to_the_entrys_discussion(hall: Opened) -> None:
     world = hall.world
     lines = lines_of(world, (BEN, 120), (ADA, -120))
     entry = world.say(
         BEN, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines, "text": 0}, texts=("wood",)
     )
-    said = world.say(ADA, "comment.write", {"on": entry, "text": 0}, (entry,), texts=("It was one hour.",))
-    place = f"/w/{format_operation_id(entry)}"
+    comment = world.say(ADA, "comment.write", {"on": entry, "text": 0}, (entry,), texts=("It was one hour.",))
+    path = f"/w/{format_operation_id(entry)}"
     await hall.hears()
-    assert f'{place}" dir="auto">Ada has replied to you.' in await hall.page(BEN)
-    assert f'{place}#{format_operation_id(said)}">Back to the discussion' in await hall.page(
-        BEN, f"/w/{format_operation_id(said)}"
+    assert f'{path}" dir="auto">Ada has replied to you.' in await hall.page(BEN)
+    assert f'{path}#{format_operation_id(comment)}">Back to the discussion' in await hall.page(
+        BEN, f"/w/{format_operation_id(comment)}"
     )
-    page = await asks(hall, BEN, place)
+    page = await asks(hall, BEN, path)
     assert "Time bank You helped Ada for 2 hours. 1 March 2027 wood It counts once Ada confirms" in page
     assert "It counts once Ada confirms it. Undo" in page
     assert "It was one hour." in page
     assert "Delete what I wrote" in page
-    page = await asks(hall, ADA, place)
+    page = await asks(hall, ADA, path)
     assert "Ben helped you for 2 hours. 1 March 2027 wood Is this correct? Yes No" in page
     assert "Delete" not in page
     assert "There is one comment." in await asks(hall, CLEO)
     world.say(BEN, "talk.erase", {"operation": entry, "attachments": [0]}, (entry,))
-    assert "wood" not in await asks(hall, CLEO, place)
+    assert "wood" not in await asks(hall, CLEO, path)
 
 
 async def test_entries_are_found_by_year_and_by_name(hall: Opened) -> None:
@@ -221,7 +219,7 @@ async def test_hours_to_confirm_are_shown_beside_more_urgent_items(hall: Opened)
     assert "2 more" in page
 
 
-async def test_hours_are_given_away_and_not_read_as_help(hall: Opened) -> None:
+async def test_gift_of_hours_is_not_shown_as_help(hall: Opened) -> None:
     world = hall.world
     write(world, ADA, (BEN, 120), (ADA, -120))
     assert "Give away some of your hours" not in await asks(hall)

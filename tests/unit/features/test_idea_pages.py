@@ -15,32 +15,32 @@ from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plai
 pytestmark = pytest.mark.trio
 
 
-async def order(hall: Opened, who: Person, ask: bytes) -> list[str]:
-    """Return the titles of the ideas on someone's page for a question, in their order. ask: the id of the question."""
+async def list_shown_ideas(hall: Opened, who: Person, ask: bytes) -> list[str]:
+    """Return the titles of the ideas for the question `ask`, in the order in which `who` sees them."""
     page = await hall.page(who, f"/ideas/{format_operation_id(ask)}")
     return re.findall(r'<li id="[^"]+">\s*<p class="said" dir="auto">(.*?)</p>', page)
 
 
-async def test_what_others_think_is_shown_after_the_own_answer(tmp_path: Path) -> None:
+async def test_results_are_shown_only_after_the_reader_has_answered(tmp_path: Path) -> None:
     world, _ = council()
     ask = ask_for_ideas(world, ADA, "What do we do about the noise?")
-    place = f"/ideas/{format_operation_id(ask)}"
+    path = f"/ideas/{format_operation_id(ask)}"
     async with opened(tmp_path, world) as hall:
         first = await hall.page(BEN)
         assert "Nothing is waiting for you." in plain(first)
         assert re.search(r"What do we do about the noise\? .* What do you suggest\?", plain(first))
-        assert 'data-act="markIdeas"' not in await hall.page(BEN, place)
+        assert 'data-act="markIdeas"' not in await hall.page(BEN, path)
         felt = add_idea(world, ADA, ask, "Felt under all chairs")
         quiet = add_idea(world, CYD, ask, "Quiet after ten")
         await hall.hears()
         assert 'data-act="markIdeas"' in await hall.page(BEN)
-        page = plain(await hall.page(BEN, place))
+        page = plain(await hall.page(BEN, path))
         assert "Your answer only counts once you press Done." in page
         assert "1 yes" not in page
         mark_ideas(world, BEN, ask, {felt: "yes", quiet: "no", ask: "if need be"})
         world.say(BEN, "comment.write", {"on": quiet, "text": 0}, (quiet,), texts=("I come home at eleven.",))
         await hall.hears()
-        page = plain(await hall.page(BEN, place))
+        page = plain(await hall.page(BEN, path))
         assert "Your answer is in. Change my answer" in page
         for who in (ADA, BEN):  # the page behind "More", for the idea's author and for others
             assert "Felt under all chairs" in await hall.page(who, f"/w/{format_operation_id(felt)}")
@@ -53,7 +53,7 @@ async def test_what_others_think_is_shown_after_the_own_answer(tmp_path: Path) -
         first = plain(await hall.page(BEN))
         assert "New idea: Carpets" in first
         assert "Nothing is waiting for you." not in first, "he would not read on"
-        assert re.search(r"Nothing is decided yet\. .* 1 new idea", plain(await hall.page(BEN, place)))
+        assert re.search(r"Nothing is decided yet\. .* 1 new idea", plain(await hall.page(BEN, path)))
         world.say(CYD, "topic.hide", {"on": carpets, "hidden": True, "reason": 0}, (carpets,), texts=("Rude.",))
         await hall.hears()
         first = plain(await hall.page(BEN))
@@ -63,7 +63,7 @@ async def test_what_others_think_is_shown_after_the_own_answer(tmp_path: Path) -
         await hall.hears()
         assert "2 new ideas" in plain(await hall.page(BEN))
         world.clock += 31 * 3_600_000
-        page = await hall.page(CYD, place)
+        page = await hall.page(CYD, path)
         assert "2 yes · 0 OK · 0 no" in plain(page), "after the end, everyone sees the result"
         assert not re.search('data-act="(markIdeas|suggest)"', page)
         assert "News What do we do about the noise? Felt under all chairs: 2 yes" in plain(await hall.page(CYD))
@@ -104,7 +104,7 @@ async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> No
     world.proposal(CYD, "Right after the idea")
     for who in (BEN, CYD):
         mark_ideas(world, who, ask, {felt: "yes"})
-    place = f"/ideas/{format_operation_id(ask)}"
+    path = f"/ideas/{format_operation_id(ask)}"
     async with opened(tmp_path, world) as hall:
 
         async def find_sources(what: str) -> tuple[bytes, ...]:
@@ -113,10 +113,10 @@ async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> No
 
         async def list_links() -> list[tuple[str, str]]:
             await hall.hears()
-            return re.findall(r'/([bp]/\w+)">Go to the (.*?)</a>', await hall.page(CYD, place))
+            return re.findall(r'/([bp]/\w+)">Go to the (.*?)</a>', await hall.page(CYD, path))
 
         assert await list_links() == []
-        assert "Nothing is decided yet" in await hall.page(CYD, place)
+        assert "Nothing is decided yet" in await hall.page(CYD, path)
         proposal = world.say(
             BEN, "proposal.open", {"title": 0, "text": 0}, await find_sources("proposal"), texts=("<Rugs>",)
         )
@@ -126,7 +126,7 @@ async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> No
         ballot = world.say(BEN, "ballot.open", body, await find_sources("vote"), texts=("Which?",))
         vote = (f"b/{format_operation_id(ballot)}", "vote “Which?”")
         assert await list_links() == [(f"p/{format_operation_id(proposal)}", "proposal “&lt;Rugs&gt;”"), vote]
-        assert "Nothing is decided yet" not in await hall.page(CYD, place)
+        assert "Nothing is decided yet" not in await hall.page(CYD, path)
         world.say(BEN, "proposal.withdraw", {"proposal": proposal}, (proposal,))
         assert await list_links() == [vote]
 
@@ -156,7 +156,7 @@ async def test_ten_of_forty_cannot_push_their_idea_to_the_top(tmp_path: Path) ->
     answer(others[24:], {ideas[0]: "if need be", **honest, ideas[1]: "yes"})
     answer(friends, {pushed: "yes"})  # before anyone else has seen it
     async with opened(tmp_path, world) as hall:
-        shown = await order(hall, people[0], ask)
+        shown = await list_shown_ideas(hall, people[0], ask)
         assert shown[0] == "Felt under all chairs"
         page = plain(await hall.page(people[0], f"/ideas/{format_operation_id(ask)}"))
         assert "Folkmoot picked these five" in page
@@ -166,6 +166,6 @@ async def test_ten_of_forty_cannot_push_their_idea_to_the_top(tmp_path: Path) ->
         answer(friends, dict.fromkeys(ideas, "no"))
         answer(others, {pushed: "no"})
         await hall.hears()
-        shown = await order(hall, people[0], ask)
+        shown = await list_shown_ideas(hall, people[0], ask)
         assert shown[0] == "Felt under all chairs"
         assert shown.index("Close the lane") == 4, "it is still shown, but last of the five"

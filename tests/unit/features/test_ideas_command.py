@@ -1,4 +1,4 @@
-"""Tests with `moot` of questions to which everyone adds ideas, from the question to the idea that is proposed."""
+"""Tests of `moot ideas`, from asking a question to proposing one of its ideas."""
 
 from pathlib import Path
 
@@ -9,7 +9,7 @@ from tests.unit.cli.test_ballots import council
 pytestmark = pytest.mark.xdist_group("ballots")
 
 
-def test_ideas_from_the_question_to_a_proposal(tmp_path: Path) -> None:
+def test_ideas_are_collected_marked_and_suggested_as_a_proposal(tmp_path: Path) -> None:
     with council(tmp_path) as hall:
         assert "There are no such questions." in hall.look("ideas", "list").out
         asked = hall.sign("ana", "ideas", "ask", "What about the noise?", "--text", "Below 100 €.")
@@ -32,7 +32,7 @@ def test_ideas_from_the_question_to_a_proposal(tmp_path: Path) -> None:
         assert "(new to you)" not in hall.sign("ben", "ideas", "mark", "noise", "--rest").out
         both = hall.sign("ben", "ideas", "add", "noise", "Felt, and quiet", "--from", "felt", "--from", quiet["idea"], "--json").json  # fmt: skip
         assert [(one["title"], one["state"]) for one in both["others"]] == [("Felt under all chairs", "replaced")]
-        for words, why in (
+        for args, message in (
             (("mark", "noise", "quiet"), "is not an answer"),
             (("mark", "noise", "quiet=perhaps"), "is not an answer"),
             (("mark", "noise", "quiet after=yes", "roof=no"), "matches no idea"),
@@ -40,7 +40,7 @@ def test_ideas_from_the_question_to_a_proposal(tmp_path: Path) -> None:
             (("mark", "garden", "--rest"), "matches no question"),
             (("end", "noise"), "Only ana can do this"),
         ):
-            assert why in hall.moot("ben", "ideas", *words).err
+            assert message in hall.moot("ben", "ideas", *args).err
         assert (
             "moot propose 'Quiet" in (over := hall.sign("ana", "ideas", "end", "noise").out)
             or "moot propose 'Felt" in over

@@ -1,6 +1,6 @@
 """Tests of the ready-made lists, such as the shopping list: their own pages, the page "Us", and the menu "New".
 
-They show other things to the owner of an item than to others.
+The owner of an item sees different buttons than other members.
 """
 
 import re
@@ -18,30 +18,30 @@ pytestmark = pytest.mark.trio
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 
 
-def add(world: World, who: Person, to: str, title: str) -> bytes:
+def add_item(world: World, who: Person, to: str, title: str) -> bytes:
     return world.say(who, "list.add", {"to": to, "title": 0}, texts=(title,))
 
 
-def mark(world: World, who: Person, item: bytes, state: str) -> bytes:
+def mark_item(world: World, who: Person, item: bytes, state: str) -> bytes:
     return world.say(who, "list.mark", {"item": item, "state": state}, (item,))
 
 
-def plain(html: str) -> str:
+def extract_text(html: str) -> str:
     return " ".join(re.sub("<[^>]+>", " ", html.partition("<main")[2]).split())
 
 
 async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path: Path) -> None:
     world = founded("Ben", "Cyd")[0]
     async with opened(tmp_path, world) as hall:
-        offered, here = (await hall.page(ADA, "/us")).split("Add a list or an order")
+        offered, addable = (await hall.page(ADA, "/us")).split("Add a list or an order")
         assert "/list/shopping" not in offered
-        assert "/list/shopping" in here
+        assert "/list/shopping" in addable
         assert "/list/shopping" in await hall.page(ADA, "/begin")
-        milk, _, old = (add(world, ADA, "shopping", title) for title in ("Milk & honey", "Bread", "Yeast"))
-        mark(world, BEN, milk, "taken")
-        mark(world, CYD, old, "gone")
+        milk, _, old = (add_item(world, ADA, "shopping", title) for title in ("Milk & honey", "Bread", "Yeast"))
+        mark_item(world, BEN, milk, "taken")
+        mark_item(world, CYD, old, "gone")
         await hall.hears()
-        assert "Shopping list 1 thing" in plain(await hall.page(ADA, "/us"))
+        assert "Shopping list 1 thing" in extract_text(await hall.page(ADA, "/us"))
         page = await hall.page(BEN, "/list/shopping")
         assert "Yeast" not in page
         assert re.findall(r'aria-pressed="(\w+)"', page) == ["true", "false"]
@@ -53,14 +53,14 @@ async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path:
 
 async def test_things_are_borrowed_by_others_and_removed_by_their_owner(tmp_path: Path) -> None:
     world = founded("Ben", "Cyd")[0]
-    drill = add(world, ADA, "lending", "Drill")
+    drill = add_item(world, ADA, "lending", "Drill")
 
     async def buttons(who: Person) -> list[str]:
         return re.findall(r'data-item="[^"]*" data-state="(\w+)"', await hall.page(who, "/list/lending"))
 
     async with opened(tmp_path, world) as hall:
         assert (await buttons(ADA), await buttons(BEN)) == (["gone"], ["taken"])
-        mark(world, BEN, drill, "taken")
+        mark_item(world, BEN, drill, "taken")
         await hall.hears()
         assert [await buttons(who) for who in (ADA, BEN, CYD)] == [["free"], ["free"], []]
         assert "Borrowed: " in await hall.page(CYD, "/list/lending")
@@ -68,9 +68,9 @@ async def test_things_are_borrowed_by_others_and_removed_by_their_owner(tmp_path
 
 async def test_a_promise_ends_when_its_author_leaves(tmp_path: Path) -> None:
     world = founded("Ben", "Cyd")[0]
-    salad, tomatoes = add(world, ADA, "bringing", "Salad"), add(world, ADA, "watering", "Tomatoes")
+    salad, tomatoes = add_item(world, ADA, "bringing", "Salad"), add_item(world, ADA, "watering", "Tomatoes")
     for item in (salad, tomatoes):
-        mark(world, CYD, item, "taken")
+        mark_item(world, CYD, item, "taken")
     async with opened(tmp_path, world) as hall:
         for name, item in (("bringing", salad), ("watering", tomatoes)):
             assert format_operation_id(item) in await hall.page(ADA, f"/list/{name}")

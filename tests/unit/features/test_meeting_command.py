@@ -8,8 +8,8 @@ from node.parsing.durations import format_local_time
 from tests.homes import PASSPHRASE, PATIENCE, running
 
 
-def test_a_meeting_at_the_terminal(tmp_path: Path) -> None:
-    here = format_local_time(time.time_ns() // 1_000_000)
+def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) -> None:
+    local_now = format_local_time(time.time_ns() // 1_000_000)
     with running(tmp_path / "home") as node:
         home = node.home
         home.moot("council", "found", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
@@ -38,7 +38,7 @@ def test_a_meeting_at_the_terminal(tmp_path: Path) -> None:
         assert "only the person who called" in home.moot("meeting", "off", "--as", "ben", passphrase=PASSPHRASE).err
         home.sign("meeting", "off", "--as", "ana")
         assert "(cancelled)" in home.moot("meeting", "list").out
-        now = home.sign("meeting", "call", here, "--as", "ben", "--json").json
+        current = home.sign("meeting", "call", local_now, "--as", "ben", "--json").json
         board = tmp_path / "board.html"
         home.moot("meeting", "show", "--html", str(board))
         assert "<b>The noise</b>" in board.read_text()
@@ -47,18 +47,18 @@ def test_a_meeting_at_the_terminal(tmp_path: Path) -> None:
         home.sign("assent", "A bench", "--as", "ben")
         home.sign("assent", "A bench", "--as", "ana", "--wait", "--seconds", PATIENCE)
         assert "not that many" in home.moot("meeting", "end", "--room", "9", "--as", "ana", passphrase=PASSPHRASE).err
-        over = format_local_time(now["at"] + 1_200_000)
+        over = format_local_time(current["at"] + 1_200_000)
         home.sign("meeting", "end", "--room", "2", "--at", over, "--as", "ana")
-        home.sign("meeting", "confirm", now["meeting"], "--as", "ben")
-        day = here[:10]
+        home.sign("meeting", "confirm", current["meeting"], "--as", "ben")
+        day = local_now[:10]
         text = home.moot("minutes", day).out
-        for said in (
+        for expected in (
             "In the room: 2 of 2. Counted by ana.",
             "A bench\n    Decided on",
             "The noise\n    Quiet after ten. (ana)",
             "Confirmed by\n------------\n    ben\n",
         ):
-            assert said in text
+            assert expected in text
         news = re.search(r"Minutes of our meeting on .*\n +(moot minutes .*)", home.moot("--as", "ben").out)
         assert news is not None
         assert home.moot(*news[1].split()[1:]).out == text

@@ -12,7 +12,7 @@ ALL = {ADA, BEN, CYD}
 
 
 class Clock:
-    """A clock, in seconds, that a test of a meeting advances."""
+    """A clock, in seconds, that the test advances by hand."""
 
     def __init__(self) -> None:
         self.now = 1000.0
@@ -21,86 +21,86 @@ class Clock:
         return self.now
 
 
-def order(room: Room) -> list[Membership]:
+def list_queue(room: Room) -> list[Membership]:
     return [one.who for one in room.hands()]
 
 
-def does(room: Room, who: Membership, deed: GestureKind, whom: Membership | None = None, **more: str) -> None:
-    room.perform_gesture(who, Gesture(on=b"m" * 32, does=deed, who=whom, **more))
+def perform(room: Room, who: Membership, kind: GestureKind, whom: Membership | None = None, **more: str) -> None:
+    room.perform_gesture(who, Gesture(on=b"m" * 32, does=kind, who=whom, **more))
 
 
-def led(clock: Clock) -> Room:
-    """Return a meeting that Ada leads. clock: the one that it uses."""
+def create_led_room(clock: Clock) -> Room:
+    """Return a meeting room that Ada leads."""
     room = Room(clock)
-    does(room, ADA, "lead")
+    perform(room, ADA, "lead")
     return room
 
 
 def test_those_who_spoke_least_come_first() -> None:
     clock = Clock()
-    room = led(clock)
+    room = create_led_room(clock)
     for who in (ADA, BEN):
-        does(room, who, "hand")
+        perform(room, who, "hand")
         clock.now += 1
-    assert order(room) == [ADA, BEN]
-    does(room, ADA, "next", ADA)
+    assert list_queue(room) == [ADA, BEN]
+    perform(room, ADA, "next", ADA)
     clock.now += 90
-    does(room, ADA, "hand")
-    does(room, CYD, "hand")
-    assert order(room) == [BEN, CYD, ADA], "who speaks is counted with what she says now"
-    does(room, ADA, "next", BEN)
+    perform(room, ADA, "hand")
+    perform(room, CYD, "hand")
+    assert list_queue(room) == [BEN, CYD, ADA], "who speaks is counted with what she says now"
+    perform(room, ADA, "next", BEN)
     clock.now += 5  # a short speech costs no one their place
-    does(room, BEN, "down")
-    does(room, BEN, "hand")
-    assert order(room) == [CYD, BEN, ADA]
+    perform(room, BEN, "down")
+    perform(room, BEN, "hand")
+    assert list_queue(room) == [CYD, BEN, ADA]
 
 
 def test_a_person_who_lowered_their_hand_is_not_called() -> None:
-    room = led(Clock())
-    does(room, ADA, "hand")
-    does(room, BEN, "hand")
-    does(room, ADA, "hand", words="From home")  # again, and keeps her place
+    room = create_led_room(Clock())
+    perform(room, ADA, "hand")
+    perform(room, BEN, "hand")
+    perform(room, ADA, "hand", words="From home")  # raising it again keeps her place
     assert [one.words for one in room.hands()] == ["From home", ""]
-    does(room, ADA, "next", ADA)
-    does(room, BEN, "down")
-    does(room, ADA, "next", BEN)  # the leader pressed a moment too late
+    perform(room, ADA, "next", ADA)
+    perform(room, BEN, "down")
+    perform(room, ADA, "next", BEN)  # the leader pressed a moment too late
     assert room.speaker is not None
     assert room.speaker.who == ADA
-    does(room, ADA, "next")
+    perform(room, ADA, "next")
     assert room.speaker is None
 
 
 def test_hands_from_before_the_first_point_stay_up() -> None:
-    room = led(Clock())
-    does(room, BEN, "hand")
-    does(room, ADA, "point", what="bench")
-    assert order(room) == [BEN]
+    room = create_led_room(Clock())
+    perform(room, BEN, "hand")
+    perform(room, ADA, "point", what="bench")
+    assert list_queue(room) == [BEN]
 
 
-def test_another_point_begins_with_no_hands() -> None:
-    room = led(Clock())
+def test_changing_the_agenda_item_lowers_all_hands() -> None:
+    room = create_led_room(Clock())
     changed = room.changed
-    does(room, ADA, "point", what="bench")
+    perform(room, ADA, "point", what="bench")
     assert changed.is_set()
-    does(room, ADA, "hand")
-    does(room, ADA, "point", what="swing")
+    perform(room, ADA, "hand")
+    perform(room, ADA, "point", what="swing")
     assert (room.discussed_points, room.hands()) == (["bench"], [])
-    does(room, ADA, "point", what="bench")
+    perform(room, ADA, "point", what="bench")
     assert room.discussed_points == ["swing"]
 
 
 def test_a_former_member_loses_the_raised_hand_the_turn_and_the_lead() -> None:
     room = Room(Clock())
-    does(room, CYD, "lead")
+    perform(room, CYD, "lead")
     for who in (CYD, ADA):
-        does(room, who, "come", what="room")
-        does(room, who, "hand")
-    does(room, CYD, "next", CYD)
-    does(room, CYD, "hand")
+        perform(room, who, "come", what="room")
+        perform(room, who, "hand")
+    perform(room, CYD, "next", CYD)
+    perform(room, CYD, "hand")
     version = room.version
     room.refresh({ADA, BEN})
     assert room.version > version, "the wall is told"
-    assert (order(room), room.speaker, room.leader, room.count_places()) == ([ADA], None, None, {"room": 1})
+    assert (list_queue(room), room.speaker, room.leader, room.count_places()) == ([ADA], None, None, {"room": 1})
     version = room.version
     room.refresh({ADA, BEN})
     assert room.version == version
@@ -110,7 +110,7 @@ def test_a_meeting_has_no_leader_after_the_leaders_page_was_closed_for_a_while()
     clock = Clock()
     room = Room(clock)
     with room.open_page(ADA):
-        does(room, ADA, "lead")
+        perform(room, ADA, "lead")
         clock.now += 9 * LEADER_TIMEOUT
         assert room.refresh(ALL) is None
     clock.now += LEADER_TIMEOUT - 1
@@ -128,8 +128,8 @@ def test_another_computer_reports_the_leaders_presence() -> None:
     clock = Clock()
     hall, home = Room(clock), Room(clock)
     with hall.open_page(ADA):
-        does(hall, ADA, "lead")
-        does(home, ADA, "lead")
+        perform(hall, ADA, "lead")
+        perform(home, ADA, "lead")
         clock.now += LEADER_TIMEOUT
         assert hall.get_leader_presence() == (ADA, 0)
         home.update_leader_presence(BEN, 0)
@@ -141,16 +141,16 @@ def test_another_computer_reports_the_leaders_presence() -> None:
 
 
 def test_the_chair_cannot_write_texts_for_another_member() -> None:
-    room = led(Clock())
-    does(room, ADA, "hand", BEN, words="I pay for the roof")
-    does(room, BEN, "hand", CYD)
-    does(room, BEN, "next", BEN)
+    room = create_led_room(Clock())
+    perform(room, ADA, "hand", BEN, words="I pay for the roof")
+    perform(room, BEN, "hand", CYD)
+    perform(room, BEN, "next", BEN)
     assert [(one.who, one.words) for one in room.hands()] == [(BEN, "")]
 
 
 def test_gestures_from_several_computers_merge_in_any_order() -> None:
     clock = Clock()
-    said = [
+    script = [
         (ADA, "lead", None, None),
         (BEN, "hand", None, None),
         (CYD, "hand", None, None),
@@ -163,19 +163,26 @@ def test_gestures_from_several_computers_merge_in_any_order() -> None:
         (ADA, "next", CYD, None),
         (BEN, "lead", None, None),
         (BEN, "come", None, "home"),
-        (ADA, "point", None, "swing"),  # she leads no more
+        (ADA, "point", None, "swing"),  # Ada no longer leads
     ]
-    deeds = [
+    gestures = [
         ReceivedGesture(
-            who, Gesture(on=b"m" * 32, does=what, who=whom, what=about), 40.0 * at, at + 1, b"", bytes([at]) * 64
+            who,
+            Gesture(on=b"m" * 32, does=what, who=whom, what=about),
+            40.0 * index,
+            index + 1,
+            b"",
+            bytes([index]) * 64,
         )
-        for at, (who, what, whom, about) in enumerate(said)
+        for index, (who, what, whom, about) in enumerate(script)
     ]
     rooms = []
     for seed in range(20):
         room = Room(clock)
-        mixed = random.Random(seed).sample(deeds, len(deeds)) if seed else deeds
-        assert [room.add_gesture(one) for one in (*mixed, *mixed)] == [True] * len(deeds) + [False] * len(deeds)
+        mixed = random.Random(seed).sample(gestures, len(gestures)) if seed else gestures
+        assert [room.add_gesture(gesture) for gesture in (*mixed, *mixed)] == [True] * len(gestures) + [False] * len(
+            gestures
+        )
         rooms.append(
             (
                 room.leader,
@@ -190,10 +197,10 @@ def test_gestures_from_several_computers_merge_in_any_order() -> None:
         )
     assert rooms[0][:3] == (BEN, "bench", [])
     assert rooms[0][-1] == 80, "seconds: she took her hand down, and so ended what she said"
-    assert all(one == rooms[0] for one in rooms)
+    assert all(state == rooms[0] for state in rooms)
 
 
-def test_phones_look_one_after_the_other_as_fast_as_this_computer_makes_pages() -> None:
+def test_page_updates_are_staggered_by_the_cost_of_rendering() -> None:
     room = Room(Clock())
     for _ in range(99):
         room.record_cost(0.1)

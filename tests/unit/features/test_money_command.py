@@ -6,35 +6,35 @@ from tests.homes import PATIENCE, Home, two_members
 from tests.unit.cli.test_ballots import council
 
 
-def told(home: Home, *words: str) -> str:
-    done = home.moot("money", *words)
-    assert (done.code, done.err) == (0, "")
-    return done.out
+def run_money(home: Home, *args: str) -> str:
+    result = home.moot("money", *args)
+    assert (result.code, result.err) == (0, "")
+    return result.out
 
 
-def arrives(home: Home, entry: str) -> None:
+def wait_for_entry(home: Home, entry: str) -> None:
     assert home.moot("show", entry, "--wait", "here", "--seconds", PATIENCE).code == 0
 
 
-def refused(home: Home, *words: str) -> str:
-    done = home.moot("money", *words, passphrase="correct horse")
-    assert (done.code, done.out) == (1, "")
-    return done.err
+def run_refused(home: Home, *args: str) -> str:
+    result = home.moot("money", *args, passphrase="correct horse")
+    assert (result.code, result.out) == (1, "")
+    return result.err
 
 
 def test_a_bill_is_shared_to_the_last_cent(tmp_path: Path) -> None:
     with two_members(tmp_path) as (ana, ben):
-        assert "Add its three-letter code, such as 30 EUR." in refused(ben, "paid", "30.01", "supper")
+        assert "Add its three-letter code, such as 30 EUR." in run_refused(ben, "paid", "30.01", "supper")
         wrote = ben.sign("money", "paid", "30.01EUR", "supper", "ana").out
         assert (
             wrote
             == "You paid €30.01: €15.01 for yourself, €15.00 for ana. It counts in three days, unless someone objects.\n"
         )
-        assert "Write: 1234 / 1.23" in refused(ben, "paid", "1.234", "supper")
+        assert "Write: 1234 / 1.23" in run_refused(ben, "paid", "1.234", "supper")
         (bill,) = ben.moot("money", "list", "--json").json["bills"]
         (part,) = bill["parts"]
-        arrives(ana, part["entry"])
-        asked = told(ana, "list")
+        wait_for_entry(ana, part["entry"])
+        asked = run_money(ana, "list")
         assert "ben paid €30.01. Your share is €15.00. 'supper' Is this correct? " in asked
         assert "It is not a bank or a contract." in asked
         assert "ben recorded your share of a cost. You can object " in ana.moot().out
@@ -43,22 +43,22 @@ def test_a_bill_is_shared_to_the_last_cent(tmp_path: Path) -> None:
         gave = ana.sign("money", "gave", "5,00", "ben").out
         assert gave == "You gave ben €5.00. It counts in three days, unless someone objects.\n"
         (given,) = ana.moot("money", "list", "--json").json["given"]
-        arrives(ben, given["entry"])
+        wait_for_entry(ben, given["entry"])
         assert ben.sign("money", "yes", given["entry"]).out == "ana owes you €10.00.\n"
         assert ben.sign("money", "got", "2", "ana").out == "ana gave you €2.00.\nana owes you €8.00.\n"
 
-        arrives(ana, ben.moot("money", "list", "--json").json["given"][0]["entry"])
-        assert told(ana, "even") == "ana gives ben €8.00.\n"
+        wait_for_entry(ana, ben.moot("money", "list", "--json").json["given"][0]["entry"])
+        assert run_money(ana, "even") == "ana gives ben €8.00.\n"
         assert ana.moot("money", "list", "--household", "ana").code == 2
-        assert told(ana, "list", "--household", "ana, ben").startswith("Your household owes no one anything")
-        assert "There are no payments to record." in refused(ana, "even", "--keep")
+        assert run_money(ana, "list", "--household", "ana, ben").startswith("Your household owes no one anything")
+        assert "There are no payments to record." in run_refused(ana, "even", "--keep")
         assert ana.sign("money", "gave", "8", "ben").out.startswith("You gave ben €8.00.")
         given = ana.moot("money", "list", "--json").json["given"][0]["entry"]
-        arrives(ben, given)
+        wait_for_entry(ben, given)
         assert ben.sign("money", "yes", given).out == "You owe no one anything, and no one owes you.\n"
-        assert told(ben, "even") == "No one owes anyone anything.\n"
-        assert "Name someone else" in refused(ben, "gave", "1", "ben")
-        assert "No one else shares this cost" in refused(ben, "paid", "1", "tea", "ben")
+        assert run_money(ben, "even") == "No one owes anyone anything.\n"
+        assert "Name someone else" in run_refused(ben, "gave", "1", "ben")
+        assert "No one else shares this cost" in run_refused(ben, "paid", "1", "tea", "ben")
 
 
 def test_an_entry_that_counts_is_withdrawn_once_and_written_again(tmp_path: Path) -> None:
@@ -85,9 +85,7 @@ def test_an_entry_that_counts_is_withdrawn_once_and_written_again(tmp_path: Path
 
 
 def test_a_payment_counts_for_the_debt_of_the_same_amount(tmp_path: Path) -> None:
-    """Ben owes Ana two amounts: one from a saved list of payments that settles earlier debts, and one from a later
-    purchase.
-    """
+    """Ben owes Ana two amounts: one from a saved settlement plan, and one from a later purchase."""
     with council(tmp_path) as hall:
 
         def confirm(who: str) -> None:

@@ -1,6 +1,4 @@
-"""Tests of shared bills on the pages: each member reads their own share, debts between two are exact, and a few
-payments settle everything.
-"""
+"""Tests of the pages for shared bills: each member's share, exact debts, and the payments that settle them."""
 
 from collections.abc import AsyncIterator
 from pathlib import Path
@@ -37,7 +35,7 @@ async def house(tmp_path: Path) -> AsyncIterator[Opened]:
         yield hall
 
 
-def give(house: Opened, author: Person, who: Person, whom: Person, amount: int, **more: object) -> bytes:
+def record_payment(house: Opened, author: Person, who: Person, whom: Person, amount: int, **more: object) -> bytes:
     lines = sorted(
         [["member", membership(house.world, who), amount], ["member", membership(house.world, whom), -amount]]
     )
@@ -46,98 +44,98 @@ def give(house: Opened, author: Person, who: Person, whom: Person, amount: int, 
     return house.world.say(author, "book.entry", body, (on,) if isinstance(on, bytes) else ())
 
 
-def pay(
+def record_bill(
     house: Opened, payer: Person, amount: int, *people: Person, what: str = "supper", author: Person | None = None
 ) -> dict[str, bytes]:
-    """Write a bill and each person's share of it, as pages and commands do. Return the ids of the shares by the
-    persons' names.
+    """Write a bill and its shares, as pages and commands do, and return the ids of the shares by member name.
 
-    people: those who share it. author: who writes it, by default the payer.
+    people: the members who share the bill.
+    author: the member who writes it, by default the payer.
     """
     by = membership(house.world, payer)
     body = {"day": "2026-12-01", "unit": "EUR", "paid": amount, "by": by, "text": 0}
     bill = house.world.say(author or payer, "book.bill", body, texts=(what,))
     members = {format_operation_id(membership(house.world, one)): one for one in people}
     return {
-        members[who].name: give(house, author or payer, payer, members[who], part, on=bill)
+        members[who].name: record_payment(house, author or payer, payer, members[who], part, on=bill)
         for who, part in split_bill(amount, format_operation_id(by), set(members)).items()
         if members[who] is not payer
     }
 
 
-def sign(house: Opened, who: Person, entry: bytes, **more: object) -> None:
+def sign_entry(house: Opened, who: Person, entry: bytes, **more: object) -> None:
     house.world.say(who, "book.sign", {"entries": [entry], **more}, (entry,))
 
 
-async def shows(house: Opened, who: Person) -> str:
+async def load_money_page(house: Opened, who: Person) -> str:
     await house.hears()
     return await house.page(who, "/money")
 
 
-async def now(house: Opened, who: Person) -> str:
+async def load_home_page(house: Opened, who: Person) -> str:
     await house.hears()
     return await house.page(who)
 
 
-async def reads(house: Opened, who: Person) -> MoneyAnswer:
+async def load_money(house: Opened, who: Person) -> MoneyAnswer:
     await house.hears()
     service = house.node.service
     council = service.get_council(house.world.council.id)
     return build_money(service, council, PeopleNames(service, council), membership(house.world, who))
 
 
-async def owes(house: Opened, who: Person) -> list[str]:
+async def describe_debts(house: Opened, who: Person) -> list[str]:
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, who)))
-    return [messages.describe_debt(one, reader) for one in (await reads(house, who)).owed]
+    return [messages.describe_debt(one, reader) for one in (await load_money(house, who)).owed]
 
 
-async def asked(house: Opened, who: Person) -> list[str]:
+async def describe_unconfirmed(house: Opened, who: Person) -> list[str]:
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, who)))
-    return [messages.describe_entry(one, reader) for one in (await reads(house, who)).asked]
+    return [messages.describe_entry(one, reader) for one in (await load_money(house, who)).asked]
 
 
 async def test_members_see_their_share_and_owe_it_once_they_confirm(house: Opened) -> None:
-    parts = pay(house, ADA, 3001, ADA, BEN, CYD)
-    assert await asked(house, BEN) == ["Ada paid €30.01. Your share is €10.00."]
-    found = list_inbox_items(
+    parts = record_bill(house, ADA, 3001, ADA, BEN, CYD)
+    assert await describe_unconfirmed(house, BEN) == ["Ada paid €30.01. Your share is €10.00."]
+    items = list_inbox_items(
         house.node.service, house.node.service.get_council(house.world.council.id), membership(house.world, BEN)
     )
-    assert ("money", "Ada") in [(one.kind, one.who.name) for one in found if one.who is not None]
-    assert (await owes(house, BEN), await owes(house, ADA)) == ([], [])
-    sign(house, BEN, parts["Ben"])
-    sign(house, CYD, parts["Cyd"], no=True)
-    assert (await owes(house, BEN), await owes(house, CYD)) == (["You owe Ada €10.00."], [])
-    assert await owes(house, ADA) == ["Ben owes you €10.00."]
-    (bill,) = (await reads(house, ADA)).bills
+    assert ("money", "Ada") in [(one.kind, one.who.name) for one in items if one.who is not None]
+    assert (await describe_debts(house, BEN), await describe_debts(house, ADA)) == ([], [])
+    sign_entry(house, BEN, parts["Ben"])
+    sign_entry(house, CYD, parts["Cyd"], no=True)
+    assert (await describe_debts(house, BEN), await describe_debts(house, CYD)) == (["You owe Ada €10.00."], [])
+    assert await describe_debts(house, ADA) == ["Ben owes you €10.00."]
+    (bill,) = (await load_money(house, ADA)).bills
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, ADA)))
     assert (messages.describe_bill(bill, reader), bill.own) == ("You paid €30.01.", 1001)
     assert messages.describe_bill_state(bill, reader) == ["Cyd says this was wrong."]
-    assert "Yes, it’s correct" not in await shows(house, ADA)
-    assert "Yes, it’s correct" in await shows(house, CYD), "who pressed No by a slip finds the way back"
+    assert "Yes, it’s correct" not in await load_money_page(house, ADA)
+    assert "Yes, it’s correct" in await load_money_page(house, CYD), "who pressed No by a slip finds the way back"
 
 
 async def test_the_author_of_an_entry_between_two_others_is_named(house: Opened) -> None:
-    pay(house, ADA, 3000, ADA, BEN, CYD, author=DOV)
-    assert "Dov recorded your share of a cost." in await now(house, BEN)
-    give(house, CYD, ADA, BEN, 500)
-    assert "Cyd recorded that you were given money." in await now(house, BEN)
-    assert await asked(house, BEN) == [
+    record_bill(house, ADA, 3000, ADA, BEN, CYD, author=DOV)
+    assert "Dov recorded your share of a cost." in await load_home_page(house, BEN)
+    record_payment(house, CYD, ADA, BEN, 500)
+    assert "Cyd recorded that you were given money." in await load_home_page(house, BEN)
+    assert await describe_unconfirmed(house, BEN) == [
         "Ada gave you €5.00. Cyd recorded this.",
         "Ada paid €30.00. Your share is €10.00. Dov recorded this.",
     ]
 
 
-async def test_a_month_adds_up_to_what_was_paid_and_not_to_what_was_given_back(house: Opened) -> None:
+async def test_monthly_total_counts_bills_but_not_repayments(house: Opened) -> None:
     """The sum for a month contains two bills that members paid, and not the money that Ben gave back to Ada.
 
     One payer took part herself, another did not, and no one confirmed the third bill.
     """
-    for parts in (pay(house, ADA, 3001, ADA, BEN, CYD), pay(house, BEN, 999, ADA, DOV)):
+    for parts in (record_bill(house, ADA, 3001, ADA, BEN, CYD), record_bill(house, BEN, 999, ADA, DOV)):
         for name, entry in parts.items():
-            sign(house, Person(name), entry)
-    pay(house, CYD, 70000, CYD, DOV)
-    give(house, ADA, BEN, ADA, 1000)
-    months = (await reads(house, ADA)).months
+            sign_entry(house, Person(name), entry)
+    record_bill(house, CYD, 70000, CYD, DOV)
+    record_payment(house, ADA, BEN, ADA, 1000)
+    months = (await load_money(house, ADA)).months
     assert [(one.month, one.unit, one.paid) for one in months] == [("2026-12", "EUR", 4000)]
 
 
@@ -145,87 +143,87 @@ async def test_shares_that_exceed_the_bill_are_reported(house: Opened) -> None:
     by = membership(house.world, ADA)
     bill = house.world.say(ADA, "book.bill", {"day": "2026-12-01", "unit": "EUR", "paid": 1000, "by": by})
     for who in (BEN, CYD):
-        give(house, ADA, ADA, who, 600, on=bill)
-    other = give(house, BEN, BEN, CYD, 100, on=bill)
-    found = await reads(house, CYD)
-    assert ([one.own for one in found.bills], [one.entry for one in found.given]) == (
+        record_payment(house, ADA, ADA, who, 600, on=bill)
+    other = record_payment(house, BEN, BEN, CYD, 100, on=bill)
+    answer = await load_money(house, CYD)
+    assert ([one.own for one in answer.bills], [one.entry for one in answer.given]) == (
         [-200],
         [format_operation_id(other)],
     )
-    assert "The shares add up to more than was paid." in await shows(house, CYD)
+    assert "The shares add up to more than was paid." in await load_money_page(house, CYD)
 
 
-async def test_few_payments_make_all_even(house: Opened) -> None:
+async def test_settlement_plan_clears_all_debts_in_few_payments(house: Opened) -> None:
     for who, whom, amount in ((ADA, BEN, 1000), (BEN, CYD, 1000), (CYD, DOV, 400)):
-        give(house, whom, who, whom, amount)
-    assert sorted(await owes(house, BEN)) == ["Cyd owes you €10.00.", "You owe Ada €10.00."]
+        record_payment(house, whom, who, whom, amount)
+    assert sorted(await describe_debts(house, BEN)) == ["Cyd owes you €10.00.", "You owe Ada €10.00."]
     council = house.node.service.get_council(house.world.council.id)
     people = {format_operation_id(membership(house.world, one)): one for one in (ADA, BEN, CYD, DOV)}
-    found = [(people[one.who], people[one.whom], one.amount) for one in list_settlement_payments(council)]
-    assert found == [(CYD, ADA, 600), (DOV, ADA, 400)]
-    assert "Dov gives Ada €4.00." in await shows(house, BEN)
-    for who, whom, amount in found:
-        give(house, whom, who, whom, amount)
-    assert [await owes(house, who) for who in people.values()] == [[], [], [], []]
+    payments = [(people[one.who], people[one.whom], one.amount) for one in list_settlement_payments(council)]
+    assert payments == [(CYD, ADA, 600), (DOV, ADA, 400)]
+    assert "Dov gives Ada €4.00." in await load_money_page(house, BEN)
+    for who, whom, amount in payments:
+        record_payment(house, whom, who, whom, amount)
+    assert [await describe_debts(house, who) for who in people.values()] == [[], [], [], []]
 
 
 async def test_a_withdrawn_entry_costs_its_author_nothing(house: Opened) -> None:
-    parts = pay(house, ADA, 3000, ADA, BEN, CYD)
-    sign(house, ADA, parts["Ben"], no=True)
-    sign(house, ADA, parts["Cyd"], no=True)
-    sign(house, CYD, parts["Cyd"])
-    assert (await asked(house, BEN), await owes(house, ADA), await owes(house, CYD)) == (
-        [],
-        ["Cyd owes you €10.00."],
-        ["You owe Ada €10.00."],
-    )
+    parts = record_bill(house, ADA, 3000, ADA, BEN, CYD)
+    sign_entry(house, ADA, parts["Ben"], no=True)
+    sign_entry(house, ADA, parts["Cyd"], no=True)
+    sign_entry(house, CYD, parts["Cyd"])
+    assert (
+        await describe_unconfirmed(house, BEN),
+        await describe_debts(house, ADA),
+        await describe_debts(house, CYD),
+    ) == ([], ["Cyd owes you €10.00."], ["You owe Ada €10.00."])
 
 
 async def test_a_repaid_amount_is_not_asked_for_again(house: Opened) -> None:
-    give(house, BEN, ADA, BEN, 1000)
-    give(house, BEN, BEN, ADA, 1000)
-    (owed,) = (await reads(house, BEN)).owed
+    record_payment(house, BEN, ADA, BEN, 1000)
+    record_payment(house, BEN, BEN, ADA, 1000)
+    (owed,) = (await load_money(house, BEN)).owed
     assert (owed.amount, owed.given) == (1000, 1000)
-    page = await shows(house, BEN)
+    page = await load_money_page(house, BEN)
     assert "You paid back €10.00. Ada has not confirmed it yet." in page
     assert "I paid it back" not in page
 
 
-async def test_us_and_new_say_what_the_reader_owes_until_it_is_repaid(house: Opened) -> None:
-    give(house, BEN, ADA, BEN, 1000)
+async def test_menus_show_the_readers_debt_until_it_is_repaid(house: Opened) -> None:
+    record_payment(house, BEN, ADA, BEN, 1000)
     await house.hears()
     assert "You owe Ada €10.00" in await house.page(BEN, "/us")
     assert "You get €10.00 from Ben" in await house.page(ADA, "/us")
     assert "You owe nothing" in await house.page(CYD, "/us")
     assert "I paid Ada back, €10.00" in await house.page(BEN, "/begin")
     assert "payBack" not in await house.page(ADA, "/begin")
-    give(house, BEN, CYD, BEN, 250)
+    record_payment(house, BEN, CYD, BEN, 250)
     await house.hears()
     assert "You owe €12.50" in await house.page(BEN, "/us")
     for whom, amount in ((ADA, 1000), (CYD, 250)):
-        give(house, BEN, BEN, whom, amount)
+        record_payment(house, BEN, BEN, whom, amount)
     await house.hears()
     assert "payBack" not in await house.page(BEN, "/begin")
 
 
-async def test_a_late_no_is_shown(house: Opened) -> None:
-    entry = give(house, ADA, ADA, BEN, 1000)
-    sign(house, BEN, entry)
-    sign(house, BEN, entry, no=True)
+async def test_objection_after_confirmation_is_shown(house: Opened) -> None:
+    entry = record_payment(house, ADA, ADA, BEN, 1000)
+    sign_entry(house, BEN, entry)
+    sign_entry(house, BEN, entry, no=True)
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, ADA)))
-    assert [messages.describe_entry_state(one, reader) for one in (await reads(house, ADA)).given] == [
+    assert [messages.describe_entry_state(one, reader) for one in (await load_money(house, ADA)).given] == [
         "Ben has since said this was wrong."
     ]
-    assert await owes(house, BEN) == ["You owe Ada €10.00."], "it undoes nothing"
+    assert await describe_debts(house, BEN) == ["You owe Ada €10.00."], "it undoes nothing"
 
 
 async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: Opened) -> None:
-    came = give(house, ADA, BEN, ADA, 1500)
-    lines = [[sort, name, -amount] for sort, name, amount in house.world.council.book.entry(came).body.lines]
+    payment = record_payment(house, ADA, BEN, ADA, 1500)
+    lines = [[kind, name, -amount] for kind, name, amount in house.world.council.book.entry(payment).body.lines]
     await house.hears()
-    assert f'data-act="putRight" data-entries="{format_operation_id(came)}"' in await house.page(ADA, "/money")
-    body = {"day": "2026-12-02", "unit": "EUR", "lines": lines, "on": came}
-    back = house.world.say(ADA, "book.entry", body, (came,))
+    assert f'data-act="putRight" data-entries="{format_operation_id(payment)}"' in await house.page(ADA, "/money")
+    body = {"day": "2026-12-02", "unit": "EUR", "lines": lines, "on": payment}
+    back = house.world.say(ADA, "book.entry", body, (payment,))
     await house.hears()
     asked = "Ada says this was wrong after all: You gave Ada €15.00."
     assert asked in plain(await house.page(BEN))
@@ -241,106 +239,103 @@ async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: Ope
 
 
 async def test_departed_members_are_not_waited_for(house: Opened) -> None:
-    give(house, ADA, ADA, DOV, 1000)
+    record_payment(house, ADA, ADA, DOV, 1000)
     remove(house.world, DOV, ADA, BEN, CYD)
     house.world.epoch()
-    found = (await reads(house, ADA)).given
+    entries = (await load_money(house, ADA)).given
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, ADA)))
-    assert [messages.describe_entry_state(one, reader) for one in found] == [
+    assert [messages.describe_entry_state(one, reader) for one in entries] == [
         "Dov has left and can no longer confirm this."
     ]
 
 
-async def test_a_page_asks_about_twenty_at_most(house: Opened) -> None:
+async def test_page_shows_at_most_twenty_entries_to_confirm(house: Opened) -> None:
     for number in range(23):
-        give(house, ADA, ADA, BEN, 100 + number)
-    page = await shows(house, BEN)
+        record_payment(house, ADA, ADA, BEN, 100 + number)
+    page = await load_money_page(house, BEN)
     assert page.count('data-act="so"') == 20
     assert "3 more to check after these." in page
-    assert parse_operation_id((await reads(house, BEN)).asked[0].entry)
+    assert parse_operation_id((await load_money(house, BEN)).asked[0].entry)
 
 
-def keep(house: Opened, author: Person, *gives: tuple[Person, Person, int]) -> bytes:
+def save_plan(house: Opened, author: Person, *gives: tuple[Person, Person, int]) -> bytes:
     payments = [[membership(house.world, one), membership(house.world, other), amount] for one, other, amount in gives]
     return house.world.say(author, "book.even", {"day": "2026-12-01", "unit": "EUR", "gives": payments})
 
 
 async def test_saved_payments_stay_until_all_are_settled(house: Opened) -> None:
-    """Members have saved a list of payments that settle all debts. Later debts are listed apart from these payments,
-    and can be saved with them.
-    """
+    """Debts that arise after a settlement plan was saved are listed apart from it, and can be saved with it."""
     for who, whom, amount in ((ADA, BEN, 1000), (BEN, CYD, 1000), (CYD, DOV, 400)):
-        give(house, whom, who, whom, amount)
-    assert "Settle up this way" in await shows(house, BEN)
-    even = keep(house, BEN, (CYD, ADA, 600), (DOV, ADA, 400))
-    assert await owes(house, ADA) == ["Cyd gives you €6.00.", "Dov gives you €4.00."]
-    assert (await owes(house, BEN), await owes(house, CYD)) == ([], ["Give Ada €6.00."])
-    page = await shows(house, CYD)
+        record_payment(house, whom, who, whom, amount)
+    assert "Settle up this way" in await load_money_page(house, BEN)
+    plan = save_plan(house, BEN, (CYD, ADA, 600), (DOV, ADA, 400))
+    assert await describe_debts(house, ADA) == ["Cyd gives you €6.00.", "Dov gives you €4.00."]
+    assert (await describe_debts(house, BEN), await describe_debts(house, CYD)) == ([], ["Give Ada €6.00."])
+    page = await load_money_page(house, CYD)
     assert "Ben saved a short list of payments that settles everything. 2 payments are left." in page
     assert "Settle up this way" not in page
 
-    give(house, BEN, CYD, BEN, 200)
-    assert await owes(house, CYD) == ["Give Ada €6.00.", "Ben owes you €2.00."]
-    page = await shows(house, CYD)
+    record_payment(house, BEN, CYD, BEN, 200)
+    assert await describe_debts(house, CYD) == ["Give Ada €6.00.", "Ben owes you €2.00."]
+    page = await load_money_page(house, CYD)
     assert page.index("Give Ada €6.00.") < page.index("Recorded since then:") < page.index("Ben owes you €2.00.")
     council = house.node.service.get_council(house.world.council.id)
     assert sorted(one.amount for one in list_settlement_payments(council, recordable=True)) == [200, 400, 600]
-    give(house, CYD, CYD, ADA, 600, on=even)
-    assert "You paid back €6.00. Ada has not confirmed it yet." in await shows(house, CYD)
-    sign(house, ADA, house.world.said[-1].operation.id)
-    give(house, ADA, DOV, ADA, 400, on=even)
-    assert (await owes(house, ADA), await owes(house, CYD)) == ([], ["Ben owes you €2.00."])
-    assert "Recorded since then:" not in await shows(house, CYD)
+    record_payment(house, CYD, CYD, ADA, 600, on=plan)
+    assert "You paid back €6.00. Ada has not confirmed it yet." in await load_money_page(house, CYD)
+    sign_entry(house, ADA, house.world.said[-1].operation.id)
+    record_payment(house, ADA, DOV, ADA, 400, on=plan)
+    assert (await describe_debts(house, ADA), await describe_debts(house, CYD)) == ([], ["Ben owes you €2.00."])
+    assert "Recorded since then:" not in await load_money_page(house, CYD)
 
 
 @pytest.mark.parametrize("since", [300, 1000, 1500])
 async def test_a_saved_payment_and_a_later_debt_can_be_repaid_separately(house: Opened, since: int) -> None:
     """The page has one line for the saved payment and one for the later debt.
 
-    After a repayment, its line shows that it waits for confirmation, and then disappears. The other line stays. since:
-    the amount of the later debt.
+    After a repayment, its line waits for confirmation and then disappears. The other line stays.
+
+    since: the amount of the later debt.
     """
-    give(house, BEN, ADA, BEN, 1000)
-    even = keep(house, ADA, (BEN, ADA, 1000))
-    sign(house, BEN, pay(house, ADA, 2 * since, ADA, BEN)["Ben"])
-    before = [(format_operation_id(even), 1000, 0), (None, since, 0)]
-    assert await lists_owed(house, BEN) == before
-    for place, on in ((1, {}), (0, {"on": even})):
-        back = give(house, BEN, BEN, ADA, before[place][1], **on)
-        waits = [(*line[:2], line[1] * (at == place)) for at, line in enumerate(before)]
-        assert await lists_owed(house, BEN) == waits
-        sign(house, ADA, back)
-        del before[place]
-        assert await lists_owed(house, BEN) == before
+    record_payment(house, BEN, ADA, BEN, 1000)
+    plan = save_plan(house, ADA, (BEN, ADA, 1000))
+    sign_entry(house, BEN, record_bill(house, ADA, 2 * since, ADA, BEN)["Ben"])
+    before = [(format_operation_id(plan), 1000, 0), (None, since, 0)]
+    assert await list_debts(house, BEN) == before
+    for index, on in ((1, {}), (0, {"on": plan})):
+        back = record_payment(house, BEN, BEN, ADA, before[index][1], **on)
+        waits = [(*line[:2], line[1] * (at == index)) for at, line in enumerate(before)]
+        assert await list_debts(house, BEN) == waits
+        sign_entry(house, ADA, back)
+        del before[index]
+        assert await list_debts(house, BEN) == before
 
 
-async def lists_owed(house: Opened, who: Person) -> list[tuple[str | None, int, int]]:
-    return [(one.even, one.amount, one.given) for one in (await reads(house, who)).owed]
+async def list_debts(house: Opened, who: Person) -> list[tuple[str | None, int, int]]:
+    return [(one.even, one.amount, one.given) for one in (await load_money(house, who)).owed]
 
 
-async def test_invented_payments_apply_to_no_one(house: Opened) -> None:
-    give(house, BEN, ADA, BEN, 1000)
-    first = keep(house, ADA, (BEN, ADA, 1000))
-    keep(house, ADA, (BEN, ADA, 100000))
-    keep(house, ADA, (DOV, ADA, 1000))
-    assert [one.even for one in (await reads(house, BEN)).evens] == [format_operation_id(first)]
-    assert await owes(house, BEN) == ["Give Ada €10.00."]
+async def test_plan_that_does_not_match_the_debts_is_ignored(house: Opened) -> None:
+    record_payment(house, BEN, ADA, BEN, 1000)
+    first = save_plan(house, ADA, (BEN, ADA, 1000))
+    save_plan(house, ADA, (BEN, ADA, 100000))
+    save_plan(house, ADA, (DOV, ADA, 1000))
+    assert [one.even for one in (await load_money(house, BEN)).evens] == [format_operation_id(first)]
+    assert await describe_debts(house, BEN) == ["Give Ada €10.00."]
 
 
 async def test_a_payment_recorded_by_both_sides_is_pointed_out(house: Opened) -> None:
-    give(house, BEN, ADA, BEN, 1000)
-    even = keep(house, ADA, (BEN, ADA, 1000))
-    give(house, ADA, BEN, ADA, 1000, on=even)
-    give(house, BEN, BEN, ADA, 1000, on=even)
-    assert [one.twice for one in (await reads(house, ADA)).asked] == [True]
+    record_payment(house, BEN, ADA, BEN, 1000)
+    plan = save_plan(house, ADA, (BEN, ADA, 1000))
+    record_payment(house, ADA, BEN, ADA, 1000, on=plan)
+    record_payment(house, BEN, BEN, ADA, 1000, on=plan)
+    assert [one.twice for one in (await load_money(house, ADA)).asked] == [True]
 
 
 async def test_a_household_settles_as_one_for_the_member_who_created_it(house: Opened) -> None:
-    """Households, members who settle their debts together, are saved only in the member's browser, not in the log or on
-    the server.
-    """
+    """Households (members who settle their debts together) are stored only in the member's browser."""
     for who, whom, amount in ((ADA, BEN, 1000), (ADA, CYD, 300), (DOV, CYD, 100)):
-        give(house, whom, who, whom, amount)
+        record_payment(house, whom, who, whom, amount)
     await house.hears()
     ada, ben, cyd, dov = (format_operation_id(membership(house.world, who))[-16:] for who in (ADA, BEN, CYD, DOV))
     name = house.hall.build_households_cookie("").key

@@ -1,6 +1,4 @@
-"""Tests of the pages with which a group plans a month of cooking, without a browser: the hours that members offer, the
-rota, and the work done.
-"""
+"""Tests of the pages for planning a month of work, without a browser: offered hours, the rota and the work done."""
 
 import json
 import re
@@ -32,35 +30,35 @@ OCTOBER = date(2026, 10, 1), date(2026, 10, 31)
 
 @pytest.fixture
 def world() -> World:
-    found = World(ADA, small_charter("Farm", durations={"notice": 0, "discussion": 0, "grace": 1}))
-    found.admit(BEN, ADA)
-    found.admit(CYD, ADA, BEN)
-    return found
+    farm = World(ADA, small_charter("Farm", durations={"notice": 0, "discussion": 0, "grace": 1}))
+    farm.admit(BEN, ADA)
+    farm.admit(CYD, ADA, BEN)
+    return farm
 
 
-def question(hours: int) -> Any:
+def build_hours_question(hours: int) -> Any:
     return to_builtins(build_pledge_question([("Hours", hours)], 3, secret=False, days=OCTOBER))
 
 
-def answered(world: World, teller: list[TellerTasks], ballot: bytes, *said: list[int]) -> None:
-    for who, choice in zip(PEOPLE, said, strict=False):
+def vote_and_count(world: World, teller: list[TellerTasks], ballot: bytes, *choices: list[int]) -> None:
+    for who, choice in zip(PEOPLE, choices, strict=False):
         cast_in(world, ballot, who, choice)
     world.clock += 600_000
     tell(world, teller, 60)
     world.epoch()
 
 
-def proposes(world: World, page: str) -> tuple[bytes, dict[str, Any]]:
+def propose_rota(world: World, page: str) -> tuple[bytes, dict[str, Any]]:
     """Propose the rota as the page's button does. Return the id of the motion and the data that the button holds."""
-    found = re.search(r'data-act="proposeList" data-list="([^"]+)"', page)
-    assert found is not None
-    said = json.loads(unescape(found[1]))
-    text = world.proposal(ADA, said["title"])
-    body = {name: said[name] for name in ("day", "days", "tasks", "shifts")}
-    people = [[parse_operation_id(who), part] for who, part in said["people"]]
+    match = re.search(r'data-act="proposeList" data-list="([^"]+)"', page)
+    assert match is not None
+    rota = json.loads(unescape(match[1]))
+    text = world.proposal(ADA, rota["title"])
+    body = {name: rota[name] for name in ("day", "days", "tasks", "shifts")}
+    people = [[parse_operation_id(who), part] for who, part in rota["people"]]
     world.say(ADA, "rota.list", {**body, "on": text, "people": people}, (text,))
     motion = world.move(ADA, {"kind": "adopt", "proposal": text, "version": text}, (text,))
-    return motion, said
+    return motion, rota
 
 
 async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Path, world: World) -> None:
@@ -76,23 +74,23 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
 
         assert 'data-unit="Hours = " data-days="2026-10-01 2026-10-31"' in page
 
-        ballot = open_ballot(world, teller, question(62), title="Kitchen rota for October")
+        ballot = open_ballot(world, teller, build_hours_question(62), title="Kitchen rota for October")
         await hall.hears()
         assert "Say how many hours you can give." in await hall.page(BEN, "/month")
         shown = plain(await hall.page(BEN, f"/b/{format_operation_id(ballot)}"))
         assert "Hours : We need 62. If each of us gives 21, that is enough." in shown
-        answered(world, teller, ballot, [10, 2, 0], [20, 0, 10], [26, 4, 0])
+        vote_and_count(world, teller, ballot, [10, 2, 0], [20, 0, 10], [26, 4, 0])
         await hall.hears()
         assert "Share out the tasks" in await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
         opener = PEOPLE[[membership(world, who) for who in PEOPLE].index(world.council.box.ballots[ballot].opener)]
         assert "One press creates the rota" in await hall.page(opener)
         page = await hall.page(ADA, "/month")
         assert re.search(r"Hours from each of us: \S+ 30, \S+ 20, \S+ 12\.", page)
-        motion, said = proposes(world, page)
-        assert said["title"] == "Kitchen rota for October"
-        assert said["text"].startswith("We need 62 hours. There is enough: 62 of 62.")
-        has = Counter(said["people"][who][0] for _, _, who in said["shifts"])
-        assert [has[format_operation_id(membership(world, who))] for who in PEOPLE] == [6, 10, 15]
+        motion, rota = propose_rota(world, page)
+        assert rota["title"] == "Kitchen rota for October"
+        assert rota["text"].startswith("We need 62 hours. There is enough: 62 of 62.")
+        shift_counts = Counter(rota["people"][who][0] for _, _, who in rota["shifts"])
+        assert [shift_counts[format_operation_id(membership(world, who))] for who in PEOPLE] == [6, 10, 15]
         await hall.hears()
         assert "One press creates the rota" not in await hall.page(opener)
         assert "It applies once enough of us agree." in await hall.page(BEN, "/month")
@@ -134,8 +132,8 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
 async def test_missing_hours_stay_open_and_can_be_asked_for_again(tmp_path: Path, world: World) -> None:
     teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
     world.say(ADA, "rota.task", {"task": "Cooking", "days": list(range(7))})
-    ballot = open_ballot(world, teller, question(62), title="The kitchen")
-    answered(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
+    ballot = open_ballot(world, teller, build_hours_question(62), title="The kitchen")
+    vote_and_count(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
     async with opened(tmp_path / "hall", world) as hall:
         result = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
         assert "We are still 30 short of 62." in plain(result)
@@ -146,8 +144,8 @@ async def test_missing_hours_stay_open_and_can_be_asked_for_again(tmp_path: Path
         assert 'value="62"' in form
         page = await hall.page(BEN, "/month")
         assert "Shifts that no one covers stay open in the rota, for anyone to take." in page
-        _, said = proposes(world, page)
-        assert sum(len(shift) == 2 for shift in said["shifts"]) == 15
+        _, rota = propose_rota(world, page)
+        assert sum(len(shift) == 2 for shift in rota["shifts"]) == 15
         await hall.hears()
         assert "no other rota would be fairer" in await hall.page(BEN, "/rota")
         assert "20 hours 10 shifts" in plain(await hall.page(ADA, "/month"))
@@ -160,20 +158,20 @@ async def test_missing_hours_stay_open_and_can_be_asked_for_again(tmp_path: Path
 
 async def test_a_month_shares_out_hours_and_not_evenings(tmp_path: Path, world: World) -> None:
     teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
-    for task, days, long in (("Cooking", [0, 1, 2, 3], 180), ("Bins", [0, 1, 2, 3, 4, 5, 6], 10)):
+    for task, days, duration in (("Cooking", [0, 1, 2, 3], 180), ("Bins", [0, 1, 2, 3, 4, 5, 6], 10)):
         world.say(ADA, "rota.task", {"task": task, "days": days})
-        lines = sorted([["member", membership(world, ADA), long], ["ours", b"", -long]])
+        lines = sorted([["member", membership(world, ADA), duration], ["ours", b"", -duration]])
         did = world.say(
             ADA, "book.entry", {"day": "2026-09-21", "unit": "min", "lines": lines, "text": 0}, texts=(task.lower(),)
         )
         world.say(BEN, "book.sign", {"entries": [did]}, (did,))
-    ballot = open_ballot(world, teller, question(60), title="The kitchen")
-    answered(world, teller, ballot, [12, 0, 0], [24, 0, 0], [24, 0, 0])
+    ballot = open_ballot(world, teller, build_hours_question(60), title="The kitchen")
+    vote_and_count(world, teller, ballot, [12, 0, 0], [24, 0, 0], [24, 0, 0])
     async with opened(tmp_path / "hall", world) as hall:
-        _, said = proposes(world, await hall.page(ADA, "/month"))
+        _, rota = propose_rota(world, await hall.page(ADA, "/month"))
         minutes = Counter[str]()
-        for _, task, who in said["shifts"]:
-            minutes[said["people"][who][0]] += {"Cooking": 180, "Bins": 10}[said["tasks"][task][0]]
+        for _, task, who in rota["shifts"]:
+            minutes[rota["people"][who][0]] += {"Cooking": 180, "Bins": 10}[rota["tasks"][task][0]]
         whole = sum(minutes.values())
         for who, part in zip(PEOPLE, (1, 2, 2), strict=True):
             assert abs(minutes[format_operation_id(membership(world, who))] - whole * part // 5) <= 90, (
@@ -190,7 +188,7 @@ async def test_invalid_and_past_months_cannot_be_planned(tmp_path: Path, world: 
         for number in range(7):
             world.say(ADA, "rota.task", {"task": f"Field {number}", "days": list(range(7)), "people": 10})
         teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
-        ballot = open_ballot(world, teller, question(5000))
-        answered(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
+        ballot = open_ballot(world, teller, build_hours_question(5000))
+        vote_and_count(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
         await hall.hears()
         assert "There is more to do than fits in one rota" in await hall.page(ADA, "/month")

@@ -1,6 +1,4 @@
-"""Tests of reading articles for a group order, typed by hand or copied from a spreadsheet, and of the goods that
-arrived.
-"""
+"""Tests of parsing the articles of a group order, typed or copied from a spreadsheet, and of their delivery."""
 
 import pytest
 from hypothesis import given
@@ -28,9 +26,9 @@ from node.features.order.delivery import OrderedArticle, compute_cost, list_deli
     ],
 )
 def test_each_limit_names_the_article_that_is_over_it(row: TypedArticle, rule: str) -> None:
-    found = parse_articles([TypedArticle("Oil", "9"), row], "EUR")
-    assert isinstance(found, ArticleProblem)
-    assert (found.rule, found.name) == (rule, row.name.strip())
+    parsed = parse_articles([TypedArticle("Oil", "9"), row], "EUR")
+    assert isinstance(parsed, ArticleProblem)
+    assert (parsed.rule, parsed.name) == (rule, row.name.strip())
 
 
 def test_an_order_uses_another_currency_if_all_its_prices_name_it() -> None:
@@ -39,13 +37,13 @@ def test_an_order_uses_another_currency_if_all_its_prices_name_it() -> None:
     assert parse_articles([*rows, TypedArticle("Salt", "1")], "EUR") == ArticleProblem("money", "Oil")
 
 
-def test_a_hundred_things_fit_into_an_order() -> None:
+def test_order_has_between_one_and_a_hundred_articles() -> None:
     rows = [TypedArticle(f"Tea {number}", "1") for number in range(MAX_ARTICLES + 1)]
     assert parse_articles(rows, "EUR") == ArticleProblem("many")
     assert parse_articles([TypedArticle(" ", "5")], "EUR") == ArticleProblem("none")
-    found = parse_articles([*rows[:MAX_ARTICLES], TypedArticle("", "x")], "EUR")
-    assert not isinstance(found, ArticleProblem)
-    assert len(found[1]) == MAX_ARTICLES
+    parsed = parse_articles([*rows[:MAX_ARTICLES], TypedArticle("", "x")], "EUR")
+    assert not isinstance(parsed, ArticleProblem)
+    assert len(parsed[1]) == MAX_ARTICLES
 
 
 @given(st.integers(0, 10**9), st.integers(1, 2000), st.integers(0, 2000), st.sampled_from(["EUR", "JPY", "KWD"]))

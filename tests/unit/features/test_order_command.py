@@ -6,7 +6,7 @@ from tests.homes import PATIENCE
 from tests.unit.cli.test_ballots import council
 
 
-def test_an_order_from_the_offer_to_the_invoice(tmp_path: Path) -> None:
+def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
     with council(tmp_path) as hall:
         offer = ("--article", "Flour=27.49 for 25 kg", "--article", "Jam=4, at least 4")
         order = hall.sign("ana", "order", "open", "Flour and jam", *offer, "--json").json["order"]
@@ -21,7 +21,7 @@ def test_an_order_from_the_offer_to_the_invoice(tmp_path: Path) -> None:
             in shown
         )
         assert "Total: €27.49" in shown
-        for who, words, why in (
+        for who, args, message in (
             ("ben", ("sent", order), "Only ana can do this, who opened the order"),
             ("ben", ("say", order, "Tea=1"), "The articles are: Flour, Jam"),
             ("ben", ("say", order, "Flour=3-2"), "Write how many you want, and then"),
@@ -32,7 +32,7 @@ def test_an_order_from_the_offer_to_the_invoice(tmp_path: Path) -> None:
             ("ana", ("open", "Tea", "--article", "Tea=1 for 3000 bags"), "1 to 2,000"),
             ("ana", ("open", "Tea"), "Enter what people can order"),
         ):
-            assert why in hall.moot(who, "order", *words).err
+            assert message in hall.moot(who, "order", *args).err
         assert "What everyone wants has been kept." in hall.sign("ana", "order", "longer", order, "--in", "9d").out
         sent = hall.sign("ana", "order", "sent", order, "--besides", "4.90", "--json").json
         assert (sent["whole"], sum(part["pays"] for part in sent["parts"])) == (3239, 3239)
@@ -59,14 +59,14 @@ def test_one_command_writes_the_bill_and_each_member_confirms_their_share(tmp_pa
         for who, *wants in (("ana", "Flour=5"), ("ben", "Flour=10", "Oil=2"), ("cleo", "Flour=10", "Oil=1")):
             hall.sign(who, "order", "say", order, *wants)
         hall.sign("ana", "order", "sent", order)
-        for what, why in (
+        for what, message in (
             ("Flour", "is not an article of this order"),
             ("Oil=4", "3 Oil were ordered"),
             ("Oil=two", "does not say how many arrived"),
             ("Flour=25 for 1.000", "could mean two different amounts"),
             ("Flour=25 for 20 CHF", "Write all amounts in that currency"),
         ):
-            assert why in hall.moot("ana", "order", "came", order, what).err
+            assert message in hall.moot("ana", "order", "came", order, what).err
         shown = hall.sign("ana", "order", "came", order, "Flour=25 for 28", "Oil=2", "--besides", "1.01").out
         assert "Total: €47.01" in shown
         assert "ben: 10 kg Flour, 1 Oil" in shown
@@ -116,7 +116,7 @@ def test_a_price_list_is_previewed_and_an_order_includes_present_members(tmp_pat
         assert [one["who"]["name"] for one in bill["parts"] if one["entry"]] == ["ben"]
 
 
-def test_an_order_saved_under_the_older_english_titles_is_still_a_list_to_order_from(tmp_path: Path) -> None:
+def test_order_saved_with_the_older_headings_is_read_as_a_price_list(tmp_path: Path) -> None:
     with council(tmp_path) as hall:
         opened = []
         for titles in (

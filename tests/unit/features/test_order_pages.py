@@ -18,45 +18,45 @@ async def test_all_members_see_the_shares_and_only_the_opener_places_the_order(t
     articles = [["Flour", "kg", 2749, 25, 0], ["Jam", "", 400, 1, 4]]
     body = {"title": 0, "until": world.clock + 86_400_000, "money": "EUR", "articles": articles}
     order = world.say(ADA, "order.open", body, texts=("Flour and jam",))
-    said = [
+    requests = [
         world.say(who, "order.say", {"order": order, "wants": wants}, (order,))
         for who, wants in ((BEN, [[0, 10, 15], [1, 2, 2]]), (CYD, [[0, 8, 12]]))
     ]
-    place = f"/orders/{format_operation_id(order)}"
+    path = f"/orders/{format_operation_id(order)}"
     async with opened(tmp_path, world) as hall:
-        assert place in await hall.page(BEN, "/orders")
+        assert path in await hall.page(BEN, "/orders")
         assert "/orders" in await hall.page(BEN, "/us")
-        page = await hall.page(BEN, place)
+        page = await hall.page(BEN, path)
         assert 'data-act="sent"' not in page
         assert 'value="10"' in page
         assert "18 wanted, 25 ordered" in plain(page)
         assert "2 wanted, 0 ordered. If someone takes 2 more, there is enough for everyone." in plain(page)
-        # One of the seven that fill the pack is odd: by their ids it is Ben's or Cyd's.
+        # The seven extra kilos cannot be split evenly, so the ids decide whether Ben or Cyd gets the odd one.
         assert "13 kg Flour" in plain(page) or "14 kg Flour" in plain(page)
         assert "Total: €27.49" in plain(page)
-        assert " ".join(map(format_operation_id, said)) in await hall.page(ADA, place)
-        world.say(ADA, "order.sent", {"order": order, "says": said, "besides": 490}, (order, *said))
+        assert " ".join(map(format_operation_id, requests)) in await hall.page(ADA, path)
+        world.say(ADA, "order.sent", {"order": order, "says": requests, "besides": 490}, (order, *requests))
         await hall.hears()
-        page = await hall.page(ADA, place)
+        page = await hall.page(ADA, path)
         assert "Total: €32.39" in plain(page)
         assert 'data-act="wants"' not in page
         assert 'data-act="billed"' in page
-        page = await hall.page(BEN, place)
+        page = await hall.page(BEN, path)
         assert re.search(r"has placed the order. You get 1[34] kg Flour for €1[678]\.\d\d\.", plain(page))
         assert 'data-act="billed"' not in page
         world.say(ADA, "order.came", {"order": order, "came": [[0, 24, 2800]], "besides": 490}, (order,))
         await hall.hears()
-        page = await hall.page(ADA, place)
+        page = await hall.page(ADA, path)
         assert "Total: €32.90" in plain(page)
         assert ('value="24"' in page, 'value="28.00"' in page, 'value="4.90"' in page) == (True, True, True)
 
 
-async def test_a_bill_that_two_phones_wrote_at_once_is_taken_back_once(tmp_path: Path) -> None:
+async def test_duplicate_bill_from_two_phones_can_be_undone(tmp_path: Path) -> None:
     world, _ = council()
     body = {"title": 0, "until": world.clock + 1, "money": "EUR", "articles": [["Oil", "l", 900, 1, 0]]}
     order = world.say(ADA, "order.open", body, texts=("Oil",))
-    said = world.say(BEN, "order.say", {"order": order, "wants": [[0, 2, 2]]}, (order,))
-    world.say(ADA, "order.sent", {"order": order, "says": [said]}, (order, said))
+    request = world.say(BEN, "order.say", {"order": order, "wants": [[0, 2, 2]]}, (order,))
+    world.say(ADA, "order.sent", {"order": order, "says": [request]}, (order, request))
     ada, ben = (membership(world, who) for who in (ADA, BEN))
     parts = []
     for _ in range(2):
@@ -66,52 +66,52 @@ async def test_a_bill_that_two_phones_wrote_at_once_is_taken_back_once(tmp_path:
         parts.append(
             world.say(ADA, "book.entry", {"day": "2027-03-01", "unit": "EUR", "lines": lines, "on": bill}, (bill,))
         )
-    place = f"/orders/{format_operation_id(order)}"
+    path = f"/orders/{format_operation_id(order)}"
     async with opened(tmp_path, world) as hall:
-        page = await hall.page(ADA, place)
+        page = await hall.page(ADA, path)
         assert "Undo the second one" in page
         assert f'data-entries="{format_operation_id(parts[1])}"' in page
-        assert "paid €18.00. Your share is €18.00." in plain(await hall.page(BEN, place))
+        assert "paid €18.00. Your share is €18.00." in plain(await hall.page(BEN, path))
         world.say(ADA, "book.sign", {"entries": [parts[1]], "no": True}, (parts[1],))
         await hall.hears()
-        page = await hall.page(ADA, place)
+        page = await hall.page(ADA, path)
         assert "Undo the second one" not in page
         assert "still has to confirm this." in plain(page)
         assert "Undo the split" in page
         world.say(BEN, "book.sign", {"entries": [parts[0]], "no": True}, (parts[0],))
         await hall.hears()
-        assert "You said this was wrong. Yes, it’s correct" in plain(await hall.page(BEN, place)), "it was a slip"
+        assert "You said this was wrong. Yes, it’s correct" in plain(await hall.page(BEN, path)), "it was a slip"
         world.say(BEN, "book.sign", {"entries": [parts[0]]}, (parts[0],))
         await hall.hears()
-        assert "Undo the split" not in await hall.page(ADA, place), "what somebody said yes to stays"
+        assert "Undo the split" not in await hall.page(ADA, path), "what somebody said yes to stays"
 
 
-async def test_the_first_page_tells_who_has_to_order_and_who_was_too_late(tmp_path: Path) -> None:
+async def test_home_page_reminds_the_opener_and_warns_of_late_changes(tmp_path: Path) -> None:
     world, _ = council()
     body = {"title": 0, "until": world.clock - 1, "money": "EUR", "articles": [["Oil", "l", 900, 1, 0]]}
     order = world.say(ADA, "order.open", body, texts=("Olive oil",))
-    place = f"/orders/{format_operation_id(order)}"
+    path = f"/orders/{format_operation_id(order)}"
     async with opened(tmp_path, world) as hall:
-        assert place not in await hall.page(ADA), "nobody wants anything"
+        assert path not in await hall.page(ADA), "nobody wants anything"
         ben = world.say(BEN, "order.say", {"order": order, "wants": [[0, 2, 2]]}, (order,))
-        world.clock += 60 * 86_400_000  # what someone wants is never forgotten
+        world.clock += 60 * 86_400_000  # an order with requests never expires
         await hall.hears()
-        now = await hall.page(ADA)
-        assert place in now
-        assert "Time is up. Place the order now, or keep it open for longer." in now
-        assert place not in await hall.page(BEN)
+        home_page = await hall.page(ADA)
+        assert path in home_page
+        assert "Time is up. Place the order now, or keep it open for longer." in home_page
+        assert path not in await hall.page(BEN)
         for who, wants in ((BEN, 3), (CYD, 1)):
             world.say(who, "order.say", {"order": order, "wants": [[0, wants, wants]]}, (order,))
         world.say(ADA, "order.sent", {"order": order, "says": [ben]}, (order, ben))
         await hall.hears()
         assert "You have placed this order. Record who pays what." in await hall.page(ADA)
-        told = re.compile(r"Your last change came too late\. Ask \S+ if anything is left\.")
+        notice = re.compile(r"Your last change came too late\. Ask \S+ if anything is left\.")
         for who in (BEN, CYD):
-            now = await hall.page(who)
-            assert place in now
-            assert told.search(plain(now))
-            assert told.search(plain(await hall.page(who, place)))
-        assert "You get 2 l Oil for €18.00." in plain(await hall.page(BEN, place))
+            home_page = await hall.page(who)
+            assert path in home_page
+            assert notice.search(plain(home_page))
+            assert notice.search(plain(await hall.page(who, path)))
+        assert "You get 2 l Oil for €18.00." in plain(await hall.page(BEN, path))
 
 
 async def test_latecomers_can_join_until_the_order_is_placed(tmp_path: Path) -> None:
@@ -119,18 +119,18 @@ async def test_latecomers_can_join_until_the_order_is_placed(tmp_path: Path) -> 
     articles = [[f"Tea {number}", "", 150, 1, 0] for number in range(12)]
     body = {"title": 0, "until": world.clock - 1, "money": "EUR", "articles": articles}
     order = world.say(ADA, "order.open", body, texts=("Tea",))
-    said = world.say(BEN, "order.say", {"order": order, "wants": [[7, 2, 2]]}, (order,))
-    place = f"/orders/{format_operation_id(order)}"
+    request = world.say(BEN, "order.say", {"order": order, "wants": [[7, 2, 2]]}, (order,))
+    path = f"/orders/{format_operation_id(order)}"
     async with opened(tmp_path, world) as hall:
-        assert "Time is up. Place the order now, or keep it open for longer." in plain(await hall.page(ADA, place))
-        page = await hall.page(BEN, place)
+        assert "Time is up. Place the order now, or keep it open for longer." in plain(await hall.page(ADA, path))
+        page = await hall.page(BEN, path)
         assert "Time is up. You can still join until" in plain(page)
         assert page.index("Tea 7") < page.index("Tea 0"), "what somebody wants comes first in a long list"
         again = await hall.page(CYD, f"/orders?like={format_operation_id(order)}")
         assert again.count("<details data-article") == 12
-        world.say(ADA, "order.sent", {"order": order, "says": [said]}, (order, said))
+        world.say(ADA, "order.sent", {"order": order, "says": [request]}, (order, request))
         await hall.hears()
-        assert "if anything is left." in plain(await hall.page(CYD, place))
+        assert "if anything is left." in plain(await hall.page(CYD, path))
 
 
 @pytest.mark.parametrize("billed", [False, True])
@@ -138,11 +138,11 @@ async def test_departed_members_who_have_not_paid_go_without_in_a_shortfall(tmp_
     world, _ = council()
     body = {"title": 0, "until": world.clock + 1, "money": "EUR", "articles": [["Oil", "l", 900, 1, 0]]}
     order = world.say(ADA, "order.open", body, texts=("Oil",))
-    said = sorted(
+    requests = sorted(
         world.say(who, "order.say", {"order": order, "wants": [[0, wants, wants]]}, (order,))
         for who, wants in ((BEN, 1), (CYD, 2))
     )
-    world.say(ADA, "order.sent", {"order": order, "says": said}, (order, *said))
+    world.say(ADA, "order.sent", {"order": order, "says": requests}, (order, *requests))
     ada, ben = (membership(world, who) for who in (ADA, BEN))
     world.say(ADA, "order.came", {"order": order, "came": [[0, 2, 1800]]}, (order,))
     if billed:

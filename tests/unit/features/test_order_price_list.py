@@ -15,15 +15,15 @@ from protocol.errors import Malformed
 from tests.table_tests import holds_for
 
 
-def rows(data: bytes) -> list[TypedArticle]:
-    found = parse_price_list(data)
-    assert not found.choices
-    return found.rows
+def parse_unambiguous_list(data: bytes) -> list[TypedArticle]:
+    price_list = parse_price_list(data)
+    assert not price_list.choices
+    return price_list.rows
 
 
 def test_an_order_that_an_earlier_release_saved_is_read_like_a_new_one() -> None:
     earlier, now = (
-        rows(f"{headings}\n1001;Flour;1;25 kg;27.49;27.49\n".encode())
+        parse_unambiguous_list(f"{headings}\n1001;Flour;1;25 kg;27.49;27.49\n".encode())
         for headings in (
             "Article number;What;Packs;In a pack;Price of a pack;Together",
             "Product code;Item;Packs;Pack size;Price per pack;Total",
@@ -34,16 +34,16 @@ def test_an_order_that_an_earlier_release_saved_is_read_like_a_new_one() -> None
 
 def test_a_list_from_a_spreadsheet_can_state_pack_sizes_in_many_ways() -> None:
     text = "Artikel;Preis;Gebinde;Mindestmenge\nGetreide;;;\nMehl;27,49 €;25 kg;\nNudeln;9,00;6 x 500 g;2\nMarmelade;4,00;;4\n"
-    assert rows(text.encode()) == [
+    assert parse_unambiguous_list(text.encode()) == [
         TypedArticle("Mehl", "27,49 €", "25", "kg"),
         TypedArticle("Nudeln", "9,00", "6", "x 500 g", "2"),
         TypedArticle("Marmelade", "4,00", "", "", "4"),
     ]
-    assert rows(b"Flour\t27.49\t25\tkg\nOil\t9") == [
+    assert parse_unambiguous_list(b"Flour\t27.49\t25\tkg\nOil\t9") == [
         TypedArticle("Flour", "27.49", "25", "kg"),
         TypedArticle("Oil", "9"),
     ]
-    assert rows(
+    assert parse_unambiguous_list(
         "was\tPreis\tGebinde\tmindestens\nMehl\t27,49\t25 kg\t\nÖl\t9,00\t\t4\nTee\t1,50\nKaffee\t9,50".encode()
     ) == [
         TypedArticle("Mehl", "27,49", "25", "kg"),
@@ -51,43 +51,45 @@ def test_a_list_from_a_spreadsheet_can_state_pack_sizes_in_many_ways() -> None:
         TypedArticle("Tee", "1,50"),
         TypedArticle("Kaffee", "9,50"),
     ]
-    assert rows(write_xlsx([("unit", "price", "product"), ("25kg", 27.5, "Flour")])) == [
+    assert parse_unambiguous_list(write_xlsx([("unit", "price", "product"), ("25kg", 27.5, "Flour")])) == [
         TypedArticle("Flour", "27.5", "25", "kg")
     ]
     with pytest.raises(Malformed, match="name and a price"):
-        rows(b"Dear all,\nhere is the list\n")
+        parse_unambiguous_list(b"Dear all,\nhere is the list\n")
 
 
 def test_the_price_of_a_piece_becomes_that_of_a_pack() -> None:
     text = "Artikel;Gebinde;Einzelpreis\nHafer;6 x 500 g;1,29 €\n"
-    assert rows(text.encode()) == [TypedArticle("Hafer", "7.74 EUR", "6", "x 500 g")]
-    assert rows(b"product,unit price,case size\nFlour,1.10,12\n") == [TypedArticle("Flour", "13.20", "12")]
+    assert parse_unambiguous_list(text.encode()) == [TypedArticle("Hafer", "7.74 EUR", "6", "x 500 g")]
+    assert parse_unambiguous_list(b"product,unit price,case size\nFlour,1.10,12\n") == [
+        TypedArticle("Flour", "13.20", "12")
+    ]
 
 
-def test_half_kilos_are_one_pack() -> None:
+def test_fractional_weight_is_read_as_one_pack() -> None:
     text = b"what,price,pack\nCheese,18.50,2.5 kg\nYeast,6.20,0.5 kg\nLye,3.10,bucket\n"
-    assert rows(text) == [
+    assert parse_unambiguous_list(text) == [
         TypedArticle("Cheese", "18.50", "", "x 2.5 kg"),
         TypedArticle("Yeast", "6.20", "", "x 0.5 kg"),
         TypedArticle("Lye", "3.10", "", "bucket"),
     ]
 
 
-def test_an_article_number_follows_the_name_and_is_no_price() -> None:
+def test_article_number_is_appended_to_the_name_and_not_read_as_a_price() -> None:
     text = "Artikel;Art.-Nr.;Gebinde;EK\nWalnuts;1001;6;14,04\n"
-    assert rows(text.encode()) == [TypedArticle("Walnuts #1001", "14,04", "6")]
+    assert parse_unambiguous_list(text.encode()) == [TypedArticle("Walnuts #1001", "14,04", "6")]
 
 
 def test_prices_that_may_be_those_of_a_pack_or_a_piece_are_asked_about() -> None:
     text = "avail.;Name;Unit;Price (net);VAT;Unit quantity\n;Pasta;500 g;1.20;7.0;12\nx;Nuts;1 kg;14.90;7.0;5\n"
-    found = parse_price_list(text.encode())
-    assert [(one.price_basis, one.taxed, one.rows[0].price) for one in found.choices] == [
+    parsed = parse_price_list(text.encode())
+    assert [(one.price_basis, one.taxed, one.rows[0].price) for one in parsed.choices] == [
         ("piece", True, "15.41"),
         ("pack", True, "1.28"),
         ("piece", False, "14.40"),
         ("pack", False, "1.20"),
     ]
-    assert found.skipped_lines == [3], "there are none"
+    assert parsed.skipped_lines == [3], "there are none"
 
 
 def test_unknown_headings_are_named() -> None:
@@ -142,12 +144,12 @@ def test_price_lists_with_unknown_headings_are_read_if_unambiguous(text: str, ar
     """
     if article is None:
         with pytest.raises(Malformed):
-            rows(text.encode())
+            parse_unambiguous_list(text.encode())
     else:
-        assert rows(text.encode())[0] == article
+        assert parse_unambiguous_list(text.encode())[0] == article
 
 
-def test_a_list_of_the_organic_trade_has_each_column_in_its_place() -> None:
+def test_bnn_price_list_is_read_by_column_position() -> None:
     def line(number: str, state: str, name: str, tax: str) -> str:
         cells = dict.fromkeys(range(40), "") | {0: number, 1: state, 6: name, 22: "6", 23: "0,5 l", 33: tax, 37: "2,00"}
         return ";".join(cells.values())
@@ -155,18 +157,19 @@ def test_a_list_of_the_organic_trade_has_each_column_in_its_place() -> None:
     text = "\n".join(
         ["BNN;3;0;Our trade;EUR", line("7", "A", "Öl für alle", "1"), line("8", "X", "Müsli", "1"), ";;99"]
     )
-    found = parse_price_list(text.encode("cp850"))
-    assert [(one.price_basis, one.taxed, one.rows) for one in found.choices] == [
+    parsed = parse_price_list(text.encode("cp850"))
+    assert [(one.price_basis, one.taxed, one.rows) for one in parsed.choices] == [
         ("piece", True, [TypedArticle("Öl für alle #7", "12.84", "6", "x 0,5 l")]),
         ("piece", False, [TypedArticle("Öl für alle #7", "12.00", "6", "x 0,5 l")]),
     ]
-    assert found.skipped_lines == [3]
+    assert parsed.skipped_lines == [3]
 
 
 @pytest.mark.parametrize("ending", [".csv", ".xlsx"])
 def test_saved_order_is_read_back_as_a_price_list(ending: str) -> None:
-    """Someone saves an order from the pages as a file, and orders the same again with it. ending: that of the file's
-    name.
+    """A member saves an order as a file, and uses the file to order the same again.
+
+    ending: the extension of the file.
     """
     offered = [
         ("Oats #1001", "x 500 g", 774, 6),
@@ -182,9 +185,9 @@ def test_saved_order_is_read_back_as_a_price_list(ending: str) -> None:
         order="", title=None, text=None, by=PersonAnswer("Ada", None, None, None, None), until=0, money="EUR", articles=articles, parts=[],
         whole=0, besides=0, sent=True, came=False, bill=None, left=[], late=[], twice=[],
     )  # fmt: skip
-    for one in ("en", *list_languages()):
-        found = rows(build_purchase_file(order, ending, load_language(one)))
-        assert parse_articles(found, "EUR") == ("EUR", [(*article, 0) for article in offered]), one
+    for code in ("en", *list_languages()):
+        parsed = parse_unambiguous_list(build_purchase_file(order, ending, load_language(code)))
+        assert parse_articles(parsed, "EUR") == ("EUR", [(*article, 0) for article in offered]), code
 
 
 @holds_for(
@@ -197,7 +200,7 @@ def test_saved_order_is_read_back_as_a_price_list(ending: str) -> None:
     ],
 )  # fmt: skip
 def test_articles_out_of_stock_are_left_out(text: str, names: list[str]) -> None:
-    assert [one.name for one in rows(text.encode())] == names
+    assert [one.name for one in parse_unambiguous_list(text.encode())] == names
 
 
 @holds_for(
@@ -217,16 +220,16 @@ def test_articles_out_of_stock_are_left_out(text: str, names: list[str]) -> None
     ],
 )
 def test_price_after_the_discount_is_the_one_to_pay(header: str, price: str) -> None:
-    found = rows(f"Product;Case;{header}\nFlour;25 kg;30.00;10;27.00\n".encode())
-    assert found == [TypedArticle("Flour", price, "25", "kg")]
+    parsed = parse_unambiguous_list(f"Product;Case;{header}\nFlour;25 kg;30.00;10;27.00\n".encode())
+    assert parsed == [TypedArticle("Flour", price, "25", "kg")]
 
 
 def test_deposit_is_added_to_the_price() -> None:
     text = "Artikel;Gebinde;Preis;Pfand\nApfelsaft;6 x 1 l;9,00;2,40\nMehl;25 kg;27,50;0,00\nTee;1;3,00;\n"
-    assert [(one.name, one.price) for one in rows(text.encode())] == [
+    assert [(one.name, one.price) for one in parse_unambiguous_list(text.encode())] == [
         ("Apfelsaft", "11.40"),
         ("Mehl", "27,50"),
         ("Tee", "3,00"),
     ]
     piece = "Product,Case size,Unit price,Bottle deposit\nJuice,6 x 1 l,1.50,0.15\n"
-    assert [one.price for one in rows(piece.encode())] == ["9.90"]
+    assert [one.price for one in parse_unambiguous_list(piece.encode())] == ["9.90"]

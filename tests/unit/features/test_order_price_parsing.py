@@ -6,7 +6,7 @@ from node.features.order.price_parsing import PackSize, interpret_price_list, pa
 from node.spreadsheets.text_tables import parse_rows
 
 
-def read(text: str) -> tuple[bool, list[list[tuple[str, int, str, float]]]]:
+def interpret_text(text: str) -> tuple[bool, list[list[tuple[str, int, str, float]]]]:
     sure, ways = interpret_price_list(parse_rows(text.splitlines(), lists=False))
     return sure, [[(one.name, one.size.parts, one.size.each, float(one.price)) for one in way.articles] for way in ways]
 
@@ -38,11 +38,14 @@ def test_two_price_columns_show_what_each_price_is_for() -> None:
     text = "Code,Product,Case size,Unit price,Case price\n1001,Oats,6 x 500g,1.29,7.74\n1002,Tofu (out of stock),8 x 200g,1.95,15.60\n,Total,,,23.34\n"
     sure, ways = interpret_price_list(parse_rows(text.splitlines(), lists=False))
     assert (sure, ways[0].skipped_lines) == (True, [3, 4])
-    assert read(text) == (True, [[("Oats", 6, "500 g", 7.74)]])
+    assert interpret_text(text) == (True, [[("Oats", 6, "500 g", 7.74)]])
 
 
 def test_the_price_of_a_piece_is_not_that_of_a_pack() -> None:
-    assert read("Artikel;Gebinde;Einzelpreis\nHafer;6 x 500 g;1,29\n") == (True, [[("Hafer", 6, "500 g", 7.74)]])
+    assert interpret_text("Artikel;Gebinde;Einzelpreis\nHafer;6 x 500 g;1,29\n") == (
+        True,
+        [[("Hafer", 6, "500 g", 7.74)]],
+    )
 
 
 @pytest.mark.parametrize(
@@ -52,25 +55,28 @@ def test_the_price_of_a_piece_is_not_that_of_a_pack() -> None:
         "Réf;Désignation;Conditionnement;PU HT;PCB\nA1;Hafer;500 g;1,29;6\n",
     ],
 )
-def test_the_number_in_a_case_is_read_beside_the_size_of_one(text: str) -> None:
-    assert read(text) == (True, [[("Hafer", 6, "500 g", 7.74)]])
+def test_case_quantity_is_combined_with_the_piece_size(text: str) -> None:
+    assert interpret_text(text) == (True, [[("Hafer", 6, "500 g", 7.74)]])
 
 
 def test_a_price_beside_a_pack_is_that_of_the_pack() -> None:
-    assert read("Artikel;Art.-Nr.;Gebinde;EK\nWalnuts;1001;6;14,04\n") == (True, [[("Walnuts", 6, "", 14.04)]])
+    assert interpret_text("Artikel;Art.-Nr.;Gebinde;EK\nWalnuts;1001;6;14,04\n") == (
+        True,
+        [[("Walnuts", 6, "", 14.04)]],
+    )
 
 
 def test_price_with_pack_and_piece_sizes_is_ambiguous() -> None:
-    assert read("Artikel;Gebinde;Inhalt;Preis\nHafer;6x500g;500 g;1,29\n")[0] is False
+    assert interpret_text("Artikel;Gebinde;Inhalt;Preis\nHafer;6x500g;500 g;1,29\n")[0] is False
 
 
-def test_tax_that_a_price_is_without_is_asked_about() -> None:
+def test_net_price_is_offered_with_and_without_tax() -> None:
     text = "avail.;Name;Unit;Price (net);VAT;Unit quantity\n;Pasta;500 g;1.20;7.0;12\nx;Nuts;1 kg;14.90;7.0;5\n"
-    assert read(text)[1] == [[("Pasta", 12, "500 g", price)] for price in (15.408, 1.284, 14.4, 1.2)]
+    assert interpret_text(text)[1] == [[("Pasta", 12, "500 g", price)] for price in (15.408, 1.284, 14.4, 1.2)]
 
 
-def test_text_without_prices_is_no_price_list() -> None:
-    assert read("Dear all,\nhere, it is\n") == (False, [])
+def test_text_without_prices_gives_no_articles() -> None:
+    assert interpret_text("Dear all,\nhere, it is\n") == (False, [])
 
 
 @pytest.mark.parametrize(
@@ -83,7 +89,5 @@ def test_text_without_prices_is_no_price_list() -> None:
     ],
     ids=["size and unit apart", "without tax", "Dutch", "Turkish"],
 )  # fmt: skip
-def test_headings_as_wholesalers_of_many_countries_write_them(
-    text: str, right: list[tuple[str, int, str, float]]
-) -> None:
-    assert read(text) == (True, [right])
+def test_headings_in_several_languages_are_recognised(text: str, right: list[tuple[str, int, str, float]]) -> None:
+    assert interpret_text(text) == (True, [right])

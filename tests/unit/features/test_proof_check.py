@@ -42,16 +42,19 @@ TWICE, UNCLEAR, EARLIER, UNAPPLIED = WARNINGS
 
 
 def read_vectors(part: str) -> list[tuple[dict[str, Any], bytes]]:
-    """Return the certificates and traces of the test vectors with their files. part: `refused`, or `valid`."""
-    found = []
+    """Return the certificates and traces of the test vectors, each with its file.
+
+    part: `valid` or `refused`.
+    """
+    vectors = []
     for name, valid in (
         ("certificates", "certificates"),
         ("certificates-assembly", "certificates"),
         ("traces", "traces"),
     ):
         listed = json.loads((VECTORS / f"{name}.json").read_text())[valid if part == "valid" else part]
-        found += [(one, bytes.fromhex(one.get("file") or one["data"])) for one in listed]
-    return found
+        vectors += [(vector, bytes.fromhex(vector.get("file") or vector["data"])) for vector in listed]
+    return vectors
 
 
 def build_vote(rule: str) -> Vote:
@@ -69,7 +72,7 @@ def build_vote(rule: str) -> Vote:
     return {"rule": rule, **OPTIONS}, [1] if rule == "approval/1" else [[1], [0]], "Chosen: Ash."
 
 
-def certify(votes: list[Vote]) -> list[Certificate]:
+def certify_votes(votes: list[Vote]) -> list[Certificate]:
     world, people = founded("Ben", rules=["folkmoot/5"], durations={"discussion": 0, "notice": 0})
     tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
     ballots = [open_ballot(world, tellers, question, title="Do not sell") for question, _, _ in votes]
@@ -77,9 +80,16 @@ def certify(votes: list[Vote]) -> list[Certificate]:
         for who in people if choice is not None else ():
             cast_in(world, ballot, who, choice)
     tell(world, tellers, 900)
-    said, found = {one.operation.id: one for one in world.said}, map(world.council.box.ballots.get, ballots)
-    proofs = [build_certificate(one, *one.certified.values(), said.__getitem__, casts=True) for one in found]
-    return [replace(one, opening=said[id].encode()) for id, one in zip(ballots, proofs, strict=True)]  # with titles
+    envelopes, states = (
+        {envelope.operation.id: envelope for envelope in world.said},
+        map(world.council.box.ballots.get, ballots),
+    )
+    proofs = [
+        build_certificate(state, *state.certified.values(), envelopes.__getitem__, casts=True) for state in states
+    ]
+    return [
+        replace(proof, opening=envelopes[id].encode()) for id, proof in zip(ballots, proofs, strict=True)
+    ]  # with titles
 
 
 def test_page_knows_the_same_rules_as_nodes() -> None:
@@ -91,13 +101,13 @@ def test_results_of_every_counting_rule_are_described(tmp_path: Path) -> None:
     pledges = build_pledge_question([("", 100)], 2, secret=False)
     asked = {name: getattr(pledges, name) for name in ("rule", "options", "seats", "settings")}
     votes = [*map(build_vote, COUNTING_RULES), (asked, [40, 15, 5], "Needed: 100. Pledged: 110.")]
-    proofs = certify(votes)
+    proofs = certify_votes(votes)
     files = [file for one in proofs for file in (one.encode(), json.dumps(to_json(one)).encode())]
     reports = check_files(tmp_path, files)
-    for (question, _, words), plain, readable in zip(votes, reports[::2], reports[1::2], strict=True):
+    for (question, _, expected), plain, readable in zip(votes, reports[::2], reports[1::2], strict=True):
         assert plain.startswith(VALID), question
-        assert words in plain
-        assert words in readable
+        assert expected in plain
+        assert expected in readable
         assert "They are not signed." in readable
 
 
@@ -115,16 +125,16 @@ def test_vectors_are_accepted_and_refused_as_by_nodes(tmp_path: Path) -> None:
     }
     assert list(passed) == ["an opening that the roll does not allow"]
     assert all("Whether the group’s rules allow a vote" in report for report in passed.values()), "it says so"
-    for words in (
+    for expected in (
         "The committee “Roads” voted on this",
         "The vote was secret.",
         "The commune chose a delegate, who was counted",
     ):
-        assert any(words in report for report in reports)
+        assert any(expected in report for report in reports)
 
 
 def test_changed_files_are_refused(tmp_path: Path) -> None:
-    (proof,) = certify([build_vote("majority-simple/1")])
+    (proof,) = certify_votes([build_vote("majority-simple/1")])
     data, text = proof.encode(), json.dumps(to_json(proof))
     flipped = [data[:at] + bytes([data[at] ^ 1]) + data[at + 1 :] for at in range(0, len(data), 23)]
     fields = decode(data, len(data))
@@ -144,14 +154,14 @@ def build_file(evening: Evening) -> AssemblyFile:
 
 
 def compare_warnings(folder: Path, cases: list[tuple[AssemblyFile, list[str]]]) -> list[str]:
-    """Assert that the page and Python both give exactly the expected warnings for each file. Return the page's reports."""
+    """Assert that the page and Python give exactly the expected warnings for each file; return the page's reports."""
     reports = check_files(folder, [file.encode() for file, _ in cases])
     for (file, expected), report in zip(cases, reports, strict=True):
         problems = verify_assembly(file).problems
         assert report.startswith("The signatures are valid, but" if expected else VALID)
         assert len(problems) == report.count("Warning:") == len(expected)
-        for said in (report, " ".join(problems)):
-            assert [words for words in WARNINGS if words in said] == expected
+        for output in (report, " ".join(problems)):
+            assert [warning for warning in WARNINGS if warning in output] == expected
     return reports
 
 
@@ -172,8 +182,13 @@ def owners() -> Evening:
 def test_assembly_with_shares_and_second_call_is_accepted(tmp_path: Path, owners: Evening) -> None:
     (report,) = compare_warnings(tmp_path, [(build_file(owners), [])])
     assert "By shares: Yes: 600. No: 150. Abstentions: 0. By members: Yes: 2. No: 1." in report
-    for words in ("3 of 4 members took part.", "Through someone else: 1.", "A second vote, because", "Elected: Ben."):
-        assert words in report
+    for expected in (
+        "3 of 4 members took part.",
+        "Through someone else: 1.",
+        "A second vote, because",
+        "Elected: Ben.",
+    ):
+        assert expected in report
 
 
 def test_page_and_python_give_the_same_warnings(tmp_path: Path) -> None:
@@ -197,11 +212,11 @@ def test_page_and_python_give_the_same_warnings(tmp_path: Path) -> None:
 
 def test_page_and_python_refuse_the_same_assemblies(tmp_path: Path, owners: Evening) -> None:
     file = build_file(owners)
-    found = {one.fields()["ballot"]: one for one in map(read_certificate, file.certificates)}
+    certificates = {one.fields()["ballot"]: one for one in map(read_certificate, file.certificates)}
     bare = {"roll": None, "closes": None, "casts": None, "devices": None, "back": None}
 
     def change(name: str, **changed: Any) -> AssemblyFile:
-        good = found[owners.votes[name][-1]]
+        good = certificates[owners.votes[name][-1]]
         assert good.assembly is not None
         good = replace(good, assembly=replace(good.assembly, gives=None), **bare)
         return replace(file, certificates=[forge(owners, good, "Tom", **changed).encode()])

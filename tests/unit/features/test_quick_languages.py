@@ -20,14 +20,16 @@ HOUR = 3_600_000
 SALMA, OMER = "سلمى", "Ömer"
 
 
-def house() -> World:
+def found_council() -> World:
     """Return a council that Salma founded and Ömer joined."""
     world = World(Person(SALMA), named=True)
-    letter, omer = world.invite(world.founder), Person(OMER)
-    place = letter.depth + 1, (letter.id,), world.clock
-    body = {**omer.enrolment(letter.id), "name": 0}
-    asks = Draft(world.council.id, derive_public_key(letter.seed), *place, "council.request", body, (attachment(OMER),))
-    request = asks.signed(letter.seed)
+    invitation, omer = world.invite(world.founder), Person(OMER)
+    position = invitation.depth + 1, (invitation.id,), world.clock
+    body = {**omer.enrolment(invitation.id), "name": 0}
+    draft = Draft(
+        world.council.id, derive_public_key(invitation.seed), *position, "council.request", body, (attachment(OMER),)
+    )
+    request = draft.signed(invitation.seed)
     world.insert(request)
     effect = {"kind": "admit", "request": request.operation.id}
     world.move(world.founder, effect, (request.operation.id,))
@@ -36,38 +38,38 @@ def house() -> World:
 
 
 async def test_a_question_is_asked_answered_and_reported_in_every_language(tmp_path: Path) -> None:
-    world, salma, omer = house(), Person(SALMA), Person(OMER)
+    world, salma, omer = found_council(), Person(SALMA), Person(OMER)
     until = world.clock + 3 * HOUR
     ask = world.say(salma, "quick.ask", {"title": 0, "until": until, "answers": ["شاي", "Çay"]}, texts=("شاي أم Çay؟",))
-    place = f"/quick/{format_operation_id(ask)}"
+    path = f"/quick/{format_operation_id(ask)}"
     async with opened(tmp_path, world) as hall:
-        told = {}
+        deadline_texts = {}
         for code in list_languages():
-            for page in (await hall.page(omer, "", code), await hall.page(omer, place, code)):
+            for page in (await hall.page(omer, "", code), await hall.page(omer, path, code)):
                 assert f'<html lang="{code}"' in page
                 assert SALMA in plain(page)
                 assert re.search(r'<h[12][^>]*dir="auto"[^>]*>شاي أم Çay؟', page), "it reads as it was written"
                 assert "%(" not in plain(page)
-            asks = re.search(r'class="until">(.*?)</span>', page)
-            assert asks is not None
-            told[code] = asks[1]
-        assert len(set(told.values())) == len(list_languages()), "each says it in words of its own"
+            match = re.search(r'class="until">(.*?)</span>', page)
+            assert match is not None
+            deadline_texts[code] = match[1]
+        assert len(set(deadline_texts.values())) == len(list_languages()), "each says it in words of its own"
         world.say(salma, "quick.say", {"ask": ask, "says": [[1, "yes"]]}, (ask,))
         world.say(omer, "quick.say", {"ask": ask, "says": [[1, "yes"]]}, (ask,))
         await hall.hears()
         for code in list_languages():
-            page = await hall.page(omer, place, code)
+            page = await hall.page(omer, path, code)
             result = re.search(r'<p class="result" dir="auto">(.*?)</p>', page)
             assert result is not None
-            assert result[1].lstrip("\u200f\u2068").startswith("Çay")  # kept apart from what is written the other way
+            assert result[1].lstrip("\u200f\u2068").startswith("Çay")  # strip the text direction marks
             assert {SALMA, OMER} <= set(re.split(r"[\W\d_]+", plain(page)))
 
 
 async def test_seven_in_the_evening_stays_seven_when_the_clocks_change(tmp_path: Path) -> None:
     zone = ZoneInfo("Europe/Berlin")
-    world = house()
+    world = found_council()
     world.clock = int(datetime(2027, 3, 27, 12, tzinfo=zone).timestamp() * 1000)
-    days = ["2027-03-27 19:00", "2027-03-28 19:00"]  # that night an hour is left out
+    days = ["2027-03-27 19:00", "2027-03-28 19:00"]  # summer time begins that night
     body = {"title": 0, "until": world.clock + 50 * HOUR, "answers": days, "days": True}
     ask = world.say(world.founder, "quick.ask", body, texts=("When?",))
     async with opened(tmp_path, world) as hall:

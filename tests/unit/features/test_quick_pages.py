@@ -22,7 +22,7 @@ async def test_one_press_on_the_first_page_answers_a_question_and_shows_the_resu
     world, _ = council()
     body = {"title": 0, "until": world.clock + 2 * HOUR, "answers": ["Pizza", "Soup"]}
     ask = world.say(ADA, "quick.ask", body, texts=("Pizza or soup?",))
-    place = f"/quick/{format_operation_id(ask)}"
+    path = f"/quick/{format_operation_id(ask)}"
     async with opened(tmp_path, world) as hall:
         page = await hall.page(BEN)
         assert re.search(r"Pizza or soup\? \S+ has a question, open until", plain(page))
@@ -37,7 +37,7 @@ async def test_one_press_on_the_first_page_answers_a_question_and_shows_the_resu
         await hall.hears()
         page = plain(await hall.page(BEN))
         assert "News Pizza or soup? Soup: 2 of 3" in page
-        page = await hall.page(BEN, place)
+        page = await hall.page(BEN, path)
         assert "Change my answer" in page
         assert "To make it binding for all of us:" in plain(page)
         assert "Answered questions Pizza or soup? Soup: 2 of 3" in plain(await hall.page(BEN, "/decided"))
@@ -46,7 +46,7 @@ async def test_one_press_on_the_first_page_answers_a_question_and_shows_the_resu
         assert "Pizza\nSoup</textarea>" in asked
 
 
-async def test_what_ends_first_waits_first_and_only_that_is_open(tmp_path: Path) -> None:
+async def test_pending_items_are_sorted_by_deadline_and_only_the_first_is_expanded(tmp_path: Path) -> None:
     world, teller = council()
     question = {"rule": "majority-simple/1"}
     world.proposal(ADA, "A bench")
@@ -59,13 +59,13 @@ async def test_what_ends_first_waits_first_and_only_that_is_open(tmp_path: Path)
     async with opened(tmp_path, world) as hall:
         page = await hall.page(BEN)
         order = ["Which stove?", "Who is in?", "Which tree?", "A bench", 'id="news"', "Soup today?"]
-        places = [page.index(one) for one in order]
-        assert places == sorted(places)
+        positions = [page.index(one) for one in order]
+        assert positions == sorted(positions)
         assert len(re.findall(r"<details[^>]* open>", page)) == 1
         assert "Yes: 3 of 3" in plain(page)
 
 
-async def test_what_was_just_answered_stays_in_its_place_with_the_answer(tmp_path: Path) -> None:
+async def test_just_answered_question_keeps_its_position_and_shows_the_answer(tmp_path: Path) -> None:
     world, _ = council()
     asked = {"title": 0, "until": world.clock + 2 * HOUR}
     ask, other = (world.say(ADA, "quick.ask", asked, texts=(text,)) for text in ("Who is in?", "Soup today?"))
@@ -98,7 +98,7 @@ async def test_news_stays_until_it_is_opened(tmp_path: Path) -> None:
         assert "Soup today?" not in await hall.page(BEN)
 
 
-async def test_the_evening_on_which_all_can_come_beats_the_one_that_most_would_love(tmp_path: Path) -> None:
+async def test_date_that_suits_everyone_beats_the_date_with_most_yes_answers(tmp_path: Path) -> None:
     world, _ = council()
     days = ["2027-03-01 19:00", "2027-03-02 19:00"]
     ask = world.say(
@@ -120,13 +120,13 @@ async def test_a_question_continues_without_its_author_and_drops_departed_member
     world.admit(CYD, ADA, BEN)
     body = {"title": 0, "until": world.clock + 20 * HOUR, "answers": ["Pizza", "Soup"]}
     ask = world.say(ADA, "quick.ask", body, texts=("What do we cook?",))
-    place = f"/quick/{format_operation_id(ask)}"
+    path = f"/quick/{format_operation_id(ask)}"
     world.say(ADA, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
     async with opened(tmp_path, world) as hall:
-        assert "1 of 3 have answered." in plain(await hall.page(BEN, place))
+        assert "1 of 3 have answered." in plain(await hall.page(BEN, path))
         leave(world, ADA)
         await hall.hears()
-        page = await hall.page(BEN, place)
+        page = await hall.page(BEN, path)
         assert "Ada has a question, open until " in plain(page)
         assert "0 of 2 have answered." in plain(page)
         assert page.count("Ada") == 1, "nobody waits for an answer of hers, or reads the one that she gave"
@@ -137,7 +137,7 @@ async def test_a_question_continues_without_its_author_and_drops_departed_member
         assert "Soup: 2 of 2" in plain(await hall.page(CYD))
 
 
-async def test_no_one_reads_beside_their_name_how_many_want_them_to_leave(tmp_path: Path) -> None:
+async def test_home_page_shows_no_tally_for_a_question_that_names_the_reader(tmp_path: Path) -> None:
     world = World(ADA, named=True)
     world.admit(BEN, ADA)
     world.admit(CYD, ADA, BEN)
@@ -155,8 +155,8 @@ async def test_no_one_reads_beside_their_name_how_many_want_them_to_leave(tmp_pa
         member = format_operation_id(world.council.head.persons()[CYD.key])
         world.say(BEN, "quick.end", {"ask": ask, "back": True}, (ask,))
         await hall.hears()
-        for place in ("", "/search?q=she", f"/us/{member}"):
-            assert "snores" not in plain(await hall.page(BEN, place))
+        for path in ("", "/search?q=she", f"/us/{member}"):
+            assert "snores" not in plain(await hall.page(BEN, path))
 
 
 @pytest.mark.parametrize(
@@ -171,7 +171,7 @@ async def test_a_quick_question_ends_on_the_same_day_where_it_can(now: str, usua
     def at(text: str) -> int:
         return round(datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() * 1000)
 
-    found, usually = list_end_times(at(now), UTC)
-    assert usually == at(usual)
-    assert found == sorted(set(found))
-    assert found[0] - at(now) <= 90 * 60_000
+    end_times, default = list_end_times(at(now), UTC)
+    assert default == at(usual)
+    assert end_times == sorted(set(end_times))
+    assert end_times[0] - at(now) <= 90 * 60_000

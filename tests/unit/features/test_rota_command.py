@@ -1,6 +1,4 @@
-"""Tests of `moot rota` on two nodes: the tasks, a list of shifts that both adopt, and a shift that one takes over from
-the other.
-"""
+"""Tests of `moot rota` on two nodes: defining tasks, adopting a rota, and swapping a shift."""
 
 from pathlib import Path
 
@@ -8,7 +6,7 @@ from tests.homes import PATIENCE, Home, two_members
 from tests.two_computers import until
 
 
-def arrives(home: Home, operation: str) -> None:
+def wait_for_operation(home: Home, operation: str) -> None:
     assert home.moot("show", operation, "--wait", "here", "--seconds", PATIENCE).code == 0
 
 
@@ -35,17 +33,19 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
             assert ana.moot("rota", *wrong).code == code
 
         made = ana.sign("rota", "propose", "--weeks", "2", "--json").json
-        arrives(ben, made["motion"])
+        wait_for_operation(ben, made["motion"])
         assert "ana has proposed a rota for" in ben.moot("rota", "list").out
         ben.sign("assent", made["proposal"], "--wait")
         shifts = ben.moot("rota", "list", "--json").json["shifts"]
         assert len(shifts) == 14
         mine = [one["day"] for one in shifts if one["who"]["name"] == "ben"]
         assert len(mine) == 7
-        told = ben.sign("rota", "swap").out
-        assert told == f"The others are asked. Until someone takes over, it is still your shift: Cooking, {mine[0]}.\n"
+        output = ben.sign("rota", "swap").out
+        assert (
+            output == f"The others are asked. Until someone takes over, it is still your shift: Cooking, {mine[0]}.\n"
+        )
         offer = next(one["offer"] for one in ben.moot("rota", "list", "--json").json["shifts"] if one["offer"])
-        arrives(ana, offer)
+        wait_for_operation(ana, offer)
         assert (
             f"  ben needs a replacement. To take over: moot rota take {mine[0]} Cooking\n"
             in ana.moot("rota", "list").out

@@ -1,6 +1,4 @@
-"""Tests of the pages of the rota without a browser: what each member reads, and what the page *Now* and their calendar
-say.
-"""
+"""Tests of the rota's pages, and of shifts on the home page and in the calendar, without a browser."""
 
 import re
 from datetime import date, timedelta
@@ -26,21 +24,21 @@ MONDAY = date(2026, 9, 21)
 """The day on which the clock of the test's council begins."""
 
 
-def say(world: World, who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
+def write_rota_operation(world: World, who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
     return world.say(who, f"rota.{what}", body, needs)
 
 
-def proposed(world: World, first: date, **changed: Any) -> tuple[bytes, bytes]:
-    """Let Ada propose the rota for a week. Return the ids of the proposal and of the rota.
+def propose_rota(world: World, first: date, **changed: Any) -> tuple[bytes, bytes]:
+    """Let Ada propose a rota for the week that begins on `first`, and return the ids of the proposal and the rota.
 
-    first: the first day. changed: other fields of the rota.
+    changed: fields of the rota to replace.
     """
     text = world.proposal(ADA, "Rota")
     body = {**draft_rota(world.council, first, 7).body(text), **changed}
     return text, world.say(ADA, "rota.list", body, (text,))
 
 
-def adopt(world: World, text: bytes) -> None:
+def adopt_proposal(world: World, text: bytes) -> None:
     motion = world.move(ADA, {"kind": "adopt", "proposal": text, "version": text}, (text,))
     world.assent(BEN, motion)
     world.epoch()
@@ -51,17 +49,17 @@ async def test_rota_page_leads_from_the_first_task_to_shifts(tmp_path: Path) -> 
     async with opened(tmp_path / "hall", world) as hall:
         assert "List what needs doing" in await hall.page(ADA, "/rota")
         assert "First list what needs doing" in await hall.page(ADA, "/rota/next")
-        say(world, ADA, "task", task="Cooking", days=list(range(7)), people=2, weeks=1)
-        say(world, BEN, "task", task="Bins", days=[0, 3], weeks=2, since="2026-09-21")
-        say(world, CYD, "say", task="Cooking", was="heavy", can="rather not")
-        say(world, CYD, "part", quarters=2, away=[["2026-10-01", "2026-10-04"]])
+        write_rota_operation(world, ADA, "task", task="Cooking", days=list(range(7)), people=2, weeks=1)
+        write_rota_operation(world, BEN, "task", task="Bins", days=[0, 3], weeks=2, since="2026-09-21")
+        write_rota_operation(world, CYD, "say", task="Cooking", was="heavy", can="rather not")
+        write_rota_operation(world, CYD, "part", quarters=2, away=[["2026-10-01", "2026-10-04"]])
         await hall.hears()
-        hers = await hall.page(CYD, "/rota/tasks")
-        assert "every day, 2 people" in hers
-        assert "Monday and Thursday, every 2 weeks" in hers
+        own_page = await hall.page(CYD, "/rota/tasks")
+        assert "every day, 2 people" in own_page
+        assert "Monday and Thursday, every 2 weeks" in own_page
         for chosen in ('"heavy" selected', '"rather not" selected', '"2" selected'):
-            assert chosen in hers
-        assert "1 October to 4 October" in hers
+            assert chosen in own_page
+        assert "1 October to 4 October" in own_page
         following = await hall.page(ADA, "/rota/next?weeks=2")
         assert "Rota, 22 September to 5 October" in following, "it is the afternoon, so it begins tomorrow"
         assert re.search(r"It begins on Tuesday 22 September\. Cooking: \S+ and \S+", following)
@@ -70,46 +68,46 @@ async def test_rota_page_leads_from_the_first_task_to_shifts(tmp_path: Path) -> 
         world.clock += DAY // 2
         assert "Rota, 22 September to 5 October" in await hall.page(ADA, "/rota/next?weeks=2"), "in the morning, today"
 
-        text, _ = proposed(world, MONDAY + timedelta(days=7))
-        say(world, BEN, "say", task="Bins", can="no")
+        text, _ = propose_rota(world, MONDAY + timedelta(days=7))
+        write_rota_operation(world, BEN, "say", task="Bins", can="no")
         await hall.hears()
         page = await hall.page(BEN, "/rota")
         assert "has proposed one for 28 September to 4 October." in page
         assert "cannot do this: Bins" in page or "no other rota would be fairer" in page
-        adopt(world, text)
+        adopt_proposal(world, text)
         await hall.hears()
         own = next(one for one in list_shifts(world.council) if one.who == membership(world, ADA))
-        told = Language().format_weekday_date(own.day.isoformat(), world.clock)
+        day_text = Language().format_weekday_date(own.day.isoformat(), world.clock)
         page = await hall.page(ADA, "/rota")
-        assert f"Your next turn is on {told}: " in page
+        assert f"Your next turn is on {day_text}: " in page
         assert 'class="board poster"' in page, "the sheet for the wall"
-        found = [
+        events = [
             one
             for one in list_calendar_events(
                 hall.node.service, hall.node.service.get_council(world.council.id), membership(world, ADA), Language()
             )
             if one.sort.startswith("shift-")
         ]
-        assert [one.day for one in found] == [
+        assert [one.day for one in events] == [
             one.day.isoformat() for one in list_shifts(world.council) if one.who == membership(world, ADA)
         ]
-        assert len({one.sort for one in found}) == len(found)
-        say(world, ADA, "part", away=[[own.day.isoformat(), own.day.isoformat()]])
+        assert len({one.sort for one in events}) == len(events)
+        write_rota_operation(world, ADA, "part", away=[[own.day.isoformat(), own.day.isoformat()]])
         await hall.hears()
-        for place in ("/rota", "/rota/tasks"):
-            page = await hall.page(ADA, place)
+        for path in ("/rota", "/rota/tasks"):
+            page = await hall.page(ADA, path)
             assert f'data-shifts="{format_operation_id(own.of)},{own.number} ' in page, "who is ill presses once"
             assert "Ask others to cover" in page
 
 
 async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_path: Path) -> None:
     world, _ = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
-    say(world, ADA, "task", task="Cooking", days=[0])
+    write_rota_operation(world, ADA, "task", task="Cooking", days=[0])
     ada = membership(world, ADA)
-    text, named = proposed(
+    text, rota = propose_rota(
         world, MONDAY, people=[[ada, 1]], shifts=[[0, 0, 0], [2, 0, 0], [3, 0], [4, 0, 0], [5, 0, 0], [6, 0, 0]]
     )
-    adopt(world, text)
+    adopt_proposal(world, text)
     async with opened(tmp_path / "hall", world) as hall:
         assert re.search(r"Cooking</dt>\s*<dd[^>]*class=.you.[^>]*><a[^>]*>You<", await hall.page(ADA))
         assert "I can’t do this: Cooking, Monday 21 September" in await hall.page(ADA, "/begin")
@@ -117,11 +115,11 @@ async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_p
         on_paper = await hall.page(BEN, f"/paper/{format_operation_id(ada)}")
         assert "This is your shift: Cooking (" in on_paper
         assert re.findall(r">([^<]+)</button>", on_paper.partition('id="asked"')[2])[:2] == ["I can’t make it"] * 2
-        hers = await hall.page(ADA, "/rota")
-        assert "Your turn today: Cooking." in hers
-        assert ">Done</button>" in hers
+        own_page = await hall.page(ADA, "/rota")
+        assert "Your turn today: Cooking." in own_page
+        assert ">Done</button>" in own_page
         draft_of = "/hours?what=Cooking&amp;day=2026-09-21&amp;minutes=120#new"
-        assert draft_of in hers
+        assert draft_of in own_page
         drafted = await hall.page(ADA, "/hours?what=Cooking&day=2026-09-21&minutes=120")
         for filled in ('"ours" required checked', '"Cooking"', '"2026-09-21"', '"120" selected>2 hours'):
             assert filled in drafted
@@ -130,8 +128,8 @@ async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_p
         await hall.hears()
         assert draft_of not in await hall.page(ADA, "/rota")
         assert ">Done</button>" not in await hall.page(ADA, "/rota")
-        offer = say(world, ADA, "swap", named, list=named, shift=1)
-        say(world, CYD, "say", task="Cooking", can="no")
+        offer = write_rota_operation(world, ADA, "swap", rota, list=rota, shift=1)
+        write_rota_operation(world, CYD, "say", task="Cooking", can="no")
         await hall.hears()
         assert "is looking for someone to take over: Cooking (Wednesday 23 September)." in await hall.page(BEN)
         assert "looking for someone" not in await hall.page(CYD)
@@ -139,8 +137,8 @@ async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_p
             assert ("Who can take over?" in await hall.page(who, "/rota")) == asked
         assert "You asked for cover. It is yours until someone takes it." in await hall.page(ADA, "/rota")
         assert "no one yet" in await hall.page(CYD, "/rota")
-        say(world, BEN, "take", offer, swap=offer)
-        say(world, CYD, "take", offer, swap=offer)
+        write_rota_operation(world, BEN, "take", offer, swap=offer)
+        write_rota_operation(world, CYD, "take", offer, swap=offer)
         await hall.hears()
         assert "Your next turn is on Wednesday 23 September: Cooking." in await hall.page(BEN, "/rota")
         assert "was first: Cooking, Wednesday 23 September." in await hall.page(CYD, "/rota")
@@ -148,26 +146,28 @@ async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_p
         assert "was first: Cooking (Wednesday 23 September)." in await hall.page(CYD)
         assert "is taking over from you: Cooking (Wednesday 23 September)." in await hall.page(ADA)
         assert "taking over from you" not in await hall.page(BEN)
-        say(world, ADA, "swap", named, list=named, shift=3)
-        say(world, ADA, "part", away=[["2026-09-26", "2026-09-26"]])
-        proposed(world, MONDAY)
+        write_rota_operation(world, ADA, "swap", rota, list=rota, shift=3)
+        write_rota_operation(world, ADA, "part", away=[["2026-09-26", "2026-09-26"]])
+        propose_rota(world, MONDAY)
         await hall.hears()
         assert "has proposed one for 21 September to 27 September." in await hall.page(BEN, "/rota")
         world.clock += 8 * 86_400_000
         assert "taking over from you" not in await hall.page(ADA)
-        hers = await hall.page(ADA, "/rota")
-        assert re.findall(r"what=Cooking&amp;day=([0-9-]+)&", hers) == ["2026-09-27"], "she was not there on the others"
-        assert "has proposed one for" not in hers, "those days are over"
+        own_page = await hall.page(ADA, "/rota")
+        assert re.findall(r"what=Cooking&amp;day=([0-9-]+)&", own_page) == ["2026-09-27"], (
+            "she was not there on the others"
+        )
+        assert "has proposed one for" not in own_page, "those days are over"
 
 
-async def test_a_too_large_rota_is_shortened_or_refused(tmp_path: Path) -> None:
+async def test_oversized_rota_is_shortened_or_refused(tmp_path: Path) -> None:
     world, _ = founded("Ben", durations={"discussion": 0, "notice": 0})
     for number in range(10):
-        say(world, ADA, "task", task=f"Field {number}", days=list(range(7)), people=10)
+        write_rota_operation(world, ADA, "task", task=f"Field {number}", days=list(range(7)), people=10)
     async with opened(tmp_path / "hall", world) as hall:
         page = await hall.page(ADA, "/rota/next?weeks=12")
         assert '<b aria-current="true">2</b>' in page, "of 700 shifts a week"
         for number in range(20):
-            say(world, ADA, "task", task=f"Meadow {number}", days=list(range(7)), people=10)
+            write_rota_operation(world, ADA, "task", task=f"Meadow {number}", days=list(range(7)), people=10)
         await hall.hears()
         assert "There is more to do than fits in one rota" in await hall.page(ADA, "/rota/next?weeks=1")

@@ -14,8 +14,8 @@ from tests.life.signup import cancel_places, change_places, close_signups, give_
 from tests.page_client import opened
 
 
-def fill() -> tuple[Commune, bytes]:
-    """Return a commune in which Ben and Cyd have the two places that Ada offers, and Dov waits; and the offer's id."""
+def fill_signup_list() -> tuple[Commune, bytes]:
+    """Return a commune and the id of Ada's offer of two places, which Ben and Cyd have taken while Dov waits."""
     c = Commune.of(5)
     on = offer_places(c, "Ada", b"", 0)
     for name in ("Ben", "Cyd", "Dov"):
@@ -29,7 +29,7 @@ def list_asked(c: Commune) -> dict[str, str]:
 
 
 def test_members_are_told_of_each_change_until_they_answer() -> None:
-    c, on = fill()
+    c, on = fill_signup_list()
     assert list_asked(c) == {}
     leave(c, "Ben", b"", 0)
     c.epoch()
@@ -43,7 +43,7 @@ def test_members_are_told_of_each_change_until_they_answer() -> None:
     change_places(c, "Ada", on, 2)
     assert list_asked(c) == {"Eve": "signup"}
     close_signups(c, "Ada", on, 0)
-    c.say("Eve", "signup.answer", {"on": on, "slot": 0, "says": "place"}, on)  # it waited on her phone
+    c.say("Eve", "signup.answer", {"on": on, "slot": 0, "says": "place"}, on)  # she had signed this while offline
     assert list_asked(c) == {"Eve": "signup-late"}
     cancel_places(c, "Ada", on, 0)
     assert list_asked(c) == {"Cyd": "signup-cancelled", "Eve": "signup-cancelled"}
@@ -53,7 +53,7 @@ def test_members_are_told_of_each_change_until_they_answer() -> None:
 
 @pytest.mark.trio
 async def test_pages_show_places_the_waiting_list_and_that_the_organiser_left(tmp_path: Path) -> None:
-    c, on = fill()
+    c, on = fill_signup_list()
     page = f"/signup/{format_operation_id(on)}"
     async with opened(tmp_path, c.world) as hall:
 

@@ -50,8 +50,8 @@ def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
         for name in (*MILL, "dora", "emil"):
             valley.sign(name, "ballot", "cast", ballot, "The last bus waits=2, Bicycles ride free=1", "-c", "mill")
         valley.look("ballot", "show", ballot, "-c", "mill", "--wait", "final", *SECONDS)
-        found = valley.sign("ben", "survey", "send", "bus", "-c", "valley", "--json").json
-        (mill,) = found["councils"]
+        survey = valley.sign("ben", "survey", "send", "bus", "-c", "valley", "--json").json
+        (mill,) = survey["councils"]
         assert (mill["name"], mill["voted"], mill["sums"]) == ("Mill", 5, [[0, 0, 5], [0, 5, 0]])
         until(
             valley.above,

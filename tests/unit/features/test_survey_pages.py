@@ -20,7 +20,7 @@ pytestmark = pytest.mark.trio
 async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path) -> None:
     above = parent_of()
     mill, people = commune("mill", *(f"Miller {number}" for number in range(5)))
-    place = seat(above, mill, people)
+    seat_id = seat(above, mill, people)
     statements = ("Bicycles ride free", "The last bus waits")
     body = {"title": 0, "statements": list(statements), "until": 10**13}
     ask = above.say(VALLEY[0], "survey.ask", body, texts=("The bus",))
@@ -34,7 +34,7 @@ async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path
         for person, choice in zip(people, CHOICES, strict=True):
             cast_in(mill, ballot, person, choice[::-1])
         tell(mill, tellers, 1000)
-        sums = {"ask": ask, "seat": place, **{name: at for at, name in enumerate(SumProof._fields)}}
+        sums = {"ask": ask, "seat": seat_id, **{name: at for at, name in enumerate(SumProof._fields)}}
         parts = tuple(Content(b"", part) for part in prove(mill, ballot))
         above.insert(above.draft(VALLEY[1].device_seed(), "survey.sum", sums, (ask,), contents=parts))
         await hall.hears()

@@ -9,31 +9,31 @@ from zipfile import ZipFile
 from tests.homes import PATIENCE, Home, two_members
 
 
-def told(home: Home, *words: str) -> str:
-    done = home.moot("till", *words)
-    assert (done.code, done.err) == (0, "")
-    return done.out
+def run_till(home: Home, *args: str) -> str:
+    result = home.moot("till", *args)
+    assert (result.code, result.err) == (0, "")
+    return result.out
 
 
-def arrives(home: Home, entry: str) -> None:
+def wait_for_entry(home: Home, entry: str) -> None:
     assert home.moot("show", entry, "--wait", "here", "--seconds", PATIENCE).code == 0
 
 
-def refused(home: Home, *words: str) -> str:
-    done = home.moot("till", *words, passphrase="correct horse")
-    assert (done.code, done.out) == (1, "")
-    return done.err
+def run_refused(home: Home, *args: str) -> str:
+    result = home.moot("till", *args, passphrase="correct horse")
+    assert (result.code, result.out) == (1, "")
+    return result.err
 
 
 def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
     paper = tmp_path / "receipt.jpg"
-    paper.write_bytes(b"\xff\xd8\xff\xda\x00\x02 what flour costs\xff\xd9")  # a JPEG from its start to its end
+    paper.write_bytes(b"\xff\xd8\xff\xda\x00\x02 what flour costs\xff\xd9")  # has the start and end markers of a JPEG
     with two_members(tmp_path) as (ana, ben):
         assert ana.sign("till", "count", "85 EUR").out == "You counted the money: €85.00 more than recorded.\n"
         bought = ("till", "bought", "12.34EUR", "flour", "--for", "kitchen", "--receipt", str(paper), "--json")
         flour = ben.sign(*bought).json["entry"]
-        arrives(ana, flour)
-        listed = told(ana, "list")
+        wait_for_entry(ana, flour)
+        listed = run_till(ana, "list")
         assert (
             "There is €85.00 in the common fund.\nUntil we choose a treasurer, our money is looked after by you.\n"
             in listed
@@ -43,18 +43,18 @@ def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
         assert "has no receipts" in ana.moot("till", "receipts", str(tmp_path / "none.zip")).err
 
         back = ana.sign("till", "back", flour, "--json").json["entry"]
-        assert "There is nothing to pay back" in refused(ana, "back", flour)
-        arrives(ben, back)
+        assert "There is nothing to pay back" in run_refused(ana, "back", flour)
+        wait_for_entry(ben, back)
         assert ben.sign("till", "yes", back).out == "The common fund paid you €12.34.\n"
         ana.moot("till", "receipts", str(tmp_path / "year.zip"))
         with ZipFile(tmp_path / "year.zip") as year:
             assert [year.read(name) for name in year.namelist()] == [paper.read_bytes()]
 
-        differs = refused(ana, "count", "70")
+        differs = run_refused(ana, "count", "70")
         assert "That is €2.66 less than recorded here." in differs
         assert ana.sign("till", "count", "70", "--sure").out.startswith("You counted the money: €2.66 less")
         assert ana.sign("till", "count", "70,00").out == "This matches what is recorded here.\n"
         assert ana.sign("till", "bought", "5", "tape", "--from-till").out == "Paid from the common fund: €5.00.\n"
         assert ana.sign("till", "put", "10").out == "You paid €10.00 into the common fund.\n"
         assert ana.sign("till", "apart", "20", "seeds").out == "Set aside for seeds: €20.00.\n"
-        assert "There is €75.00 in the common fund." in told(ana, "list")
+        assert "There is €75.00 in the common fund." in run_till(ana, "list")

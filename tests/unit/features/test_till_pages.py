@@ -1,6 +1,4 @@
-"""Tests of the pages of the common fund: who repays money and who confirms it, the balance, and the agreed budgets
-beside the spending.
-"""
+"""Tests of the pages of the common fund: repayments and their confirmation, the balance, budgets and receipts."""
 
 from collections.abc import AsyncIterator
 from pathlib import Path
@@ -40,7 +38,7 @@ async def house(tmp_path: Path) -> AsyncIterator[Opened]:
         yield hall
 
 
-async def reads(house: Opened, who: Person) -> TillAnswer:
+async def load_fund(house: Opened, who: Person) -> TillAnswer:
     await house.hears()
     council = house.node.service.get_council(house.world.council.id)
     return build_common_fund(
@@ -48,53 +46,58 @@ async def reads(house: Opened, who: Person) -> TillAnswer:
     )
 
 
-async def asked(house: Opened, who: Person) -> list[str]:
+async def describe_unconfirmed(house: Opened, who: Person) -> list[str]:
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, who)))
-    found = (await reads(house, who)).asked
+    movements = (await load_fund(house, who)).asked
     council = house.node.service.get_council(house.world.council.id)
-    waits = [one.kind for one in list_inbox_items(house.node.service, council, membership(house.world, who))]
-    assert ("till" in waits) == bool(found)
-    return [messages.describe_movement(one, reader) for one in found]
+    inbox_kinds = [one.kind for one in list_inbox_items(house.node.service, council, membership(house.world, who))]
+    assert ("till" in inbox_kinds) == bool(movements)
+    return [messages.describe_movement(one, reader) for one in movements]
 
 
-async def there(house: Opened) -> list[str]:
+async def describe_balances(house: Opened) -> list[str]:
     reader = Reader(house.world.clock)
-    return [said for one in (await reads(house, ADA)).stands for said in messages.describe_balance(one, reader)]
+    return [
+        line for balance in (await load_fund(house, ADA)).stands for line in messages.describe_balance(balance, reader)
+    ]
 
 
 async def test_purchases_for_all_are_repaid(house: Opened) -> None:
     world = house.world
     write(world, ADA, (None, 5000), (TILL, -5000), unit="EUR", heading="count")
     flour = write(world, BEN, (BEN, 1234), (KITCHEN, -1234), unit="EUR")
-    assert (await asked(house, ADA), await asked(house, CYD)) == (["Ben bought something for kitchen: €12.34."], [])
+    assert (await describe_unconfirmed(house, ADA), await describe_unconfirmed(house, CYD)) == (
+        ["Ben bought something for kitchen: €12.34."],
+        [],
+    )
     page = await house.page(ADA, "/till")
     assert "I paid it back" in page
     assert "Until we choose a treasurer, our money is looked after by you." in page
     sign(world, ADA, flour)
-    assert [one.given_back for one in (await reads(house, ADA)).owed] == ["owed"]
+    assert [one.given_back for one in (await load_fund(house, ADA)).owed] == ["owed"]
     back = write(world, ADA, (TILL, 1234), (BEN, -1234), unit="EUR", needs=(flour,), on=flour)
-    assert await asked(house, BEN) == ["The common fund paid you €12.34."]
-    assert await there(house) == [
+    assert await describe_unconfirmed(house, BEN) == ["The common fund paid you €12.34."]
+    assert await describe_balances(house) == [
         "There is €37.66 in the common fund.",
         "€12.34 is on its way: not everyone has confirmed it yet.",
     ]
-    assert (await reads(house, ADA)).owed == []
+    assert (await load_fund(house, ADA)).owed == []
     sign(world, BEN, back)
-    assert await there(house) == ["There is €37.66 in the common fund."]
-    assert {one.given_back for one in (await reads(house, BEN)).moves if one.sort == "bought"} == {"done"}
+    assert await describe_balances(house) == ["There is €37.66 in the common fund."]
+    assert {one.given_back for one in (await load_fund(house, BEN)).moves if one.sort == "bought"} == {"done"}
 
 
 async def test_money_at_the_bank_is_shown_beside_the_cash(house: Opened) -> None:
     for place, amount in (("till", 8500), ("bank", 20000), ("savings", 1)):
         write(house.world, ADA, (None, amount), (("place", place), -amount), unit="EUR", heading="count")
-    assert await there(house) == [
+    assert await describe_balances(house) == [
         "There is €285.01 in the common fund.",
         "In cash: €85.00.",
         "At the bank: €200.00.",
         "savings: €0.01.",
     ]
     write(house.world, ADA, (("place", "till"), 9000), (None, -9000), unit="EUR")
-    assert await there(house) == [
+    assert await describe_balances(house) == [
         "€5.00 more left the common fund than came in. Count the money.",
         "At the bank: €200.00.",
         "savings: €0.01.",
@@ -114,13 +117,13 @@ async def test_agreed_amounts_are_shown_beside_the_spending(house: Opened) -> No
     vote = world.proposal(ADA, "Seeds for the garden")
     write(world, ADA, (SEEDS, 2000), (None, -2000), unit="EUR", needs=(vote,), on=vote)
     write(world, ADA, (TILL, 2800), (("ours", "Seeds"), -2800), unit="EUR")
-    ((pot,),) = [one.pots for one in (await reads(house, BEN)).stands]
+    ((pot,),) = [one.pots for one in (await load_fund(house, BEN)).stands]
     assert (
         messages.describe_pot(pot, "EUR", Reader(0))
         == "Set aside for Seeds: €20.00. Spent: €28.00. That is €8.00 too much."
     )
     assert [one.title for one in pot.decisions] == ["Seeds for the garden"]
-    assert (await reads(house, BEN)).without == 1
+    assert (await load_fund(house, BEN)).without == 1
 
 
 async def test_an_erased_receipt_is_still_in_the_years_file(house: Opened) -> None:
@@ -130,19 +133,22 @@ async def test_an_erased_receipt_is_still_in_the_years_file(house: Opened) -> No
     later = world.say(CYD, "book.receipt", {"on": tea, "files": [0]}, (tea,), texts=("another",))
     await house.hears()
     council = house.node.service.get_council(world.council.id)
-    (one,) = (await reads(house, ADA)).asked
-    assert [receipt.operation for receipt in one.receipts] == [format_operation_id(tea), format_operation_id(later)]
+    (movement,) = (await load_fund(house, ADA)).asked
+    assert [receipt.operation for receipt in movement.receipts] == [
+        format_operation_id(tea),
+        format_operation_id(later),
+    ]
     copy_receipts(house.node.config, house.node.service, council, tea)
     world.say(BEN, "talk.erase", {"operation": tea, "attachments": [0]}, (tea,))
-    (one,) = (await reads(house, ADA)).asked
-    assert [receipt.file.state for receipt in one.receipts] == ["erased", "here"]
+    (movement,) = (await load_fund(house, ADA)).asked
+    assert [receipt.file.state for receipt in movement.receipts] == ["erased", "here"]
     copy_receipts(house.node.config, house.node.service, council, tea)
-    kept = pack_yearly_receipts(house.node.config, council, "2027")
-    assert b"the receipt" in kept
-    assert b"another" in kept
+    archive = pack_yearly_receipts(house.node.config, council, "2027")
+    assert b"the receipt" in archive
+    assert b"another" in archive
 
 
-async def test_a_receipt_that_comes_after_the_yes_is_kept_too(house: Opened) -> None:
+async def test_receipt_added_after_the_confirmation_is_kept_too(house: Opened) -> None:
     world, service = house.world, house.node.service
     service.observe(ReceiptCopier(house.node.config, service))
     body = {"day": "2027-03-01", "unit": "EUR", "lines": [["member", membership(world, BEN), 500], ["ours", b"", -500]]}
@@ -157,30 +163,28 @@ async def test_a_receipt_that_comes_after_the_yes_is_kept_too(house: Opened) -> 
     later = world.say(BEN, "book.entry", {**body, "files": [0]}, texts=("coffee",))
     sign(world, ADA, later)
     await house.hears()
-    kept = pack_yearly_receipts(house.node.config, council, "2027")
-    assert b"it was in my coat" in kept
-    assert b"coffee" in kept
+    archive = pack_yearly_receipts(house.node.config, council, "2027")
+    assert b"it was in my coat" in archive
+    assert b"coffee" in archive
 
 
 async def test_an_unusual_entry_is_shown_plainly(house: Opened) -> None:
     write(house.world, BEN, (BEN, 300), (KITCHEN, -100), (SEEDS, -200), unit="EUR")
     write(house.world, BEN, (BEN, 60), (None, -60))
-    assert await asked(house, ADA) == ["Ben recorded something else about our money: €3.00."]
-    assert all(is_money(one.unit) for one in (await reads(house, ADA)).moves)
+    assert await describe_unconfirmed(house, ADA) == ["Ben recorded something else about our money: €3.00."]
+    assert all(is_money(one.unit) for one in (await load_fund(house, ADA)).moves)
 
 
-async def test_receipts_are_kept_where_a_banks_file_was_written_down_and_not_where_it_was_looked_at(
-    house: Opened,
-) -> None:
+async def test_receipts_folder_is_created_only_when_the_treasurer_records_a_bank_file(house: Opened) -> None:
     world, service = house.world, house.node.service
     service.observe(ReceiptCopier(house.node.config, service))
     await house.hears()
     folder = house.node.config.receipts_path / format_operation_id(world.council.id)
     may = encode([b":60F:C270301EUR9,\n:61:270301D5,NTRF//1\n:86:Ben\n", "EUR", "bank"])
-    found = await compare_bank_file(
+    comparison = await compare_bank_file(
         service, service.get_council(world.council.id), PeopleNames(service, service.get_council(world.council.id)), may
     )
-    assert (len(found.lines), folder.exists()) == (1, False)
+    assert (len(comparison.lines), folder.exists()) == (1, False)
     write(world, BEN, (("place", "bank"), 500), (KITCHEN, -500), unit="EUR", mark=bytes(32))
     await house.hears()
     assert not folder.exists(), "Ben does not look after the money"

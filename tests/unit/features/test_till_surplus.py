@@ -1,4 +1,4 @@
-"""Tests of a surplus that is divided by hours and by how hard the work was, without a browser: vote, text and payments."""
+"""Tests of the pages for dividing a surplus by hours and difficulty of work: the vote, the text and the payments."""
 
 import html
 import re
@@ -24,21 +24,24 @@ from tests.vectors.council_histories import OnTime, cast_in, decide, open_ballot
 pytestmark = pytest.mark.trio
 
 
-def street() -> World:
+def found_council() -> World:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     for who in (BEN, CLEO):
         admitted(world, who, [ADA, BEN][: len(world.council.head.members)])
     return world
 
 
-def did(world: World, who: Person, minutes: int, task: str, by: Person, day: str = "2027-03-01") -> None:
-    """Record in the accounts that someone worked for everyone. by: the member who writes this, and so confirms it."""
+def record_work(world: World, who: Person, minutes: int, task: str, by: Person, day: str = "2027-03-01") -> None:
+    """Record that `who` worked for the whole group.
+
+    by: the member who writes the entry, and thereby confirms it.
+    """
     lines = sorted([[MEMBER_ACCOUNT, membership(world, who), minutes], [COMMON_ACCOUNT, b"", -minutes]])
     body = {"day": day, "unit": "min", "lines": lines, "text": 0}
     world.say(by, "book.entry", body, texts=(task,))
 
 
-def marked(world: World) -> bytes:
+def rate_tasks(world: World) -> bytes:
     """Hold a vote on how hard cooking and clearing snow are, with the medians 4 and 2, and return the ballot's id."""
     question = {"rule": "majority-judgement/1", "options": ["Cooking", "Snow"], "seats": 2, "settings": {"best": 5}}
     tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
@@ -49,12 +52,12 @@ def marked(world: World) -> bytes:
     return ballot
 
 
-async def reads(hall: Opened, who: Person, **asked: str) -> str:
+async def read_effort_page(hall: Opened, who: Person, **asked: str) -> str:
     await hall.hears()
     return words(await hall.page(who, f"/effort?{urlencode(asked)}"))
 
 
-def asks(ballot: bytes, **more: str) -> dict[str, str]:
+def build_form_fields(ballot: bytes, **more: str) -> dict[str, str]:
     return {
         "vote": format_operation_id(ballot),
         "amount": "100",
@@ -65,36 +68,37 @@ def asks(ballot: bytes, **more: str) -> dict[str, str]:
     }
 
 
-async def drawn(hall: Opened, ballot: bytes, **more: str) -> str:
+async def load_proposed_text(hall: Opened, ballot: bytes, **more: str) -> str:
     """Return the text that the page proposes for dividing a surplus.
 
-    ballot: the vote on how hard the work was. more: other fields of the page's form.
+    ballot: the vote on how hard the work was.
+    more: other fields of the page's form.
     """
     await hall.hears()
-    page = await hall.page(ADA, f"/effort?{urlencode(asks(ballot, **more))}")
-    found = re.search(r'<textarea id="text"[^>]*>(.*?)</textarea>', page, re.S)
-    assert found is not None
-    return html.unescape(found[1])
+    page = await hall.page(ADA, f"/effort?{urlencode(build_form_fields(ballot, **more))}")
+    match = re.search(r'<textarea id="text"[^>]*>(.*?)</textarea>', page, re.S)
+    assert match is not None
+    return html.unescape(match[1])
 
 
 async def test_an_agreed_surplus_is_paid_out_and_each_member_confirms_their_share(tmp_path: Path) -> None:
-    world = street()
-    did(world, ADA, 60, "cooking", BEN)
-    did(world, BEN, 120, "snow", ADA)
-    did(world, CLEO, 60, "COOKING", ADA)
-    did(world, CLEO, 30, "shelves", ADA)
-    did(world, CLEO, 600, "cooking", ADA, day="2026-03-01")  # of another year
+    world = found_council()
+    record_work(world, ADA, 60, "cooking", BEN)
+    record_work(world, BEN, 120, "snow", ADA)
+    record_work(world, CLEO, 60, "COOKING", ADA)
+    record_work(world, CLEO, 30, "shelves", ADA)
+    record_work(world, CLEO, 600, "cooking", ADA, day="2026-03-01")  # of another year
     lines = sorted([[MEMBER_ACCOUNT, membership(world, BEN), 600], [COMMON_ACCOUNT, b"", -600]])
     world.say(BEN, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines, "text": 0}, texts=("snow",))
-    ballot = marked(world)
+    ballot = rate_tasks(world)
     async with opened(tmp_path, world) as hall:
         assert "The middle rating for each: Cooking 4, Snow 2." in words(
             await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
         )
-        page = await reads(hall, ADA, **asks(ballot))
+        page = await read_effort_page(hall, ADA, **build_form_fields(ballot))
         assert "To the tax office, this is pay or a share of profits" in page
         assert "This has no rating in that vote and does not count: shelves (30 minutes)." in page
-        text = await drawn(hall, ballot)
+        text = await load_proposed_text(hall, ballot)
         assert "- Cooking: 4\n- Snow: 2\n" in text
         parts = re.findall(r"^- (\w+): ([\d.]+) EUR \((.+)\)$", text, re.M)
         assert sorted(one for _, one, _ in parts) == ["33.33", "33.33", "33.34"], (
@@ -104,24 +108,26 @@ async def test_an_agreed_surplus_is_paid_out_and_each_member_confirms_their_shar
         assert "\n= 100.00 EUR\n" in text
 
         version = world.proposal(ADA, "The surplus", text)
-        assert "I’ve paid it out" not in await reads(hall, ADA), "nothing holds yet"
+        assert "I’ve paid it out" not in await read_effort_page(hall, ADA), "nothing holds yet"
         decide(world, [ADA, BEN, CLEO], {"kind": "adopt", "proposal": version, "version": version}, (version,))
         world.epoch()
         cents = {name: int(one.replace(".", "")) for name, one, _ in parts}
-        page = await reads(hall, ADA)
+        page = await read_effort_page(hall, ADA)
         assert all(f"{name}: €{amount / 100:.2f}" in page for name, amount in cents.items())
         assert "I’ve paid it out" in page
         service, council = hall.node.service, hall.node.service.councils[world.council.id]
         assert build_effort(service, council, PeopleNames(service, council)).since == "2028-01-01", (
             "the same hours are shared out once"
         )
-        assert "I’ve paid it out" not in await reads(hall, BEN), "Ada founded it, so she looks after the money"
+        assert "I’ve paid it out" not in await read_effort_page(hall, BEN), (
+            "Ada founded it, so she looks after the money"
+        )
         assert "Agree first which of you pays this out." not in page
         both = sorted(membership(world, who) for who in (ADA, BEN))
         decide(world, [ADA, BEN, CLEO], {"kind": "office", "office": "treasurer", "members": both})
         world.epoch()
         warned = "The other treasurers are: Ada. Agree first which of you pays this out."
-        assert warned in await reads(hall, BEN), "what one writes apart the other cannot see"
+        assert warned in await read_effort_page(hall, BEN), "what one writes apart the other cannot see"
 
         def entry(who: Person, up: list[Any], down: list[Any], on: bytes) -> bytes:
             amount = cents[who.name]
@@ -132,42 +138,42 @@ async def test_an_agreed_surplus_is_paid_out_and_each_member_confirms_their_shar
             who.name: entry(who, [MEMBER_ACCOUNT, membership(world, who)], [COMMON_ACCOUNT, b""], version)
             for who in (ADA, BEN, CLEO)
         }
-        given = entry(BEN, [PLACE_ACCOUNT, b"till"], [MEMBER_ACCOUNT, membership(world, BEN)], ours[BEN.name])
-        page = await reads(hall, ADA)
+        payment = entry(BEN, [PLACE_ACCOUNT, b"till"], [MEMBER_ACCOUNT, membership(world, BEN)], ours[BEN.name])
+        page = await read_effort_page(hall, ADA)
         assert "Another treasurer has to confirm this." in page
         assert "Paid. Waiting for them to confirm." in page
         assert "Not paid yet. Give everyone" in page
-        sign(world, BEN, given)
-        assert "Received." in await reads(hall, ADA)
+        sign(world, BEN, payment)
+        assert "Received." in await read_effort_page(hall, ADA)
         await hall.hears()
         till = words(await hall.page(BEN, "/till"))
         assert "For your work for us: €33.33." in till or "For your work for us: €33.34." in till
 
 
 async def test_an_invalid_surplus_is_explained(tmp_path: Path) -> None:
-    world = street()
-    did(world, ADA, 60, "cooking", BEN)
+    world = found_council()
+    record_work(world, ADA, 60, "cooking", BEN)
     async with opened(tmp_path, world) as hall:
-        page = await reads(hall, ADA)
+        page = await read_effort_page(hall, ADA)
         assert "Ask everyone how hard each task is" in page
         assert "How much is there to share out?" not in page, "there is no vote yet"
-        ballot = marked(world)
-        assert "How much is there to share out?" in await reads(hall, ADA)
-        for more, why in (
+        ballot = rate_tasks(world)
+        assert "How much is there to share out?" in await read_effort_page(hall, ADA)
+        for more, message in (
             ({"amount": "1.234"}, "two different amounts"),
             ({"amount": "0"}, "Write how much it was."),
             ({"since": "2028-01-01"}, "None of the hours recorded for all of us on these days"),
             ({"vote": format_operation_id(world.council.id)}, "That vote did not ask how hard each task is"),
         ):
-            page = await reads(hall, ADA, **asks(ballot, **more))
-            assert why in page, page
+            page = await read_effort_page(hall, ADA, **build_form_fields(ballot, **more))
+            assert message in page, page
             assert "What each of us would get" not in page
 
 
 async def test_a_text_about_something_else_pays_no_one(tmp_path: Path) -> None:
-    world = street()
+    world = found_council()
     version = world.proposal(ADA, "What each gives for the roof", "- Ada: 10.00 EUR\n- Ben: 5.00 EUR\n= 15.00 EUR")
     decide(world, [ADA, BEN, CLEO], {"kind": "adopt", "proposal": version, "version": version}, (version,))
     world.epoch()
     async with opened(tmp_path, world) as hall:
-        assert "What each gives" not in await reads(hall, ADA)
+        assert "What each gives" not in await read_effort_page(hall, ADA)

@@ -52,7 +52,7 @@ async def pass_days(house: Opened, days: int, *entries: bytes) -> int:
     return start
 
 
-def share(house: Opened) -> tuple[bytes, bytes]:
+def split_supper(house: Opened) -> tuple[bytes, bytes]:
     """Let Ada pay 30 euros for all three, and return the ids of the entries with the shares of Ben and Cyd."""
     supper = bill(house.world, ADA, 3000)
     first, second = (
@@ -61,52 +61,52 @@ def share(house: Opened) -> tuple[bytes, bytes]:
     return first, second
 
 
-async def read(house: Opened, who: Person) -> MoneyAnswer:
+async def load_money(house: Opened, who: Person) -> MoneyAnswer:
     await house.hears()
     service = house.node.service
     council = service.get_council(house.world.council.id)
     return build_money(service, council, PeopleNames(service, council), membership(house.world, who))
 
 
-def part(answer: MoneyAnswer, who: Person) -> PartAnswer:
+def find_share(answer: MoneyAnswer, who: Person) -> PartAnswer:
     return next(one for paid in answer.bills for one in paid.parts if one.had.name == who.name)
 
 
-def inbox(house: Opened, who: Person, seen: int = 0) -> list[str]:
+def list_inbox_texts(house: Opened, who: Person, seen: int = 0) -> list[str]:
     service, council = house.node.service, house.node.service.get_council(house.world.council.id)
     return [one.says for one in list_inbox_items(service, council, membership(house.world, who), seen)]
 
 
 async def test_no_one_is_asked_to_confirm_a_share_and_it_counts_after_three_days(house: Opened) -> None:
-    entries = share(house)
-    assert "in three days, unless you object" in await shown(house, BEN)
+    entries = split_supper(house)
+    assert "in three days, unless you object" in await load_page(house, BEN)
     start = await pass_days(house, 0, *entries)
-    assert part(await read(house, BEN), BEN).silence.until == start + 3 * DAY
-    page = await shown(house, BEN)
+    assert find_share(await load_money(house, BEN), BEN).silence.until == start + 3 * DAY
+    page = await load_page(house, BEN)
     assert "You can object until" in page
     assert 'class="lamp"' not in page
-    assert "Others will owe you €20.00 once it counts." in await shown(house, ADA)
-    assert "It counts if no one objects until" in await shown(house, ADA)
+    assert "Others will owe you €20.00 once it counts." in await load_page(house, ADA)
+    assert "It counts if no one objects until" in await load_page(house, ADA)
     news = "%(name)s recorded your share of a cost. You can object %(words)s."
-    assert news in inbox(house, BEN)
-    assert news not in inbox(house, BEN, seen=house.world.clock), "Now says it once"
+    assert news in list_inbox_texts(house, BEN)
+    assert news not in list_inbox_texts(house, BEN, seen=house.world.clock), "Now says it once"
     await pass_days(house, 2, *entries)
     sign(house.world, CYD, entries[1])
     await pass_days(house, 1, *entries)
-    answer = await read(house, ADA)
-    assert [part(answer, who).state for who in (BEN, CYD)] == ["counts", "counts"]
-    assert [part(answer, who).silence is None for who in (BEN, CYD)] == [False, True]
+    answer = await load_money(house, ADA)
+    assert [find_share(answer, who).state for who in (BEN, CYD)] == ["counts", "counts"]
+    assert [find_share(answer, who).silence is None for who in (BEN, CYD)] == [False, True]
     assert [(one.who.name, one.amount) for one in answer.owed] == [("Ben", 1000), ("Cyd", 1000)]
-    assert "No one objected, but Ben did not confirm it." in await shown(house, ADA)
+    assert "No one objected, but Ben did not confirm it." in await load_page(house, ADA)
 
 
-async def shown(house: Opened, who: Person, path: str = "/money") -> str:
+async def load_page(house: Opened, who: Person, path: str = "/money") -> str:
     await house.hears()
     return await house.page(who, path)
 
 
-async def test_one_press_objects_and_the_author_is_asked(house: Opened) -> None:
-    entries = share(house)
+async def test_objection_stops_the_entry_and_notifies_its_author(house: Opened) -> None:
+    entries = split_supper(house)
     await pass_days(house, 1, *entries)
     council = house.node.service.get_council(house.world.council.id)
     able = get_member_actions(
@@ -115,45 +115,43 @@ async def test_one_press_objects_and_the_author_is_asked(house: Opened) -> None:
     assert able.allowed == {"book.sign"}
     sign(house.world, BEN, entries[0], no=True)
     await pass_days(house, 4, *entries)
-    answer = await read(house, ADA)
-    assert [part(answer, who).state for who in (BEN, CYD)] == ["no", "counts"]
-    assert "%(name)s says that what you recorded is wrong. Talk to them, or undo it." in inbox(house, ADA)
+    answer = await load_money(house, ADA)
+    assert [find_share(answer, who).state for who in (BEN, CYD)] == ["no", "counts"]
+    assert "%(name)s says that what you recorded is wrong. Talk to them, or undo it." in list_inbox_texts(house, ADA)
 
 
-async def test_what_counts_because_no_one_objected_can_still_be_reversed(house: Opened) -> None:
-    """Ben reverses an accounting entry that no one had objected to. Then the person who gave the money can object to
-    the reversal.
-    """
-    entries = share(house)
+async def test_unopposed_entry_can_still_be_reversed(house: Opened) -> None:
+    """Ben reverses an entry that counted without objection. The giver can then object to the reversal."""
+    entries = split_supper(house)
     await pass_days(house, 3, *entries)
-    page = await shown(house, BEN)
+    page = await load_page(house, BEN)
     assert f'data-act="putRight" data-entries="{format_operation_id(entries[0])}"' in page
     back = write(house.world, BEN, (BEN, 1000), (ADA, -1000), unit="EUR", needs=(entries[0],), on=entries[0])
-    assert "Ben says this was wrong after all" in await shown(house, ADA)
+    assert "Ben says this was wrong after all" in await load_page(house, ADA)
     await pass_days(house, 3, back)
-    assert [one.who.name for one in (await read(house, ADA)).owed] == ["Cyd"]
+    assert [one.who.name for one in (await load_money(house, ADA)).owed] == ["Cyd"]
 
 
-async def test_time_waits_for_members_who_are_away(house: Opened) -> None:
+async def test_objection_period_starts_when_an_absent_member_returns(house: Opened) -> None:
     house.world.say(BEN, "member.absent", {})
     house.world.epoch()
     helped = write(house.world, ADA, (ADA, 60), (BEN, -60))
     await pass_days(house, 5, helped)
-    assert "It counts three days after Ben is back, unless someone objects." in await shown(house, ADA, "/hours")
-    assert "It counts three days after you are back, unless you object." in await shown(house, BEN, "/hours")
+    assert "It counts three days after Ben is back, unless someone objects." in await load_page(house, ADA, "/hours")
+    assert "It counts three days after you are back, unless you object." in await load_page(house, BEN, "/hours")
     house.world.say(BEN, "member.return", {})
     house.world.epoch()
     await pass_days(house, 3, helped)
-    assert "No one objected, but Ben did not confirm it." in await shown(house, ADA, "/hours")
+    assert "No one objected, but Ben did not confirm it." in await load_page(house, ADA, "/hours")
 
 
 async def test_money_from_the_common_fund_needs_no_answer(house: Opened) -> None:
     paid = write(house.world, ADA, (("place", "till"), 500), (BEN, -500), unit="EUR")
     await pass_days(house, 0, paid)
-    assert "You can object until" in await shown(house, BEN, "/till")
-    assert any("something in the common fund that concerns you" in one for one in inbox(house, BEN))
+    assert "You can object until" in await load_page(house, BEN, "/till")
+    assert any("something in the common fund that concerns you" in one for one in list_inbox_texts(house, BEN))
     await pass_days(house, 3, paid)
-    assert "No one objected, but Ben did not confirm it." in await shown(house, ADA, "/till")
+    assert "No one objected, but Ben did not confirm it." in await load_page(house, ADA, "/till")
     service = house.node.service
     council = service.get_council(house.world.council.id)
     year = get_period_sums(service, council, PeopleNames(service, council), "EUR", None)

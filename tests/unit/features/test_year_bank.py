@@ -1,6 +1,4 @@
-"""Tests of a bank's file compared with the council's accounts: entries that two people wrote twice, and why a file
-cannot be read.
-"""
+"""Tests of comparing a bank statement with the council's accounts, including duplicate entries and file errors."""
 
 import re
 from pathlib import Path
@@ -32,7 +30,7 @@ async def test_a_duplicate_entry_counts_once_after_the_correction(tmp_path: Path
     admitted(world, BEN, [ADA])
     async with opened(tmp_path / "hall", world) as house:
 
-        async def reads() -> BankAnswer:
+        async def compare() -> BankAnswer:
             await house.hears()
             council = house.node.service.get_council(world.council.id)
             return compare_statement(
@@ -42,17 +40,17 @@ async def test_a_duplicate_entry_counts_once_after_the_correction(tmp_path: Path
         (_, mark), _ = mark_payments(read_bank_file(MAY).payments)
         lines = (("place", "bank"), -5000), (("home", "flat 07"), 5000)
         entries = [write(world, ADA, *lines, unit="EUR", mark=mark, day=day) for day in ("2027-05-03", "2027-05-04")]
-        found = await reads()
-        assert (found.known, len(found.twice), [one.who for one in found.lines]) == (1, 1, ["Sure"])
+        comparison = await compare()
+        assert (comparison.known, len(comparison.twice), [one.who for one in comparison.lines]) == (1, 1, ["Sure"])
         back = (("place", "bank"), 5000), (("home", "flat 07"), -5000)
         write(world, ADA, *back, unit="EUR", needs=(entries[1],), on=entries[1])
-        assert (await reads()).twice == []
+        assert (await compare()).twice == []
         assert "See what is in it" in await house.page(ADA, "/year/bank")
         assert "See what is in it" not in await house.page(BEN, "/year/bank")
 
 
 @pytest.mark.trio
-async def test_dollars_are_those_of_the_book(tmp_path: Path) -> None:
+async def test_dollar_sign_is_read_as_the_currency_of_the_accounts(tmp_path: Path) -> None:
     world = World(named=True)
     june = b"Date,Description,Amount,Balance\n13/06/2026,Insurance,-$30.00,$970.00\n14/06/2026,Novak,$50.00,$1020.00\n"
     async with opened(tmp_path / "hall", world) as house:
@@ -71,7 +69,7 @@ async def test_dollars_are_those_of_the_book(tmp_path: Path) -> None:
         assert [one.unit for one in (await compare()).lines] == ["AUD", "AUD"]
 
 
-def test_each_fault_of_a_file_has_a_sentence_on_the_pages() -> None:
+def test_every_file_error_has_a_message_for_the_pages() -> None:
     sources = [
         path.read_text() for folder in ("accounting", "spreadsheets") for path in (ROOT / "node" / folder).rglob("*.py")
     ]
@@ -98,10 +96,10 @@ async def test_a_word_shared_by_several_payers_identifies_no_payment(tmp_path: P
     async with opened(tmp_path / "hall", world) as house:
         await house.hears()
         council = house.node.service.get_council(world.council.id)
-        found = compare_statement(
+        comparison = compare_statement(
             house.node.service, council, PeopleNames(house.node.service, council), read_bank_file(june), "bank"
         )
-        assert [one.name for one in found.lines] == [None, "flat 07"]
+        assert [one.name for one in comparison.lines] == [None, "flat 07"]
 
 
 @pytest.mark.trio
@@ -112,16 +110,16 @@ async def test_the_opening_balance_is_asked_for_again_after_a_correction(tmp_pat
     )
     async with opened(tmp_path / "hall", world) as house:
 
-        async def before() -> int | None:
+        async def get_opening_balance() -> int | None:
             await house.hears()
             council = house.node.service.get_council(world.council.id)
             return compare_statement(
                 house.node.service, council, PeopleNames(house.node.service, council), read_bank_file(text), "bank"
             ).before
 
-        assert await before() == 100000
+        assert await get_opening_balance() == 100000
         lines = (("place", "bank"), -10000), (None, 10000)  # a zero was forgotten
-        begun = write(world, ADA, *lines, unit="EUR", heading="count")
-        assert await before() is None
-        write(world, ADA, *((whose, -amount) for whose, amount in lines), unit="EUR", needs=(begun,), on=begun)
-        assert await before() == 100000
+        opening = write(world, ADA, *lines, unit="EUR", heading="count")
+        assert await get_opening_balance() is None
+        write(world, ADA, *((account, -amount) for account, amount in lines), unit="EUR", needs=(opening,), on=opening)
+        assert await get_opening_balance() == 100000

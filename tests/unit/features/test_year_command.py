@@ -1,6 +1,4 @@
-"""Tests with `moot` of importing a bank's file into the council's accounts: each line once, with questions only about
-new payers.
-"""
+"""Tests of `moot year`, which imports each line of a bank statement once and asks only about new payers."""
 
 from pathlib import Path
 
@@ -19,8 +17,8 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
     may, june = tmp_path / "may.csv", tmp_path / "june.csv"
     may.write_text(HEAD + MAY)
     june.write_text(HEAD + JUNE, encoding="cp1252")
-    with running(tmp_path / "ana") as at:
-        ana = at.home
+    with running(tmp_path / "ana") as node:
+        ana = node.home
         ana.person("ana")
         ana.sign("council", "found", "--name", "Mill", "--reason", "few")
         asked = ana.moot("year", "bank", str(may))
@@ -98,12 +96,12 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
 def test_the_banks_balance_is_shown_beside_the_books_and_a_line_can_be_split(tmp_path: Path) -> None:
     file, homes = tmp_path / "file.csv", tmp_path / "homes.csv"
     homes.write_text("home,EUR\nflat 1,50\nflat 2,60\n")
-    with running(tmp_path / "ana") as at:
-        ana = at.home
+    with running(tmp_path / "ana") as node:
+        ana = node.home
         ana.person("ana")
         ana.sign("council", "found", "--name", "Mill", "--reason", "few")
         ana.sign("year", "due", str(homes), "--for", "house", "--write")
-        # A home's name with just what it is asked for is that home's; another amount is asked about.
+        # A payment that names a household is assigned to it only if the amount is exactly what it owes.
         file.write_text(
             "Date,Name,Text,Amount,Balance\n2027-03-02,Novak,flat 1,50.00,150.00\n2027-03-03,Otto,flat 2,70.00,220.00\n"
         )

@@ -23,7 +23,7 @@ async def test_a_deposit_is_listed_apart_and_pays_no_contribution(tmp_path: Path
     write(world, ADA, (TILL, -90000), (HELD, 90000), unit="EUR")
     async with opened(tmp_path / "hall", world) as house:
 
-        async def reads() -> str:
+        async def load_report() -> str:
             await house.hears()
             council = house.node.service.get_council(world.council.id)
             return format_report(
@@ -31,14 +31,14 @@ async def test_a_deposit_is_listed_apart_and_pays_no_contribution(tmp_path: Path
                 load_language(),
             )
 
-        told = await reads()
-        assert "- held for others, such as deposits: €900.00\n" in told
-        assert "€900.00 of this is held for others, and is not ours to spend." in told
-        assert "- all of us: €50.00\n" in told
-        assert "€50.00 is still to come from 1 person or household." in told
-        assert "We owe" not in told
+        report = await load_report()
+        assert "- held for others, such as deposits: €900.00\n" in report
+        assert "€900.00 of this is held for others, and is not ours to spend." in report
+        assert "- all of us: €50.00\n" in report
+        assert "€50.00 is still to come from 1 person or household." in report
+        assert "We owe" not in report
         page = await house.page(ADA, "/till")
         assert "We are holding €900.00 for flat 07. It is not ours to spend." in page
         write(world, ADA, (TILL, 90000), (HELD, -90000), unit="EUR")
-        assert "is held for others" not in await reads()
+        assert "is held for others" not in await load_report()
         assert "Returned to flat 07: €900.00." in await house.page(ADA, "/till")

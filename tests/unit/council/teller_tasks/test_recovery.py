@@ -1,4 +1,4 @@
-"""Tests: from which nodes a teller has to hear before it signs again with a restored, older database."""
+"""Tests of which nodes a teller must hear from before it signs again after an older database was restored."""
 
 from itertools import combinations
 
@@ -10,7 +10,7 @@ from tests.attacks.councils import founded
 from tests.small_councils import Person, Teller, World, small_charter
 
 
-def test_the_only_teller_asks_half_of_the_other_nodes() -> None:
+def test_only_teller_must_hear_from_half_of_the_other_nodes() -> None:
     world, people = founded("Ben", "Cyd", "Dov")
     head, (ada, ben, cyd, dov) = world.council.head, people
     hall = world.teller.node
@@ -26,9 +26,11 @@ def test_without_other_nodes_a_teller_is_recovered() -> None:
 
 
 @pytest.mark.parametrize(("profile", "enough"), [("3-absence", 2), ("3-liar", 2), ("4", 3), ("7", 5), ("10", 7)])
-def test_one_of_several_asks_so_many_that_one_honest_one_built_on_it(profile: str, enough: int) -> None:
+def test_one_of_several_tellers_must_hear_from_enough_others_to_include_an_honest_one(
+    profile: str, enough: int
+) -> None:
     n = TELLER_PROFILES[profile].n
-    tellers = tuple(Teller(f"t{place}") for place in range(n))
+    tellers = tuple(Teller(f"t{index}") for index in range(n))
     head = World(charter=small_charter(tellers=profile), tellers=tellers).council.head
     others = [teller.node for teller in tellers[1:]]
     members = head.entitled() - {teller.node for teller in tellers}
@@ -37,6 +39,6 @@ def test_one_of_several_asks_so_many_that_one_honest_one_built_on_it(profile: st
         assert is_recovered(head, own, [*heard, *members])
     for heard in combinations(others, enough - 1):
         assert not is_recovered(head, own, [*heard, *members])
-    # In any quorum that included this teller, more than f of the other members are among those that it heard from.
+    # The teller has heard from more than f other tellers of any quorum that included it, or from all other tellers.
     q, f = TELLER_PROFILES[profile].q, TELLER_PROFILES[profile].f
     assert enough + (q - 1) - (n - 1) > f or enough == n - 1

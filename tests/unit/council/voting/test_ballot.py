@@ -46,27 +46,27 @@ class Hall:
         """Let the council's tellers do what is due up to `end`, in ms."""
         while True:
             self.note()
-            acted = [self._act(*pair) for pair in self.tellers]  # every one of them, each time
+            acted = [self._act(*pair) for pair in self.tellers]  # a list, so that every teller acts
             if any(acted):
                 continue
-            wakes = [office.wake for _, office in self.tellers if office.wake is not None]
-            ahead = max(self.now + 1, min(wakes)) if wakes else end + 1
-            if ahead > end:
+            wake_times = [tasks.wake for _, tasks in self.tellers if tasks.wake is not None]
+            next_time = max(self.now + 1, min(wake_times)) if wake_times else end + 1
+            if next_time > end:
                 self.now = max(self.now, end)
                 return
-            self.now = ahead
+            self.now = next_time
 
-    def _act(self, teller: Teller, office: TellerTasks) -> bool:
-        deed = office.poll(self.now)
-        if deed is None:
+    def _act(self, teller: Teller, tasks: TellerTasks) -> bool:
+        action = tasks.poll(self.now)
+        if action is None:
             return False
-        deps = deed.needs if deed.alone else None
-        parts = tuple(Content(b"", part) for part in deed.parts)
-        said = self.world.draft(teller.seed, deed.kind, deed.body, deed.needs, contents=parts, deps=deps)
-        outcome = self.world.insert(said)
-        assert isinstance(outcome, InsertedOperation), (deed.kind, outcome)
-        why = self.world.council.without_effect.get(said.operation.id)
-        assert why is None, (deed.kind, why)
+        deps = action.needs if action.alone else None
+        parts = tuple(Content(b"", part) for part in action.parts)
+        envelope = self.world.draft(teller.seed, action.kind, action.body, action.needs, contents=parts, deps=deps)
+        outcome = self.world.insert(envelope)
+        assert isinstance(outcome, InsertedOperation), (action.kind, outcome)
+        refusal = self.world.council.without_effect.get(envelope.operation.id)
+        assert refusal is None, (action.kind, refusal)
         self.note()
         return True
 
@@ -97,7 +97,7 @@ def hall(request: pytest.FixtureRequest) -> Hall:
 
 
 def adoption(hall: Hall) -> tuple[bytes, bytes]:
-    """Return the ids of a proposal, and of a ballot on its adoption that lasts an hour."""
+    """Open a ballot of one hour on the adoption of a new proposal; return the ids of the proposal and the ballot."""
     world = hall.world
     proposal = world.proposal(BEN)
     hall.now = max(hall.now, world.clock)
@@ -117,7 +117,10 @@ def adoption(hall: Hall) -> tuple[bytes, bytes]:
 
 
 def certified(hall: Hall, *, casts: bool) -> Certificate:
-    """Return the certificate (the signed proof of the result) of the only ballot. casts: whether it contains the votes."""
+    """Return the certificate (the signed proof of the result) of the only ballot.
+
+    casts: whether the certificate contains the votes.
+    """
     (ballot,) = hall.world.council.box.ballots.values()
     envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in hall.world.said}
     return build_certificate(ballot, ballot.certified[max(ballot.certified)], envelopes.__getitem__, casts=casts)
@@ -193,7 +196,7 @@ def test_a_link_names_the_nodes_of_its_roll_and_tellers() -> None:
     assert world.council.branch.links[0].nodes() == {ADA.node, world.teller.node}
 
 
-def test_a_certificate_is_examined_without_a_node(hall: Hall) -> None:
+def test_certificate_is_verified_without_a_node(hall: Hall) -> None:
     _, ballot = adoption(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
@@ -209,7 +212,7 @@ def test_a_certificate_is_examined_without_a_node(hall: Hall) -> None:
         assert strangers.refusal is not None
 
 
-def test_a_certificate_with_a_byte_changed_proves_nothing() -> None:
+def test_certificate_with_a_changed_byte_is_refused() -> None:
     hall = Hall("1", 1)
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
@@ -219,21 +222,21 @@ def test_a_certificate_with_a_byte_changed_proves_nothing() -> None:
     hall.until(hall.now + 3 * HOUR)
     data = certified(hall, casts=True).encode()
     tellers = frozenset(teller.key for teller, _ in hall.tellers)
-    for place in range(0, len(data), 7):
-        changed = data[:place] + bytes([data[place] ^ 1]) + data[place + 1 :]
+    for index in range(0, len(data), 7):
+        changed = data[:index] + bytes([data[index] ^ 1]) + data[index + 1 :]
         try:
             findings = verify_certificate(read_certificate(changed), tellers)
         except Malformed:
             continue
-        assert findings.refusal is not None, place
+        assert findings.refusal is not None, index
 
 
-def open_question(hall: Hall, time: int) -> bytes:
-    """Open a ballot that lasts this long, in ms, and that the tellers have not agreed to count yet; return its id."""
+def open_question(hall: Hall, duration_ms: int) -> bytes:
+    """Open a ballot that the tellers have not yet agreed to count, and return its id."""
     world = hall.world
     question = {"rule": "majority-simple/1"}
-    body = {"epoch": world.council.head.digest, "question": question, "title": 0, "deadline": world.clock + time}
-    return world.say(ADA, "ballot.open", body, texts=(f"{time} ms?",))
+    body = {"epoch": world.council.head.digest, "question": question, "title": 0, "deadline": world.clock + duration_ms}
+    return world.say(ADA, "ballot.open", body, texts=(f"{duration_ms} ms?",))
 
 
 @pytest.mark.parametrize(("profile", "tellers"), [("1", 1), ("3-absence", 3)])

@@ -1,4 +1,4 @@
-"""Tests of operations about ballots that members and tellers sign without effect, each with the rule that it breaks."""
+"""Tests of ballot operations by members and tellers that have no effect, each with the rule that it breaks."""
 
 from typing import Any
 
@@ -45,34 +45,37 @@ def rule(
     title: str = "",
     deps: tuple[bytes, ...] | None = None,
 ) -> str | None:
-    """Sign an operation with the seed `author`, and return the rule by which it has no effect, or None if it has one.
+    """Sign an operation with the seed `author`; return the rule that it breaks, or None if it takes effect.
 
-    needs: the operations to which it refers. parts, title: its attachments. deps: the operations that it builds on.
+    needs: the operations to which it refers.
+    parts, title: its attachments.
+    deps: the operations that it builds on.
     """
     contents = (*([attachment(title)] if title else []), *(Content(b"", part) for part in parts))
-    said = hall.world.draft(author, kind, body, needs, contents=contents, deps=deps)
-    assert isinstance(hall.world.insert(said), InsertedOperation)
+    envelope = hall.world.draft(author, kind, body, needs, contents=contents, deps=deps)
+    assert isinstance(hall.world.insert(envelope), InsertedOperation)
     hall.note()
-    refusal = hall.world.council.without_effect.get(said.operation.id)
+    refusal = hall.world.council.without_effect.get(envelope.operation.id)
     return None if refusal is None else refusal.rule
 
 
 def ada(hall: Hall, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), **more: Any) -> str | None:
-    """Sign an operation as Ada, and return the rule by which it has no effect, or None if it has one.
+    """Sign an operation as Ada; return the rule that it breaks, or None if it takes effect.
 
-    needs: the operations to which it refers. more: other arguments of `rule`.
+    needs: the operations to which it refers.
+    more: other arguments of `rule`.
     """
     return rule(hall, ADA.device_seed(), kind, body, needs, **more)
 
 
 def opening(hall: Hall, **more: Any) -> dict[str, Any]:
-    """Return the body of an operation that opens a valid ballot. more: other fields."""
+    """Return the body of an operation that opens a valid ballot, with the extra fields in `more`."""
     body = {"epoch": hall.world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     return {**body, "deadline": hall.now + HOUR, **more}
 
 
 def opened(hall: Hall, **more: Any) -> bytes:
-    """Open a ballot that the tellers agree to count, and return its id. more: other fields of the ballot."""
+    """Open a ballot with the extra fields in `more`, let the tellers agree to count it, and return its id."""
     ballot = hall.world.say(ADA, "ballot.open", opening(hall, **more), texts=("A stove?",))
     assert ballot not in hall.world.council.without_effect
     hall.now = max(hall.now, hall.world.clock)
@@ -104,10 +107,10 @@ def test_ballot_with_an_impossible_quorum_is_refused(hall: Hall) -> None:
     assert ada(hall, "ballot.open", opening(hall, question=question), title="A stove?") is not None
 
 
-def test_a_ballot_in_a_council_that_is_forming() -> None:
-    for least, found in ((2, "ballot-forming"), (1, None)):
+def test_ballot_is_refused_while_the_council_is_below_its_minimum_size() -> None:
+    for least, expected_rule in ((2, "ballot-forming"), (1, None)):
         hall = Hall("1", 1, size={"min": least, "max": 24, "reason": "a test"})
-        assert ada(hall, "ballot.open", opening(hall), title="A stove?") == found
+        assert ada(hall, "ballot.open", opening(hall), title="A stove?") == expected_rule
 
 
 def test_ballot_can_only_pin_texts_among_its_deps(hall: Hall) -> None:
@@ -131,14 +134,14 @@ def test_a_ballot_needs_the_supporters_that_the_charter_asks_for() -> None:
     mine = world.say(ADA, "ballot.support", {"proposal": proposal}, (proposal,))
     elsewhere = world.say(BEN, "ballot.support", {"proposal": other}, (other,))
     support = world.say(BEN, "ballot.support", {"proposal": proposal}, (proposal,))
-    for supports, found in (
+    for supports, expected_rule in (
         ([], "ballot-supporters"),
         ([mine], "ballot-supporters"),
         ([elsewhere], "ballot-supporters"),
         ([support], None),
     ):
         body = opening(hall, proposal=proposal, supports=supports)
-        assert ada(hall, "ballot.open", body, (proposal, *supports), title="A stove?") == found
+        assert ada(hall, "ballot.open", body, (proposal, *supports), title="A stove?") == expected_rule
 
 
 def test_a_support_of_something_other_than_a_proposal_has_no_effect(hall: Hall) -> None:
@@ -155,7 +158,7 @@ def test_invalid_ballot_terms_are_refused(hall: Hall) -> None:
     low = {"rule": "majority-qualified/1", "settings": {"threshold": ["at_least", 1, 3]}}
     half = {"rule": "majority-qualified/1", "settings": {"threshold": ["at_least", 1, 2]}}
     effect = {"kind": "remove", "membership": who}
-    for more, found in (
+    for more, expected_rule in (
         ({"weights": [[who, 1, 1], [who, 2, 1]]}, "ballot-weights"),
         ({"weights": [[stranger, 1, 1]]}, "ballot-weights"),
         ({"effect": {"kind": "dance"}}, "ballot-effect"),
@@ -165,10 +168,10 @@ def test_invalid_ballot_terms_are_refused(hall: Hall) -> None:
         ({"effect": {"kind": "adopt", "proposal": bytes(32), "version": bytes(32)}}, "motion-version"),
         ({"effect": effect}, None),
     ):
-        assert ada(hall, "ballot.open", opening(hall, **more), title="A stove?") == found, more
+        assert ada(hall, "ballot.open", opening(hall, **more), title="A stove?") == expected_rule, more
 
 
-def test_hidden_casts_of_more_people_than_tellers_could_open_them_of(hall: Hall) -> None:
+def test_hidden_ballot_with_too_many_voters_is_refused(hall: Hall) -> None:
     head = hall.world.council.head
     (member, *_) = head.members.values()
     roll = {Membership(n.to_bytes(32, "big")): member for n in range(300)}
@@ -183,8 +186,9 @@ def test_hidden_casts_of_more_people_than_tellers_could_open_them_of(hall: Hall)
 
 
 def cast(hall: Hall, ballot: bytes, choice: object = "yes", **more: Any) -> str | None:
-    """Cast Ada's vote, and return the rule by which it has no effect, or None if it has one. more: other fields of the
-    vote.
+    """Cast Ada's vote; return the rule that it breaks, or None if it takes effect.
+
+    more: other fields of the vote, and the `deps` and `parts` of its operation.
     """
     needs = tuple(dict.fromkeys((ballot, *([more["replaces"]] if "replaces" in more else []))))
     deps, parts = more.pop("deps", None), more.pop("parts", ())
@@ -222,36 +226,36 @@ def test_a_choice_unknown_to_the_rule_is_refused(hall: Hall) -> None:
 def test_a_revision_revises_the_voters_own_last_cast(hall: Hall) -> None:
     world, ballot = hall.world, opened(hall)
 
-    def said(who: Person, revision: int, *replaces: bytes) -> bytes:
+    def cast_revision(who: Person, revision: int, *replaces: bytes) -> bytes:
         body: dict[str, Any] = {"ballot": ballot, "revision": revision, "choice": "yes"}
         if replaces:
             body["replaces"] = replaces[0]
         return world.say(who, "ballot.cast", body, (ballot, *replaces))
 
-    first, bens = said(ADA, 0), said(BEN, 0)
+    first, bens = cast_revision(ADA, 0), cast_revision(BEN, 0)
     assert cast(hall, ballot, replaces=first) == "cast-revision"
     assert cast(hall, ballot, revision=1) == "cast-revision"
     assert cast(hall, ballot, revision=1, replaces=bens) == "cast-revision"
     assert cast(hall, ballot, revision=2, replaces=first) == "cast-revision"
     assert cast(hall, ballot, revision=1, replaces=first, deps=(ballot,)) == "cast-revision"
-    assert cast(hall, ballot) == "cast-revision"  # its first one is in the past of this
+    assert cast(hall, ballot) == "cast-revision"  # it builds on Ada's first cast
     assert cast(hall, ballot, revision=64, replaces=first) == "cast-revision"
     assert cast(hall, ballot, "no", revision=1, replaces=first) is None
-    held = world.council.box.ballots[ballot]
-    assert [one.choice for one in held.latest(Membership(held.opener or b""))] == ["no"]
+    state = world.council.box.ballots[ballot]
+    assert [one.choice for one in state.latest(Membership(state.opener or b""))] == ["no"]
 
 
-def test_two_casts_of_one_device_and_revision_are_shown(hall: Hall) -> None:
+def test_two_casts_with_the_same_device_and_revision_are_reported_as_equivocation(hall: Hall) -> None:
     ballot = opened(hall)
     twice = []
     for choice in ("yes", "no"):
         body = {"ballot": ballot, "revision": 0, "choice": choice}
         twice.append(hall.world.say(ADA, "ballot.cast", body, deps=(ballot,)))
     hall.cast(BEN, ballot, "yes")
-    held = hall.world.council.box.ballots[ballot]
-    assert held.equivocations() == {(ADA.device(), 0): tuple(sorted(twice))}
-    assert [one.id for one in held.latest(Membership(held.opener or b""))] == sorted(twice)
-    assert len(held.latest(Membership(bytes(32)))) == 0
+    state = hall.world.council.box.ballots[ballot]
+    assert state.equivocations() == {(ADA.device(), 0): tuple(sorted(twice))}
+    assert [one.id for one in state.latest(Membership(state.opener or b""))] == sorted(twice)
+    assert len(state.latest(Membership(bytes(32)))) == 0
 
 
 def test_open_casts_in_an_open_ballot_and_hidden_ones_in_a_hidden_one(hall: Hall) -> None:
@@ -274,19 +278,17 @@ def test_open_casts_in_an_open_ballot_and_hidden_ones_in_a_hidden_one(hall: Hall
 
 
 def certify(ballot: bytes, **more: Any) -> dict[str, Any]:
-    """Return the body of the operation with which a teller publishes the certified result of a ballot. more: other
-    fields.
-    """
+    """Return the body of a `teller.certify` operation, which publishes a result, with the extra fields in `more`."""
     return {"ballot": ballot, "instance": 0, "round": 0, "record": 0, "signatures": 1, **more}
 
 
 def by_teller(
     hall: Hall, number: int, kind: str, body: dict[str, Any], needs: tuple[bytes, ...], **more: Any
 ) -> str | None:
-    """Sign an operation as the teller with this number, and return the rule by which it has no effect, or None if it
-    has one.
+    """Sign an operation as the teller with this number; return the rule that it breaks, or None if it takes effect.
 
-    needs: the operations to which it refers. more: other arguments of `rule`.
+    needs: the operations to which it refers.
+    more: other arguments of `rule`.
     """
     return rule(hall, hall.tellers[number][0].seed, kind, body, needs, **more)
 
@@ -306,26 +308,26 @@ def test_tellers_operations_on_a_ballot_have_to_name_it(hall: Hall) -> None:
     body = {"ballot": ballot, "rule": "notice"}
     assert by_teller(hall, 0, "teller.decline", body, (), deps=(link,)) == "ballot"
     assert by_teller(hall, 0, "teller.decline", body, (ballot,)) is None
-    held = hall.world.council.box.ballots[ballot]
-    assert held.declines == {hall.tellers[0][0].key: "notice"}
-    assert not held.refused()  # it had accepted before
+    state = hall.world.council.box.ballots[ballot]
+    assert state.declines == {hall.tellers[0][0].key: "notice"}
+    assert not state.refused()  # it had accepted before
 
 
 def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: Hall) -> None:
     ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
-    held = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.box.ballots[ballot]
     for number, refused in ((0, False), (1, True)):
         body = {"ballot": ballot, "rule": "notice"}
         assert by_teller(hall, number, "teller.decline", body, (ballot,)) is None
-        assert held.refused() is refused
-    assert not held.accepted()
+        assert state.refused() is refused
+    assert not state.accepted()
 
 
 def test_a_receipt_lists_casts_of_this_ballot_in_its_past(hall: Hall) -> None:
     ballot, other = opened(hall), opened(hall)
     hall.cast(ADA, ballot, "yes")
     (mine,) = hall.world.council.box.ballots[ballot].casts
-    for wrong, found in (
+    for wrong, expected_rule in (
         (encode([other]), "seen-casts"),
         (encode(b"no list"), "casts"),
         (encode([b"short"]), "casts"),
@@ -333,7 +335,7 @@ def test_a_receipt_lists_casts_of_this_ballot_in_its_past(hall: Hall) -> None:
         (encode([mine]), None),
     ):
         body = {"ballot": ballot, "casts": 0}
-        assert by_teller(hall, 0, "teller.seen", body, (ballot, mine), parts=(wrong,)) == found
+        assert by_teller(hall, 0, "teller.seen", body, (ballot, mine), parts=(wrong,)) == expected_rule
     beside = {"ballot": ballot, "casts": 0}
     assert by_teller(hall, 1, "teller.seen", beside, (), parts=(encode([mine]),), deps=(ballot,)) == "seen-casts"
 
@@ -341,15 +343,15 @@ def test_a_receipt_lists_casts_of_this_ballot_in_its_past(hall: Hall) -> None:
 def test_a_close_keeps_to_its_accept_its_instance_and_its_past(hall: Hall) -> None:
     ballot = opened(hall)
     hall.cast(ADA, ballot, "yes")
-    held = hall.world.council.box.ballots[ballot]
-    (mine,) = held.casts
-    teller, office = hall.tellers[0]
-    nonce = office._ballots._compute_nonce(held, 0)
-    accepts = {who: id for id, (who, _) in held.accepts.items()}
+    state = hall.world.council.box.ballots[ballot]
+    (mine,) = state.casts
+    teller, tasks = hall.tellers[0]
+    nonce = tasks._ballots._compute_nonce(state, 0)
+    accepts = {who: id for id, (who, _) in state.accepts.items()}
     body = {"ballot": ballot, "instance": 0, "casts": 0, "nonce": nonce, "at": hall.now, "attended": True}
     own = accepts[teller.key]
     theirs = accepts[hall.tellers[1][0].key]
-    assert hash_repeatedly(nonce, 1) == held.accepts[own][1]
+    assert hash_repeatedly(nonce, 1) == state.accepts[own][1]
 
     def close(needs: tuple[bytes, ...], casts: list[bytes], **more: Any) -> str | None:
         deps = more.pop("deps", None)
@@ -357,7 +359,7 @@ def test_a_close_keeps_to_its_accept_its_instance_and_its_past(hall: Hall) -> No
 
     assert close((own,), [mine], nonce=bytes(32)) == "close-nonce"
     assert close((theirs,), [mine], deps=(theirs, mine)) == "close-nonce"
-    later = office._ballots._compute_nonce(held, 1)
+    later = tasks._ballots._compute_nonce(state, 1)
     assert close((own,), [mine], instance=1, nonce=later) == "close-instance"
     assert close((own,), [own]) == "close-casts"
     assert close((own,), [mine], deps=(own,)) == "close-casts"
@@ -366,14 +368,14 @@ def test_a_close_keeps_to_its_accept_its_instance_and_its_past(hall: Hall) -> No
 
 def test_invalid_openings_of_hidden_votes_are_ignored(hall: Hall) -> None:
     ballot = opened(hall, hidden=True)
-    held = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.box.ballots[ballot]
     keys = tuple(teller.key for teller, _ in hall.tellers)
     sealed = {"commitment": compute_commitment(SECRET, "yes"), "boxes": 0}
     assert cast(hall, ballot, None, **sealed, parts=(seal_boxes(keys, SECRET, "yes"),)) is None
-    (mine,) = held.casts
-    teller, office = hall.tellers[0]
-    own = next(id for id, (who, _) in held.accepts.items() if who == teller.key)
-    nonce = office._ballots._compute_nonce(held, 0)
+    (mine,) = state.casts
+    teller, tasks = hall.tellers[0]
+    own = next(id for id, (who, _) in state.accepts.items() if who == teller.key)
+    nonce = tasks._ballots._compute_nonce(state, 0)
     body = {
         "ballot": ballot,
         "instance": 0,
@@ -393,23 +395,23 @@ def test_invalid_openings_of_hidden_votes_are_ignored(hall: Hall) -> None:
     ):
         parts = (encode([mine]), encode(openings))
         assert by_teller(hall, 0, "teller.close", body, (own,), parts=parts) == "openings"
-    # An opening that does not fit, or of what is not listed, opens nothing.
+    # An opening is ignored if it does not match the commitment, or if its cast is not listed.
     for openings, listed in (
         ([[mine, SECRET, "no"]], frozenset[bytes]()),
         ([[bytes(32), SECRET, "yes"]], frozenset[bytes]()),
         ([[mine, SECRET, "yes"]], frozenset({mine})),
     ):
-        before = set(held.instances[0].closes)
+        before = set(state.instances[0].closes)
         parts = (encode([mine]), encode(openings))
         assert by_teller(hall, 0, "teller.close", body, (own,), parts=parts) is None
-        (close,) = held.instances[0].closes.keys() - before
-        assert held.instances[0].closes[close].casts == listed
+        (close,) = state.instances[0].closes.keys() - before
+        assert state.instances[0].closes[close].casts == listed
 
 
 def test_a_proposal_names_one_close_each_from_a_quorum(hall: Hall) -> None:
     ballot = closed(hall)
-    held = hall.world.council.box.ballots[ballot]
-    instance = held.instances[0]
+    state = hall.world.council.box.ballots[ballot]
+    instance = state.instances[0]
     closes = sorted(instance.closes)
     number = next(n for n, (teller, _) in enumerate(hall.tellers) if teller.key == instance.agreement.proposer(0))
     body = {"of": ballot, "instance": 0, "round": 0, "valid_round": -1}
@@ -431,11 +433,11 @@ def test_a_proposal_names_one_close_each_from_a_quorum(hall: Hall) -> None:
 
 def test_two_closes_of_one_teller_are_not_those_of_two(hall: Hall) -> None:
     ballot = closed(hall)
-    held = hall.world.council.box.ballots[ballot]
-    instance = held.instances[0]
+    state = hall.world.council.box.ballots[ballot]
+    instance = state.instances[0]
     first = min(instance.closes)
     liar = next(n for n, (teller, _) in enumerate(hall.tellers) if teller.key == instance.closes[first].teller)
-    own = next(id for id, (who, _) in held.accepts.items() if who == instance.closes[first].teller)
+    own = next(id for id, (who, _) in state.accepts.items() if who == instance.closes[first].teller)
     nonce = instance.closes[first].nonce
     body = {"ballot": ballot, "instance": 0, "casts": 0, "nonce": nonce, "at": 1, "attended": True}
     assert by_teller(hall, liar, "teller.close", body, (own,), parts=(encode([]),)) is None
@@ -469,8 +471,8 @@ def test_a_certificate_in_the_log_that_proves_nothing(hall: Hall) -> None:
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 2 * HOUR)
-    held = hall.world.council.box.ballots[ballot]
-    proof, agreement = held.certified[0], held.instances[0].agreement
+    state = hall.world.council.box.ballots[ballot]
+    proof, agreement = state.certified[0], state.instances[0].agreement
     needs = agreement.quorum(agreement.precommits, *agreement.decided or (0, b""))
     good = list(proof.signatures)
     round = proof.round
@@ -480,11 +482,11 @@ def test_a_certificate_in_the_log_that_proves_nothing(hall: Hall) -> None:
         body = certify(ballot, **{"round": round, **more})
         return ada(hall, "teller.certify", body, () if deps else needs, parts=(record, signatures), deps=deps)
 
-    seals = pack_signatures(round, good)
-    assert certificate(proof.record, seals, round=round + 1) == "certify-round"
-    assert certificate(proof.record[:-1] + b"\0", seals) == "certify-record"
-    assert certificate(proof.record, seals, instance=1) == "certify-record"
-    assert certificate(proof.record, seals, deps=needs[:2]) == "certify-deps"
+    signatures = pack_signatures(round, good)
+    assert certificate(proof.record, signatures, round=round + 1) == "certify-round"
+    assert certificate(proof.record[:-1] + b"\0", signatures) == "certify-record"
+    assert certificate(proof.record, signatures, instance=1) == "certify-record"
+    assert certificate(proof.record, signatures, deps=needs[:2]) == "certify-deps"
     assert certificate(proof.record, pack_signatures(round + 1, good), round=round + 1) == "certify-deps"
     assert certificate(proof.record, pack_signatures(round, good[:2])) == "certify-signatures"
     changed = good[0][1][:-1] + bytes([good[0][1][-1] ^ 1])
@@ -492,22 +494,22 @@ def test_a_certificate_in_the_log_that_proves_nothing(hall: Hall) -> None:
     stranger = sorted([(ADA.device(), good[0][1]), *good[1:]])
     assert certificate(proof.record, pack_signatures(round, stranger)) == "certify-signatures"
     assert certificate(proof.record, pack_signatures(round, [good[0], *good])) is not None
-    assert certificate(proof.record, seals) is None
-    assert len(held.certificates) == 2
-    assert held.certified[0].operation == min(held.certificates)
+    assert certificate(proof.record, signatures) is None
+    assert len(state.certificates) == 2
+    assert state.certified[0].operation == min(state.certificates)
 
 
 def test_an_extension_is_not_certified(hall: Hall) -> None:
     ballot = opened(hall)
     hall.now += 3 * HOUR
     hall.until(hall.now + 60_000)
-    held = hall.world.council.box.ballots[ballot]
-    instance = held.instances[0]
+    state = hall.world.council.box.ballots[ballot]
+    instance = state.instances[0]
     assert instance.agreement.decided is not None
     round, value = instance.agreement.decided
-    assert len(held.instances) == 2
+    assert len(state.instances) == 2
     needs = instance.agreement.quorum(instance.agreement.precommits, round, value)
-    parts = (held.record(instance, value), pack_signatures(round, instance.agreement.signatures(round, value)))
+    parts = (state.record(instance, value), pack_signatures(round, instance.agreement.signatures(round, value)))
     assert ada(hall, "teller.certify", certify(ballot, round=round), needs, parts=parts) == "certify-extended"
 
 
@@ -517,14 +519,14 @@ def test_certificate_of_an_unknown_instance_is_refused(hall: Hall) -> None:
     assert ada(hall, "teller.certify", certify(ballot, instance=5), (ballot,), parts=parts) == "certify-record"
 
 
-def test_a_choice_that_slipped_in_makes_a_result_that_says_so(hall: Hall) -> None:
-    """A vote contains an answer that the question does not have. No teller can count it.
+def test_recount_reports_an_invalid_choice(hall: Hall) -> None:
+    """Tellers never count an answer that the question does not offer, but a forged certificate can contain one.
 
-    But a recount of a forged certificate, the proof of a result, may contain one, and must say that it is invalid.
+    The recount must then report that the answer is invalid.
     """
-    held = hall.world.council.box.ballots[opened(hall)]
-    casts = [CastVote(bytes([n]), who, bytes(32), 0, 0, "perhaps") for n, who in enumerate(sorted(held.roll))]
-    record = encode_decision_record(held, 0, bytes(32), [], CountedCasts(frozenset()), casts)
+    state = hall.world.council.box.ballots[opened(hall)]
+    casts = [CastVote(bytes([n]), who, bytes(32), 0, 0, "perhaps") for n, who in enumerate(sorted(state.roll))]
+    record = encode_decision_record(state, 0, bytes(32), [], CountedCasts(frozenset()), casts)
     assert read_decision(record)["result"] == {"elected": [], "refused": "ballot.answer"}
 
 
@@ -540,6 +542,6 @@ def test_a_dropped_certificate_ends_no_other_ballot(hall: Hall) -> None:
     assert box.running.keys() == {running}
     assert box.ballots.keys() == {certified, running}
     assert not box.ballots[running].casts
-    # Without its certificate it runs again.
+    # A ballot that loses its certificate is running again.
     box.discard(min(box.ballots[certified].certificates), certified)
     assert box.running.keys() == {certified, running}

@@ -16,14 +16,12 @@ from tests.vectors.council_histories import cast_in, charter_change, decide, ope
 HALF = {"rule": "majority-absolute/1"}
 
 
-def house(*others: str, **charter: Any) -> Street:
+def create_street(*others: str, **charter: Any) -> Street:
     return Street(*others, **{**RULES, **charter})
 
 
-def counted(street: Street, ballot: bytes) -> tuple[int, int, int]:
-    """Return the numbers of members asked, of yes votes and of no votes in a ballot, and check that all copies of the
-    council agree.
-    """
+def count_ballot(street: Street, ballot: bytes) -> tuple[int, int, int]:
+    """End a ballot, check that all copies of the council agree, and return the numbers of voters, yes and no votes."""
     street.end(ballot)
     record = street.record(ballot)
     answers = dict(record["result"]["rounds"][0]["answers"])
@@ -32,8 +30,8 @@ def counted(street: Street, ballot: bytes) -> tuple[int, int, int]:
     return record["people"], answers["yes"], answers["no"]
 
 
-def admit(street: Street, name: str) -> bytes:
-    """Let everyone admit a person, which the teller has not signed yet. Return the id of the request to join."""
+def admit_person(street: Street, name: str) -> bytes:
+    """Let all members assent to admitting a person, without a new epoch, and return the id of the request to join."""
     request = street.world.request(street.world.invite(street.people[0]), Person(name))
     decide(street.world, street.people, {"kind": "admit", "request": request}, (request,))
     return request
@@ -44,14 +42,14 @@ def admit(street: Street, name: str) -> bytes:
 
 @NIGHTS
 def test_departed_members_are_counted_on_neither_side(awake: bool) -> None:
-    street = house()
+    street = create_street()
     ballot = street.vote(None, **HALF)
     street.say(ballot, "yes", "yes", "no", "no", "no")
     for who in street.people[3:]:
         leave(street.world, who)
         if awake:
             street.sleep()
-    assert counted(street, ballot) == (3, 2, 1)
+    assert count_ballot(street, ballot) == (3, 2, 1)
     assert street.record(ballot)["result"]["elected"] == [0]
     held = street.world.council.box.ballots[ballot]
     assert (len(held.roll), held.gone()) == (3, 2)
@@ -59,29 +57,29 @@ def test_departed_members_are_counted_on_neither_side(awake: bool) -> None:
 
 @NIGHTS
 def test_removed_members_are_counted_on_neither_side(awake: bool) -> None:
-    street = house()
+    street = create_street()
     ballot = street.vote(None, **HALF)
     street.say(ballot, "yes", "yes", "yes", "no", "no")
     remove(street.world, street.people[4], *street.people[:4])
     if awake:
         street.sleep()
-    assert counted(street, ballot) == (4, 3, 1)
+    assert count_ballot(street, ballot) == (4, 3, 1)
 
 
 def test_the_quorum_is_computed_from_remaining_members() -> None:
-    street = house("Ben", "Cyd", "Dov", "Eve", "Fay")
+    street = create_street("Ben", "Cyd", "Dov", "Eve", "Fay")
     ballot = street.vote(None)
     street.say(ballot, "yes")
     for who in street.people[2:]:
         leave(street.world, who)
     street.sleep()
-    assert counted(street, ballot) == (2, 1, 0)
+    assert count_ballot(street, ballot) == (2, 1, 0)
     assert street.world.council.box.ballots[ballot].gone() == 4
 
 
 def test_nothing_is_decided_if_all_voters_have_left() -> None:
-    street = house("Ben")
-    request = admit(street, "Cyd")
+    street = create_street("Ben")
+    request = admit_person(street, "Cyd")
     street.sleep()
     ballot = street.vote(None)
     street.say(ballot, "yes", "yes")
@@ -102,10 +100,8 @@ def test_nothing_is_decided_if_all_voters_have_left() -> None:
 
 
 def test_an_empty_class_weighs_nothing() -> None:
-    """Eve, who lends the house, is alone in a class of members with half of the votes' weight. She moves out during the
-    vote.
-    """
-    street = house()
+    """Eve, the landlord, is the only member of a class that has half of the weight. She leaves during the vote."""
+    street = create_street()
     eve = format_operation_id(street.ids["Eve"])
     classes = {
         "by": "shares",
@@ -115,11 +111,11 @@ def test_an_empty_class_weighs_nothing() -> None:
     street.say(ballot, "yes", "yes", "yes", "no", "no")
     leave(street.world, street.people[4])
     street.sleep()
-    assert counted(street, ballot) == (4, 3, 1)
+    assert count_ballot(street, ballot) == (4, 3, 1)
 
 
 def test_a_candidate_who_left_is_not_elected() -> None:
-    street = house()
+    street = create_street()
     effect = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], street.ids["Eve"]]}
     ballot = street.vote(effect, rule="approval/1", options=["Ben", "Eve"])
     street.say(ballot, [1], [1], [0], [1], [1])
@@ -131,29 +127,29 @@ def test_a_candidate_who_left_is_not_elected() -> None:
 
 
 def test_a_committees_vote_counts_only_its_remaining_members() -> None:
-    street = house()
+    street = create_street()
     members = [street.ids[name] for name in ("Ada", "Ben", "Eve")]
     decide(street.world, street.people, {"kind": "form", "committee": "Roads", "remit": "Roads", "members": members})
     street.sleep()
     ballot = open_ballot(street.world, street.duty, PLAIN, committee="Roads")
     street.say(ballot, "yes", "no")
     cast_in(street.world, ballot, street.people[4], "no")
-    assert cast(street, ballot, street.people[2]) == "cast-roll"
-    request = admit(street, "Gil")
+    assert cast_vote(street, ballot, street.people[2]) == "cast-roll"
+    request = admit_person(street, "Gil")
     leave(street.world, street.people[4])
     street.sleep()
-    assert cast(street, ballot, Person("Gil")) == "cast-roll"
+    assert cast_vote(street, ballot, Person("Gil")) == "cast-roll"
     assert request not in street.world.council.box.ballots[ballot].roll
-    assert counted(street, ballot) == (2, 1, 1)
+    assert count_ballot(street, ballot) == (2, 1, 1)
 
 
-def cast(street: Street, ballot: bytes, who: Person, device: int = 0, choice: str = "yes") -> str:
-    """Vote in a ballot, and return the rule by which the vote has no effect, or an empty text if it has one.
+def cast_vote(street: Street, ballot: bytes, who: Person, device: int = 0, choice: str = "yes") -> str:
+    """Vote in a ballot; return the rule that the vote breaks, or an empty string if it takes effect.
 
     device: the number of the voter's device.
     """
-    said = {"ballot": ballot, "revision": 0, "choice": choice}
-    envelope = street.world.draft(who.device_seed(device), "ballot.cast", said, (ballot,))
+    body = {"ballot": ballot, "revision": 0, "choice": choice}
+    envelope = street.world.draft(who.device_seed(device), "ballot.cast", body, (ballot,))
     street.world.insert(envelope)
     refusal = street.world.council.without_effect.get(envelope.operation.id)
     return "" if refusal is None else refusal.rule
@@ -164,26 +160,25 @@ def cast(street: Street, ballot: bytes, who: Person, device: int = 0, choice: st
 
 @NIGHTS
 def test_members_admitted_before_the_vote_can_vote(awake: bool) -> None:
-    street = house()
-    gil = admit(street, "Gil")
+    street = create_street()
+    gil = admit_person(street, "Gil")
     if awake:
         street.sleep()
     ballot = street.vote(None)
     street.sleep()
     assert gil in street.world.council.box.ballots[ballot].roll
-    assert cast(street, ballot, Person("Gil")) == ""
+    assert cast_vote(street, ballot, Person("Gil")) == ""
     street.say(ballot, "yes", "no", "no")
-    assert counted(street, ballot) == (6, 2, 2)
+    assert count_ballot(street, ballot) == (6, 2, 2)
 
 
 @pytest.mark.parametrize("friend", [False, True], ids=["alone", "with a friend"])
 def test_no_one_can_add_voters_to_an_open_vote(friend: bool) -> None:
-    """Ada's assent, which admits Gil to the council, does not refer to the open vote, and Ben builds on it at once. Gil
-    still came after it.
+    """Ada's assent admits Gil and does not refer to the open vote. Gil still counts as admitted after the vote began.
 
-    friend: whether Ben does so.
+    friend: whether Ben builds on the assent at once.
     """
-    street = house()
+    street = create_street()
     world, (ada, ben, cyd, *_) = street.world, street.people
     request = world.request(world.invite(ada), Person("Gil"))
     motion = world.move(ben, {"kind": "admit", "request": request}, (request,))
@@ -196,25 +191,25 @@ def test_no_one_can_add_voters_to_an_open_vote(friend: bool) -> None:
     street.sleep()
     assert request in world.council.head.members
     assert request not in world.council.box.ballots[ballot].roll
-    assert cast(street, ballot, Person("Gil")) == ""  # whom it asks shows at its end
-    assert counted(street, ballot) == (5, 2, 2)
+    assert cast_vote(street, ballot, Person("Gil")) == ""  # the voters are determined at the end
+    assert count_ballot(street, ballot) == (5, 2, 2)
 
 
 @NIGHTS
 def test_a_vote_opened_on_an_old_epoch_leaves_no_one_out(awake: bool) -> None:
-    street = house()
+    street = create_street()
     world, (ada, ben, *_) = street.world, street.people
     old = tuple(world.council.heads())
-    asked = {"title": 0, "question": PLAIN, "epoch": world.council.head.digest, "deadline": world.clock + 600_000}
-    gil = admit(street, "Gil")
+    body = {"title": 0, "question": PLAIN, "epoch": world.council.head.digest, "deadline": world.clock + 600_000}
+    gil = admit_person(street, "Gil")
     world.say(ben, "comment.write", {"on": gil, "text": 0}, (gil,), texts=("Welcome!",))
     if awake:
         street.sleep()
-    ballot = world.say(ada, "ballot.open", asked, deps=old, texts=("Shall we?",))
+    ballot = world.say(ada, "ballot.open", body, deps=old, texts=("Shall we?",))
     street.tell_accepted()
-    assert cast(street, ballot, Person("Gil"), choice="no") == ""
+    assert cast_vote(street, ballot, Person("Gil"), choice="no") == ""
     street.say(ballot, "yes", "yes", "yes")
-    assert counted(street, ballot) == (6, 3, 1)
+    assert count_ballot(street, ballot) == (6, 3, 1)
 
 
 # --- who came back --------------------------------------------------------------------------------
@@ -223,10 +218,8 @@ def test_a_vote_opened_on_an_old_epoch_leaves_no_one_out(awake: bool) -> None:
 @NIGHTS
 @pytest.mark.parametrize("anew", [False, True], ids=["with her old vote", "with a new one"])
 def test_a_member_readmitted_before_the_end_can_vote(awake: bool, anew: bool) -> None:
-    """Three members vote yes and three no. Two of the latter leave in the evening and are admitted again the next
-    morning.
-    """
-    street = house("Ben", "Cyd", "Dov", "Eve", "Fay")
+    """Three members vote yes and three no. Two of the latter leave and are admitted again before the end."""
+    street = create_street("Ben", "Cyd", "Dov", "Eve", "Fay")
     world, people = street.world, street.people
     ballot, invitation = street.vote(None), world.invite(people[0], 2)
     street.say(ballot, "yes", "yes", "yes", "no", "no", "no")
@@ -240,18 +233,23 @@ def test_a_member_readmitted_before_the_end_can_vote(awake: bool, anew: bool) ->
             street.sleep()
     street.sleep()
     if anew:
-        assert cast(street, ballot, people[4], 1) == ""
+        assert cast_vote(street, ballot, people[4], 1) == ""
     assert len(world.council.box.ballots[ballot].roll) == 6
-    assert counted(street, ballot) == ((6, 4, 2) if anew else (6, 3, 3))
-    held = world.council.box.ballots[ballot]
-    assert held.roll is held.roll, "it is reckoned once"
-    had, has = street.ids[people[4].name], membership(world, people[4])
-    assert (held.now(had), held.place(has), has in held.roll, had in held.roll) == (has, had, True, False)
+    assert count_ballot(street, ballot) == ((6, 4, 2) if anew else (6, 3, 3))
+    state = world.council.box.ballots[ballot]
+    assert state.roll is state.roll, "it is reckoned once"
+    old_id, new_id = street.ids[people[4].name], membership(world, people[4])
+    assert (state.now(old_id), state.place(new_id), new_id in state.roll, old_id in state.roll) == (
+        new_id,
+        old_id,
+        True,
+        False,
+    )
 
 
 @pytest.mark.parametrize("again", [False, True], ids=["her second", "her third"])
 def test_the_last_vote_of_a_member_who_returned_twice_counts(again: bool) -> None:
-    street = house()
+    street = create_street()
     world, (*others, eve) = street.world, street.people
     ballot, invitation = street.vote(None), world.invite(others[0], 2)
     street.say(ballot, "yes", "yes", "yes", "no", "yes")
@@ -259,20 +257,20 @@ def test_the_last_vote_of_a_member_who_returned_twice_counts(again: bool) -> Non
     street.sleep()
     let_in_again(world, eve, 1, *others, invitation=invitation)
     street.sleep()
-    assert cast(street, ballot, eve, 1, "no") == ""
+    assert cast_vote(street, ballot, eve, 1, "no") == ""
     leave(world, eve, device=1)
     street.sleep()
     now = let_in_again(world, eve, 2, *others, invitation=invitation)
     street.sleep()
-    held = world.council.box.ballots[ballot]
-    assert [one.choice for one in held.own(now)] == ["no"]
+    state = world.council.box.ballots[ballot]
+    assert [one.choice for one in state.own(now)] == ["no"]
     if again:
-        assert cast(street, ballot, eve, 2, "yes") == ""
-    assert counted(street, ballot) == ((5, 4, 1) if again else (5, 3, 2))
+        assert cast_vote(street, ballot, eve, 2, "yes") == ""
+    assert count_ballot(street, ballot) == ((5, 4, 1) if again else (5, 3, 2))
 
 
 def test_a_member_who_returns_keeps_her_class() -> None:
-    street = house()
+    street = create_street()
     world, (*others, eve) = street.world, street.people
     classes = {
         "by": "each",
@@ -284,8 +282,8 @@ def test_a_member_who_returns_keeps_her_class() -> None:
     street.sleep()
     let_in_again(world, eve, 1, *others, invitation=invitation)
     street.sleep()
-    assert cast(street, ballot, eve, 1, "no") == ""
-    assert counted(street, ballot) == (5, 4, 1)
+    assert cast_vote(street, ballot, eve, 1, "no") == ""
+    assert count_ballot(street, ballot) == (5, 4, 1)
     assert [name for name, _, _, result in street.record(ballot)["classes"] if not result["elected"]] == ["owners"]
 
 
@@ -295,7 +293,7 @@ def test_a_thief_with_a_replaced_key_has_no_vote(awake: bool) -> None:
 
     The thief is admitted as another member with Eve's old key, and votes.
     """
-    street = house()
+    street = create_street()
     world, (*others, eve) = street.world, street.people
     ballot, invitation = street.vote(None), world.invite(others[0], 2)
     fresh = Person("Eve", 1)
@@ -305,15 +303,15 @@ def test_a_thief_with_a_replaced_key_has_no_vote(awake: bool) -> None:
     thief = let_in_again(world, eve, 1, *others, invitation=invitation)
     street.sleep()
     assert thief in world.council.head.members
-    assert cast(street, ballot, eve, 1, "no") == ""
+    assert cast_vote(street, ballot, eve, 1, "no") == ""
     street.say(ballot, "yes", "yes")
-    assert cast(street, ballot, fresh) == ""
-    assert counted(street, ballot) == (5, 3, 0)
+    assert cast_vote(street, ballot, fresh) == ""
+    assert count_ballot(street, ballot) == (5, 3, 0)
 
 
 def test_a_person_who_joins_and_leaves_before_an_epoch_has_no_vote() -> None:
     """Gil is admitted to the council and leaves before the teller signs his admission; later he is admitted for good."""
-    street = house()
+    street = create_street()
     world, people = street.world, street.people
     invitation, gil = world.invite(people[0], 2), Person("Gil")
     first = let_in_again(world, gil, 0, *people, invitation=invitation)
@@ -325,15 +323,15 @@ def test_a_person_who_joins_and_leaves_before_an_epoch_has_no_vote() -> None:
     street.sleep()
     ballot = street.vote(None)
     assert second in world.council.box.ballots[ballot].roll
-    assert cast(street, ballot, gil, 1) == ""
-    assert cast(street, ballot, people[0]) == ""
-    assert cast(street, ballot, people[1]) == ""
-    assert counted(street, ballot) == (6, 3, 0)
+    assert cast_vote(street, ballot, gil, 1) == ""
+    assert cast_vote(street, ballot, people[0]) == ""
+    assert cast_vote(street, ballot, people[1]) == ""
+    assert count_ballot(street, ballot) == (6, 3, 0)
 
 
-def test_a_vote_by_a_phone_that_was_lost_before_the_end_falls_away() -> None:
+def test_vote_from_a_phone_revoked_before_the_end_is_not_counted() -> None:
     """Eve revokes the phone with which she voted. A revocation of a stranger's phone changes nothing."""
-    street = house()
+    street = create_street()
     world, (ada, *_, eve) = street.world, street.people
     enrol(world, eve, eve.device_seed(1))
     street.sleep()
@@ -343,15 +341,15 @@ def test_a_vote_by_a_phone_that_was_lost_before_the_end_falls_away() -> None:
     world.say(ada, "device.revoke", stranger)
     revoke(world, eve, 0, carrier=ada)
     street.sleep()
-    assert counted(street, ballot) == (5, 2, 2)
+    assert count_ballot(street, ballot) == (5, 2, 2)
 
 
 # --- removals -------------------------------------------------------------------------------------
 
 
 @NIGHTS
-def test_three_cannot_remove_the_other_three_in_one_night(awake: bool) -> None:
-    street = house("Ben", "Cyd", "Dov", "Eve", "Fay")
+def test_three_members_cannot_remove_the_other_three_one_by_one(awake: bool) -> None:
+    street = create_street("Ben", "Cyd", "Dov", "Eve", "Fay")
     ada, ben, cyd, dov, eve, fay = street.people
     for who, by in ((fay, (ada, ben, cyd, dov)), (eve, (ada, ben, cyd)), (dov, (ada, ben, cyd))):
         remove(street.world, who, *by)
@@ -370,17 +368,18 @@ def test_a_removal_takes_as_many_assents_as_votes(share: list[Any]) -> None:
 
     share: the part of the members that the charter demands.
     """
-    thresholds = {**house().world.council.charter.data()["thresholds"], "removal": share}
+    thresholds = {**create_street().world.council.charter.data()["thresholds"], "removal": share}
 
-    def removes(many: int, yes: int, *, by_vote: bool) -> bool:
-        """Return whether `yes` of `many` members can remove one of them. by_vote: in a ballot, and not by assents to a
-        motion.
+    def removes(size: int, yes: int, *, by_vote: bool) -> bool:
+        """Return whether `yes` of `size` members can remove one of them.
+
+        by_vote: whether they use a ballot instead of assents to a motion.
         """
-        street = house(*("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil")[: many - 1], thresholds=thresholds)
+        street = create_street(*("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil")[: size - 1], thresholds=thresholds)
         gone = street.people[-1]
         if by_vote:
             ballot = street.vote({"kind": "remove", "membership": membership(street.world, gone)})
-            street.say(ballot, *["yes"] * yes, *["no"] * (many - yes))
+            street.say(ballot, *["yes"] * yes, *["no"] * (size - yes))
             street.end(ballot)
         else:
             remove(street.world, gone, *street.people[:yes])
@@ -389,23 +388,23 @@ def test_a_removal_takes_as_many_assents_as_votes(share: list[Any]) -> None:
 
     assert not removes(2, 1, by_vote=False)
     assert not removes(2, 1, by_vote=True)
-    for many in range(3, 8):
-        enough = next(yes for yes in range(1, many) if removes(many, yes, by_vote=False))
-        assert removes(many, enough, by_vote=True)
-        assert enough == 1 or not removes(many, enough - 1, by_vote=True)
+    for size in range(3, 8):
+        enough = next(yes for yes in range(1, size) if removes(size, yes, by_vote=False))
+        assert removes(size, enough, by_vote=True)
+        assert enough == 1 or not removes(size, enough - 1, by_vote=True)
 
 
 # --- files, secrets, other rules ------------------------------------------------------------------
 
 
 def test_a_vote_from_a_phone_enrolled_later_is_in_the_certificate() -> None:
-    street = house()
+    street = create_street()
     ballot = street.vote(None)
     street.say(ballot, "yes", "no", "yes")
     enrol(street.world, street.people[3], street.people[3].device_seed(1))
     street.sleep()
-    assert cast(street, ballot, street.people[3], 1) == ""
-    assert counted(street, ballot) == (5, 3, 1)
+    assert cast_vote(street, ballot, street.people[3], 1) == ""
+    assert count_ballot(street, ballot) == (5, 3, 1)
 
 
 @pytest.mark.parametrize("profile", ["1", "3-absence"])
@@ -424,8 +423,8 @@ def test_a_departed_members_secret_vote_is_not_opened(profile: str) -> None:
     alike(council.world)
 
 
-def test_a_council_moves_to_these_rules_and_back() -> None:
-    street = house(rules=["folkmoot/3"])
+def test_council_can_switch_to_version_4_of_the_rules_and_back() -> None:
+    street = create_street(rules=["folkmoot/3"])
     world, people = street.world, street.people
     running = street.vote(None, **HALF)
     street.say(running, "yes", "yes", "no")

@@ -1,6 +1,4 @@
-"""Tests of version 4 of the rules: when members joined or left, as recorded by tellers that are offline, late or
-dishonest.
-"""
+"""Tests of how offline, late or dishonest tellers record who joined or left during a vote (rules version 4)."""
 
 from typing import Any
 
@@ -52,27 +50,29 @@ class House:
             self.net[name].on = False
 
     def result(self, ballot: bytes) -> tuple[int, int, bool]:
-        """Wait for days until the ballot is counted. Return how many could vote, how many voted, and whether the first
-        option was elected.
+        """Run until the ballot is counted.
+
+        Return how many could vote, how many voted, and whether the first option was elected.
         """
         self.net.run(3 * DAY)
         self.net.sync()
         council = self.net["ada"].council
-        found = council.box.ballots[ballot]
-        assert found.certified, "no result"
-        record = read_decision(found.certified[max(found.certified)].record)
-        said = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
-        recounted(council, said, ballot)
+        state = council.box.ballots[ballot]
+        assert state.certified, "no result"
+        record = read_decision(state.certified[max(state.certified)].record)
+        envelopes = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
+        recounted(council, envelopes, ballot)
         return record["people"], record["voted"], record["result"]["elected"] == [0]
 
 
 @pytest.mark.parametrize("when", ["while it is off", "once it is on"])
 @pytest.mark.parametrize(("halls", "off"), [(1, 1), (4, 4), (4, 2)])
 def test_a_member_who_leaves_after_the_promised_end_is_still_counted(halls: int, off: int, when: str) -> None:
-    """Three of five members vote yes. The teller is offline at the end, so the vote goes on for a day. Then Eve, who
-    voted yes, leaves.
+    """Three of five vote yes. The vote is extended because tellers are offline. Then Eve, who voted yes, leaves.
 
-    halls: how many tellers there are. off: how many are offline. when: whether she leaves before or after they return.
+    halls: how many tellers there are.
+    off: how many of them are offline at the end.
+    when: whether Eve leaves before or after they return.
     """
     house = House(halls=halls)
     ballot = house.ask()
@@ -93,7 +93,7 @@ def test_a_member_who_leaves_after_the_promised_end_is_still_counted(halls: int,
     assert house.result(ballot) == (5, 5, True)
 
 
-def test_a_hall_that_missed_the_end_first_learns_who_had_left() -> None:
+def test_teller_that_missed_the_end_excludes_only_members_who_left_before_it() -> None:
     house = House()
     ballot = house.ask()
     house.net.run(60)
@@ -109,9 +109,7 @@ def test_a_hall_that_missed_the_end_first_learns_who_had_left() -> None:
 
 
 def test_a_late_close_by_one_teller_does_not_let_departures_change_the_result() -> None:
-    """Three of seven members vote yes, and two who did not vote leave seconds after the end. One teller closes the vote
-    late.
-    """
+    """Three of seven vote yes, and two who did not vote leave seconds after the end. One teller closes late."""
     house = House("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", halls=4)
     ballot = house.ask()
     house.net.run(60)
@@ -228,7 +226,7 @@ def test_a_member_admitted_while_the_hall_is_offline_joins_an_earlier_vote() -> 
     assert house.result(ballot) == (6, 5, False)
 
 
-def test_a_vote_begins_though_the_tellers_cannot_take_an_epoch() -> None:
+def test_vote_begins_even_if_the_tellers_cannot_sign_an_epoch() -> None:
     """Two of three tellers are offline while Gil is admitted, so they cannot sign his admission.
 
     The third waits for that only for a moment before it agrees to count a vote.
@@ -246,59 +244,57 @@ def test_a_vote_begins_though_the_tellers_cannot_take_an_epoch() -> None:
 
 
 def test_one_lying_teller_cannot_remove_or_add_voters() -> None:
-    """The lying teller claims that Eve, who is offline for an hour, had left, and that Gil, who joined later, had
-    joined before.
-    """
+    """A teller falsely reports that Eve, who left and returned, is gone, and that Gil joined before the vote."""
     house = House(halls=4)
     eve, gil = house.people[4], Person("Gil")
     ballot = house.ask(2 * HOUR)
     house.net.run(60)
     house.say(ballot, "yes", "yes", "no", "no", "yes")
     house.leave(eve)
-    came = let_in_again(house.net, gil, 0, *house.people[:4], invitation=house.invitation)
+    gil_id = let_in_again(house.net, gil, 0, *house.people[:4], invitation=house.invitation)
     house.net.run(600)
     house.net.cast("ada", gil, ballot, "no")
-    duty = house.net["t3"].duty._ballots
-    told = sorted((membership(house.world, eve), came))
-    away = house.net["ada"].council.heads()
+    tasks = house.net["t3"].duty._ballots
+    false_changes = sorted((membership(house.world, eve), gil_id))
+    heads_without_eve = house.net["ada"].council.heads()
     house.back(eve, *house.people[:4])
     house.net.run(600)
     house.off("t3")
-    held = house.net["ada"].council.box.ballots[ballot]
-    house.net.run(held.body.deadline / 1000 - house.net.now / 1000 + 1)
-    (accept,) = [id for id, (teller, _) in held.accepts.items() if teller == HALLS[3].key]
+    state = house.net["ada"].council.box.ballots[ballot]
+    house.net.run(state.body.deadline / 1000 - house.net.now / 1000 + 1)
+    (accept,) = [id for id, (teller, _) in state.accepts.items() if teller == HALLS[3].key]
     body = {
         "ballot": ballot,
         "instance": 0,
         "casts": 0,
-        "nonce": duty._compute_nonce(held, 0),
+        "nonce": tasks._compute_nonce(state, 0),
         "at": house.net.now,
         "attended": True,
     }
-    assert hash_repeatedly(body["nonce"], 1) == held.accepts[accept][1]
-    part = encode([[], told])
+    assert hash_repeatedly(body["nonce"], 1) == state.accepts[accept][1]
+    part = encode([[], false_changes])
     lie = house.net.draft(
-        "ada", HALLS[3].seed, "teller.close", body, (accept, *away), (Content(b"", part),), alone=True
+        "ada", HALLS[3].seed, "teller.close", body, (accept, *heads_without_eve), (Content(b"", part),), alone=True
     )
     house.net.enter("ada", lie)
-    assert lie.operation.id in held.instances[0].closes
+    assert lie.operation.id in state.instances[0].closes
     assert house.result(ballot) == (5, 5, True)
 
 
 @pytest.mark.parametrize("told", ["who is here", "who came later", "nobody", "not a list"])
-def test_a_close_says_nothing_of_people_that_is_not_so(told: str) -> None:
+def test_close_with_false_membership_changes_is_refused(told: str) -> None:
     house = House()
     gil = Person("Gil")
     ballot = house.ask()
     house.net.run(60)
-    came = let_in_again(house.net, gil, 0, *house.people, invitation=house.invitation)
+    gil_id = let_in_again(house.net, gil, 0, *house.people, invitation=house.invitation)
     house.net.run(60)
-    held, duty = house.net["ada"].council.box.ballots[ballot], house.net["t0"].duty._ballots
+    state, tasks = house.net["ada"].council.box.ballots[ballot], house.net["t0"].duty._ballots
     house.off("t0")
-    (accept,) = held.accepts
+    (accept,) = state.accepts
     people = {
         "who is here": [membership(house.world, house.people[1])],
-        "who came later": [came],
+        "who came later": [gil_id],
         "nobody": [bytes(32)],
     }
     part = encode([[], people[told]] if told in people else [[], [], []])
@@ -306,7 +302,7 @@ def test_a_close_says_nothing_of_people_that_is_not_so(told: str) -> None:
         "ballot": ballot,
         "instance": 0,
         "casts": 0,
-        "nonce": duty._compute_nonce(held, 0),
+        "nonce": tasks._compute_nonce(state, 0),
         "at": 0,
         "attended": True,
     }
@@ -319,7 +315,7 @@ def test_a_close_says_nothing_of_people_that_is_not_so(told: str) -> None:
     )
 
 
-def test_superseded_votes_are_dropped_first_without_room_for_all() -> None:
+def test_superseded_votes_are_dropped_first_if_a_close_cannot_list_all() -> None:
     """A hidden vote is opened when the council has three members, and seven can vote in the end.
 
     Each changes her vote as often as allowed, which is more than a teller can list.
@@ -329,18 +325,18 @@ def test_superseded_votes_are_dropped_first_without_room_for_all() -> None:
     question = {"rule": "approval/1", "options": [f"Day {number}" for number in days]}
     house.off("t0")
     ballot = house.ask(2 * HOUR, question=question, hidden=True)
-    more = [Person(name) for name in ("Dov", "Eve", "Fay", "Gil")]
-    for who in more:
+    newcomers = [Person(name) for name in ("Dov", "Eve", "Fay", "Gil")]
+    for who in newcomers:
         let_in_again(house.net, who, 0, *house.people, invitation=house.invitation)
     house.net.run(60)
     house.net.wake("t0")
     house.net.run(60)
-    held = house.net["ada"].council.box.ballots[ballot]
-    assert len(held.roll) == 7
-    for who in (*house.people, *more):
+    state = house.net["ada"].council.box.ballots[ballot]
+    assert len(state.roll) == 7
+    for who in (*house.people, *newcomers):
         last: tuple[bytes, ...] = ()
-        for revision in range(held.share):
-            choice = days if revision + 1 < held.share else [0]
+        for revision in range(state.share):
+            choice = days if revision + 1 < state.share else [0]
             salt = seed("salt", who.name, revision)[:16]
             body = {
                 "ballot": ballot,
@@ -349,14 +345,20 @@ def test_superseded_votes_are_dropped_first_without_room_for_all() -> None:
                 "commitment": compute_commitment(salt, choice),
                 "boxes": 0,
             }
-            said = {**body, "replaces": last[0]} if last else body
+            full_body = {**body, "replaces": last[0]} if last else body
             last = (
                 house.net.say(
-                    "ada", who, "ballot.cast", said, ballot, *last, parts=(seal_boxes((HALLS[0].key,), salt, choice),)
+                    "ada",
+                    who,
+                    "ballot.cast",
+                    full_body,
+                    ballot,
+                    *last,
+                    parts=(seal_boxes((HALLS[0].key,), salt, choice),),
                 ),
             )
             assert last[0] not in house.net["ada"].council.without_effect
     house.net.run(3 * DAY)
-    record = read_decision(held.certified[max(held.certified)].record)
+    record = read_decision(state.certified[max(state.certified)].record)
     assert (record["people"], record["voted"]) == (7, 7)
     assert record["result"]["rounds"][0]["sums"][:2] == [7, 0]

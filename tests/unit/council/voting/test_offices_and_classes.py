@@ -1,6 +1,4 @@
-"""Tests of ballots with classes of members, elections to offices and drawing lots: the question, the signed result and
-its effect.
-"""
+"""Tests of ballots with classes of members, elections to offices and drawing lots, from question to effect."""
 
 from typing import Any
 
@@ -35,7 +33,7 @@ class Mill:
 
     @property
     def shares(self) -> dict[str, Any]:
-        """Classes of members, as the charter has them, in which Dov alone has half of the votes' weight."""
+        """Classes of members, in the charter's format, in which Dov alone has half of the voting weight."""
         dov = [format_operation_id(self.ids["Dov"])]
         return {
             "by": "shares",
@@ -49,7 +47,8 @@ class Mill:
     def ballot(self, question: dict[str, Any], choices: dict[str, Any], **more: Any) -> tuple[dict[str, Any], str]:
         """Hold a ballot, and return the fields of its result and the kind of change that it made in the council.
 
-        choices: each member's vote, by name. more: other fields of the ballot.
+        choices: each member's vote, by name.
+        more: other fields of the ballot.
         """
         ballot = open_ballot(self.world, self.duty, question, **more)
         assert ballot not in self.world.council.without_effect, self.world.council.without_effect[ballot]
@@ -57,11 +56,11 @@ class Mill:
             cast_in(self.world, ballot, Person(name), choice)
         tell(self.world, self.duty, 700)
         council = self.world.council
-        folded = council.box.ballots[ballot]
-        certified = folded.certified[0]
+        state = council.box.ballots[ballot]
+        certified = state.certified[0]
         envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in self.world.said}
-        proof = build_certificate(folded, certified, envelopes.__getitem__, casts=True)
-        findings = verify_certificate(read_certificate(proof.encode()), frozenset(folded.tellers))
+        proof = build_certificate(state, certified, envelopes.__getitem__, casts=True)
+        findings = verify_certificate(read_certificate(proof.encode()), frozenset(state.tellers))
         assert findings.refusal is None, findings
         effect = council.settled[certified.operation][1]
         assert effect["ballot"] == ballot
@@ -72,10 +71,10 @@ class Mill:
         return self.world.council.without_effect[ballot].rule
 
     def charter(self, **ballots: Any) -> None:
-        now = self.world.council.charter.data()["ballots"]
-        decide(self.world, self.people, charter_change(self.world, ballots={**now, **ballots}))
+        current = self.world.council.charter.data()["ballots"]
+        decide(self.world, self.people, charter_change(self.world, ballots={**current, **ballots}))
         tell(self.world, self.duty, 1)
-        assert self.world.council.charter.data()["ballots"] == {**now, **ballots}
+        assert self.world.council.charter.data()["ballots"] == {**current, **ballots}
 
 
 @pytest.fixture
@@ -83,7 +82,7 @@ def mill() -> Mill:
     return Mill()
 
 
-def voted(**choices: Any) -> dict[str, Any]:
+def build_choices(**choices: Any) -> dict[str, Any]:
     return choices
 
 
@@ -91,38 +90,38 @@ def voted(**choices: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("by_charter", [False, True])
-def test_a_majority_in_each_class(mill: Mill, by_charter: bool) -> None:
+def test_decision_needs_a_majority_in_each_class(mill: Mill, by_charter: bool) -> None:
     terms: dict[str, Any] = {"effect": mill.office}
     if by_charter:
         mill.charter(classes=mill.each)
     else:
         terms["classes"] = mill.each
-    record, effect = mill.ballot(PLAIN, voted(Ada="yes", Ben="abstain", Cyd="yes", Dov="no"), **terms)
+    record, effect = mill.ballot(PLAIN, build_choices(Ada="yes", Ben="abstain", Cyd="yes", Dov="no"), **terms)
     assert record["result"]["elected"] == [0]
     assert [row[:3] for row in record["classes"]] == [["users", 2, 2], ["workers", 2, 2]]
     assert [row[3]["elected"] for row in record["classes"]] == [[], [0]]
     assert not is_decision_adopted(record)
     assert effect == "decision"
-    record, effect = mill.ballot(PLAIN, voted(Ada="yes", Ben="yes", Cyd="yes"), **terms)
+    record, effect = mill.ballot(PLAIN, build_choices(Ada="yes", Ben="yes", Cyd="yes"), **terms)
     assert is_decision_adopted(record)
     assert effect == "office"
 
 
-def test_a_majority_in_each_class_is_no_majority(mill: Mill) -> None:
+def test_decision_fails_unless_both_the_classes_and_the_whole_council_agree(mill: Mill) -> None:
     qualified = {"rule": "majority-qualified/1", "settings": {"threshold": ["at_least", 3, 4], "base": "roll"}}
     record, effect = mill.ballot(
-        qualified, voted(Ada="yes", Cyd="yes", Dov="yes", Ben="no"), classes=mill.each, effect=mill.office
+        qualified, build_choices(Ada="yes", Cyd="yes", Dov="yes", Ben="no"), classes=mill.each, effect=mill.office
     )
     assert record["result"]["elected"] == [0]
     assert effect == "decision"
-    record, _ = mill.ballot(PLAIN, voted(Ada="yes", Cyd="no", Dov="no"), classes=mill.each)
+    record, _ = mill.ballot(PLAIN, build_choices(Ada="yes", Cyd="no", Dov="no"), classes=mill.each)
     assert record["result"]["elected"] == []
     assert not is_decision_adopted(record)
 
 
-def test_an_election_is_counted_whole_where_the_charter_asks_for_each_class(mill: Mill) -> None:
+def test_election_ignores_the_charters_majority_in_each_class(mill: Mill) -> None:
     mill.charter(classes=mill.each)
-    record, _ = mill.ballot({"rule": "approval/1", "options": ["A", "B"]}, voted(Ada=[1], Cyd=[1]))
+    record, _ = mill.ballot({"rule": "approval/1", "options": ["A", "B"]}, build_choices(Ada=[1], Cyd=[1]))
     assert record["result"]["elected"] == [1]
     assert "classes" not in record
 
@@ -130,22 +129,24 @@ def test_an_election_is_counted_whole_where_the_charter_asks_for_each_class(mill
 # --- shares -----------------------------------------------------------------------------------
 
 
-def test_shares_stated_by_the_opening_decide_nothing_alone(mill: Mill) -> None:
-    record, effect = mill.ballot(PLAIN, voted(Dov="yes", Ada="no", Ben="no"), classes=mill.shares, effect=mill.office)
+def test_shares_set_only_by_the_opening_cannot_apply_an_effect(mill: Mill) -> None:
+    record, effect = mill.ballot(
+        PLAIN, build_choices(Dov="yes", Ada="no", Ben="no"), classes=mill.shares, effect=mill.office
+    )
     assert record["result"]["rounds"][0]["answers"] == [["yes", 2], ["no", "4/3"], ["abstain", 0]]
     assert record["equal"]["rounds"][0]["answers"] == [["yes", 1], ["no", 2], ["abstain", 0]]
     assert is_decision_adopted(record)
     assert effect == "decision"
 
 
-def test_shares_of_the_charter_decide(mill: Mill) -> None:
+def test_shares_set_by_the_charter_apply_effects_except_removals(mill: Mill) -> None:
     mill.charter(classes=mill.shares)
-    record, effect = mill.ballot(PLAIN, voted(Dov="yes", Ada="no", Ben="no"), effect=mill.office)
+    record, effect = mill.ballot(PLAIN, build_choices(Dov="yes", Ada="no", Ben="no"), effect=mill.office)
     assert record["equal"]["elected"] == []
     assert effect == "office"
-    # But whose membership ends is a matter of the whole roll, by heads.
+    # A removal still needs a majority of all members, with one vote each.
     remove = {"kind": "remove", "membership": mill.ids["Ada"]}
-    record, effect = mill.ballot(PLAIN, voted(Dov="yes", Ada="no", Ben="no"), effect=remove)
+    record, effect = mill.ballot(PLAIN, build_choices(Dov="yes", Ada="no", Ben="no"), effect=remove)
     assert record["result"]["elected"] == [0]
     assert effect == "decision"
 
@@ -160,7 +161,7 @@ def test_members_missing_in_the_charter_are_in_the_remaining_class(mill: Mill) -
     assert not ballot.stated
     leave(mill.world, Person("Dov"))
     tell(mill.world, mill.duty, 1)
-    assert mill.refused() == "ballot-classes"  # no one is the authority
+    assert mill.refused() == "ballot-classes"  # the class "authority" is empty
 
 
 # --- what is refused --------------------------------------------------------------------------
@@ -195,8 +196,8 @@ def test_invalid_elections_to_an_office_are_refused(mill: Mill) -> None:
 # --- offices ----------------------------------------------------------------------------------
 
 
-def holders(world: World) -> dict[str, list[bytes]]:
-    return {name: list(held) for name, held in world.council.head.offices.items()}
+def get_office_holders(world: World) -> dict[str, list[bytes]]:
+    return {name: list(members) for name, members in world.council.head.offices.items()}
 
 
 def test_the_elected_member_gets_the_office(mill: Mill) -> None:
@@ -204,32 +205,32 @@ def test_the_elected_member_gets_the_office(mill: Mill) -> None:
     candidates = [mill.ids.get(name) for name in names]
     board = {"kind": "elect", "office": "Board", "candidates": candidates}
     stv = {"rule": "stv-scottish/1", "options": names, "seats": 2}
-    ranks = voted(Ada=[[3]], Ben=[[3], [0]], Cyd=[[0]], Dov=[[3]])
+    ranks = build_choices(Ada=[[3]], Ben=[[3], [0]], Cyd=[[0]], Dov=[[3]])
     _, effect = mill.ballot(stv, ranks, effect=board)
     assert effect == "office"
-    assert holders(mill.world) == {"Board": [mill.ids["Dov"], mill.ids["Ada"]]}
-    _, effect = mill.ballot({**stv, "seats": 1}, voted(Ada=[[2]], Ben=[[2]]), effect=board)
-    assert effect == "decision"  # no one was chosen: who holds it stays
+    assert get_office_holders(mill.world) == {"Board": [mill.ids["Dov"], mill.ids["Ada"]]}
+    _, effect = mill.ballot({**stv, "seats": 1}, build_choices(Ada=[[2]], Ben=[[2]]), effect=board)
+    assert effect == "decision"  # no member was elected, so the holders stay
     leave(mill.world, Person("Dov"))
     tell(mill.world, mill.duty, 1)
-    assert holders(mill.world) == {"Board": [mill.ids["Ada"]]}
+    assert get_office_holders(mill.world) == {"Board": [mill.ids["Ada"]]}
     leave(mill.world, Person("Ada"))
     tell(mill.world, mill.duty, 1)
-    assert holders(mill.world) == {}
+    assert get_office_holders(mill.world) == {}
 
 
 def test_weights_from_the_opening_alone_elect_no_one(mill: Mill) -> None:
     irv = {"rule": "irv/1", "options": ["Ada", "Ben"]}
     chair = {"kind": "elect", "office": "Chair", "candidates": [mill.ids["Ada"], mill.ids["Ben"]]}
     weights = [[mill.ids["Ada"], 5, 1]]
-    choices = voted(Ada=[[0]], Ben=[[1]], Cyd=[[1]])
+    choices = build_choices(Ada=[[0]], Ben=[[1]], Cyd=[[1]])
     record, effect = mill.ballot(irv, choices, effect=chair, weights=weights)
     assert (record["result"]["elected"], record["equal"]["elected"], effect) == ([0], [1], "decision")
     record, effect = mill.ballot(irv, {**choices, "Cyd": [[0]]}, effect=chair, weights=weights)
     assert (record["result"]["elected"], effect) == ([0], "office")
 
 
-def test_offices_by_motion(mill: Mill) -> None:
+def test_motion_fills_and_empties_an_office(mill: Mill) -> None:
     def move(*members: bytes, office: str = OFFICE) -> bytes:
         effect = {"kind": "office", "office": office, "members": list(members)}
         motion = decide(mill.world, mill.people[:3], effect)
@@ -238,7 +239,7 @@ def test_offices_by_motion(mill: Mill) -> None:
 
     cyd, dov = mill.ids["Cyd"], mill.ids["Dov"]
     move(cyd, dov)
-    assert holders(mill.world) == {OFFICE: [cyd, dov]}
+    assert get_office_holders(mill.world) == {OFFICE: [cyd, dov]}
     for wrong in (move(cyd, cyd), move(cyd, office=" ")):
         assert mill.world.council.without_effect[wrong] == Refusal(
             "motion-office", "the office has no name, or someone would hold it twice."
@@ -247,15 +248,15 @@ def test_offices_by_motion(mill: Mill) -> None:
     tell(mill.world, mill.duty, 1)
     gone = move(dov)
     assert mill.world.council.settled[gone][1]["why"] == "nobody of them is a member any more"
-    assert holders(mill.world) == {OFFICE: [cyd]}
+    assert get_office_holders(mill.world) == {OFFICE: [cyd]}
     move()
-    assert holders(mill.world) == {}
+    assert get_office_holders(mill.world) == {}
 
 
-def test_an_office_holder_opens_ballots_if_the_charter_says_so(mill: Mill) -> None:
+def test_charter_can_reserve_opening_ballots_for_an_office(mill: Mill) -> None:
     mill.charter(openers="Chair")
     assert mill.world.council.charter.data()["ballots"]["openers"] == "Chair"
-    mill.ballot(PLAIN, voted(Ada="yes"))  # no one holds it yet
+    mill.ballot(PLAIN, build_choices(Ada="yes"))  # the office is still vacant
     decide(mill.world, mill.people, {"kind": "office", "office": "Chair", "members": [mill.ids["Ben"]]})
     tell(mill.world, mill.duty, 1)
     assert mill.refused() == "ballot-opener"
@@ -267,7 +268,7 @@ def test_an_office_holder_opens_ballots_if_the_charter_says_so(mill: Mill) -> No
 # --- lots -------------------------------------------------------------------------------------
 
 
-def test_a_jury_is_drawn_from_the_tellers_numbers(mill: Mill) -> None:
+def test_jury_is_drawn_by_lot_from_each_class(mill: Mill) -> None:
     names = ["Ada", "Ben", "Cyd", "Dov"]
     lots = {"classes": ["workers", "workers", "users", "users"], "shares": [["users", 1, 2], ["workers", 1, 2]]}
     question = {"rule": "sortition/1", "options": names, "seats": 2, "settings": lots}
@@ -277,7 +278,7 @@ def test_a_jury_is_drawn_from_the_tellers_numbers(mill: Mill) -> None:
     first, second = record["result"]["elected"]
     assert names[first] in ("Cyd", "Dov")
     assert names[second] in ("Ada", "Ben")
-    assert holders(mill.world)["Jury"] == [mill.ids[names[first]], mill.ids[names[second]]]
+    assert get_office_holders(mill.world)["Jury"] == [mill.ids[names[first]], mill.ids[names[second]]]
 
 
 def test_votes_are_refused_where_lots_are_drawn(mill: Mill) -> None:

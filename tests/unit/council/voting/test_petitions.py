@@ -20,12 +20,12 @@ NAMES = ("Ada", "Ben", "Cyd", "Dan", "Eva", "Fay")
 class Petition:
     """A council of six members with a delegate, Ben, in another council.
 
-    Ballots about other things than his recall need long notice, supporters and a certain person to open them.
+    Ordinary ballots need long notice and supporters, and only the chair can open them.
     """
 
     def __init__(self, *, limits: bool = True, notice: int = 60) -> None:
         self.parent = parent_of()
-        share = {"term": 10**6, "terms": 9, "notice": notice, "petition": ["at_least", 1, 2]}
+        mandate_limits = {"term": 10**6, "terms": 9, "notice": notice, "petition": ["at_least", 1, 2]}
         self.child, self.people = commune("mill", *NAMES)
         self.ada, self.ben, *self.others = self.people
         decide(self.child, self.people, {"kind": "join", "parent": self.parent.council.id})
@@ -36,7 +36,7 @@ class Petition:
         office = {"kind": "office", "office": "Chair", "members": [membership(self.child, self.ben)]}
         decide(self.child, self.people, office)
         old = self.child.council.charter
-        charter = {**old.data(), **({"mandates": share} if limits else {})}
+        charter = {**old.data(), **({"mandates": mandate_limits} if limits else {})}
         charter["durations"] = {**charter["durations"], "notice": 86_400}
         charter["ballots"] = {**charter["ballots"], "supporters": 2, "openers": "Chair"}
         decide(self.child, self.people, {"kind": "charter", "charter": charter, "replaces": old.digest()})
@@ -44,9 +44,10 @@ class Petition:
         self.motion = self.child.move(self.ada, self.effect)
 
     def opened(self, who: Person, *supports: bytes, **more: Any) -> bytes:
-        """Let someone open a ballot on Ben's recall that ends in two minutes, and return its id.
+        """Open a ballot on Ben's recall that ends in two minutes, and return its id.
 
-        supports: the ids of members' signatures for it. more: other fields of the ballot.
+        supports: the ids of the operations with which members support it.
+        more: other fields of the ballot.
         """
         body = {
             "epoch": self.child.council.head.digest,
@@ -64,7 +65,7 @@ class Petition:
         return None if refusal is None else refusal.rule
 
 
-def test_a_petition_opens_a_ballot_with_short_notice_and_it_recalls() -> None:
+def test_petition_opens_a_recall_ballot_with_short_notice() -> None:
     world = Petition()
     child, (cyd, dan, *_) = world.child, world.others
     assents = [child.assent(cyd, world.motion)]
@@ -81,7 +82,7 @@ def test_a_petition_opens_a_ballot_with_short_notice_and_it_recalls() -> None:
     assert portrait(again(child)) == portrait(child.council)
 
 
-def test_the_notice_of_other_ballots_stays() -> None:
+def test_notice_for_recalls_and_conditions_for_other_ballots_still_apply() -> None:
     for limits in (False, True):
         world = Petition(limits=limits, notice=3600)
         child = world.child
@@ -94,7 +95,7 @@ def test_the_notice_of_other_ballots_stays() -> None:
             assert set(child.council.box.ballots[ballot].declines.values()) == {"notice"}
 
 
-def test_without_limits_in_the_charter_a_recall_is_a_ballot_like_others() -> None:
+def test_recall_is_an_ordinary_ballot_if_the_charter_does_not_limit_mandates() -> None:
     world = Petition(limits=False)
     assents = [world.child.assent(who, world.motion) for who in world.others]
     assert world.why(world.opened(world.ada, world.motion, *assents)) == "ballot-opener"
@@ -114,7 +115,7 @@ def test_invalid_petitions_are_refused(fault: str) -> None:
     assert world.why(world.opened(dan, *assents)) == "ballot-supporters"
 
 
-def test_a_petition_on_a_proposal_counts_too() -> None:
+def test_supporters_of_a_proposal_count_as_a_petition() -> None:
     world = Petition()
     child, (cyd, dan, eva, _) = world.child, world.others
     proposal = child.proposal(cyd, "Ben", "He does not say what we told him to.")

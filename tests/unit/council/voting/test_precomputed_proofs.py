@@ -1,4 +1,4 @@
-"""Tests of proofs about secret votes that are checked before an operation needs them, so that no one has to wait."""
+"""Tests of verifying the proofs of secret votes in advance, so that inserting an operation does not block."""
 
 from typing import Any
 from unittest import mock
@@ -20,8 +20,9 @@ PLAIN = {"rule": "majority-simple/1"}
 
 @pytest.fixture(scope="module")
 def lane() -> SecretCouncil:
-    """A council whose tellers decrypted three votes. Dov submitted a copy of Ada's vote, which a dishonest teller lists
-    too.
+    """A council whose tellers decrypted three votes.
+
+    Dov submitted a copy of Ada's vote, which a dishonest teller also lists.
     """
     lane = SecretCouncil("Ben", "Cyd", "Dov")
     ballot = lane.open(PLAIN)
@@ -36,7 +37,7 @@ def lane() -> SecretCouncil:
     return lane
 
 
-def said(
+def draft_as_teller(
     lane: SecretCouncil, kind: str, body: dict[str, Any], *parts: bytes, needs: tuple[bytes, ...] = ()
 ) -> Envelope:
     contents = tuple(Content(b"", part) for part in parts)
@@ -47,18 +48,18 @@ def test_precomputed_proofs_lead_to_the_same_state(lane: SecretCouncil) -> None:
     founding, *rest = lane.world.said
     council = Council.found(founding)
     assert isinstance(council, Council)
-    found = 0
+    proof_count = 0
     for envelope in rest:
         while (work := find_needed_proof(council.box.ballots, envelope)) is not None:
             work.do()
-            found += 1
+            proof_count += 1
         with (
             mock.patch.object(secret_votes, "verify_sealed_vote", side_effect=AssertionError),
             mock.patch.object(secret_votes, "verify_turn", side_effect=AssertionError),
             mock.patch.object(secret_votes, "decode_votes", side_effect=AssertionError),
         ):
             council.insert(envelope)
-    assert found == 5  # the votes, the one before Dov's false one, two turns, and what they leave
+    assert proof_count == 5  # the votes, Dov's earlier vote, two turns, and the decoding
     assert council.digest() == lane.council.digest()
     assert council.without_effect == lane.council.without_effect
 
@@ -81,29 +82,37 @@ def test_operations_without_effect_need_no_proof(lane: SecretCouncil) -> None:
     assert ballot.votes is not None
     (turn,) = ballot.votes.turns.values()
     ballot.votes.checked.clear()
-    named = {"instance": 0, "round": 0, "record": 0, "signatures": 1}
-    record, nobody = ballot.record(ballot.current, turn.value), pack_signatures(0, [])
+    fields = {"instance": 0, "round": 0, "record": 0, "signatures": 1}
+    record, no_signatures = ballot.record(ballot.current, turn.value), pack_signatures(0, [])
     vote = {"of": ballot.id, "instance": 0, "round": 0, "value": turn.value, "signature": bytes(64)}
 
-    def due(envelope: Envelope) -> DeferredWork | None:
+    def find_proof(envelope: Envelope) -> DeferredWork | None:
         return find_needed_proof(lane.council.box.ballots, envelope)
 
-    assert due(said(lane, "teller.precommit", vote)) is not None
-    assert due(said(lane, "teller.certify", {"ballot": ballot.id, **named}, record, nobody)) is not None
-    assert due(said(lane, "teller.precommit", {**vote, "of": bytes(32)})) is None
-    assert due(said(lane, "teller.precommit", {**vote, "value": b""})) is None
-    assert due(said(lane, "teller.precommit", {**vote, "round": "first"})) is None
-    assert due(said(lane, "teller.certify", {"ballot": ballot.id, **named}, encode({}), nobody)) is None
-    unsigned = {"ballot": ballot.id, **named, "turn": turn.id}
-    assert due(said(lane, "teller.certify", unsigned, record, nobody, needs=(turn.id,))) is None
+    assert find_proof(draft_as_teller(lane, "teller.precommit", vote)) is not None
+    assert (
+        find_proof(draft_as_teller(lane, "teller.certify", {"ballot": ballot.id, **fields}, record, no_signatures))
+        is not None
+    )
+    assert find_proof(draft_as_teller(lane, "teller.precommit", {**vote, "of": bytes(32)})) is None
+    assert find_proof(draft_as_teller(lane, "teller.precommit", {**vote, "value": b""})) is None
+    assert find_proof(draft_as_teller(lane, "teller.precommit", {**vote, "round": "first"})) is None
+    assert (
+        find_proof(draft_as_teller(lane, "teller.certify", {"ballot": ballot.id, **fields}, encode({}), no_signatures))
+        is None
+    )
+    unsigned = {"ballot": ballot.id, **fields, "turn": turn.id}
+    assert (
+        find_proof(draft_as_teller(lane, "teller.certify", unsigned, record, no_signatures, needs=(turn.id,))) is None
+    )
     member = lane.world.draft(lane.people[0].device_seed(), "teller.precommit", vote)
-    assert due(member) is None
+    assert find_proof(member) is None
     lane.run(900)
 
 
 def test_open_votes_need_no_proofs(lane: SecretCouncil) -> None:
-    named = {"epoch": lane.council.head.digest, "question": PLAIN, "deadline": lane.world.clock + 600_000, "title": 0}
-    id = lane.world.say(lane.people[0], "ballot.open", named, texts=("Shall we?",))
+    body = {"epoch": lane.council.head.digest, "question": PLAIN, "deadline": lane.world.clock + 600_000, "title": 0}
+    id = lane.world.say(lane.people[0], "ballot.open", body, texts=("Shall we?",))
     lane.run(900)
     ballot = lane.council.box.ballots[id]
     (value,) = ballot.current.values
@@ -111,7 +120,7 @@ def test_open_votes_need_no_proofs(lane: SecretCouncil) -> None:
 
 
 def test_a_turn_that_arrived_while_it_was_computed_is_not_published_again(lane: SecretCouncil) -> None:
-    """The teller signed its decryption of the votes before its database was restored from a copy, and receives it now."""
+    """A teller that was restored from a backup receives its own earlier decryption while it computes a new one."""
     ballot = lane.open(PLAIN)
     for who in lane.people:
         lane.vote(ballot, who, "yes")
@@ -123,18 +132,18 @@ def test_a_turn_that_arrived_while_it_was_computed_is_not_published_again(lane: 
     assert ballot.votes is not None
     keys = [teller.key for teller in lane.tellers]
     first = keys.index(ballot.votes.quorums[0][0])
-    again, now = lane.start(first), lane.world.clock
-    while again.look(now) is None:
-        assert again.wake is not None
-        now = again.wake
-    work = again.look(now)
+    restarted, now = lane.start(first), lane.world.clock
+    while restarted.look(now) is None:
+        assert restarted.wake is not None
+        now = restarted.wake
+    work = restarted.look(now)
     assert isinstance(work, DeferredWork)
     lane.run(900, first, until="teller.unseal")
     (turn,) = ballot.votes.turns.values()
     work.do()
-    assert turn.teller == again.key
-    while isinstance(found := again.look(now), DeferredWork):
-        found.do()
-    assert not isinstance(found, TellerAction)
+    assert turn.teller == restarted.key
+    while isinstance(task := restarted.look(now), DeferredWork):
+        task.do()
+    assert not isinstance(task, TellerAction)
     lane.run(900)
-    assert len([one for one in ballot.votes.turns.values() if one.teller == again.key]) == 1
+    assert len([entry for entry in ballot.votes.turns.values() if entry.teller == restarted.key]) == 1

@@ -1,6 +1,4 @@
-"""Tests of secret ballots in a council's log: what counts, what has no effect, and what dishonest tellers cannot do,
-even if they are a quorum.
-"""
+"""Tests of secret ballots: what counts, what has no effect, and what even a quorum of dishonest tellers cannot do."""
 
 from typing import Any
 
@@ -37,9 +35,10 @@ def lane() -> SecretCouncil:
 
 
 def said(council: SecretCouncil, seed: bytes, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), parts: Any = ()) -> str | None:  # fmt: skip
-    """Write an operation with the seed `seed`, and return the rule by which it has no effect, or None if it has one.
+    """Sign an operation with `seed`; return the rule that it breaks, or None if it takes effect.
 
-    needs: the operations to which it refers. parts: its attachments.
+    needs: the operations to which it refers.
+    parts: its attachments.
     """
     world = council.world
     envelope = world.draft(seed, kind, body, needs, contents=tuple(Content(b"", part) for part in parts))
@@ -79,7 +78,7 @@ def test_turns_of_replaced_tellers_have_no_effect_in_any_order() -> None:
 def test_new_keys_of_replaced_tellers_cannot_be_named_in_any_order() -> None:
     council = SecretCouncil(*FOUR)
     replacement, before = sign_new_teller(council.world, *council.people), len(council.world.said)
-    council.keys[0].kept.clear()  # so its teller publishes others
+    council.keys[0].kept.clear()  # makes the teller publish new keys
     council.run(60)
     assert compare_orders(council.world, before, replacement) == {"key"}
 
@@ -169,7 +168,7 @@ def test_a_charter_needs_a_version_in_addition_to_optional_rules(lane: SecretCou
 
 
 def test_secret_operations_have_no_effect_unless_the_charter_enables_them() -> None:
-    """The outcome is the same as in a program without secret ballots, whatever the operation's field for them contains."""
+    """The outcome is the same as in a program without secret ballots, whatever the secret-ballot fields contain."""
     council = SecretCouncil(*FOUR, profile="1", rules=[FIRST_RULES])
     teller, ada = council.world.tellers[0], council.people[0].device_seed()
     assert not council.keys[0].kept
@@ -194,7 +193,7 @@ def test_invalid_ballot_keys_are_refused(lane: SecretCouncil) -> None:
     teller, other = lane.world.tellers[:2]
     published = create_ballot_key(lane.council.id + teller.key, CHANCE)[1]
     key = {"key": published[:32], "proof": published[32:]}
-    assert said(lane, other.seed, "teller.key", key) == "secret-key"  # another's
+    assert said(lane, other.seed, "teller.key", key) == "secret-key"  # the key of another teller
     assert said(lane, teller.seed, "teller.key", {**key, "key": seed("no point")}) in ("secret-point", "secret-key")
     mine = create_ballot_key(lane.council.id + lane.people[0].device(), CHANCE)[1]
     key = {"key": mine[:32], "proof": mine[32:]}
@@ -203,17 +202,17 @@ def test_invalid_ballot_keys_are_refused(lane: SecretCouncil) -> None:
 
 def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
     ada = lane.people[0]
-    named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
+    key_ids = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
     twice = [id for id, (teller, _) in lane.council.box.keys.all.items() if teller == lane.world.tellers[0].key][:2]
     who = membership(lane.world, ada)
     classes = {"by": "each", "of": [{"name": "a", "members": [], "share": None}, {"name": "b"}]}
     lots = {"rule": "sortition/1", "options": THREE}
     high = {"rule": "score/1", "options": THREE, "settings": {"best": 255}}
     for more, rule in (
-        ({"secret": named[:1]}, "ballot-keys"),
+        ({"secret": key_ids[:1]}, "ballot-keys"),
         ({"secret": twice}, "ballot-keys"),
-        ({"secret": [*named[:2], named[0]]}, "ballot-keys"),
-        ({"secret": [*named[:2], lane.council.heads()[0]]}, "ballot-keys"),
+        ({"secret": [*key_ids[:2], key_ids[0]]}, "ballot-keys"),
+        ({"secret": [*key_ids[:2], lane.council.heads()[0]]}, "ballot-keys"),
         ({"hidden": True}, "ballot-secret"),
         ({"weights": [[who, 2, 1]]}, "ballot-secret"),
         ({"classes": classes}, "ballot-classes"),
@@ -223,7 +222,7 @@ def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
         ({}, None),
     ):
         terms = {"epoch": lane.council.head.digest, "question": PLAIN, "deadline": lane.world.clock + 600_000}
-        body = {"title": 0, "secret": named, **terms, **more}
+        body = {"title": 0, "secret": key_ids, **terms, **more}
         needs = tuple(dict.fromkeys(body["secret"]))
         envelope = lane.world.draft(
             ada.device_seed(), "ballot.open", body, needs, contents=(Content(bytes(16), b"Who?"),)
@@ -275,9 +274,11 @@ def test_votes_that_are_not_sealed_as_the_ballot_wants(lane: SecretCouncil) -> N
         ({"choice": None, "sealed": 0}, [good], None),
     ):
         assert said(lane, ada.device_seed(), "ballot.cast", {**cast, **more}, (ballot.id,), parts) == rule, more
-    told = {**cast, "choice": None, "sealed": 0, "reason": 1}  # a reason would reveal the choice
+    with_reason = {**cast, "choice": None, "sealed": 0, "reason": 1}  # a reason would reveal the choice
     contents = (Content(b"", good), Content(bytes(16), b"It is larger."))
-    reasoned = lane.world.draft(lane.people[1].device_seed(), "ballot.cast", told, (ballot.id,), contents=contents)
+    reasoned = lane.world.draft(
+        lane.people[1].device_seed(), "ballot.cast", with_reason, (ballot.id,), contents=contents
+    )
     lane.world.insert(reasoned)
     assert lane.council.without_effect[reasoned.operation.id].rule == "cast-secret"
     hidden = lane.world.say(
@@ -295,9 +296,7 @@ def test_votes_that_are_not_sealed_as_the_ballot_wants(lane: SecretCouncil) -> N
 
 @pytest.fixture
 def opened() -> tuple[SecretCouncil, Any, bytes]:
-    """A council, a ballot that one teller has begun to decrypt, and the digest of the votes that count according to the
-    tellers.
-    """
+    """A council, a ballot that one teller has begun to decrypt, and the digest of the votes agreed by the tellers."""
     council = SecretCouncil(*FOUR)
     ballot = council.open(PLAIN)
     for who in council.people:
@@ -323,7 +322,7 @@ def test_invalid_turns_have_no_effect(opened: tuple[SecretCouncil, Any, bytes]) 
     def deps(*needs: bytes) -> tuple[bytes, ...]:
         return (link, *needs)
 
-    for who, said_, needs, parts, rule in (
+    for who, fields, needs, parts, rule in (
         (first, {**body, "value": bytes(32)}, deps(ballot.id), (rows, proof), "unseal-value"),
         (first, body, deps(ballot.id), (rows, proof), "unseal-value"),
         (second, body, deps(*precommits), (rows, proof), "unseal-turn"),
@@ -333,13 +332,13 @@ def test_invalid_turns_have_no_effect(opened: tuple[SecretCouncil, Any, bytes]) 
         (second, {**after, "after": precommits[0]}, deps(*precommits), (rows, proof), "unseal-turn"),
         (third, after, deps(turn.id), (rows, proof), "unseal-turn"),
         (second, {**after, "quorum": (turn.quorum + 1) % 3}, deps(turn.id), (rows, proof), "unseal-turn"),
-        (second, after, deps(turn.id), (rows, proof), None),  # its proof is looked at by who builds on it
+        (second, after, deps(turn.id), (rows, proof), None),  # the proof is verified only on use
     ):
         contents = tuple(Content(b"", part) for part in parts)
-        envelope = council.world.draft(seeds[who], "teller.unseal", said_, deps=needs, contents=contents)
+        envelope = council.world.draft(seeds[who], "teller.unseal", fields, deps=needs, contents=contents)
         council.world.insert(envelope)
         refusal = council.council.without_effect.get(envelope.operation.id)
-        assert (None if refusal is None else refusal.rule) == rule, (said_, refusal)
+        assert (None if refusal is None else refusal.rule) == rule, (fields, refusal)
     last = envelope.operation.id
     count = {"ballot": ballot.id, "value": value, "turn": last, "signature": bytes(64)}
     link_only = council.world.draft(seeds[first], "teller.count", count, deps=deps(*precommits))
@@ -372,33 +371,33 @@ def test_a_quorum_of_liars_does_not_decide_alone(opened: tuple[SecretCouncil, An
     honest = [teller for teller in council.world.tellers if teller.key in ballot.votes.quorums[turn.quorum]]
     instance = ballot.current
     precommits = instance.agreement.quorum_for(value)
-    seal = ballot.record(instance, value)
+    sealed_record = ballot.record(instance, value)
 
-    def certify(record: bytes, named: bytes, needs: tuple[bytes, ...], round: int = 0) -> str | None:
+    def certify(record: bytes, turn_id: bytes, needs: tuple[bytes, ...], round: int = 0) -> str | None:
         signatures = [
             (teller.key, sign(teller.seed, DECISION_DOMAIN, decision_message(record, round)))
             for teller in council.world.tellers
         ]
         body = {"ballot": ballot.id, "instance": 0, "round": round, "record": 0, "signatures": 1}
         parts = (record, pack_signatures(round, sorted(signatures)))
-        turn = {"turn": named} if named else {}
+        turn = {"turn": turn_id} if turn_id else {}
         return said(council, honest[0].seed, "teller.certify", {**body, **turn}, needs, parts)
 
-    def put(**fields: Any) -> bytes:
-        return encode({**decode(seal, len(seal)), **fields})
+    def change_record(**fields: Any) -> bytes:
+        return encode({**decode(sealed_record, len(sealed_record)), **fields})
 
-    false = put(outcome="decided", votes=bytes(32), result={"elected": []})
+    forged = change_record(outcome="decided", votes=bytes(32), result={"elected": []})
     body = {"ballot": ballot.id, "instance": 0, "round": 0, "record": 0, "signatures": 1}
-    assert said(council, honest[0].seed, "teller.certify", {**body, "turn": None}, (turn.id,), (false, b"")) == "body"
-    assert certify(false, b"", precommits) == "certify-record"
-    assert certify(seal, b"", precommits) == "certify-extended"  # nothing was decided by sealed votes
-    assert certify(false, turn.id, (turn.id,)) == "certify-record"  # the other teller's layer is still on
-    assert certify(seal, turn.id, (turn.id,)) == "certify-record"
-    assert certify(false, precommits[0], (precommits[0],)) == "certify-turn"
+    assert said(council, honest[0].seed, "teller.certify", {**body, "turn": None}, (turn.id,), (forged, b"")) == "body"
+    assert certify(forged, b"", precommits) == "certify-record"
+    assert certify(sealed_record, b"", precommits) == "certify-extended"  # votes that are still sealed decide nothing
+    assert certify(forged, turn.id, (turn.id,)) == "certify-record"  # the other teller has not decrypted yet
+    assert certify(sealed_record, turn.id, (turn.id,)) == "certify-record"
+    assert certify(forged, precommits[0], (precommits[0],)) == "certify-turn"
     council.run(900)
-    (last,) = [one.id for one in ballot.votes.turns.values() if one.place == 1]
+    (last,) = [entry.id for entry in ballot.votes.turns.values() if entry.place == 1]
     good = ballot.record(instance, value, last)
-    assert certify(false, last, (last,)) == "certify-record"
+    assert certify(forged, last, (last,)) == "certify-record"
     assert certify(good, last, (last,), round=1) == "certify-turn"
     assert certify(good, last, (last,)) is None
     signatures = pack_signatures(0, [(honest[0].key, bytes(64))])
@@ -420,7 +419,7 @@ def test_a_turn_by_a_teller_whose_key_the_ballot_does_not_name_has_no_effect() -
     assert council.result(ballot)["result"]["elected"] == []
 
 
-def test_points_that_one_byte_does_not_hold(lane: SecretCouncil) -> None:
+def test_vote_with_more_than_255_points_is_refused(lane: SecretCouncil) -> None:
     ballot = lane.open(
         {"rule": "equal-shares-points/1", "options": THREE, "settings": {"budget": 9, "costs": [3, 4, 5]}}
     )
@@ -429,15 +428,13 @@ def test_points_that_one_byte_does_not_hold(lane: SecretCouncil) -> None:
 
 
 def test_ballot_whose_keys_cancel_out_is_refused() -> None:
-    """A secret ballot is encrypted with the keys of all tellers. Each key alone is valid. Together they would leave
-    every vote readable.
-    """
+    """Two tellers' keys are each valid, but their sum would leave every vote readable."""
     council = SecretCouncil(*FOUR, profile="3-absence")
     first, second, _ = council.world.tellers
     secret, published = create_ballot_key(council.council.id + first.key, CHANCE)
 
     class Against:
-        """Randomness for a dishonest teller, from which it gets a secret that cancels out the other teller's."""
+        """A source of randomness that gives a dishonest teller a secret that cancels out the other teller's."""
 
         def __init__(self) -> None:
             self.given = iter([GROUP_ORDER - secret - 1, 5])

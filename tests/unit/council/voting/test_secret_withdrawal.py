@@ -1,5 +1,6 @@
-"""Tests: a withdrawn secret ballot is never decrypted, even if tellers are offline or dishonest, and its keys are
-deleted.
+"""Tests that a withdrawn secret ballot is never decrypted, even with offline or dishonest tellers.
+
+The tellers must also delete its keys.
 """
 
 import pytest
@@ -25,9 +26,7 @@ PROFILES = ["1", "3-absence", "3-liar", "4"]
 
 
 def withdrawn(lane: SecretCouncil) -> tuple[Ballot, list[bytes], list[bytes]]:
-    """Hold a secret ballot that three of its five voters withdraw. Return it with the ids of the votes and of the
-    withdrawals.
-    """
+    """Hold a secret ballot that three of five voters withdraw; return it with the ids of the votes and withdrawals."""
     ballot = lane.open(PLAIN)
     casts = [lane.vote(ballot, who, "yes") for who in lane.people]
     return (
@@ -37,7 +36,7 @@ def withdrawn(lane: SecretCouncil) -> tuple[Ballot, list[bytes], list[bytes]]:
     )
 
 
-def kept(lane: SecretCouncil, ballot: Ballot) -> set[bytes]:
+def get_remaining_keys(lane: SecretCouncil, ballot: Ballot) -> set[bytes]:
     """Return the keys for a secret ballot that its tellers still have."""
     assert ballot.votes is not None
     return set(ballot.votes.keys.values()) & {key for keys in lane.keys for key in keys.kept}
@@ -46,13 +45,13 @@ def kept(lane: SecretCouncil, ballot: Ballot) -> set[bytes]:
 @pytest.mark.parametrize("profile", PROFILES)
 def test_a_teller_that_learns_of_a_withdrawal_after_the_end_opens_nothing(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dan", "Eve", profile=profile)
-    ballot, _, said = withdrawn(lane)
+    ballot, _, withdrawals = withdrawn(lane)
     end = ballot.current.deadline
-    assert ballot.withdrawn()  # no one has to wait for a certificate to know it
+    assert ballot.withdrawn()  # this is known before there is a certificate
     if len(lane.tellers) > 1:
         lane.run(30, *range(1, len(lane.tellers)))
     lane.world.clock = end + 30_000
-    times: dict[bytes, int | None] = dict.fromkeys(said, end + 20000)
+    times: dict[bytes, int | None] = dict.fromkeys(withdrawals, end + 20000)
     lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, Clocked(times), keys=lane.keys[0])
     lane.run(3000)
     assert lane.result(ballot)["outcome"] == "no quorum"
@@ -62,11 +61,11 @@ def test_a_teller_that_learns_of_a_withdrawal_after_the_end_opens_nothing(profil
 
 
 @pytest.mark.parametrize("profile", PROFILES[1:])
-def test_a_liar_cannot_choose_whose_vote_is_opened(profile: str) -> None:
+def test_dishonest_teller_cannot_choose_whose_vote_is_decrypted(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dan", "Eve", profile=profile)
     ballot, casts, _ = withdrawn(lane)
     for keys in lane.keys:
-        keys.forget = lambda key, ballots: None  # they would open nothing either if they still could
+        keys.forget = lambda key, ballots: None  # even with their keys, the tellers must decrypt nothing
     lane.world.clock += 1000
     lie(lane, 0, lambda body, parts: (body, (encode(sorted(casts[:3])),)), until="teller.close")
     lane.run(3000)
@@ -75,11 +74,11 @@ def test_a_liar_cannot_choose_whose_vote_is_opened(profile: str) -> None:
     assert not ballot.votes.turns
     assert not ballot.certified
     assert ballot.withdrawn()
-    assert len(kept(lane, ballot)) == len(lane.keys)
-    assert is_unopenable(lane.council, ballot, 0)  # so the keys go
+    assert len(get_remaining_keys(lane, ballot)) == len(lane.keys)
+    assert is_unopenable(lane.council, ballot, 0)  # so the keys can be deleted
 
 
-def test_a_teller_that_closed_early_opens_nothing_though_the_others_had_not_heard() -> None:
+def test_ballot_stays_sealed_if_one_required_teller_knew_of_the_withdrawal() -> None:
     """One teller knew of the secret ballot's withdrawal when it closed the ballot, and the others did not.
 
     If all tellers are needed to decrypt the votes, it is enough that one of them knew in time.
@@ -90,9 +89,9 @@ def test_a_teller_that_closed_early_opens_nothing_though_the_others_had_not_hear
     lane.run(1, 0)
     for who in lane.people:
         lane.vote(ballot, who, "yes")
-    (said,) = ballot.withdrawals
+    (withdrawal,) = ballot.withdrawals
     for number in (1, 2):
-        times: dict[bytes, int | None] = {said: None}
+        times: dict[bytes, int | None] = {withdrawal: None}
         lane.tellers[number] = TellerTasks(
             lane.council, lane.world.tellers[number].seed, Clocked(times), keys=lane.keys[number]
         )
@@ -104,20 +103,19 @@ def test_a_teller_that_closed_early_opens_nothing_though_the_others_had_not_hear
 
 
 def test_insufficient_withdrawals_do_not_keep_a_ballot_sealed() -> None:
-    who = [Membership(seed(name)) for name in ("ada", "ben", "cyd")]
-    roll = dict.fromkeys(who)
-    late = [Withdrawal(one, False, 7) for one in who]
+    members = [Membership(seed(name)) for name in ("ada", "ben", "cyd")]
+    roll = dict.fromkeys(members)
+    late = [Withdrawal(withdrawal, False, 7) for withdrawal in members]
     assert not is_withdrawn_in_time(late, roll, 7)
     assert is_withdrawn_in_time(late, roll, 8)
-    assert not is_withdrawn_in_time(
-        [Withdrawal(who[0], True, 1)], roll, 8
-    )  # the opener's withdrawal is too late to be the first
+    # The opener's withdrawal alone is not enough here.
+    assert not is_withdrawn_in_time([Withdrawal(members[0], True, 1)], roll, 8)
     lane = SecretCouncil("Ben", "Cyd", profile="3-liar")
     ballot = lane.open(PLAIN)
     assert ballot.votes is not None
-    one = Withdrawal(lane.council.membership_of(ballot.id), False, 0)
+    member = Withdrawal(lane.council.membership_of(ballot.id), False, 0)
     lane.run(900, until="teller.close")
-    assert not is_left_sealed([one], ballot.roll, ballot.instances, 1, ballot.votes.quorums)
+    assert not is_left_sealed([member], ballot.roll, ballot.instances, 1, ballot.votes.quorums)
 
 
 # --- keys of ballots that never get a result -----------------------------------------------------
@@ -130,17 +128,17 @@ def test_the_keys_of_a_ballot_that_cannot_be_opened_are_deleted_after_a_month() 
         lane.vote(ballot, who, "yes")
     lane.run(900, until="teller.precommit")
     lane.run(900, 0, 1)  # the third is offline from now on
-    assert len(kept(lane, ballot)) == 3
+    assert len(get_remaining_keys(lane, ballot)) == 3
     lane.tellers[0].astray = True
     lane.world.clock = compute_latest_end(ballot) + KEY_RETENTION
     lane.run(0, 0, 1)
-    assert len(kept(lane, ballot)) == 2  # by a clock that is wrong nothing is over
+    assert len(get_remaining_keys(lane, ballot)) == 2  # a teller with a wrong clock keeps its key
     lane.tellers[0].astray = False
     lane.run(0)
-    assert not kept(lane, ballot)
+    assert not get_remaining_keys(lane, ballot)
 
 
-def test_the_keys_of_a_ballot_that_its_tellers_declined_go_when_it_could_have_ended_last() -> None:
+def test_keys_of_a_declined_ballot_are_deleted_after_its_latest_possible_end() -> None:
     lane = SecretCouncil("Ben", "Cyd")
     named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
     for keys in lane.keys[:2]:
@@ -148,12 +146,11 @@ def test_the_keys_of_a_ballot_that_its_tellers_declined_go_when_it_could_have_en
     ballot = lane.open(PLAIN, named)
     assert ballot.refused()
     lane.run(0)
-    assert (
-        len(kept(lane, ballot)) == 1
-    )  # a teller that declined may still join those that accepted, and may not have heard from them yet
+    # A teller that declined may still join those that accepted, and may not have heard from them yet.
+    assert len(get_remaining_keys(lane, ballot)) == 1
     lane.world.clock = compute_latest_end(ballot)
     lane.run(0)
-    assert not kept(lane, ballot)
+    assert not get_remaining_keys(lane, ballot)
     assert [len(keys.kept) for keys in lane.keys] == [SPARE_KEYS] * 3
 
 
@@ -162,11 +159,11 @@ def test_replaced_tellers_sign_nothing_more_and_delete_their_keys() -> None:
     ballot = lane.open(PLAIN)
     for who in lane.people:
         lane.vote(ballot, who, "yes")
-    assert len(kept(lane, ballot)) == 3
+    assert len(get_remaining_keys(lane, ballot)) == 3
     assert isinstance(lane.world.insert(replacement(lane.world, lane.people)), InsertedOperation)
     for later in (0, 60_000, 120_000):
         assert [teller.poll(ballot.current.deadline + later) for teller in lane.tellers] == [None] * 3
-    assert not kept(lane, ballot)
+    assert not get_remaining_keys(lane, ballot)
 
 
 def test_remaining_teller_opens_no_votes_of_an_abandoned_ballot() -> None:

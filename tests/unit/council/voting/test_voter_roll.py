@@ -1,6 +1,4 @@
-"""Tests of ballots in which only some members can vote: whose votes count, what is signed, and what the proof of the
-result says.
-"""
+"""Tests of ballots in which only some members can vote: whose votes count, and what the certificate proves."""
 
 from typing import Any
 
@@ -28,23 +26,30 @@ class Part:
     def __init__(self, **more: Any) -> None:
         self.world, _ = founded("Ben", "Cyd", "Dov", "Eve", durations={"discussion": 0, "notice": 0}, **more)
         self.asked = frozenset(membership(self.world, who) for who in (BEN, CYD, DOV))
-        duty = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+        tellers = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
         council, deadline = self.world.council, self.world.clock + 600_000
         body = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": deadline}
         ballot = self.world.say(ADA, "ballot.open", {"title": 0, **body}, texts=("A pump?",))
-        held = council.box.ballots[ballot]
-        terms = (held.body, held.epoch, held.charter, council.head.members, council.head.tellers, self.asked)
-        self.ballot = Ballot(ballot, council.id, held.opener, *terms)
+        original = council.box.ballots[ballot]
+        terms = (
+            original.body,
+            original.epoch,
+            original.charter,
+            council.head.members,
+            council.head.tellers,
+            self.asked,
+        )
+        self.ballot = Ballot(ballot, council.id, original.opener, *terms)
         council.box.ballots[ballot] = council.box.running[ballot] = self.ballot
-        tell(self.world, duty, 0, "teller.accept")
+        tell(self.world, tellers, 0, "teller.accept")
         for who, choice in ((BEN, "yes"), (CYD, "yes"), (DOV, "no")):
             cast_in(self.world, ballot, who, choice)
         self.outsider = cast_in(self.world, ballot, EVE, "no")
-        tell(self.world, duty, 700)
+        tell(self.world, tellers, 700)
 
     def certificate(self) -> Certificate:
-        said: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in self.world.said}
-        return build_certificate(self.ballot, self.ballot.certified[0], said.__getitem__, casts=True)
+        envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in self.world.said}
+        return build_certificate(self.ballot, self.ballot.certified[0], envelopes.__getitem__, casts=True)
 
 
 @pytest.fixture(scope="module")
@@ -61,15 +66,24 @@ def test_quorum_and_thresholds_are_computed_from_the_voters(part: Part) -> None:
     assert record["voters"] == compute_voters_digest(part.asked)
 
 
-def test_the_charters_classes_divide_the_whole_council_and_no_part_of_it(part: Part) -> None:
-    held = part.ballot
+def test_charters_classes_apply_only_if_the_whole_council_votes(part: Part) -> None:
+    ballot = part.ballot
     ben = [format_operation_id(membership(part.world, BEN))]
     halves = {"by": "shares", "of": [{"name": "a", "members": ben, "share": [1, 2]}, {"name": "b", "share": [1, 2]}]}
-    data = held.charter.data()
+    data = ballot.charter.data()
     charter = parse_charter({**data, "ballots": {**data["ballots"], "classes": halves}})
     cyd = frozenset({membership(part.world, CYD)})
-    assert check_opening(held.body, held.whole, charter, cyd) is None
-    terms = (held.id, held.council, held.opener, held.body, 0, charter, held.whole, part.world.council.head.tellers)
+    assert check_opening(ballot.body, ballot.whole, charter, cyd) is None
+    terms = (
+        ballot.id,
+        ballot.council,
+        ballot.opener,
+        ballot.body,
+        0,
+        charter,
+        ballot.whole,
+        part.world.council.head.tellers,
+    )
     assert Ballot(*terms).weights
     assert not Ballot(*terms, cyd).weights
 

@@ -1,5 +1,6 @@
-"""Tests: a ballot that was opened by mistake can be withdrawn. Until then, its question stays as it is once the tellers
-have agreed to count it.
+"""Tests of withdrawing a ballot that was opened by mistake.
+
+Once the tellers have agreed to count a ballot, its question cannot be erased until it is withdrawn.
 """
 
 from typing import Any
@@ -24,9 +25,9 @@ def council(profile: str = "1", tellers: int = 1) -> Hall:
 
 
 def withdraw(hall: Hall, who: Person, ballot: bytes, **more: Any) -> bytes:
-    said = hall.world.say(who, "ballot.withdraw", {"ballot": ballot}, (ballot,), **more)
+    withdrawal = hall.world.say(who, "ballot.withdraw", {"ballot": ballot}, (ballot,), **more)
     hall.note()
-    return said
+    return withdrawal
 
 
 def why(hall: Hall, operation: bytes) -> str:
@@ -34,26 +35,26 @@ def why(hall: Hall, operation: bytes) -> str:
 
 
 @pytest.mark.parametrize(("profile", "tellers"), PROFILES)
-def test_its_opener_can_end_a_ballot_at_once_before_others_vote(profile: str, tellers: int) -> None:
+def test_opener_can_withdraw_a_ballot_before_others_vote(profile: str, tellers: int) -> None:
     hall = council(profile, tellers)
     proposal, ballot = adoption(hall)
     hall.cast(ADA, ballot, "yes")
-    said = withdraw(hall, ADA, ballot)
+    withdrawal = withdraw(hall, ADA, ballot)
     hall.now += 1
-    hall.cast(BEN, ballot, "yes")  # he had not heard of it
+    hall.cast(BEN, ballot, "yes")  # Ben has not seen the withdrawal
     hall.until(hall.now + 120_000)
     fields = certified(hall, casts=False).fields()
     assert (fields["outcome"], fields["voted"]) == ("no quorum", 0)
-    held = hall.world.council.box.ballots[ballot]
-    assert (held.called_off(), held.withdrawn()) == ("opener", True)
+    state = hall.world.council.box.ballots[ballot]
+    assert (state.called_off(), state.withdrawn()) == ("opener", True)
     hall.until(hall.now + HOUR)
     assert proposal not in hall.world.council.head.adopted
-    assert said in hall.world.council
+    assert withdrawal in hall.world.council
     assert again(hall.world).digest() == hall.world.council.digest()
 
 
 @pytest.mark.parametrize(("profile", "tellers"), PROFILES)
-def test_once_others_have_voted_it_takes_more_than_half_of_those_asked(profile: str, tellers: int) -> None:
+def test_withdrawal_needs_a_majority_once_others_have_voted(profile: str, tellers: int) -> None:
     hall = council(profile, tellers)
     _, ballot = adoption(hall)
     hall.cast(BEN, ballot, "yes")
@@ -61,11 +62,11 @@ def test_once_others_have_voted_it_takes_more_than_half_of_those_asked(profile: 
     withdraw(hall, ADA, ballot)
     withdraw(hall, ADA, ballot)
     hall.until(hall.now + 120_000)
-    held = hall.world.council.box.ballots[ballot]
-    assert (held.called_off(), held.certified) == (None, {})
+    state = hall.world.council.box.ballots[ballot]
+    assert (state.called_off(), state.certified) == (None, {})
     withdraw(hall, CYD, ballot)
     hall.until(hall.now + 120_000)
-    assert (held.called_off(), held.withdrawn()) == ("council", True)
+    assert (state.called_off(), state.withdrawn()) == ("council", True)
     assert certified(hall, casts=False).fields()["voted"] == 0
 
 
@@ -76,7 +77,7 @@ def test_the_teller_decides_whether_a_vote_came_before_the_withdrawal() -> None:
     deps = tuple(council_.heads())
     hall.cast(BEN, ballot, "yes")
     hall.now += 1
-    # Ada knew nothing of Ben's vote, but the teller had it.
+    # Ada had not seen Ben's vote, but the teller had received it.
     withdraw(hall, ADA, ballot, deps=tuple(sorted({*deps, ballot})))
     hall.until(hall.now + 120_000)
     assert council_.box.ballots[ballot].called_off() == "opener"
@@ -87,13 +88,13 @@ def test_the_teller_decides_whether_a_vote_came_before_the_withdrawal() -> None:
 
 
 def test_a_withdrawal_unknown_to_the_teller_has_no_effect() -> None:
-    said = {seed("a"): Withdrawal(Membership(seed("ada")), True)}
-    came: dict[bytes, int] = {}
-    assert find_withdrawal_time(said, [], {}, came.get) is None
-    came[seed("a")] = 5
-    assert find_withdrawal_time(said, [seed("vote")], {}, came.get) == 5
-    came[seed("vote")] = 4
-    assert find_withdrawal_time(said, [seed("vote")], {}, came.get) is None
+    withdrawals = {seed("a"): Withdrawal(Membership(seed("ada")), True)}
+    received_at: dict[bytes, int] = {}
+    assert find_withdrawal_time(withdrawals, [], {}, received_at.get) is None
+    received_at[seed("a")] = 5
+    assert find_withdrawal_time(withdrawals, [seed("vote")], {}, received_at.get) == 5
+    received_at[seed("vote")] = 4
+    assert find_withdrawal_time(withdrawals, [seed("vote")], {}, received_at.get) is None
 
 
 def test_only_allowed_ballots_are_withdrawn_by_allowed_members() -> None:
@@ -118,16 +119,16 @@ def test_only_allowed_ballots_are_withdrawn_by_allowed_members() -> None:
     assert why(hall, withdraw(hall, ADA, lots)) == "withdraw-ballot"
 
 
-def test_a_withdrawal_that_is_not_kept_has_no_effect() -> None:
+def test_discarded_withdrawal_has_no_effect() -> None:
     hall = council()
     _, ballot = adoption(hall)
-    held = hall.world.council.box.ballots[ballot]
-    said = withdraw(hall, ADA, ballot)
-    held.discard(said)
-    assert held.called_off() is None
+    state = hall.world.council.box.ballots[ballot]
+    withdrawal = withdraw(hall, ADA, ballot)
+    state.discard(withdrawal)
+    assert state.called_off() is None
 
 
-def test_a_node_without_this_kind_has_the_same_state_digest(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_node_that_does_not_support_withdrawals_has_the_same_digest(monkeypatch: pytest.MonkeyPatch) -> None:
     hall = council()
     world = hall.world
     _, ballot = adoption(hall)
@@ -141,7 +142,7 @@ def test_a_node_without_this_kind_has_the_same_state_digest(monkeypatch: pytest.
     assert older.digest() == world.council.digest()
 
 
-def test_the_question_of_an_accepted_ballot_stays_until_that_is_withdrawn() -> None:
+def test_question_of_an_accepted_ballot_is_erased_only_after_withdrawal() -> None:
     hall = council()
     world = hall.world
     _, ballot = adoption(hall)
@@ -152,7 +153,7 @@ def test_the_question_of_an_accepted_ballot_stays_until_that_is_withdrawn() -> N
     assert world.council.erased(ballot) == {0}
 
 
-def test_a_question_that_no_teller_accepted_its_author_erases() -> None:
+def test_author_can_erase_the_question_before_a_teller_accepts_the_ballot() -> None:
     hall = council()
     world = hall.world
     question = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}

@@ -1,4 +1,4 @@
-"""Helpers for the tests of ballots in tables: a table read from its text, and its ballots in words."""
+"""Helpers that read a table of ballots from text, and format its ballots for comparison."""
 
 from node.elections.election_file import ElectionFile
 from node.elections.tables.cell_marks import BallotKind
@@ -30,6 +30,6 @@ def told(file: ElectionFile, *, gaps: bool = False) -> list[str]:
     else:
         assert isinstance(election, ScoreElection)
         for weight, grades in election.ballots:
-            given = zip(election.candidates, grades, strict=True)
-            lines.append((weight, ", ".join(f"{name} {grade}" for name, grade in given if grade is not None)))
+            graded = zip(election.candidates, grades, strict=True)
+            lines.append((weight, ", ".join(f"{name} {grade}" for name, grade in graded if grade is not None)))
     return [text if weight == 1 else f"{weight}x {text}" for weight, text in lines]

@@ -1,6 +1,4 @@
-"""Tests of candidates' names as people and scanners write them: variants are one candidate, and doubtful candidates are
-reported.
-"""
+"""Tests of candidates' names: spelling variants are merged, and doubtful names are reported."""
 
 import pytest
 
@@ -21,7 +19,7 @@ from .table_ballots import read, told
         ("Lee, Ann F.", "Lee, Ann F. (547)"),
     ],
 )
-def test_one_person_is_one_candidate(one: str, other: str) -> None:
+def test_spelling_variants_are_one_candidate(one: str, other: str) -> None:
     file = read(f'1st choice,2nd choice\n"{one}",Bo\n"{one}",Bo\n"{other}",Bo\nBo,\n')
     assert told(file) == [*[f"{one} > Bo"] * 3, "Bo"]
 
@@ -42,18 +40,18 @@ def test_merged_names_and_names_used_once_are_noted() -> None:
     )
 
 
-def test_places_in_one_cell_part_the_names() -> None:
+def test_place_numbers_in_a_cell_separate_the_names() -> None:
     file = read("Member,Ranking\na,1. Ann 2. Bo 3. Cy\nb,1) Bo 2) Cy\nc,1. Bo 2. Ann Lee\n")
     assert told(file) == ["Ann > Bo > Cy", "Bo > Cy", "Bo > Ann Lee"]
 
 
-def test_a_blank_vote_is_no_colour_and_white_can_be_one() -> None:
+def test_blanc_is_read_as_a_blank_vote_or_a_colour_by_context() -> None:
     assert told(read("Choix 1,Choix 2\nblanc,\nblanc,\nAnn,Bo\nnul,\n")) == ["", "", "Ann > Bo", ""]
     assert told(read("Choix 1,Choix 2\nblanc,vert\nblanc,\nvert,blanc\n")) == ["blanc > vert", "blanc", "vert > blanc"]
 
 
 @pytest.mark.parametrize("heading", ["Abstain", "Enthaltung", "Vote blanc", "Çekimser", "ممتنع"])
-def test_a_column_for_no_candidate_elects_no_one(heading: str) -> None:
+def test_abstention_column_is_not_a_candidate(heading: str) -> None:
     assert told(read(f"Name,Ann,Bo,{heading}\na,x,,\nb,,,x\nc,,,x\nd,,x,\n")) == ["Ann", "", "", "Bo"]
 
 
@@ -83,5 +81,5 @@ def test_separators_between_ordered_names_are_recognised(between: str) -> None:
     assert told(read(text)) == [" > ".join(vote) for vote in votes]
 
 
-def test_two_names_in_a_cell_are_no_third() -> None:
+def test_two_names_in_a_cell_are_not_read_as_a_third_candidate() -> None:
     assert told(read("Name,Vote\na,Ann & Bo\nb,Bo\nc,Ann\nd,Bo\n"))[0] in ("Ann = Bo", "Ann + Bo")

@@ -1,6 +1,4 @@
-"""Tests of tables of ballots with words that are not names: empty places, polls with three answers, and grades in
-words.
-"""
+"""Tests of cells that are not names: words for an empty place, polls with three answers, and grades in words."""
 
 import pytest
 
@@ -30,7 +28,7 @@ from .table_ballots import read, told
         *("Sin preferencia", "En blanco", "Çekimser", "Tercih yok", "ممتنع", "بدون تفضيل", "N/A", "NaN"),
     ],
 )
-def test_words_for_no_choice_are_no_candidates(word: str) -> None:
+def test_words_for_no_choice_are_not_candidates(word: str) -> None:
     places = read(f"First choice,Second choice\n{word},{word}\nAnn,{word}\n{word},Bo\n{word},{word}\n")
     assert told(places) == ["", "Ann", "Bo", ""]
     assert told(places, gaps=True) == ["", "Ann", "", ""]
@@ -73,7 +71,7 @@ def test_none_can_be_an_option_or_an_empty_place() -> None:
         ("👍🏽", "🤷", "👎"),
     ],
 )
-def test_polls_with_three_answers(yes: str, maybe: str, no: str) -> None:
+def test_polls_with_yes_maybe_and_no_are_read(yes: str, maybe: str, no: str) -> None:
     file = read(f",The lake,The hills\nIris,{maybe},{yes}\nPaul,{maybe},{yes}\nVera,{yes},{no}\n")
     assert told(file) == ["The hills", "The hills", "The lake"]
     score = file.elections[1]
@@ -82,7 +80,7 @@ def test_polls_with_three_answers(yes: str, maybe: str, no: str) -> None:
     assert "In approval voting, only a yes counts" in file.notes[1]
 
 
-def test_polls_about_dates_have_headings_of_two_rows() -> None:
+def test_date_polls_with_two_heading_rows_are_read() -> None:
     framadate = ",1 May,1 May,2 May,\n,morning,evening,noon,\nIris,Yes,No,Under reserve,\nPaul,No,Yes,Yes,\n"
     assert told(read(framadate)) == ["1 May morning", "1 May evening + 2 May noon"]
     nextcloud = "Our trip,,\nWhen?,,\nFrom,1 May 10:00,2 May 10:00\nTo,1 May 12:00,2 May 12:00\nIris,✔,❌\nPaul,❔,✔\n"
@@ -129,7 +127,7 @@ def test_a_typing_error_among_grades_is_reported_with_its_line() -> None:
 
 
 @pytest.mark.parametrize("words", [("Topp", "Okej då", "Usch"), ("Fair", "Good", "Acceptable")])
-def test_unknown_grades_are_never_one_question_each(words: tuple[str, str, str]) -> None:
+def test_unknown_grades_are_not_mistaken_for_separate_questions(words: tuple[str, str, str]) -> None:
     a, b, c = words
     with pytest.raises(Malformed, match="the same answers, such as") as fault:
         read(f"Iris,Paul,Vera\n{a},{b},{c}\n{b},{b},{a}\n{c},{a},{a}\n{a},{c},{b}\n")
@@ -144,14 +142,14 @@ def test_votes_without_headings_are_refused() -> None:
             read(text)
 
 
-def test_one_column_of_several_alike_can_still_be_named() -> None:
+def test_one_of_several_similar_columns_can_be_selected() -> None:
     text = "Chair,Clerk\nAnn,Bo\nBo,Ann\nAnn,Bo\nAnn,Cy\n"
     with pytest.raises(Malformed, match="the columns 'Chair', 'Clerk' have the same answers"):
         read(text)
     assert told(read(text, question="Clerk")) == ["Bo", "Ann", "Bo", "Cy"]
 
 
-def test_a_text_is_no_table() -> None:
+def test_prose_is_refused() -> None:
     tally = "\n  Tally sheet\n\n  Option 1------->: Iris Holm\n\nV: 12\t8f\nV: 21\t1b\nV: 12\t0d\n"
     prose = "1. The roof, again\n\nIt leaks, says Ann.\nWe need 7 buckets, or 8.\nBo brings them, Cy too.\n"
     for text in (tally, prose):
@@ -169,17 +167,17 @@ def test_a_text_is_no_table() -> None:
         "Name,Flat,Shares\nAnn,3,120\nBo,1,80\nCy,5,100\nDi,6,100\n",
     ],
 )
-def test_results_and_lists_of_members_are_no_votes(text: str) -> None:
+def test_results_and_lists_of_members_are_refused(text: str) -> None:
     with pytest.raises(Malformed):
         read(text)
 
 
-def test_columns_of_few_words_belong_together() -> None:
+def test_columns_with_different_grade_words_share_one_scale() -> None:
     file = read("Name;Iris;Paul\na;Sehr gut;Gut\nb;Gut;Befriedigend\nc;Ungenügend;Gut\n")
     assert told(file) == ["Iris 6, Paul 5", "Iris 5, Paul 4", "Iris 1, Paul 5"]
 
 
-def test_shares_of_a_hundred_are_grades() -> None:
+def test_percentages_are_read_as_grades() -> None:
     assert told(read("Ann,Bo\n50%,50 %\n20%,80%\n"))[1] == "Ann 20, Bo 80"
 
 

@@ -36,7 +36,7 @@ Timestamp,Email Address,Who? [Ann],Who? [Bo],Who? [Cy],Anything else?
         ("#1", "#2", "#3"),
     ],
 )
-def test_a_column_for_each_candidate_with_places_in_it(places: tuple[str, ...]) -> None:
+def test_one_column_of_places_per_candidate_is_read(places: tuple[str, ...]) -> None:
     assert told(read(GOOGLE.format(*places))) == ABC
 
 
@@ -58,14 +58,14 @@ def test_a_column_for_each_candidate_with_places_in_it(places: tuple[str, ...]) 
     ],
 )
 @pytest.mark.parametrize("sign", [",", ";", "\t"])
-def test_a_column_for_each_place_with_names_in_it(headings: str, sign: str) -> None:
+def test_one_column_of_names_per_place_is_read(headings: str, sign: str) -> None:
     text = (
         f"Zeitstempel,{headings}\n03.05.2026 19:12:40,Ann,Bo,Cy\n03.05.2026 19:13,Bo,Ann,Cy\n03.05.2026 19:14,Cy,Bo,\n"
     )
     assert told(read(text.replace(",", sign))) == ABC
 
 
-def test_columns_of_places_may_stand_in_any_order_and_be_empty() -> None:
+def test_place_columns_may_be_empty_or_in_any_order() -> None:
     assert told(read("Third,First,Second,Fourth\nCy,Ann,Bo,\nCy,Bo,Ann,\n,Cy,Bo,\n")) == ABC
 
 
@@ -81,7 +81,7 @@ def test_columns_of_places_may_stand_in_any_order_and_be_empty() -> None:
         ('"1. Ann, 2. Bo, 3. Cy"', '"2. Ann, 1. Bo, 3. Cy"', '"1) Cy, 2) Bo, 3) Ann"'),
     ],
 )
-def test_all_names_in_one_cell_the_best_first(cells: tuple[str, ...]) -> None:
+def test_ordered_names_in_one_cell_are_read_as_a_ranking(cells: tuple[str, ...]) -> None:
     rows = "".join(f"{n},5/3/26 12:00:00,5/3/26 12:02:52,anonymous,,{cell}\n" for n, cell in enumerate(cells, 1))
     assert told(read(f"ID,Start time,Completion time,Email,Name,Who?\n{rows}")) == [*ABC[:2], "Cy > Bo > Ann"]
 
@@ -92,11 +92,11 @@ def test_ranking_in_one_unquoted_column_is_read(sign: str) -> None:
     assert told(read(text)) == [*ABC[:2], "Cy > Bo > Ann"]
 
 
-def test_names_equal_in_one_cell() -> None:
+def test_equals_sign_in_a_cell_is_read_as_a_tie() -> None:
     assert told(read("Vote\nAnn > Bo = Cy\nBo\nCy > Ann\n")) == ["Ann > Bo = Cy", "Bo", "Cy > Ann"]
 
 
-def test_skipped_places_repeated_names_and_ties() -> None:
+def test_skipped_places_repeated_names_and_ties_are_read() -> None:
     file = read("First choice,Second choice,Third choice\nAnn,,Bo\nAnn,Ann,Cy\n,Bo,\nBo,Cy,Ann\n,,\n-,-,-\nCy\n")
     assert told(file) == ["Ann > Bo", "Ann > Cy", "Bo", "Bo > Cy > Ann", "", "Cy"]
     assert told(file, gaps=True) == ["Ann", "Ann", "", "Bo > Cy > Ann", "", "Cy"]
@@ -166,7 +166,7 @@ def test_a_candidate_without_votes_is_kept() -> None:
     assert election.candidates == ("Ann", "Bo", "Cy")
 
 
-def test_titles_above_and_totals_below() -> None:
+def test_titles_and_totals_are_skipped() -> None:
     text = (
         "Our trip,,,\n,,,\nVoter,Ann,Bo,Cy\nD,1,2,3\nE,2,1,3\n\nF,,2,1\n,,,\nTotal,3,5,7\nCounted by Eli and Fay,,,\n"
     )
@@ -180,7 +180,7 @@ def test_titles_above_and_totals_below() -> None:
     ]
 
 
-def test_a_row_of_dashes_is_no_ballot() -> None:
+def test_row_of_dashes_is_not_counted() -> None:
     file = read("Voter,Ann,Bo\n-,-,-\nD,1,2\nE,-,-\nF,2,1\n")
     assert told(file) == ["Ann > Bo", "", "Bo > Ann"]
     assert file.notes[1] == "Line 2 has no entry in any column, so it was not counted."
@@ -209,7 +209,7 @@ def test_the_same_answer_twice_counts_once() -> None:
     assert len(told(read(anonymous))) == 3
 
 
-def test_one_question_of_several() -> None:
+def test_one_of_several_questions_can_be_selected() -> None:
     text = "Chair: first choice,Chair: second choice,Clerk: first choice,Clerk: second choice\nAnn,Bo,Cy,Bo\nBo,Ann,Bo,Cy\n"
     assert told(read(text, question="chair")) == ["Ann > Bo", "Bo > Ann"]
     assert told(read(text, question="Clerk:")) == ["Cy > Bo", "Bo > Cy"]
@@ -223,14 +223,14 @@ def test_the_meaning_of_cells_can_be_given_as_an_option() -> None:
     assert told(read("Who\nAnn;Bo\nBo;Ann\n", ballots="approvals"))[1] == "Ann + Bo"
 
 
-def test_how_the_columns_were_read_is_one_line() -> None:
+def test_one_note_explains_how_the_columns_were_read() -> None:
     assert read(GOOGLE.format(1, 2, 3)).notes == (
         "Read as rankings (1 is the best) from 3 columns, 'Who? [Ann]' to 'Who? [Cy]'. "
         "Not read: Timestamp, Email Address, Anything else?.",
     )
 
 
-def test_names_with_commas_and_brackets() -> None:
+def test_names_with_commas_and_brackets_stay_whole() -> None:
     assert (
         told(read('Who\n"Pie (nuts, figs), Soup"\n"Soup, Rice"\n"Rice, Pie (nuts, figs)"\n'))[0]
         == "Pie (nuts, figs) > Soup"
@@ -288,7 +288,7 @@ def test_invalid_tables_are_refused_with_line_and_advice(text: str, rule: str, l
 
 
 @pytest.mark.parametrize("text", ["," * 20_000, "\n" * 2**20])
-def test_no_spreadsheet_is_so_large(text: str) -> None:
+def test_table_larger_than_a_spreadsheet_is_refused(text: str) -> None:
     with pytest.raises(Malformed, match=r"more than a spreadsheet can have. Keep only the table"):
         read(text)
 
@@ -331,12 +331,12 @@ def test_a_heading_says_which_number_is_the_best(said: str, first: str) -> None:
 @pytest.mark.parametrize(
     "heading", ["What colour? Put the best on top", "What colour? Drag your first choice to the top"]
 )
-def test_one_column_with_all_names_has_the_best_first_whatever_its_question_says(heading: str) -> None:
+def test_column_with_all_names_is_read_best_first_whatever_its_heading(heading: str) -> None:
     rows = "1,White;Green;Ochre;\n2,Green;Ochre;White;\n3,Ochre;Green;\n"
     assert told(read(f"ID,{heading}\n{rows}")) == ["White > Green > Ochre", "Green > Ochre > White", "Ochre > Green"]
 
 
-def test_points_are_the_better_the_more_there_are() -> None:
+def test_more_points_are_better() -> None:
     text = "Name,Lake (points),Hills (points)\nAna,2,1\nBen,2,1\nCyd,1,2\n"
     assert "grades (the highest is the best)" in read(text).notes[0]
 
@@ -347,7 +347,7 @@ def test_a_candidate_with_unknown_grades_is_not_left_out() -> None:
         read(text)
 
 
-def test_three_rows_of_headings_as_qualtrics_writes_them() -> None:
+def test_qualtrics_export_with_three_heading_rows_is_read() -> None:
     imported = ",".join(f'"{{""ImportId"":""{code}""}}"' for code in ("id", "Q1_1", "Q1_2"))
     text = f"ResponseId,Q1_1,Q1_2\nResponse ID,Where? - Lake,Where? - Hills\n{imported}\nR_1,1,2\nR_2,2,1\nR_3,1,2\n"
     assert read(text).elections[0].candidates == ("Where? - Lake", "Where? - Hills")
@@ -358,7 +358,7 @@ def test_grades_in_an_unsent_survey_are_ignored() -> None:
     assert "grades in words (Very good > Good)" in read(text).notes[0]
 
 
-def test_a_column_of_shares_is_no_weight_without_a_request() -> None:
+def test_column_of_shares_is_not_used_as_weights_by_default() -> None:
     text = "Anteil;Ann;Bo\n1,5;1;2\n0,5;2;1\n1;2;1\n"
     assert read(text).notes[1].startswith("Each row counts as one vote, and 'Anteil' is ignored.")
     assert read(text.replace("Anteil", "Stimmen")).elections[0].ballots[0][0] == 1.5

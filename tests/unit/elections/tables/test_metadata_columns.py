@@ -13,7 +13,7 @@ TICKS = ["Iris", "Iris + Paul", "Vera", "Paul + Vera"]
 FLATS = ("12", "7", "31", "18")
 
 
-def sheet(heading: str, numbers: tuple[str, ...], votes: tuple[str, ...], names: str = "Iris,Paul,Vera") -> str:
+def build_table(heading: str, numbers: tuple[str, ...], votes: tuple[str, ...], names: str = "Iris,Paul,Vera") -> str:
     rows = zip(numbers, votes, strict=True)
     return f"{heading},{names}\n" + "".join(f"{number},{vote}\n" for number, vote in rows)
 
@@ -57,9 +57,9 @@ TICKED = ("x,,", "x,x,", ",,x", ",x,x")
         *("pollID", "RowNumber", "ballot_id", "BallotStyleID", "Contest Id", "precinct_id", "Precinct"),
     ],
 )
-def test_columns_about_the_voter_are_no_candidates(heading: str) -> None:
+def test_columns_about_the_voter_are_not_candidates(heading: str) -> None:
     for votes, expected in ((GRADED, GRADES), (PLACED, PLACES), (TICKED, TICKS)):
-        file = read(sheet(heading, FLATS, votes))
+        file = read(build_table(heading, FLATS, votes))
         assert told(file) == expected
         assert f"Not read: {heading}." in file.notes[0]
 
@@ -67,18 +67,18 @@ def test_columns_about_the_voter_are_no_candidates(heading: str) -> None:
 @pytest.mark.parametrize("numbers", [FLATS, ("42", "42", "42", "42"), ("12", "12", "31", "7"), ("3", "8", "7", "9")])
 def test_an_unknown_column_of_other_numbers_is_refused_by_its_name(numbers: tuple[str, ...]) -> None:
     with pytest.raises(Malformed, match=r"under 'Kelder' is higher than all other grades.*brackets.*\[Kelder\]"):
-        read(sheet("Kelder", numbers, GRADED))
-    assert told(read(sheet("[Kelder]", numbers, GRADED)))[0] == f"Kelder {numbers[0]}, {GRADES[0]}"
+        read(build_table("Kelder", numbers, GRADED))
+    assert told(read(build_table("[Kelder]", numbers, GRADED)))[0] == f"Kelder {numbers[0]}, {GRADES[0]}"
 
 
-def test_among_ticks_and_places_too() -> None:
+def test_unknown_number_column_is_ignored_among_ticks_and_refused_among_places() -> None:
     """In a table in which voters tick candidates, an unknown column of numbers is ignored.
 
     In one in which they rank them, it is refused by its name.
     """
-    assert told(read(sheet("Kelder", FLATS, TICKED))) == TICKS
+    assert told(read(build_table("Kelder", FLATS, TICKED))) == TICKS
     with pytest.raises(Malformed, match="'12' under 'Kelder' is not a place"):
-        read(sheet("Kelder", FLATS, PLACED))
+        read(build_table("Kelder", FLATS, PLACED))
 
 
 def test_an_option_called_house_is_not_a_house_number() -> None:
@@ -89,13 +89,15 @@ def test_an_option_called_house_is_not_a_house_number() -> None:
         read("House,Boat,Tent\n5,2,3\n4,1,2\n2,5,3\n")
 
 
-def test_a_favourite_is_no_stranger() -> None:
+def test_candidate_with_the_highest_grades_is_not_mistaken_for_metadata() -> None:
     assert told(read("Ann,Bo,Cy\n90,40,20\n80,10,30\n85,20,0\n"))[0] == "Ann 90, Bo 40, Cy 20"
     assert told(read("Ann,Bo,Cy\n10,4,2\n10,1,3\n9,2,0\n"))[0] == "Ann 10, Bo 4, Cy 2"
 
 
-def test_an_empty_column_about_the_voter_is_no_candidate() -> None:
-    assert "3 columns, 'Iris' to 'Vera'. Not read: precinct." in read(sheet("precinct", ("",) * 4, GRADED)).notes[0]
+def test_empty_column_about_the_voter_is_not_a_candidate() -> None:
+    assert (
+        "3 columns, 'Iris' to 'Vera'. Not read: precinct." in read(build_table("precinct", ("",) * 4, GRADED)).notes[0]
+    )
 
 
 def test_question_codes_before_headings_are_ignored() -> None:
@@ -107,7 +109,7 @@ def test_question_codes_before_headings_are_ignored() -> None:
 
 
 @pytest.mark.parametrize("heading", ["Total", "Summe", "Somme", "Toplam", "المجموع", "Σ"])
-def test_the_sum_of_a_row_is_no_candidate(heading: str) -> None:
+def test_row_total_is_not_a_candidate(heading: str) -> None:
     assert told(read(f"Ann,Bo,{heading}\n5,4,9\n0,4,4\n3,5,8\n")) == ["Ann 5, Bo 4", "Ann 0, Bo 4", "Ann 3, Bo 5"]
 
 
@@ -119,7 +121,7 @@ def test_bettervoting_exports_are_read() -> None:
     assert told(read(two, question="Clerk")) == ["Cy 0, Dee 3", "Cy 3, Dee 0"]
 
 
-def test_ticks_among_numbers_are_no_votes() -> None:
+def test_tick_column_among_grades_is_ignored() -> None:
     file = read("Ann,Bo,Cy,Here\n5,1,3,yes\n2,4,4,no\n0,4,5,yes\n")
     assert told(file)[0] == "Ann 5, Bo 1, Cy 3"
 
@@ -154,7 +156,7 @@ def test_dominion_ranking_exports_are_read() -> None:
     assert told(read(text)) == ["Ann > Bo", "Bo > Ann", "Bo"]
 
 
-def test_numbers_beside_names_in_order_are_no_question() -> None:
+def test_number_columns_beside_a_ranking_are_ignored() -> None:
     rows = "1,998,998,Ann,Bo\n2,998,998,Bo,\n3,997,998,Ann,\n"
     assert told(read(f"Cast Vote Record,Precinct,Ballot Style,1st Choice,2nd Choice\n{rows}")) == [
         "Ann > Bo",
@@ -180,7 +182,7 @@ def test_tables_without_votes_are_refused(text: str) -> None:
         read(text)
 
 
-def test_questions_that_are_answered_with_yes_and_no_are_no_candidates() -> None:
+def test_yes_no_questions_are_not_read_as_candidates() -> None:
     text = "Do we approve the budget?,Do we paint the stairs?\nYes,No\nNo,No\nYes,Yes\n"
     with pytest.raises(Malformed, match="there are several questions"):
         read(text)
@@ -197,22 +199,22 @@ def test_questions_with_equal_beginnings_are_named_by_their_ends() -> None:
 
 
 @pytest.mark.parametrize("heading", ["Signature", "Paid", "Anwesend", "Présent", "Firma", "İmza", "توقيع"])
-def test_ticks_about_the_voter_are_no_votes(heading: str) -> None:
+def test_ticks_about_the_voter_are_not_votes(heading: str) -> None:
     assert told(read(f"Name,{heading},Ann,Bo\na,x,x,\nb,x,,x\nc,x,,x\n")) == ["Ann", "Bo", "Bo"]
 
 
-def test_a_total_of_ticks_is_no_ballot() -> None:
+def test_total_of_ticks_is_not_a_ballot() -> None:
     votes = "Flat,Voter,Ann,Bo\n1A,a,yes,\n2B,b,,yes\n3C,c,yes,yes\nYes in all,,2,2\n"
     assert told(read(votes)) == ["Ann", "Bo", "Ann + Bo"]
 
 
-def test_places_from_0_are_places() -> None:
+def test_place_headings_may_start_at_zero() -> None:
     votes = "Ann,Bo,Cy\nBo,Ann,Cy\nCy,Bo,\nAnn,Cy,Bo\n"
     for headings in ("0,1,2", "1,2,3"):
         assert told(read(f"{headings}\n{votes}")) == ["Ann > Bo > Cy", "Bo > Ann > Cy", "Cy > Bo", "Ann > Cy > Bo"]
 
 
-def test_the_rank_in_a_result_is_no_candidate() -> None:
+def test_rank_column_is_not_a_candidate() -> None:
     assert "Rank" not in read("Rank,Ann,Bo\n1,5,4\n2,4,0\n2,0,3\n4,3,5\n").elections[0].candidates
 
 
@@ -220,10 +222,10 @@ def test_grades_that_happen_to_count_up_are_grades() -> None:
     assert told(read("Name,Ann,Bo,Cy\na,5,3,1\nb,2,4,0\nc,1,5,5\n"))[0] == "Ann 5, Bo 3, Cy 1"
 
 
-def test_two_parts_of_a_name_are_no_places() -> None:
+def test_first_and_last_name_columns_are_not_places() -> None:
     assert told(read("First,Last,Ann,Bo\nDora,Hill,1,2\nEli,Moor,2,1\n")) == ["Ann > Bo", "Bo > Ann"]
 
 
-def test_one_candidate_above_two_columns_is_refused() -> None:
+def test_duplicate_candidate_heading_is_refused() -> None:
     with pytest.raises(Malformed, match="two columns have the heading 'Ann'"):
         read("Name,Ann,Bo,Ann,Bo\na,1,2,5,4\nb,2,1,3,5\nc,2,1,1,5\n")

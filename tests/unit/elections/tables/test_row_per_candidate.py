@@ -25,5 +25,5 @@ def test_the_same_candidate_twice_is_refused() -> None:
         read("voter,candidate,rank\na,Ann,1\na,Ann,2\nb,Bo,1\nb,Ann,2\n")
 
 
-def test_a_voter_in_each_row_is_an_ordinary_table() -> None:
+def test_table_with_a_different_voter_in_each_row_is_read_as_usual() -> None:
     assert told(read("Name,Choice,Rank\na,Ann,1\nb,Ann,2\nc,Bo,3\nd,Bo,4\n"))[:3] == ["Ann", "Ann", "Bo"]

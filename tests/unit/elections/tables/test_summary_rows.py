@@ -22,13 +22,13 @@ from .table_ballots import read, told
         ("Durum", "Tam", "Eksik"),
     ],
 )
-def test_survey_that_was_broken_off_is_not_counted(heading: str, yes: str, no: str) -> None:
+def test_unfinished_survey_is_not_counted(heading: str, yes: str, no: str) -> None:
     table = f"{heading},Ann,Bo\n{yes},1,2\n{no},2,1\n{yes},1,2\n{no},2,1\n"
-    found = read(table)
-    assert told(found) == ["Ann > Bo", "Ann > Bo"]
-    assert "Line 3 and 1 more: the answer was started but not submitted, so it was not counted." in found.notes
-    everybody = read(table.replace(f"\n{yes},", f"\n{no},"))
-    assert len(told(everybody)) == 4, "a column that says the same of all tells nothing"
+    file = read(table)
+    assert told(file) == ["Ann > Bo", "Ann > Bo"]
+    assert "Line 3 and 1 more: the answer was started but not submitted, so it was not counted." in file.notes
+    all_unfinished = read(table.replace(f"\n{yes},", f"\n{no},"))
+    assert len(told(all_unfinished)) == 4, "a column that says the same of all tells nothing"
 
 
 COUPLE = "E-mail,{},Which?\ncy@a.example,Cy,Elm,Gas\noaks@a.example,Ana,Oak,Wood\noaks@a.example,Ben,Oak,{}\n"
@@ -37,9 +37,9 @@ COUPLE = "E-mail,{},Which?\ncy@a.example,Cy,Elm,Gas\noaks@a.example,Ana,Oak,Wood
 @pytest.mark.parametrize("vote", ["Wood", "Gas"])
 @pytest.mark.parametrize("names", ["First name,Last name", "Vorname,Nachname", "Name,Street"])
 def test_people_who_share_a_mailbox_all_count(names: str, vote: str) -> None:
-    found = read(COUPLE.format(names, vote) + "dora@a.example,Dora,Fir,Gas\n", question="Which")
-    assert told(found) == ["Gas", "Wood", vote, "Gas"]
-    assert any(note.startswith("Lines 3 and 4 are from oaks@a.example with different names") for note in found.notes)
+    file = read(COUPLE.format(names, vote) + "dora@a.example,Dora,Fir,Gas\n", question="Which")
+    assert told(file) == ["Gas", "Wood", vote, "Gas"]
+    assert any(note.startswith("Lines 3 and 4 are from oaks@a.example with different names") for note in file.notes)
 
 
 def test_one_person_with_one_mailbox_counts_once() -> None:
@@ -51,8 +51,9 @@ def test_one_person_with_one_mailbox_counts_once() -> None:
 
 @holds_for("word", ["No opinion", "I don't know", "keine Meinung", "sans opinion", "no sé", "fikrim yok", "لا رأي"])
 def test_no_opinion_is_not_the_last_place(word: str) -> None:
-    """Four voters have no opinion of the candidate Bo, and all the others prefer Bo. word: how the table says "no
-    opinion".
+    """Four voters have no opinion of the candidate Bo, and all the others prefer Bo.
+
+    word: the text for "no opinion" in the table.
     """
     table = "\n".join(["Ann,Bo,Cy", *[f"1,{word},2"] * 4, *["2,1,3"] * 3])
     winners = {}

@@ -51,7 +51,7 @@ def test_question_above_its_first_candidate_covers_all() -> None:
     assert told(read(head + "1,a,b,1,2,3,no\n2,a,b,2,1,3,\n3,a,b,2,,1,thanks\n")) == VOTES
 
 
-def test_a_ticked_candidate_is_written_below_her_own_name() -> None:
+def test_candidates_name_in_her_own_column_counts_as_a_tick() -> None:
     head = ASKED.format("Who?,,", "Ann,Bo,Cy")
     votes = read(head + "1,a,b,Ann,Bo,,no\n2,a,b,,Bo,,\n3,a,b,,,Cy,\n").elections[0]
     assert [sorted(ticked) for _, ticked in votes.ballots] == [[0, 1], [1], [2]]
@@ -64,7 +64,7 @@ def test_a_question_with_one_column_has_no_candidate_called_response() -> None:
     ]
 
 
-def test_a_row_without_a_voters_name_is_no_heading() -> None:
+def test_row_without_a_voters_name_is_not_a_heading() -> None:
     votes = "Voter,First choice,Second choice,\n,Ann,Bo,Cy\nEli,Bo,Ann,Cy\nDora,Cy,Ann,\n"
     assert len(told(read(votes))) == 3
 
@@ -94,19 +94,19 @@ def test_grades_that_happen_to_be_places_in_each_column_are_counted_on_demand() 
     assert read(votes, ballots="grades").elections[0].candidates == ("Dora", "Eli", "Finn", "Gus")
 
 
-def test_a_total_below_the_votes_makes_no_candidate_of_a_house_number() -> None:
+def test_house_number_is_not_a_candidate_in_a_table_with_totals() -> None:
     votes = "Name,House no.,Ann,Bo\nDora,12,5,3\nEli,14,4,5\nFinn,16,5,2\nTotal,,14,10\n"
     file = read(votes)
     assert file.elections[0].candidates == ("Ann", "Bo")
     assert file.notes[-1] == "Line 5, 'Total', is below the votes, so it was not counted."
 
 
-def test_a_name_is_the_same_with_a_full_stop_and_in_wide_letters() -> None:
+def test_full_stops_and_full_width_letters_do_not_change_a_name() -> None:
     assert told(read("1st,2nd\nAnn,Bo\nAnn.,Bo\nＡｎｎ,Bo\nBo,Ann\n")) == [*["Ann > Bo"] * 3, "Bo > Ann"]
 
 
 @holds_for("filler", ["/", "?", "0", "xxx", "ditto", "not marked", "rest egal", "\u200b"])
-def test_fillers_of_empty_places_are_no_candidates(filler: str) -> None:
+def test_fillers_of_empty_places_are_not_candidates(filler: str) -> None:
     votes = (
         f"Voter,1st,2nd,3rd\nDora,Ann,Cy,{filler}\nEli,Bo,{filler},{filler}\nFinn,Ann,Bo,{filler}\nGus,Cy,{filler},\n"
     )
@@ -119,6 +119,6 @@ def test_a_candidate_named_twice_keeps_the_higher_place() -> None:
     assert told(read("1st,2nd,3rd\nAnn,Bo,Bo\nCy,Bo,Ann\nAnn,Cy,\n"))[0] == "Ann > Bo"
 
 
-def test_shares_beside_as_many_columns_of_ticks_are_no_candidates() -> None:
+def test_share_column_beside_tick_columns_is_not_a_candidate() -> None:
     votes = read("Flat,Shares,Roof,Boiler\n1,30.5,yes,no\n2,20,no,yes\n3,49.5,no,yes\n")
     assert votes.elections[0].candidates == ("Roof", "Boiler")
