@@ -30,22 +30,21 @@ def adopt(valley: Valley, title: str, council: str = "valley") -> str:
     return valley.sign("vera", "assent", title, "-c", council, *WAIT).out
 
 
-def ask(valley: Valley, title: str, span: str) -> str:
-    """Ask the member councils of Vera's federation whether they endorse a text, and wait until the member council Mill
-    has received the question.
+def ask_for_endorsement(valley: Valley, title: str, span: str) -> str:
+    """Ask the member councils to endorse a text, wait until Mill has the question, and return the command's output.
 
-    Return the output that Vera reads. span: how long they have.
+    span: how long the councils have to answer.
     """
-    told = valley.sign("vera", "endorse", "ask", title, "--in", span, *WAIT).out
-    until(valley.mill, lambda: any(title in one["endorsement"]["title"] for one in waiting(valley)["asked"]))
-    return told
+    output = valley.sign("vera", "endorse", "ask", title, "--in", span, *WAIT).out
+    until(valley.mill, lambda: any(title in one["endorsement"]["title"] for one in list_endorsements(valley)["asked"]))
+    return output
 
 
-def waiting(valley: Valley) -> Any:
+def list_endorsements(valley: Valley) -> Any:
     return valley.mill.moot("endorse", "-c", "mill", "--json").json
 
 
-def over(valley: Valley, council: str = "valley") -> None:
+def wait_for_result(valley: Valley, council: str = "valley") -> None:
     """Wait until the only open ballot of this council has a final result."""
     (running,) = valley.above.moot("ballot", "list", "-c", council, "--json").json["ballots"]
     valley.look("ballot", "show", running["ballot"], "-c", council, "--wait", "final", *SECONDS, at=valley.above)
@@ -56,17 +55,17 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
     assert valley.look("endorse") == "Nothing is waiting for endorsement.\n"
     charter = valley.look("council", "charter", "-c", "valley")
     assert "Decisions come into force once more than 1/2 of the member councils agree" in charter
-    told = adopt(valley, "Heat the hall")
+    output = adopt(valley, "Heat the hall")
     assert (
         "was adopted, and holds once enough of the councils that belong to us agree. If no one has asked them yet: moot endorse ask"
-        in told
+        in output
     )
     shown = valley.look("show", "Heat the hall", "-c", "valley", at=valley.above)
     assert "  It waits for the member councils, which have not been asked yet.\n" in shown
     assert "Say how long the councils have" in valley.no("vera", "endorse", "ask", "Heat the hall")
 
-    told = ask(valley, "Heat the hall", RUNS)
-    assert "At least 2 of them have to endorse it, representing at least 3 of 4 people." in told
+    output = ask_for_endorsement(valley, "Heat the hall", RUNS)
+    assert "At least 2 of them have to endorse it, representing at least 3 of 4 people." in output
     assert "It waits for the member councils" in valley.look("show", "Heat the hall"), (
         "it is found without the council's name"
     )
@@ -82,16 +81,16 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
     # A member who gives another reason, or none, still assents to the same answer.
     assert "Decided: " in valley.sign("ben", "endorse", "Heat the hall", "no", *WAIT).out
     valley.sign("vera", "endorse", "Heat the hall", "yes", *WAIT)
-    over(valley)
+    wait_for_result(valley)
     assert "'Heat the hall' went back to the council: Mill disagreed (It is too dear.)" in valley.look(
         "endorse", at=valley.above
     )
 
-    ask(valley, "Heat the hall", RUNS)
+    ask_for_endorsement(valley, "Heat the hall", RUNS)
     for who in ("ana", "cleo"):
         valley.sign(who, "endorse", "Heat the hall", "yes", *(WAIT if who == "cleo" else ()))
     valley.sign("vera", "endorse", "Heat the hall", "yes", *WAIT)
-    over(valley)
+    wait_for_result(valley)
     answer = valley.above.moot("endorse", "Heat the hall", "-c", "valley", "--json").json
     assert (answer["state"], answer["endorsed"], answer["people_endorsed"]) == ("in force", 2, 4)
     assert "  It is in force: " in valley.look("show", "Heat the hall", "-c", "valley", at=valley.above)
@@ -101,8 +100,8 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
 @pytest.mark.long
 def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: Valley, tmp_path: Path) -> None:
     valley.sign("vera", "mandate", "give", "me", "--for", "30d", "-c", "barn", *WAIT)
-    until(valley.above, lambda: speaks(valley, "Barn"))
-    by_ballot(valley, "A quay")
+    until(valley.above, lambda: has_delegate(valley, "Barn"))
+    adopt_by_ballot(valley, "A quay")
     sits(valley, "valley", "region", tmp_path, "vera", "vera@barn")
     adopt(valley, "A railway", "region")
     valley.sign("vera", "endorse", "ask", "A railway", "--in", "90s", *WAIT)
@@ -110,25 +109,25 @@ def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: Valley, 
     assert listed.startswith("The region asks The valley to endorse ")
     assert "  To ask its member councils: moot endorse ask " in listed
 
-    # Whatever someone there would say, its councils are asked.
+    # The valley's member councils are asked, whichever answer Vera gives for it.
     told = valley.sign("vera", "endorse", "A railway", "yes", "-c", "valley", *WAIT).out
     assert "  The region asks: do we endorse 'A railway'?\n" in told
     assert "It is asking its own member councils: 0 of 2 agree." in valley.no(
         "vera", "endorse", "A rail", "yes", "-c", "valley"
     )
-    until(valley.mill, lambda: bool(waiting(valley)["asked"]))
+    until(valley.mill, lambda: bool(list_endorsements(valley)["asked"]))
     assert "    A railway, for 300.\n" in valley.look("endorse", "A railway", "-c", "mill")
     for who in ("ana", "cleo"):
         valley.sign(who, "endorse", "A railway", "yes", *(WAIT if who == "cleo" else ()))
     valley.sign("vera", "endorse", "A railway", "no", "--why", "It is loud.", "-c", "barn", *WAIT)
     tree = "is asking its own member councils: 1 of 2 agree\n   ├─ Barn, 1 person: disagrees: It is loud.\n   └─ Mill"
     until(valley.above, lambda: tree in valley.look("endorse", "A railway", "-c", "region", at=valley.above))
-    over(valley, "region")
+    wait_for_result(valley, "region")
     shown = valley.look("endorse", "A railway", "-c", "region", at=valley.above)
     assert "  It went back to the council: The valley disagreed (It is loud.).\n" in shown
 
 
-def by_ballot(valley: Valley, title: str) -> None:
+def adopt_by_ballot(valley: Valley, title: str) -> None:
     """Let Vera's federation adopt a text in a ballot, and check that the ballot's output says what happens next."""
     valley.sign("vera", "propose", title, "--text", "Long.", "-c", "valley")
     asked = ("--proposal", title, "--adopt", "--in", "60s", "-c", "valley", *WAIT)
@@ -143,7 +142,7 @@ def by_ballot(valley: Valley, title: str) -> None:
     assert f": '{title}'. It waits for the member councils" in " ".join(minutes.split())
 
 
-def speaks(valley: Valley, name: str) -> bool:
+def has_delegate(valley: Valley, name: str) -> bool:
     """Return whether the member council called `name` has a delegate who can vote in Vera's federation."""
     seats = valley.above.moot("seat", "list", "-c", "valley", "--json").json["seats"]
     return any(one["name"] == name and one["speaks"] for one in seats)
@@ -155,7 +154,7 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: Valley) -> N
         "matter", "list", "-c", "mill"
     )
     valley.sign("ana", "matter", "hand-up", "Roads")
-    # However it is written, it is the same matter.
+    # The name of a matter is not case-sensitive.
     assert "Decided: " in valley.sign("cleo", "matter", "hand-up", "roads", *WAIT).out
     assert "The valley already decides on 'Roads'" in valley.no("ben", "matter", "hand-up", "ROADS")
     until(valley.above, lambda: bool(valley.above.moot("matter", "list", "-c", "valley", "--json").json["here"]))
@@ -197,7 +196,7 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: Valley) -> N
     until(valley.above, lambda: not valley.above.moot("matter", "list", "-c", "valley", "--json").json["here"])
 
 
-def test_a_text_that_waits_for_no_endorsement_is_reported(valley: Valley) -> None:
+def test_endorsing_an_unknown_text_is_refused(valley: Valley) -> None:
     assert "Nothing called 'A mast' is waiting for endorsement" in valley.no("vera", "endorse", "ask", "A mast")
     assert "No common council is asking yours about 'A mast' now" in valley.no("ana", "endorse", "A mast", "YES")
     assert "Nothing found for" in valley.mill.moot("endorse", "A mast").err
@@ -215,11 +214,11 @@ def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley
     assert "A pier" in valley.look("endorse", id, "-c", "valley", at=valley.above)
 
 
-def test_the_charter_says_whether_anything_waits(valley: Valley) -> None:
+def test_the_charter_determines_whether_texts_need_endorsement(valley: Valley) -> None:
     change = ("motion", "charter", "-c", "barn", *WAIT)
     moved = valley.sign("vera", *change, "--endorsement", "at_least:2/3").out
     assert "our rules were changed: decisions come into force once at least 2/3 of the member councils agree" in moved
-    # No one sits in the Barn: nothing waits there.
+    # The Barn has no member councils, so its texts need no endorsement.
     assert "moot endorse ask" not in adopt(valley, "A lamp", "barn")
     assert "'A lamp' does not need an endorsement" in valley.above.moot("endorse", "A lamp", "-c", "barn").err
     valley.sign("vera", *change, "--endorsement-notice", "14d")

@@ -31,7 +31,7 @@ def mill(home: Home) -> Home:
     return home
 
 
-def refused(home: Home, *args: str) -> str:
+def run_refused(home: Home, *args: str) -> str:
     """Run a `moot` command that must be refused, and return its error message, which must be a single sentence."""
     done = home.moot(*args, passphrase=PASSPHRASE)
     assert (done.code, done.out) == (1, "")
@@ -52,31 +52,31 @@ def refused(home: Home, *args: str) -> str:
     ],
 )  # fmt: skip
 def test_invalid_charter_options_are_refused_when_founding(home: Home, options: tuple[str, ...], words: str) -> None:
-    assert refused(home, "council", "found", "--name", "Mill", *options) == words
+    assert run_refused(home, "council", "found", "--name", "Mill", *options) == words
 
 
 def test_invalid_charter_change_is_refused(mill: Home) -> None:
     assert (
-        refused(mill, "motion", "charter", "--name", "n" * 81)
+        run_refused(mill, "motion", "charter", "--name", "n" * 81)
         == "The charter's name can have at most 80 characters. Choose another value."
     )
 
 
-def test_a_files_name_is_not_taken_for_its_text(mill: Home, tmp_path: Path) -> None:
+def test_a_file_name_given_as_text_is_refused(mill: Home, tmp_path: Path) -> None:
     (tmp_path / "stove.txt").write_text("We buy a stove.")
     given = str(tmp_path / "stove.txt")
-    assert "write --file instead of --text" in refused(mill, "propose", "A stove", "--text", given)
+    assert "write --file instead of --text" in run_refused(mill, "propose", "A stove", "--text", given)
     mill.sign("propose", "A stove", "--text", f"{given} says it all.")
 
 
-def test_invalid_text_is_refused_as_such(mill: Home) -> None:
+def test_text_that_is_not_utf8_is_refused(mill: Home) -> None:
     for words in (("propose", "B\udce4nk", "--text", "Larch."), ("propose", "A bench", "--text", "L\udce4rche")):
-        assert "not UTF-8 text" in refused(mill, *words)
+        assert "not UTF-8 text" in run_refused(mill, *words)
 
 
 @pytest.mark.parametrize(("columns", "drawn"), [("40", False), ("80", True)])
-def test_a_ticket_is_drawn_where_there_is_room(mill: Home, columns: str, drawn: bool) -> None:
-    shown, terminal = os.openpty()
+def test_a_qr_code_is_drawn_only_in_a_wide_enough_terminal(mill: Home, columns: str, drawn: bool) -> None:
+    screen, terminal = os.openpty()
     reader, writer = os.pipe()
     os.write(writer, f"{PASSPHRASE}\n".encode())
     process = subprocess.Popen(
@@ -85,16 +85,16 @@ def test_a_ticket_is_drawn_where_there_is_room(mill: Home, columns: str, drawn: 
         stdout=terminal,
         pass_fds=(reader,),
     )
-    said = b""
-    while b"moot join TICKET" not in said:
-        said += os.read(shown, 1 << 16)
+    output = b""
+    while b"moot join TICKET" not in output:
+        output += os.read(screen, 1 << 16)
     assert process.wait() == 0
-    for descriptor in (shown, terminal, reader, writer):
+    for descriptor in (screen, terminal, reader, writer):
         os.close(descriptor)
-    assert ("█".encode() in said, b"too narrow" in said) == (drawn, not drawn)
+    assert ("█".encode() in output, b"too narrow" in output) == (drawn, not drawn)
 
 
-def test_a_name_is_one_line(home: Home) -> None:
+def test_a_line_break_in_a_council_name_becomes_a_space(home: Home) -> None:
     home.sign("council", "found", "--name", "Mill\nEpoch 9", "--min", "1", "--reason", "few")
     assert home.moot("council", "list").out.startswith("Mill Epoch 9  bafyrei")
 
@@ -103,7 +103,7 @@ def test_other_peoples_text_cannot_imitate_the_programs_lines(home: Home) -> Non
     purpose = "Ours\nMembers: 1 to 9\u2028Adopted"
     home.sign("council", "found", "--name", "Mill\u202e\a", "--purpose", purpose, "--min", "1", "--reason", "few")
     assert "  Ours Members: 1 to 9 Adopted\nMembers: 1 to 50" in home.moot("council", "charter").out
-    assert "There are: Mill." in refused(home, "absent", "-c", "Quay")
+    assert "There are: Mill." in run_refused(home, "absent", "-c", "Quay")
 
 
 def test_forming_council_says_how_many_members_it_needs(home: Home) -> None:
@@ -113,7 +113,7 @@ def test_forming_council_says_how_many_members_it_needs(home: Home) -> None:
     assert done.out.endswith(f"Enough members agree, but it is not decided yet: {waits}\n")
     assert "Enough of us agree. It is decided once we have 3 members" in home.moot("show", "A bench").out
     assert "the council needs at least 3 members" in home.sign("assent", "A bench").out
-    assert "has too few members to decide yet, and cannot record your absence" in refused(home, "absent", *WAIT)
+    assert "has too few members to decide yet, and cannot record your absence" in run_refused(home, "absent", *WAIT)
     assert home.sign("absent").out == "You are away from Mill as soon as it has enough members to decide.\n"
 
 
@@ -121,23 +121,23 @@ def test_erased_or_adopted_texts_cannot_be_erased_again(mill: Home) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.", "--move")
     mill.moot("show", "A bench", "--wait", "adopted", "--seconds", PATIENCE)
     comment = mill.sign("comment", "A bench", "--text", "Who pays?", "--json").json["comment"]
-    assert "so only the council can delete it" in refused(mill, "erase", "A bench")
-    assert "There is no such attachment" in refused(mill, "motion", "erase", "A bench", "7")
+    assert "so only the council can delete it" in run_refused(mill, "erase", "A bench")
+    assert "There is no such attachment" in run_refused(mill, "motion", "erase", "A bench", "7")
     assert "Deleted on this computer" in mill.sign("erase", comment).out
-    assert refused(mill, "erase", comment) == "That has already been deleted."
+    assert run_refused(mill, "erase", comment) == "That has already been deleted."
     mill.sign("motion", "erase", "A bench", "1", *WAIT)
-    assert refused(mill, "motion", "erase", "A bench", "1") == "This has already been deleted."
+    assert run_refused(mill, "motion", "erase", "A bench", "1") == "This has already been deleted."
 
 
-def test_the_only_words_of_a_comment_are_erased_without_a_number(mill: Home) -> None:
+def test_a_single_attachment_is_erased_without_its_number(mill: Home) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.")
     comment = mill.sign("comment", "A bench", "--text", "You fool", "--json").json["comment"]
-    assert "This has 2 attachments. Add the number" in refused(mill, "motion", "erase", "A bench")
+    assert "This has 2 attachments. Add the number" in run_refused(mill, "motion", "erase", "A bench")
     mill.sign("motion", "erase", comment, *WAIT)
     assert "(deleted)" in mill.moot("show", "A bench").out
 
 
-def test_the_text_that_can_be_assented_to_is_shown(mill: Home) -> None:
+def test_only_the_latest_or_requested_version_is_shown_in_full(mill: Home) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.")
     second = mill.sign("amend", "A bench", "--text", "Of oak.", "--json").json["version"]
     mill.sign("amend", "A bench", "--text", "Of iron.")
@@ -155,7 +155,7 @@ def test_an_earlier_text_is_shown_while_its_adoption_is_moved(home: Home) -> Non
     assert ("Of larch." in shown, "Of oak." in shown) == (True, True)
 
 
-def test_acts_that_would_change_nothing(mill: Home) -> None:
+def test_enrolling_a_known_or_revoked_device_is_refused(mill: Home) -> None:
     """Adding a device to a member again is refused with a reason, as is adding one that was removed."""
     secrets = Keystore(mill.config.keys_dir, cost=CHEAP).unlock("ana", PASSPHRASE.encode())
     Keystore(mill.config.keys_dir, cost=CHEAP).create("ana2", PASSPHRASE.encode(), secrets.person_seed)
@@ -164,9 +164,9 @@ def test_acts_that_would_change_nothing(mill: Home) -> None:
     offer = mill.sign("--as", "ana2", "device", "offer", membership, "--no-node").out
     enrolled = mill.sign(*ana, "device", "enrol", offer, *WAIT, "--json").json["device"]
     words = "This was recorded, but has no effect: this device "
-    assert refused(mill, *ana, "device", "enrol", offer, *WAIT) == f"{words}has already been added."
+    assert run_refused(mill, *ana, "device", "enrol", offer, *WAIT) == f"{words}has already been added."
     mill.sign(*ana, "device", "revoke", enrolled, *WAIT)
-    assert refused(mill, *ana, "device", "enrol", offer, *WAIT).startswith(
+    assert run_refused(mill, *ana, "device", "enrol", offer, *WAIT).startswith(
         f"{words}was removed, and cannot be added again"
     )
 
@@ -179,21 +179,21 @@ def test_a_motion_in_effect_still_says_what_it_changed(mill: Home) -> None:
     assert "(1 agreed)" in mill.moot("council", "epochs").out
 
 
-def test_a_council_is_followed_from_somewhere(mill: Home, tmp_path: Path) -> None:
+def test_following_an_unknown_council_needs_an_address(mill: Home, tmp_path: Path) -> None:
     council = mill.moot("council", "show", "--json").json["council"]
     with running(tmp_path / "other") as other:
-        assert refused_quietly(other.home.moot("node", "follow", council)).startswith("Add the address of a node")
+        assert get_refusal(other.home.moot("node", "follow", council)).startswith("Add the address of a node")
     assert mill.moot("node", "follow", council).out == "This node already has the council.\n"
-    # A member's node has moved, and she reads its new address to someone who has the council.
+    # A member's node has a new address, which she gives to someone who already has the council.
     moved = "12D3KooWEQjnihJmoQUcoqx76izyhHanFHmoQcGQGWhWPdAEsKXq"
     told = mill.moot("node", "follow", council, "--from", f"/ip4/127.0.0.1/tcp/9/p2p/{moved}").out
     assert told == "This node already has the council, and now connects to the address that you gave.\n"
     assert f"{moved}  " in mill.moot("node", "peers").out
-    nothing = refused_quietly(Home(tmp_path / "third").moot("node", "stop"))
+    nothing = get_refusal(Home(tmp_path / "third").moot("node", "stop"))
     assert nothing.endswith("there is nothing to stop.")
 
 
-def refused_quietly(done: Done) -> str:
+def get_refusal(done: Done) -> str:
     assert (done.code, done.out) == (1, "")
     return done.err.removeprefix("moot: ").removesuffix("\n")
 
@@ -208,18 +208,18 @@ def test_a_restored_teller_reports_it_and_can_be_allowed_to_sign(tmp_path: Path)
             "Warning: this node's database was restored from a copy, or moved" in node.home.moot("council", "show").out
         )
         assert node.home.moot("node", "resume").out == "This computer is counting for Mill again.\n"
-        assert "is already counting for that council" in refused_quietly(node.home.moot("node", "resume"))
+        assert "is already counting for that council" in get_refusal(node.home.moot("node", "resume"))
         node.home.sign("absent", *WAIT)
 
 
-def test_withdrawn_proposals_cannot_be_continued(mill: Home, tmp_path: Path) -> None:
+def test_withdrawn_proposals_cannot_be_amended_or_adopted(mill: Home, tmp_path: Path) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.", "--move")
     mill.moot("show", "A bench", "--wait", "adopted", "--seconds", PATIENCE)
-    assert "has been adopted, so it cannot be withdrawn" in refused(mill, "amend", "A bench", "--withdraw")
+    assert "has been adopted, so it cannot be withdrawn" in run_refused(mill, "amend", "A bench", "--withdraw")
     mill.sign("propose", "A shelf", "--text", "Of oak.")
     keys = mill.sign("amend", "A shelf", "--withdraw", "--json").json
     assert list(keys) == ["proposal", "operation"]
     for command in (("assent",), ("motion", "adopt"), ("amend", "--withdraw"), ("amend", "--text", "Of beech.")):
-        assert "'A shelf' was withdrawn by its author" in refused(mill, *command, "A shelf")
+        assert "'A shelf' was withdrawn by its author" in run_refused(mill, *command, "A shelf")
     saved = mill.moot("show", "A shelf", "--save", "1", str(tmp_path / "shelf"), "--json").json
     assert saved == {"file": str(tmp_path / "shelf"), "bytes": 7}

@@ -26,13 +26,13 @@ def home(tmp_path: Path) -> Iterator[Home]:
         yield node.home
 
 
-def together(home: Home, *words: str, people: int = 3) -> Done:
+def run_as_group(home: Home, *words: str, people: int = 3) -> Done:
     """Run a `moot` command that asks several people for a passphrase. people: how many."""
     return home.moot(*words, passphrase="\n".join([PASSPHRASE] * people))
 
 
 def test_a_group_at_one_computer_founds_its_council_with_one_command(home: Home) -> None:
-    done = together(home, *FOUND, "ana", "ben", "cleo")
+    done = run_as_group(home, *FOUND, "ana", "ben", "cleo")
     assert done.code == 0, done.err
     assert "Its members: ana, ben and cleo.\nIt can start deciding now." in done.out
     assert re.findall(r"can now sign for (\w+)\.", done.err) == ["ana", "ben", "cleo"]
@@ -55,7 +55,7 @@ def test_impossible_commands_are_refused_before_the_passphrase(home: Home) -> No
 
 
 def test_a_missing_passphrase_is_reported_before_keys_are_created(home: Home) -> None:
-    done = together(home, *FOUND, "ana", "ben", "cleo", people=1)
+    done = run_as_group(home, *FOUND, "ana", "ben", "cleo", people=1)
     assert done.code == 1
     assert (
         "The passphrase of ben is missing. --passphrase-fd reads one line for each person, in this order: ana, ben, cleo."
@@ -87,18 +87,20 @@ def test_the_founder_admits_all_applicants_in_one_epoch(home: Home) -> None:
     assert home.moot("admit").out == "No one is asking to join.\n"
 
 
-def test_a_node_that_does_not_run_is_started(tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_founding_starts_the_node_if_it_is_not_running(
+    tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(sys, "executable", warm_moot.python)
     home = Home(tmp_path / "alone")
     home.config.prepare()
     ensure_token(home.config.token_path)
-    with socket.socket() as held:  # no one listens there: what a node leaves behind that was killed
+    with socket.socket() as held:  # A killed node leaves a run file with a port that nothing listens on.
         held.bind(("127.0.0.1", 0))
         home.config.run_path.write_text(f'{{"pid": 1, "port": {held.getsockname()[1]}}}')
-        _founds_and_starts(home)
+        _check_founding_starts_node(home)
 
 
-def _founds_and_starts(home: Home) -> None:
+def _check_founding_starts_node(home: Home) -> None:
     try:
         done = home.moot(*FOUND, "--template", "working-group", "--as", "ana", passphrase=PASSPHRASE)
         assert done.code == 0, done.err
@@ -109,8 +111,8 @@ def _founds_and_starts(home: Home) -> None:
     assert not os.path.exists(home.config.run_path)
 
 
-def test_a_vote_needs_neither_a_rule_nor_an_end(home: Home) -> None:
-    together(home, *FOUND, "ana", "ben", people=2)
+def test_a_ballot_has_a_default_rule_and_deadline(home: Home) -> None:
+    run_as_group(home, *FOUND, "ana", "ben", people=2)
     asked = home.sign("ballot", "open", "Which stove?", "--as", "ana", *OPTIONS, "--json").json
     assert (asked["question"]["rule"], asked["question"]["options"]) == ("approval/1", ["Larch", "Oak", "None"])
     ends = datetime.fromtimestamp(asked["deadline"] / 1000)  # noqa: DTZ006  # local time is meant

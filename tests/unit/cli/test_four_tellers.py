@@ -15,7 +15,7 @@ WAIT = ("--wait", "--seconds", PATIENCE)
 SECONDS = ("--seconds", PATIENCE)
 
 
-def look(home: Home, *args: str) -> Any:
+def read_json(home: Home, *args: str) -> Any:
     """Run a `moot` command that only reads, and return its JSON output."""
     done = home.moot(*args, "--json")
     assert done.code == 0, done.err
@@ -35,13 +35,13 @@ def homes(tmp_path: Path, clock: Clock) -> Iterator[dict[str, Home]]:
 @pytest.mark.long
 def test_four_nodes_are_tellers_and_count_a_ballot(homes: dict[str, Home], clock: Clock) -> None:
     ana = homes["ana"]
-    nonce = look(ana, "council", "nonce")["nonce"]
-    offers = [look(home, "node", "teller", nonce)["offer"] for home in homes.values()]
+    nonce = read_json(ana, "council", "nonce")["nonce"]
+    offers = [read_json(home, "node", "teller", nonce)["offer"] for home in homes.values()]
     tellers = [word for offer in offers for word in ("--teller", offer)]
     spans = ("--notice", "0", "--discussion", "0", "--grace", "1s")
     size = ("--template", "working-group", "--min", "2", "--reason", "few")
     ana.sign("council", "found", "--name", "Mill", *size, *spans, "--nonce", nonce, *tellers)
-    assert look(ana, "council", "show")["profile"] == "4"
+    assert read_json(ana, "council", "show")["profile"] == "4"
     ticket = ana.sign("invite", "--uses", "3", "--json").json["ticket"]
     let_in(homes, ticket)
 
@@ -52,10 +52,10 @@ def test_four_nodes_are_tellers_and_count_a_ballot(homes: dict[str, Home], clock
     assert (opened["needed"], opened["liars"], len(opened["tellers"])) == (3, 1, 4)
     assert sorted(teller["name"] for teller in opened["tellers"]) == list(NAMES)
     for name, choice in zip(NAMES, ("wood > oil", "wood", "oil > wood", "nothing"), strict=True):
-        look(homes[name], "ballot", "show", "Which stove?", "--wait", "accepted", *SECONDS)
+        read_json(homes[name], "ballot", "show", "Which stove?", "--wait", "accepted", *SECONDS)
         homes[name].sign("ballot", "cast", "Which stove?", choice)
     with clock.hurrying():
-        looks = [look(home, "ballot", "show", ballot, "--wait", "final", *SECONDS) for home in homes.values()]
+        looks = [read_json(home, "ballot", "show", ballot, "--wait", "final", *SECONDS) for home in homes.values()]
     results = [answer["result"] for answer in looks]
     assert all(result == results[0] for result in results)
     assert results[0]["elected"] == ["Wood"]

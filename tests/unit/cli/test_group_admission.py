@@ -77,7 +77,7 @@ def test_an_applicant_with_a_used_ticket_does_not_wait(hall: Home) -> None:
         _wait(hall.client(), msgspec.convert(crowded, JoinAnswer), float(PATIENCE))
 
 
-def test_an_applicant_with_a_taken_name_is_asked_for_a_distinction(hall: Home, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_applicant_with_a_taken_name_is_asked_to_add_to_it(hall: Home, monkeypatch: pytest.MonkeyPatch) -> None:
     ticket = hall.sign("--as", "ana", "invite", "--json").json["ticket"]
     key = hall.person("eve")
     screen, end = pty.openpty()
@@ -89,7 +89,7 @@ def test_an_applicant_with_a_taken_name_is_asked_for_a_distinction(hall: Home, m
         assert choose_distinct_name(hall.client(), council, "Ben", key) == "Ben from flat 2"
     os.close(screen)
     monkeypatch.undo()
-    # Without a terminal no question is possible: she reads which option to use, and joins.
+    # Without a terminal the command cannot prompt, so it names the option to use and sends the request.
     asked = hall.sign("--as", "eve", "join", ticket, "--as-name", "Ben")
     assert (
         "There is already a Ben here. How can people tell you apart? Add it with --as-name, such as 'Ben from flat 4'"
@@ -120,13 +120,17 @@ def test_the_subject_of_a_motion_is_informed_and_not_asked_to_assent(hall: Home)
     offer = hall.sign("--as", "eve", "device", "offer", membership).out
     hall.sign("--as", "ana", "motion", "rekey", offer, "--reason", "his telephone is lost")
     hall.sign("--as", "ana", "remove", "ben")
-    told = [one for one in hall.moot("--as", "ben", "remind", "--json").json["assents"] if one["check"] == "motions"]
-    assert sorted(one["message"].partition(" z6Mk")[0] for one in told) == [
+    reminders = [
+        one for one in hall.moot("--as", "ben", "remind", "--json").json["assents"] if one["check"] == "motions"
+    ]
+    assert sorted(one["message"].partition(" z6Mk")[0] for one in reminders) == [
         "Mill: ana proposes to give ben the new key",
         "Mill: ana proposes to remove ben (1 of 2 agree). ben has no say in this.",
     ]
-    assert any("If ben did not ask for this, someone else may be trying to act as ben" in one["advice"] for one in told)
-    (answer,) = [one["advice"].partition("moot ")[2] for one in told if "moot comment" in one["advice"]]
+    assert any(
+        "If ben did not ask for this, someone else may be trying to act as ben" in one["advice"] for one in reminders
+    )
+    (answer,) = [one["advice"].partition("moot ")[2] for one in reminders if "moot comment" in one["advice"]]
     hall.sign("--as", "ben", *answer.split(), "--text", "I was ill.")
     assert "cleo can agree to give ben the new key" in hall.moot("--as", "cleo", "remind").out
 

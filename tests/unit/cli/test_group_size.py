@@ -1,4 +1,4 @@
-"""Tests of the expected number of members, and of how many of them are enough to begin: a house of six can decide."""
+"""Tests of the expected number of members, and of the minimum size that follows from it."""
 
 import io
 import os
@@ -20,7 +20,7 @@ def home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
         yield node.home
 
 
-def test_half_of_them_begin_at_least_three_and_at_most_seven() -> None:
+def test_minimum_size_is_half_the_group_between_three_and_seven() -> None:
     begins = {1: 1, 2: 2, 3: 3, 6: 3, 7: 4, 12: 6, 13: 7, 50: 7}
     assert {people: compute_minimum_size(people) for people in begins} == begins
 
@@ -45,18 +45,18 @@ def test_present_members_decide_in_a_forming_council(people: int, needed: int) -
     assert world.council.settled[motion][1]["kind"] == "adopt"
 
 
-def test_founders_of_a_too_large_council_are_offered_a_smaller_one(home: Home) -> None:
-    found = home.sign("council", "found", "--name", "Mill").out
-    assert "It can decide once 24 more people have joined" in found
-    again = found.rstrip().rpartition("found it again for fewer people: moot ")[2]
-    assert again in home.moot().out
-    told = home.sign(*again.replace("NUMBER", "6").split(), "--name", "Mill Street")
-    assert "You founded 'Mill Street' again" in told.out
+def test_founders_are_offered_to_found_again_for_fewer_people(home: Home) -> None:
+    output = home.sign("council", "found", "--name", "Mill").out
+    assert "It can decide once 24 more people have joined" in output
+    command = output.rstrip().rpartition("found it again for fewer people: moot ")[2]
+    assert command in home.moot().out
+    refounded = home.sign(*command.replace("NUMBER", "6").split(), "--name", "Mill Street")
+    assert "You founded 'Mill Street' again" in refounded.out
     shown = home.moot("council", "show", "-c", "Mill Street", "--json").json
     assert (shown["smallest"], shown["largest"]) == (3, 50)
 
 
-def test_the_number_is_an_option(home: Home) -> None:
+def test_the_people_option_sets_the_expected_group_size(home: Home) -> None:
     found = home.sign("council", "found", "--name", "Twelve", "--people", "12")
     assert found.out.endswith("It can decide once 5 more people have joined. To invite them: moot invite --uses 11\n")
     refused = home.moot("council", "found", "--name", "All", "--people", "200")

@@ -6,7 +6,7 @@ from tests.homes import running
 from tests.unit.cli.test_overview import founded, told
 
 
-def test_talk_stays_bearable(tmp_path: Path) -> None:
+def test_a_discussion_is_summarized_and_one_member_cannot_hide_a_comment(tmp_path: Path) -> None:
     """Members summarize a long discussion, and hide comments. One member's wish to hide a comment is not enough."""
     plan = tmp_path / "the plan.txt"
     plan.write_text("oak")
@@ -21,9 +21,9 @@ def test_talk_stays_bearable(tmp_path: Path) -> None:
         home.sign("--as", "ana", "summary", "Bins", "--text", "For: air. Against: noise.")
         assert "    For: air. Against: noise.\n" in told(home, "show", "Bins")
 
-        said = home.sign("--as", "ana", "comment", "Bins", "--text", "Nonsense.", "--json").json["comment"]
-        done = home.sign("--as", "ana", "hide", said, "--reason", "Rude.", "--json").json
-        assert (done["on"], done["hidden"]) == (said, True)
+        comment = home.sign("--as", "ana", "comment", "Bins", "--text", "Nonsense.", "--json").json["comment"]
+        done = home.sign("--as", "ana", "hide", comment, "--reason", "Rude.", "--json").json
+        assert (done["on"], done["hidden"]) == (comment, True)
         assert "Nonsense." in told(home, "show", "Bins"), "one's own word about that does not count"
-        home.sign("--as", "ana", "hide", said, "--show")
-        assert home.moot("hide", said).code == 2
+        home.sign("--as", "ana", "hide", comment, "--show")
+        assert home.moot("hide", comment).code == 2

@@ -1,6 +1,4 @@
-"""Tests with several people who make the same motion: they decide together, whether or not they knew of one another's
-motion.
-"""
+"""Tests: members who make the same motion decide together, whether or not they knew of each other's motion."""
 
 from collections.abc import Iterator
 
@@ -12,7 +10,7 @@ from node.cli.actions import motions
 from tests.homes import PATIENCE, running
 from tests.unit.cli.test_motions import Hall
 
-# One node serves all of these: they stay on one worker.
+# These tests share one node, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("same motion")
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -33,38 +31,40 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
         yield hall
 
 
-def apart(hall: Hall, who: str, *words: str) -> str:
+def move_separately(hall: Hall, who: str, *args: str) -> str:
     """Make a motion, or agree to one, as if its author knew no equal motions. Return the motion's id.
 
-    words: the `moot` command.
+    args: the `moot` command.
     """
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(motions, "identical_motions", lambda voice, effect: [])
         patch.setattr(assent_operations, "_list_equal_motions", lambda council, motion: [council.motions[motion]])
-        motion: str = hall.sign(who, *words, "--json").json["motion"]
+        motion: str = hall.sign(who, *args, "--json").json["motion"]
     return motion
 
 
-def together(hall: Hall, first: tuple[str, ...], second: tuple[str, ...]) -> None:
+def move_together(hall: Hall, first: tuple[str, ...], second: tuple[str, ...]) -> None:
     """Let Ana run the first `moot` command and Ben the second, and check that their common motion is decided."""
     moved = hall.sign("ana", *first, "--json").json
     joined = hall.sign("ben", *second, *WAIT, "--json").json
     assert (moved["state"], joined["motion"], joined["state"]) == ("open", moved["motion"], "effective")
 
 
-def test_the_same_wish_is_one_motion_however_it_is_typed(hall: Hall) -> None:
+def test_equal_motions_are_merged_however_they_are_typed(hall: Hall) -> None:
     hall.sign("cleo", "propose", "A bench", "--text", "Of larch.")
-    together(hall, ("motion", "adopt", "A bench"), ("motion", "adopt", "a bench"))
+    move_together(hall, ("motion", "adopt", "A bench"), ("motion", "adopt", "a bench"))
     assert "Decided: " in hall.sign("cleo", "motion", "adopt", "A bench").out
-    together(hall, ("motion", "office", "The Keys", "cleo", "ben"), ("motion", "office", "the  keys", "ben", "cleo"))
+    move_together(
+        hall, ("motion", "office", "The Keys", "cleo", "ben"), ("motion", "office", "the  keys", "ben", "cleo")
+    )
     warm = ("motion", "charter", "--purpose", "To keep warm")
-    together(hall, warm, warm)
+    move_together(hall, warm, warm)
     done = hall.moot("cleo", *warm)
     assert (done.code, done.err) == (1, "moot: This is already in the charter, so there is nothing to change.\n")
     remit = ("--remit", "Repairs of the lane.")
     roads = ("committee", "form", "Roads", "ana", "cleo", *remit)
-    together(hall, roads, ("committee", "form", "roads", "cleo", "ana", *remit))
-    together(hall, ("committee", "dissolve", "Roads"), ("committee", "dissolve", "roads"))
+    move_together(hall, roads, ("committee", "form", "roads", "cleo", "ana", *remit))
+    move_together(hall, ("committee", "dissolve", "Roads"), ("committee", "dissolve", "roads"))
 
 
 def test_a_supporters_own_reason_becomes_a_comment(hall: Hall) -> None:
@@ -76,34 +76,34 @@ def test_a_supporters_own_reason_becomes_a_comment(hall: Hall) -> None:
     assert shown.out.endswith("    Mine broke.\n")
 
 
-def council(hall: Hall) -> str:
-    found: str = hall.look("council", "list", "--json").json["councils"][0]["council"]
-    return found
+def get_council_id(hall: Hall) -> str:
+    council_id: str = hall.look("council", "list", "--json").json["councils"][0]["council"]
+    return council_id
 
 
 def test_an_assent_to_one_of_two_equal_motions_counts_for_both(hall: Hall) -> None:
     proposal = hall.sign("cleo", "propose", "Gate", "--text", "x", "--json").json["proposal"]
-    first = apart(hall, "ana", "motion", "adopt", proposal)
-    second = apart(hall, "ben", "motion", "adopt", proposal)
+    first = move_separately(hall, "ana", "motion", "adopt", proposal)
+    second = move_separately(hall, "ben", "motion", "adopt", proposal)
     assert first != second
     assert hall.sign("ana", "assent", second, *WAIT).out.endswith("Decided: 'Gate' was adopted.\n")
-    answer = hall.home.client().get(f"/v1/councils/{council(hall)}/proposals/{proposal}", ProposalAnswer)
+    answer = hall.home.client().get(f"/v1/councils/{get_council_id(hall)}/proposals/{proposal}", ProposalAnswer)
     assert sorted(motion.state for motion in answer.motions) == ["effective", "lapsed"]
 
 
-def left_over(hall: Hall, office: str) -> tuple[str, str]:
+def make_redundant_motion(hall: Hall, office: str) -> tuple[str, str]:
     """Give Cleo an office by a motion of Ana and Ben. Return the id of that motion, and of Cleo's own equal one."""
-    left, other = (apart(hall, who, "motion", "office", office, "cleo") for who in ("cleo", "ana"))
-    apart(hall, "ben", "assent", other, *WAIT)
+    left, other = (move_separately(hall, who, "motion", "office", office, "cleo") for who in ("cleo", "ana"))
+    move_separately(hall, "ben", "assent", other, *WAIT)
     listed = [motion["motion"] for motion in hall.look("motion", "list", "--json").json["motions"]]
     assert left not in listed
     return other, left
 
 
 @pytest.mark.long
-def test_an_office_does_not_go_back_with_a_late_assent(hall: Hall) -> None:
-    _, left = left_over(hall, "Treasurer")
-    together(hall, ("motion", "office", "Treasurer", "ben"), ("motion", "office", "Treasurer", "ben"))
+def test_a_late_assent_does_not_restore_an_earlier_office_holder(hall: Hall) -> None:
+    _, left = make_redundant_motion(hall, "Treasurer")
+    move_together(hall, ("motion", "office", "Treasurer", "ben"), ("motion", "office", "Treasurer", "ben"))
     late = hall.moot("ana", "assent", left)
     assert late.code == 1
     assert "the same thing has already been decided" in late.err
@@ -113,7 +113,7 @@ def test_an_office_does_not_go_back_with_a_late_assent(hall: Hall) -> None:
 
 
 def test_assents_to_equal_motions_are_withdrawn_after_the_decision(hall: Hall) -> None:
-    done, left = left_over(hall, "Chair")
+    done, left = make_redundant_motion(hall, "Chair")
     hall.sign("cleo", "assent", done)
     shown = hall.look("motion", "show", left, "--json").json
     assert (shown["state"], shown["epoch"]) == ("lapsed", None)

@@ -23,7 +23,7 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Valley]:
         yield valley
 
 
-def test_a_council_gives_a_mandate_and_its_delegate_speaks_there(valley: Valley) -> None:
+def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: Valley) -> None:
     assert valley.look("mandate", "show").startswith("No one represents Mill in The valley.\n")
     assert "None of your councils belongs to a common council." in valley.look("mandate", "show", at=valley.above)
     assert "You can only read The valley" in valley.no("ben", "propose", "A bus", "--text", "Red.", "-c", "valley")
@@ -58,7 +58,7 @@ def test_giving_an_already_proposed_mandate_assents_to_it(valley: Valley) -> Non
     # Cleo is too late to assent, and makes no new motion about what is already decided.
     assert "Decided: " in valley.sign("cleo", "mandate", "give", "me", "--for", "40d").out
     assert len([one for one in valley.motions("mandate") if one["state"] == "open"]) == 1
-    # Renewed it is something new.
+    # A mandate with another duration is a new motion.
     assert valley.sign("cleo", "mandate", "give", "me", "--for", "41d", "--json").json["state"] == "open"
     valley.heard()
     assert "represented by Mill's delegate until" in valley.look("seat", "list", "-c", "valley", at=valley.above)
@@ -124,10 +124,10 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
 
 
 @pytest.mark.long
-def test_a_split_and_stated_discretion(valley: Valley) -> None:
+def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: Valley) -> None:
     """A council can let its delegate in the federation choose between some answers, or split its vote."""
     valley.mandate("cleo")
-    valley.asks("A roof?", runs="3m")  # the Mill's own result has to arrive before that
+    valley.asks("A roof?", runs="3m")  # The Mill's own result has to arrive before this deadline.
     valley.sign("vera", "ballot", "cast", "A roof", "no", "-c", "valley")
     valley.decide("mandate", "instruct", "A roof", "--allow", "yes", "--allow", "abstain")
     until(valley.mill, lambda: valley.stands("A roof?") == ["cleo can choose: yes or abstain", "has not voted"])
@@ -212,36 +212,36 @@ def test_invalid_candidates_and_instructions_are_refused(valley: Valley) -> None
 
 
 @pytest.mark.long
-def test_a_delegate_of_delegates_is_checked_all_the_way_up(valley: Valley, tmp_path: Path) -> None:
+def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: Valley, tmp_path: Path) -> None:
     valley.mandate("ana")
-    sits(valley, "valley", "region", tmp_path, "vera", "ana")  # who speaks for the Mill there
+    sits(valley, "valley", "region", tmp_path, "vera", "ana")  # Ana represents the Mill in the valley.
     until(valley.mill, lambda: len(valley.mill.client().get("/v1/councils", list[CouncilLine])) == 3)
-    # Ana speaks for the Mill in the valley; the valley sends her on.
+    # The valley makes Ana its own delegate in the region.
     offer = valley.sign("ana", "mandate", "stand", "-c", "valley", "--json").json["offer"]
     valley.sign("vera", "mandate", "give", offer, "--for", "60d", "-c", "valley", *WAIT)
 
-    def ends(council: str) -> int | None:
+    def get_mandate_end(council: str) -> int | None:
         until: int | None = json.loads(valley.look("mandate", "show", "-c", council, "--json"))["mandates"][0]["until"]
         return until
 
-    until(valley.mill, lambda: ends("valley") is not None)
-    # No longer than she speaks for the Mill now, whatever she did before.
-    assert ends("valley") == ends("mill")
+    until(valley.mill, lambda: get_mandate_end("valley") is not None)
+    # Her mandate in the region ends no later than her current mandate from the Mill.
+    assert get_mandate_end("valley") == get_mandate_end("mill")
 
-    def speaks(home: Home) -> bool:
+    def has_delegate(home: Home) -> bool:
         return bool(home.moot("seat", "list", "-c", "region", "--json").json["seats"][0]["speaks"])
 
-    until(valley.above, lambda: speaks(valley.above))
+    until(valley.above, lambda: has_delegate(valley.above))
     valley.asks("A railway?", runs="1h", council="region")
     valley.sign("ana", "ballot", "cast", "A railway", "yes", "-c", "region")
     until(valley.mill, lambda: any(one["ballot"]["title"] == "A railway?" for one in valley.checked()))
     shown = valley.look("mandate", "check", "-c", "mill")
     assert "The valley in The region:\n  A railway?, until " in shown
     assert "    ana was free to choose, and voted yes\n" in shown
-    # With her mandate below the one above ends too.
+    # When the Mill recalls her, her mandate in the region ends too.
     valley.decide("mandate", "recall", "ana", "-c", "mill")
-    until(valley.above, lambda: not speaks(valley.above))
-    until(valley.mill, lambda: not speaks(valley.mill))
+    until(valley.above, lambda: not has_delegate(valley.above))
+    until(valley.mill, lambda: not has_delegate(valley.mill))
     assert "ana no longer represents The valley in The region" in valley.no(
         "ana", "ballot", "cast", "A railway", "no", "-c", "region"
     )
@@ -276,7 +276,7 @@ def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls
     )
     asked = valley.sign("cleo", "mandate", "recall", "ben").out
     assert "As a petition for a vote, this has 1 of the 2 supporters needed" in asked
-    # With Ana, who asks everyone, it has two.
+    # Ana opens the recall ballot, and so becomes the petition's second supporter.
     valley.sign("ana", "mandate", "recall", "ben", "--in", "30s", *WAIT)
     for who in ("ana", "cleo"):
         valley.sign(who, "ballot", "cast", "Recall ben", "yes", "-c", "mill")

@@ -1,4 +1,4 @@
-"""Tests of the way from an invitation to a decision with `moot`, with several people at one computer."""
+"""Tests of `moot` commands from an invitation to a decision, with several people at one computer."""
 
 import json
 import os
@@ -16,7 +16,7 @@ from tests.homes import PASSPHRASE, PATIENCE, Done, Home, going_on, running
 from tests.network.killed_nodes import voice_of
 from tests.warm_moot import Warm
 
-# Most begin in the same council, which is founded once: they stay on one worker.
+# Most tests begin with the same council, which is founded only once, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("deciding")
 
 
@@ -93,7 +93,7 @@ def test_founding_says_what_comes_next(empty: Hall) -> None:
     assert [member["name"] for member in roll] == ["ana"]
 
 
-def test_a_charter_that_cannot_be_is_refused(empty: Hall) -> None:
+def test_an_invalid_charter_is_refused(empty: Hall) -> None:
     for options, reason in (
         (("--visibility", "PUBLIC", "--min", "3"), "To start with 3, give a reason: --reason TEXT"),
         (("--threshold", "adoption=most"), "is not a threshold"),
@@ -114,7 +114,7 @@ def test_a_charter_that_cannot_be_is_refused(empty: Hall) -> None:
     assert empty.look("council", "list", "--json").json["councils"] == []
 
 
-def test_a_wrong_passphrase_loses_nothing(hall: Hall) -> None:
+def test_a_wrong_passphrase_is_reported_and_nothing_is_signed(hall: Hall) -> None:
     done = hall.moot("ana", "propose", "Stove", "--text", "x", passphrase="wrong")
     assert (done.code, done.out) == (1, "")
     assert done.err.startswith("moot: Wrong passphrase for ana. Try again, or ")
@@ -168,9 +168,9 @@ def test_two_concurrent_versions_have_to_be_distinguished(hall: Hall) -> None:
     raw = hall.look("show", one, "--raw", "--json").json
     assert raw["kind"] == "proposal.amend"
     two = hall.sign("ben", "amend", first, "--text", "Straw", "--json").json
-    # Ben amended the latest version, so the line is straight ...
+    # Ben amended the latest version, so the history is linear.
     assert hall.look("show", first, "--json").json["versions"][2]["replaces"] == one
-    # ... until Ana goes back to Slate.
+    # Ana amends the earlier version, which leaves two latest versions.
     hall.sign("ana", "amend", one, "--text", "Slate, green", "--json")
     done = hall.moot("ana", "assent", "Roof")
     assert done.code == 1
@@ -179,7 +179,7 @@ def test_two_concurrent_versions_have_to_be_distinguished(hall: Hall) -> None:
     assert hall.sign("ana", "assent", two["version"], "--json").json["yes"] == 1
 
 
-def test_names_that_fit_nothing_or_too_much(hall: Hall) -> None:
+def test_unknown_and_ambiguous_names_are_reported(hall: Hall) -> None:
     """If a title matches several proposals, the `moot` command lists them. If it matches none, it says so."""
     hall.sign("ana", "propose", "Stove", "--text", "x")
     hall.sign("ana", "propose", "Stove pipe", "--text", "y")
@@ -211,7 +211,7 @@ def test_a_non_member_is_refused_before_the_passphrase(hall: Hall) -> None:
     assert "cleo is not a member of Mill" in done.err
 
 
-def test_assents_are_taken_back(hall: Hall) -> None:
+def test_assents_can_be_withdrawn(hall: Hall) -> None:
     hall.sign("ana", "propose", "Stove", "--text", "x", "--move")
     done = hall.sign("ana", "assent", "Stove", "--withdraw")
     assert "0 of the 2 members needed still agree" in done.out
@@ -224,7 +224,7 @@ def test_assents_are_taken_back(hall: Hall) -> None:
     assert shown.count("(does not count)") == 2
 
 
-def test_requests_are_seen_and_supported(hall: Hall) -> None:
+def test_join_requests_are_listed_and_approved(hall: Hall) -> None:
     ticket = hall.sign("ben", "invite", "--json").json["ticket"]
     asked = hall.sign("cleo", "join", ticket, "--as-name", "Cleo from the hill", "--letter", "I bake", "--json").json
     requests = hall.look("admit", "--json").json["requests"]
@@ -239,7 +239,7 @@ def test_requests_are_seen_and_supported(hall: Hall) -> None:
     assert "Cleo from the hill was admitted (2 agreed)" in hall.look("council", "epochs").out
 
 
-def test_a_used_up_ticket_and_a_mistyped_one(hall: Hall) -> None:
+def test_used_and_mistyped_tickets_are_refused(hall: Hall) -> None:
     """The command to join refuses an invitation code that was used up and a mistyped one, each with its own reason."""
     ticket = hall.sign("ana", "invite", "--json").json["ticket"]
     changed = ticket[:40] + ("2" if ticket[40] != "2" else "3") + ticket[41:]
@@ -256,14 +256,14 @@ def test_a_used_up_ticket_and_a_mistyped_one(hall: Hall) -> None:
     assert "This invitation has already been used. Ask the person who gave it to you for a new one." in done.err
 
 
-def test_absence_leaving_and_removal(hall: Hall) -> None:
+def test_absence_and_removal_change_who_decides(hall: Hall) -> None:
     """Absence, leaving and removal each change who is a member, or how many must agree to a motion."""
     done = hall.sign("ben", "absent", *WAIT)
     assert done.out == "You are away from Mill now.\n"
     done = hall.moot("ben", "absent")
     assert (done.code, "Mill already lists you as away" in done.err) == (1, True)
     assert "absent" in hall.look("council", "roll").out
-    # One of one now: Ben does not count while he is away.
+    # Ana decides alone, because Ben does not count while he is away.
     hall.sign("ana", "propose", "Stove", "--text", "x", "--move")
     assert hall.look("show", "Stove", "--wait", "adopted", "--seconds", PATIENCE, "--json").json["state"] == "adopted"
     hall.sign("ben", "absent", "--back", *WAIT)
@@ -322,9 +322,9 @@ def test_the_charter_is_changed(hall: Hall) -> None:
     assert moved["words"] == (
         "change our rules: purpose from '' to 'Bread', the share needed to adopt a text from more than 1/2 to at least 2/3"
     )
-    said = hall.sign("ana", "motion", "charter", "--openers", "Chair", "--notice", "2h", "--json").json["words"]
-    assert "who can open votes from everyone to 'Chair'" in said
-    assert "the shortest time for voting from 1 day to 2 hours" in said
+    description = hall.sign("ana", "motion", "charter", "--openers", "Chair", "--notice", "2h", "--json").json["words"]
+    assert "who can open votes from everyone to 'Chair'" in description
+    assert "the shortest time for voting from 1 day to 2 hours" in description
     hall.sign("ben", "assent", moved["motion"], *WAIT)
     charter = hall.look("council", "charter", "--json").json
     assert charter["words"]["adoption"] == "at least 2/3"
@@ -387,7 +387,7 @@ def test_erasing_a_comment_erases_its_edits(hall: Hall, monkeypatch: pytest.Monk
 def test_petnames_take_precedence_over_the_names_that_people_chose(hall: Hall) -> None:
     hall.look("council", "petname", "ben", "the miller")
     assert hall.look("council", "roll", "--json").json["members"][1]["name"] == "the miller"
-    # Someone who calls herself like a member is shown with her key.
+    # An applicant who uses a member's name is shown with her key.
     ticket = hall.sign("ana", "invite", "--json").json["ticket"]
     hall.sign("cleo", "join", ticket, "--as-name", "the miller")
     request = hall.look("admit", "--json").json["requests"][0]
@@ -429,7 +429,9 @@ def test_other_peoples_text_cannot_control_the_terminal(hall: Hall) -> None:
     assert "a]0;titleb" in shown
 
 
-def test_files_travel_with_a_proposal(hall: Hall, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_files_are_attached_to_a_proposal_and_kept_by_amendments(
+    hall: Hall, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     folder = tmp_path_factory.mktemp("files")
     plan = folder / "plan.png"
     plan.write_bytes(bytes(range(256)) * 600)
@@ -460,7 +462,7 @@ def test_a_text_has_exactly_one_source(hall: Hall) -> None:
     assert (done.code, "The text is empty" in done.err) == (1, True)
 
 
-def test_a_time_limit_ends_the_waiting(hall: Hall) -> None:
+def test_waiting_stops_at_the_time_limit(hall: Hall) -> None:
     hall.sign("ana", "propose", "Stove", "--text", "x")
     done = hall.moot("ana", "assent", "Stove", "--wait", "--seconds", "0.2")
     assert (done.code, "The time is up: the motion is still open" in done.err) == (1, True)
@@ -526,7 +528,7 @@ def test_a_member_who_lost_her_key_gets_a_new_one(hall: Hall) -> None:
     assert (done.code, "Use the new key" in done.err) == (1, True)
 
 
-def test_another_member_carries_a_device_but_no_node(hall: Hall) -> None:
+def test_another_member_can_enrol_a_device_but_not_its_node(hall: Hall) -> None:
     from node.home.keystore import Keystore
     from tests.homes import CHEAP
 
@@ -556,23 +558,23 @@ def test_a_log_is_exported_and_checked_without_a_node(hall: Hall, tmp_path_facto
     elsewhere = Home(folder / "elsewhere")
     advice = hall.look("export", str(file), "--force").out.partition("To check it: ")[2]
     assert shlex.split(advice) == ["moot", "verify", str(file)]
-    for found in (elsewhere.moot("verify", str(file), "--json"), hall.look("verify", "--json")):
-        assert found.code == 0
-        assert found.json["ok"]
-        assert found.json["operations"] == shown["operations"]
-        assert found.json["state_digest"] == shown["state_digest"]
-        assert (found.json["epochs"], found.json["absent"]) == (1, 0)
+    for verified in (elsewhere.moot("verify", str(file), "--json"), hall.look("verify", "--json")):
+        assert verified.code == 0
+        assert verified.json["ok"]
+        assert verified.json["operations"] == shown["operations"]
+        assert verified.json["state_digest"] == shown["state_digest"]
+        assert (verified.json["epochs"], verified.json["absent"]) == (1, 0)
     assert "Every signature and every rule holds" in elsewhere.moot("verify", str(file)).out
     whole = file.read_bytes()
     for cut in (whole[:-10], whole[:10], b""):
         file.write_bytes(cut)
         assert elsewhere.moot("verify", str(file)).code == 1
     file.write_bytes(whole.replace(b"Stove", b"Steve"))
-    done_badly = elsewhere.moot("verify", str(file))
-    assert done_badly.code == 1
-    assert "fault" in done_badly.err
-    done_badly = elsewhere.moot("verify", str(folder / "none"))
-    assert (done_badly.code, "cannot be read" in done_badly.err) == (1, True)
+    failed = elsewhere.moot("verify", str(file))
+    assert failed.code == 1
+    assert "fault" in failed.err
+    failed = elsewhere.moot("verify", str(folder / "none"))
+    assert (failed.code, "cannot be read" in failed.err) == (1, True)
 
 
 @pytest.mark.long
@@ -607,7 +609,7 @@ def test_a_ticket_is_withdrawn(hall: Hall) -> None:
     assert (done.code, "This invitation was withdrawn" in done.err) == (1, True)
 
 
-def test_a_ticket_as_a_picture(hall: Hall, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_a_ticket_is_saved_as_a_qr_code(hall: Hall, tmp_path_factory: pytest.TempPathFactory) -> None:
     folder = tmp_path_factory.mktemp("pictures")
     done = hall.sign("ana", "invite", "--qr", str(folder / "ticket.svg"))
     assert re.fullmatch(r"moot1\w+\n", done.out)
@@ -621,7 +623,7 @@ def test_a_ticket_as_a_picture(hall: Hall, tmp_path_factory: pytest.TempPathFact
     assert done.out.startswith("moot1")
 
 
-def test_without_another_branch_there_is_none_to_choose(hall: Hall) -> None:
+def test_choosing_a_branch_is_refused_if_there_is_no_other(hall: Hall) -> None:
     answer = hall.look("council", "branch", "--json").json
     assert (answer["epoch"], answer["rivals"]) == (1, [])
     assert "No other branch has been seen." in hall.look("council", "branch").out

@@ -42,7 +42,9 @@ def warm(warm_moot: Warm, monkeypatch: pytest.MonkeyPatch) -> Warm:
     return warm_moot
 
 
-def test_a_node_is_started_seen_and_stopped(tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_starts_reports_its_status_and_stops(
+    tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch
+) -> None:
     home = Home(tmp_path / "home")
     done = home.moot("node", "status")
     assert done.code == 1
@@ -92,15 +94,15 @@ def test_a_home_that_is_moved_while_its_node_runs_continues_in_its_new_place(tmp
     home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
     home.path.rename(tmp_path / "moved")
     moved = Home(tmp_path / "moved")
-    said = ("propose", "A bench", "--text", "Of larch.")
-    told = moved.moot(*said, passphrase=PASSPHRASE).err
-    assert told.startswith(
+    command = ("propose", "A bench", "--text", "Of larch.")
+    error = moved.moot(*command, passphrase=PASSPHRASE).err
+    assert error.startswith(
         f"moot: The node stops: {home.config.database_path} was moved away or deleted while the node was running"
     )
-    assert "set MOOT_HOME to the folder where it is now, and restart the node" in told
+    assert "set MOOT_HOME to the folder where it is now, and restart the node" in error
     moved.moot("node", "stop")  # it may have stopped on its own already
     assert moved.moot("node", "start").code == 0
-    moved.sign(*said)
+    moved.sign(*command)
     assert moved.moot("node", "stop").code == 0
 
 
@@ -111,7 +113,7 @@ def test_a_node_killed_during_its_start_is_reported(tmp_path: Path, warm: Warm) 
     home = Home(tmp_path / "home")
     Store(home.config.database_path).close()
     with closing(sqlite3.connect(home.config.database_path)) as held:
-        held.execute("begin exclusive")  # the node waits for it
+        held.execute("begin exclusive")  # The starting node waits for this lock.
         with child(
             [warm.moot, "node", "start"], env={**os.environ, "MOOT_HOME": str(home.path)}, stderr=subprocess.PIPE
         ) as start:
@@ -129,7 +131,7 @@ def test_a_node_killed_during_its_start_is_reported(tmp_path: Path, warm: Warm) 
     assert "Folkmoot is not running." in home.moot("doctor").out
 
 
-def test_another_homes_node_on_the_port_of_one_that_was_killed(here: Running, tmp_path: Path) -> None:
+def test_another_homes_node_on_a_stale_port_is_not_mistaken_for_ours(here: Running, tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     ensure_token(home.config.token_path)
     home.config.run_path.write_text(json.dumps({"pid": 4711, "port": here.port}))
@@ -151,7 +153,7 @@ with lock_home(config := Config(Path(sys.argv[1]))), subprocess.Popen(["cat"]) a
 """
 
 
-def test_a_stranger_with_the_number_that_the_node_has_in_its_container_is_left_alone(tmp_path: Path) -> None:
+def test_a_process_with_the_pid_of_a_containerized_node_is_not_stopped(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     with child(
         [sys.executable, "-c", ELSEWHERE, str(home.path)], stdin=subprocess.PIPE, stdout=subprocess.PIPE
@@ -164,7 +166,7 @@ def test_a_stranger_with_the_number_that_the_node_has_in_its_container_is_left_a
 
 
 @pytest.mark.usefixtures("warm")
-def test_a_log_that_no_file_keeps_is_not_named(tmp_path: Path) -> None:
+def test_no_log_file_is_named_when_logging_to_stderr(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     (home.path / "settings.toml").write_text(SETTINGS + 'log_to = "stderr"\n')
     try:
@@ -173,10 +175,10 @@ def test_a_log_that_no_file_keeps_is_not_named(tmp_path: Path) -> None:
         assert home.moot("node", "stop").code == 0
 
 
-def test_a_node_runs_on_when_the_terminal_was_closed_before_it_was_ready(tmp_path: Path, warm: Warm) -> None:
+def test_a_node_keeps_running_if_its_terminal_closes_during_startup(tmp_path: Path, warm: Warm) -> None:
     home = Home(tmp_path / "home")
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as heard:
-        heard.bind(str(tmp_path / "notify"))
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
+        listener.bind(str(tmp_path / "notify"))
         with child(
             [warm.moot, "node", "run"],
             env={**os.environ, "MOOT_HOME": str(home.path), "NOTIFY_SOCKET": str(tmp_path / "notify")},
@@ -184,7 +186,7 @@ def test_a_node_runs_on_when_the_terminal_was_closed_before_it_was_ready(tmp_pat
         ) as node:
             assert node.stdout is not None
             node.stdout.close()
-            assert heard.recv(100) == b"READY=1"
+            assert listener.recv(100) == b"READY=1"
             assert home.moot("node", "health").code == 0
             assert home.moot("node", "stop").code == 0
         assert node.returncode == 0
@@ -192,24 +194,22 @@ def test_a_node_runs_on_when_the_terminal_was_closed_before_it_was_ready(tmp_pat
 
 
 @pytest.mark.usefixtures("warm")
-def test_a_node_that_does_not_stop_is_only_waited_for_for_a_time(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_stopping_a_frozen_node_times_out(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     home = Home(tmp_path / "home")
     assert home.moot("node", "start").code == 0
     process = process_of(home.config)
     assert process is not None
     os.kill(process, signal.SIGSTOP)
     try:
-        with monkeypatch.context() as at_once:
-            at_once.setattr(client, "_STOP_SECONDS", 0.0)
-            stays = home.moot("node", "stop")
+        with monkeypatch.context() as patch:
+            patch.setattr(client, "_STOP_SECONDS", 0.0)
+            done = home.moot("node", "stop")
     finally:
         os.kill(process, signal.SIGCONT)
-    assert stays.code == 1
-    assert f"has not stopped yet (process {process})" in stays.err
+    assert done.code == 1
+    assert f"has not stopped yet (process {process})" in done.err
     with home.config.lock_path.open("rb") as lock:
-        fcntl.flock(lock, fcntl.LOCK_SH)  # it heard it, and ends
+        fcntl.flock(lock, fcntl.LOCK_SH)  # The node has received the signal, and releases its lock.
 
 
 def test_a_client_that_waits_for_a_stopping_node_is_informed(tmp_path: Path, warm: Warm) -> None:
@@ -246,7 +246,7 @@ def test_a_busy_port_is_reported_by_the_starting_command(tmp_path: Path) -> None
             assert f"Another program uses port {port}" in done.err
 
 
-def test_peers_are_added_kept_away_and_forgotten(here: Running, tmp_path: Path) -> None:
+def test_peers_are_added_blocked_and_forgotten(here: Running, tmp_path: Path) -> None:
     home = here.home
     assert "does not know any others yet" in home.moot("node", "peers").out
     for bad in ("nonsense", "/ip4/127.0.0.1/tcp/1"):
@@ -310,7 +310,7 @@ def test_a_council_is_joined_from_another_computer(here: Running, tmp_path: Path
         here.home.moot("show", "Stove", "--wait", "here", "--seconds", PATIENCE)
         assert here.home.moot("show", "Stove", "--json").json["author"]["name"] == "ben"
         assert ours["members"] == 2
-        # The ticket has been used, and the node that it leads to says so to its holder.
+        # The inviting node tells a second holder of the ticket that it has been used.
         with running(tmp_path / "third") as third:
             third.home.person("cleo")
             done = third.home.moot("join", ticket, *WAIT, passphrase="correct horse")

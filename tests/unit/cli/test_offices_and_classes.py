@@ -16,7 +16,7 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
         yield hall
 
 
-def offices(hall: Hall) -> dict[str, list[str]]:
+def get_office_holders(hall: Hall) -> dict[str, list[str]]:
     """Return the names of the members who hold each office."""
     answer = hall.look("council", "show", "--json").json
     return {one["office"]: [member["name"] for member in one["members"]] for one in answer["offices"]}
@@ -32,7 +32,7 @@ def test_an_election_fills_an_office(hall: Hall, tmp_path: Path) -> None:
     answer = hall.ballot(ballot, "final")
     assert answer["effect_words"] == "give the role 'Treasurer' to the person who is chosen"
     assert answer["result"]["effect"] == "ben takes on the role 'Treasurer'"
-    assert offices(hall) == {"Treasurer": ["ben"]}
+    assert get_office_holders(hall) == {"Treasurer": ["ben"]}
     assert "Treasurer: ben" in hall.look("council", "show").out
     assert "Ben takes on the role 'Treasurer'." in hall.look("minutes", ballot).out
     proof = tmp_path / "election.certificate"
@@ -45,7 +45,7 @@ def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
     motion = hall.look("motion", "list", "--json").json["motions"][0]
     assert motion["words"] == "give the role 'Keys' to cleo and ana"
     hall.sign("ben", "assent", motion["motion"], *WAIT)
-    assert offices(hall)["Keys"] == ["cleo", "ana"]
+    assert get_office_holders(hall)["Keys"] == ["cleo", "ana"]
     for words, why in (
         (("keys", "cleo", "ana"), "already have this office"),
         (("Chair",), "No one has this office"),
@@ -56,7 +56,7 @@ def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
         assert (done.code, why in done.err) == (1, True), done.err
     again = hall.sign("ana", "motion", "office", "keys", "--json").json
     hall.sign("ben", "assent", again["motion"], *WAIT)
-    assert "Keys" not in offices(hall)
+    assert "Keys" not in get_office_holders(hall)
 
 
 def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> None:
@@ -74,7 +74,7 @@ def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> Non
     drawn = answer["result"]["elected"]
     assert drawn[0] == order[0]
     assert drawn[1] in order[1:]
-    assert offices(hall)["Jury"] == drawn
+    assert get_office_holders(hall)["Jury"] == drawn
     shown = hall.look("ballot", "show", ballot).out
     assert "of the seats" in shown
     assert "could choose numbers that lead to the lot they want" in shown
@@ -84,7 +84,7 @@ def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> Non
     assert f"Drawn: {', '.join(drawn)}." in hall.look("certificate", "verify", str(proof)).out
 
 
-def test_each_class_has_a_say(hall: Hall, tmp_path: Path) -> None:
+def test_a_class_ballot_must_pass_in_every_class(hall: Hall, tmp_path: Path) -> None:
     classes = ("--class", "workers=ana", "--class", "users")
     ballot = hall.open("ana", "A night shift?", *classes, "--in", "5m")
     shown = hall.look("ballot", "show", ballot).out
@@ -109,7 +109,7 @@ def test_each_class_has_a_say(hall: Hall, tmp_path: Path) -> None:
         assert "workers" in said
 
 
-def test_shares_of_the_charter(hall: Hall) -> None:
+def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
     """Once the charter gives each class of members its share of the votes, ballots use these shares and cannot set
     others.
     """

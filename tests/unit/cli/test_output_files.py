@@ -54,7 +54,7 @@ def test_a_file_that_cannot_be_written_is_reported(tmp_path: Path) -> None:
         codecs.BOM_UTF16_BE + "Zoë\rund Jörg\r".encode("utf-16-be"),
     ],
 )
-def test_a_text_is_the_same_however_it_was_saved(data: bytes) -> None:
+def test_encodings_and_line_endings_are_normalized(data: bytes) -> None:
     assert decode_text(data) == "Zoë\nund Jörg\n"
 
 

@@ -35,7 +35,7 @@ def told(home: Home, *who: str) -> str:
     return done.out
 
 
-def follow(home: Home, who: str, text: str, *more: str) -> None:
+def follow_advice(home: Home, who: str, text: str, *more: str) -> None:
     """Run the first command that the output `text` of `moot` advises, as `who`. more: further options."""
     advice = next(line for line in text.splitlines() if line.startswith("  moot "))
     home.sign("--as", who, *shlex.split(advice.partition("moot ")[2].partition(" | ")[0]), *more)
@@ -57,7 +57,7 @@ def test_the_overview_shows_open_tasks_and_news(home: Home) -> None:
     home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
     asks = told(home, "--as", "ana")
     assert "ana, one thing is waiting for you.\n\nben wants to join. Do you agree?\n  moot admit bafyrei" in asks
-    follow(home, "ana", asks.partition("is waiting for you.")[2], *WAIT)
+    follow_advice(home, "ana", asks.partition("is waiting for you.")[2], *WAIT)
 
     home.sign("--as", "ana", "propose", "A bell", "--text", "Brass.")
     home.sign("--as", "ana", "ballot", "open", "Bell?", "--in", "1h", *WAIT)
@@ -67,8 +67,8 @@ def test_the_overview_shows_open_tasks_and_news(home: Home) -> None:
     assert "“A bell”: ana proposes this.\n  moot show 'A bell'" in both
     assert "Since your last visit" not in both, "the first look was a moment ago"
     assert "  ben has joined.\n    moot council show\n" in both
-    follow(home, "ben", both.partition("ben, 2 things")[2])
-    follow(home, "ana", both)
+    follow_advice(home, "ben", both.partition("ben, 2 things")[2])
+    follow_advice(home, "ana", both)
     home.sign("--as", "ana", "assent", "A bell")
     home.sign("--as", "ben", "assent", "A bell", *WAIT)
     earlier = json.loads(home.config.seen_path.read_bytes())
@@ -80,7 +80,7 @@ def test_the_overview_shows_open_tasks_and_news(home: Home) -> None:
     assert "A bell" in home.moot(*shlex.split(advice)[1:]).out
 
 
-def test_a_node_that_does_not_run_is_named(tmp_path: Path) -> None:
+def test_the_overview_reports_a_stopped_node(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
     done = home.moot()

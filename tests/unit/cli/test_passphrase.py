@@ -25,7 +25,7 @@ def pipe() -> Iterator[tuple[int, int]]:
             continue  # the test closed it
 
 
-def sent(pipe: tuple[int, int], data: bytes) -> int:
+def fill_pipe(pipe: tuple[int, int], data: bytes) -> int:
     os.write(pipe[1], data)
     os.close(pipe[1])
     return pipe[0]
@@ -33,17 +33,17 @@ def sent(pipe: tuple[int, int], data: bytes) -> int:
 
 @pytest.mark.parametrize("line", [b"two words", b"two words\n", b"two words\r\n", b"two words\nmore\n"])
 def test_a_line_is_the_passphrase_whatever_its_line_ending(pipe: tuple[int, int], line: bytes) -> None:
-    assert passphrase.ask_passphrase("?", sent(pipe, line)) == b"two words"
+    assert passphrase.ask_passphrase("?", fill_pipe(pipe, line)) == b"two words"
 
 
 def test_two_lines_are_two_passphrases(pipe: tuple[int, int]) -> None:
-    descriptor = sent(pipe, b"old\nnew\n")
+    descriptor = fill_pipe(pipe, b"old\nnew\n")
     assert passphrase.ask_passphrase("?", descriptor) == b"old"
     assert passphrase.choose_passphrase("?", descriptor) == b"new"
 
 
-def test_a_passphrase_is_one_however_the_keyboard_composes_it(pipe: tuple[int, int]) -> None:
-    descriptor = sent(pipe, "zoe\u0308\nzo\u00eb\n".encode())
+def test_a_passphrase_is_unicode_normalized(pipe: tuple[int, int]) -> None:
+    descriptor = fill_pipe(pipe, "zoe\u0308\nzo\u00eb\n".encode())
     assert passphrase.ask_passphrase("?", descriptor) == passphrase.ask_passphrase("?", descriptor)
 
 
@@ -58,11 +58,11 @@ def test_a_passphrase_is_one_however_the_keyboard_composes_it(pipe: tuple[int, i
 )
 def test_an_invalid_passphrase_is_refused(pipe: tuple[int, int], data: bytes, rule: str) -> None:
     with pytest.raises(Refused) as refused:
-        passphrase.ask_passphrase("?", sent(pipe, data))
+        passphrase.ask_passphrase("?", fill_pipe(pipe, data))
     assert refused.value.rule == rule
 
 
-def test_a_closed_descriptor_is_refused_with_how_to_open_one(pipe: tuple[int, int]) -> None:
+def test_a_closed_descriptor_is_refused_with_advice(pipe: tuple[int, int]) -> None:
     os.close(pipe[0])
     with pytest.raises(Refused, match=r"--passphrase-fd 3 3<FILE"):
         passphrase.ask_passphrase("?", pipe[0])
@@ -82,7 +82,7 @@ except Refused as refused:
 AFTER_A_LINE = f"import select; select.select([0], [], [])\n{CODE}"
 
 
-def at_a_terminal(*typed: bytes, early: bytes = b"") -> str:
+def run_at_terminal(*typed: bytes, early: bytes = b"") -> str:
     """Run a process at its own terminal, and return its output.
 
     typed: the answers to the prompts.
@@ -95,27 +95,27 @@ def at_a_terminal(*typed: bytes, early: bytes = b"") -> str:
             os.chdir(ROOT)
             os.execv(sys.executable, [sys.executable, "-c", AFTER_A_LINE if early else CODE])
         finally:
-            os._exit(127)  # it did not start, and this is still the copy of a test
+            os._exit(127)  # The exec failed, and this fork of the test process must not continue.
     os.write(terminal, early)
     shown = b""
     lines = list(typed)
     while True:
         try:
-            more = os.read(terminal, 1024)
-        except OSError:  # Linux says so when the other end of a terminal is closed
+            chunk = os.read(terminal, 1024)
+        except OSError:  # Linux raises this when the other end of a terminal is closed.
             break
-        if not more:
+        if not chunk:
             break
-        shown += more
-        if more.endswith(b": ") and lines:
+        shown += chunk
+        if chunk.endswith(b": ") and lines:
             os.write(terminal, lines.pop(0) + b"\n")
     os.close(terminal)
     assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == 0
     return shown.decode()
 
 
-def test_at_a_terminal_it_is_asked_twice_and_not_shown() -> None:
-    shown = at_a_terminal(b"two words", b"two words")
+def test_a_new_passphrase_is_asked_for_twice_and_not_echoed() -> None:
+    shown = run_at_terminal(b"two words", b"two words")
     assert "GOT b'two words'" in shown
     assert shown.count("two words") == 1
 
@@ -124,17 +124,17 @@ def test_a_passphrase_typed_before_the_prompt_is_asked_for_again() -> None:
     """A script may type the passphrase too early on a busy computer. Without the message it would wait for an answer
     that is lost.
     """
-    shown = at_a_terminal(b"two words", b"two words", early=b"two wrods\n")
+    shown = run_at_terminal(b"two words", b"two words", early=b"two wrods\n")
     assert "What you typed before this question was ignored. Type it now.\r\nPassphrase: " in shown
     assert "GOT b'two words'" in shown
-    assert "was ignored" not in at_a_terminal(b"two words", b"two words", early=b"\n")
+    assert "was ignored" not in run_at_terminal(b"two words", b"two words", early=b"\n")
 
 
-def test_two_that_differ_are_refused() -> None:
-    assert "NO passphrase-differs" in at_a_terminal(b"two words", b"two wrods")
+def test_a_mismatched_confirmation_is_refused() -> None:
+    assert "NO passphrase-differs" in run_at_terminal(b"two words", b"two wrods")
 
 
-def test_without_a_terminal_it_says_how_to_give_one() -> None:
+def test_prompting_without_a_terminal_is_refused() -> None:
     import subprocess
 
     done = subprocess.run(

@@ -1,4 +1,4 @@
-"""Tests of rounds in which people say how much they can give, with `moot`: asking and answering."""
+"""Tests of pledge rounds with `moot`, in which each member offers up to three amounts."""
 
 import json
 from pathlib import Path
@@ -9,7 +9,7 @@ from tests.two_computers import SECONDS, WAIT, until, valley_of
 from tests.unit.cli.test_ballots import council
 
 
-def test_a_round_at_the_terminal(tmp_path: Path) -> None:
+def test_a_pledge_round_chooses_the_first_sum_that_is_enough(tmp_path: Path) -> None:
     with council(tmp_path) as hall:
         ballot = hall.open("ana", "Wood for the winter", "--need", "200", "--openly", "--in", "5m")
         shown = hall.look("ballot", "show", ballot).out
@@ -28,7 +28,7 @@ def test_a_round_at_the_terminal(tmp_path: Path) -> None:
         assert hall.moot("ana", "ballot", "open", "Which?", "--option", "A", "--option", "B", "--openly").code == 2
         unclear = hall.moot("ana", "ballot", "open", "How much?", "--need", "1.000")
         assert unclear.err.startswith("moot: '1.000' is not a clear amount.")
-        # No one's amounts are open unless someone wants that.
+        # The amounts are hidden unless --openly is given.
         assert hall.ballot(hall.open("ana", "Wood again", "--need", "200", "--in", "5m"))["hidden"]
         weighed = hall.moot("ana", "ballot", "open", "Ours", "--need", "200", "--weight", "ana=2")
         assert "the amounts cannot be added up" in weighed.err
@@ -53,7 +53,7 @@ def test_a_council_pledges_in_its_parent_what_its_people_pledged(tmp_path: Path)
         assert "your council's answer cannot be split" in valley.no(
             "ana", "mandate", "instruct", "The roof", "--share", "50", "1, 2"
         )
-        valley.decide("mandate", "instruct", "The farm")  # what its people said
+        valley.decide("mandate", "instruct", "The farm")  # The default is the sum of the members' pledges.
         told = "instructed to vote '330, 361, 401', which counts as its vote"
         until(valley.mill, lambda: valley.stands("The farm")[0] == told)
         (above,) = valley.final("The farm")["brief"]["given"]

@@ -18,8 +18,8 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
         yield hall
 
 
-def make(hall: Hall, file: Path, *work: str, name: str = "Reminder bot") -> str:
-    may = [word for one in work for word in ("--may", one)]
+def create_program_key(hall: Hall, file: Path, *permissions: str, name: str = "Reminder bot") -> str:
+    may = [word for permission in permissions for word in ("--may", permission)]
     made = hall.by("ana", "device", "program", name, *may, "--key", str(file), "--wait")
     device: str = made["device"]
     assert made["file"] == str(file)
@@ -28,7 +28,7 @@ def make(hall: Hall, file: Path, *work: str, name: str = "Reminder bot") -> str:
 
 @pytest.mark.long
 def test_program_comments_in_its_owners_name_and_cannot_vote(hall: Hall, tmp_path: Path) -> None:
-    device = make(hall, tmp_path / "bot.key", "comment")
+    device = create_program_key(hall, tmp_path / "bot.key", "comment")
     assert (tmp_path / "bot.key").stat().st_mode & 0o777 == 0o600
     bot = Program(tmp_path / "bot.key", hall.home)
     assert bot.me.name == "ana"
@@ -40,8 +40,8 @@ def test_program_comments_in_its_owners_name_and_cannot_vote(hall: Hall, tmp_pat
         opened = next(event for event in events if event.data.get("operation") == ballot)
         assert opened.data["kind"] == "ballot.open"
     comment = bot.comment(ballot, "Please vote before Sunday.")
-    said = bot.get(f"/operations/{comment}")
-    assert (said["kind"], said["without_effect"]) == ("comment.write", None)
+    operation = bot.get(f"/operations/{comment}")
+    assert (operation["kind"], operation["without_effect"]) == ("comment.write", None)
     with pytest.raises(Refused, match=r"can only be used for: comment\.write"):
         bot.vote(ballot, "yes")
     with pytest.raises(Refused, match=r"can only be used for: comment\.write"):
@@ -54,7 +54,7 @@ def test_program_comments_in_its_owners_name_and_cannot_vote(hall: Hall, tmp_pat
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_program_that_may_do_everything_votes(hall: Hall, tmp_path: Path) -> None:
-    make(hall, tmp_path / "clerk.key", "everything", name="Clerk")
+    create_program_key(hall, tmp_path / "clerk.key", "everything", name="Clerk")
     ballot = hall.by("ben", "ballot", "open", "A tree?", "--in", "2d")["ballot"]
     clerk = Program(tmp_path / "clerk.key", hall.home)
     clerk.vote(ballot, "yes")
@@ -73,13 +73,13 @@ def test_program_that_may_do_everything_votes(hall: Hall, tmp_path: Path) -> Non
 
 
 @pytest.mark.long
-def test_work_that_no_limited_key_can_do_is_refused(hall: Hall, tmp_path: Path) -> None:
+def test_invalid_permissions_and_key_files_are_refused(hall: Hall, tmp_path: Path) -> None:
     for work, words in (("dance", "Choose from: comment, "), ("ballot.cast", "--may everything")):
         with pytest.raises(Refused, match=words):
-            make(hall, tmp_path / "bot.key", work)
+            create_program_key(hall, tmp_path / "bot.key", work)
     (tmp_path / "old.key").write_text("{}")
     with pytest.raises(Refused, match="exists already"):
-        make(hall, tmp_path / "old.key", "comment")
+        create_program_key(hall, tmp_path / "old.key", "comment")
     with pytest.raises(Refused, match="is not the key of a program"):
         Program(tmp_path / "old.key", hall.home)
 

@@ -7,7 +7,7 @@ import pytest
 
 from tests.homes import PATIENCE, Two, running, two_members
 
-# The nodes serve all of these: they stay on one worker.
+# These tests share their nodes, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("refounding")
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -60,13 +60,13 @@ def test_a_new_council_with_the_old_name_is_distinguished(tmp_path: Path) -> Non
         home = node.home
         home.person("cleo")
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
-        told = home.sign("council", "found", "--from", "Mill").out
-        _, _, named = told.partition("Both have the same name. To use the new one, add: -c ")
+        output = home.sign("council", "found", "--from", "Mill").out
+        _, _, named = output.partition("Both have the same name. To use the new one, add: -c ")
         new = named.split()[0]
-        assert told.startswith(f"You founded 'Mill' again: {new}")
-        both = home.moot("council", "show").err
-        assert f"Mill {new}" in both
-        assert "-c and the first characters of its id, since two have the same name" in both
+        assert output.startswith(f"You founded 'Mill' again: {new}")
+        error = home.moot("council", "show").err
+        assert f"Mill {new}" in error
+        assert "-c and the first characters of its id, since two have the same name" in error
         assert home.moot("council", "show", "-c", "Mill").err.endswith(
             "Enter more of the name, or the first characters of the id.\n"
         )

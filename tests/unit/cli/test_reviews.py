@@ -56,19 +56,20 @@ class Reviewed(Valley):
         return self.sign("eve", "review", *words, *WAIT).out
 
     def review(self, title: str, at: str = "") -> Any:
-        """Return the coalition's review of a text of the federation, as the federation's computer shows it. at: if this
-        is not empty, the computer of the council Mill is asked instead.
+        """Return the coalition's review of a text of the federation, as the federation's computer shows it.
+
+        at: if this is not empty, the computer of the council Mill is asked instead.
         """
         home = self.mill if at else self.above
-        found = home.moot("review", "list", "--all", "--json").json["reviews"]
-        (one,) = [one for one in found if title in one["words"]]
-        return one
+        reviews = home.moot("review", "list", "--all", "--json").json["reviews"]
+        (review,) = [review for review in reviews if title in review["words"]]
+        return review
 
     def states(self, title: str, at: str = "") -> list[str]:
         return [one["state"] for one in self.review(title, at)["questions"]]
 
 
-def takes_seat(valley: Valley, child: str, folder: Path, *who: str) -> None:
+def take_seat(valley: Valley, child: str, folder: Path, *who: str) -> None:
     way = valley.above.moot("seat", "invite", "-c", "valley", "--json").json["way"]
     for one in who:
         valley.sign(one, "seat", "join", way, "-c", child, *(WAIT if one == who[-1] else ()))
@@ -106,16 +107,16 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reviewed]:
             *ENDORSED,
             *terms,
         )
-        takes_seat(valley, "mill", folder, "ana")
-        takes_seat(valley, "civic", folder, *CIVIC)
+        take_seat(valley, "mill", folder, "ana")
+        take_seat(valley, "civic", folder, *CIVIC)
         until(mill.home, lambda: len(mill.home.client().get("/v1/councils", list[CouncilLine])) == 3)
-        # The logs come piece by piece, and that Civic has its seat is said last.
+        # The logs arrive in pieces, and the operation that gives Civic its seat is the last.
         until(mill.home, lambda: "Civic, 2 people, reviews" in valley.look("federation", "show"))
         yield valley
 
 
 @pytest.mark.long
-def test_a_text_waits_until_what_was_asked_is_answered(valley: Reviewed) -> None:
+def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: Reviewed) -> None:
     assert "Civic, 2 people, reviews what is adopted there" in valley.look("federation", "show")
     assert "reviews what is adopted here, and does not vote" in valley.look("seat", "list", "-c", "valley")
     assert "It reviews what is adopted there" in valley.look("seat", "list", "-c", "civic")
@@ -138,7 +139,9 @@ def test_a_text_waits_until_what_was_asked_is_answered(valley: Reviewed) -> None
     # The list of open tasks shows the review, and how to answer.
     due = "Civic reviews what The valley adopts:\n  'A bus': endorsed"
     assert due in valley.look("remind", at=valley.above)
-    (waits,) = [one for one in valley.above.moot("doctor", "--json").json["findings"] if one["check"] == "questions"]
+    (waits,) = [
+        finding for finding in valley.above.moot("doctor", "--json").json["findings"] if finding["check"] == "questions"
+    ]
     assert waits["message"].endswith("which cannot come into force without an answer: Who pays for it?")
     assert waits["advice"] == f"moot review answer {valley.review('A bus')['questions'][0]['question'][:12]} ANSWER"
     assert "'perhaps' is not an open question. Enter the beginning of the question" in valley.no(
@@ -146,9 +149,9 @@ def test_a_text_waits_until_what_was_asked_is_answered(valley: Reviewed) -> None
     )
     assert "is answered with 'We do.'" not in valley.look("council", "epochs", at=valley.above)
     assert valley.sign("vera", "review", "answer", "who pays", "We do.", *WAIT).out.startswith("Decided: ")
-    one = valley.review("A bus")
-    (asked,) = one["questions"]
-    assert (one["state"], asked["state"], asked["answer"]) == ("in force", "answered", "We do.")
+    review = valley.review("A bus")
+    (asked,) = review["questions"]
+    assert (review["state"], asked["state"], asked["answer"]) == ("in force", "answered", "We do.")
     shown = valley.look("show", "A bus", at=valley.above)
     assert "  It is in force: " in shown
     assert "  Civic asked: Who pays for it?\n    answered: We do.\n" in shown
@@ -216,14 +219,14 @@ def test_the_charter_names_the_reviewing_councils(valley: Reviewed) -> None:
     assert "no other council reviews decisions any more" in charter("--reviewer", "none")
 
 
-# --- a coalition that would be in the way ---------------------------------------------------------------
+# --- finding a question by its text ---------------------------------------------------------------------
 
 
-def asked(about: str, *texts: str) -> ReviewAnswer:
+def make_review(about: str, *texts: str) -> ReviewAnswer:
     """Return the API's description of a coalition's review of a text. about: the text. texts: the open questions."""
     questions = [
-        ReviewQuestion(f"{place:02}{about}".encode().hex(), text, "open", None, None)
-        for place, text in enumerate(texts)
+        ReviewQuestion(f"{index:02}{about}".encode().hex(), text, "open", None, None)
+        for index, text in enumerate(texts)
     ]
     return ReviewAnswer(
         council="valley",
@@ -245,13 +248,13 @@ def asked(about: str, *texts: str) -> ReviewAnswer:
     "texts", [("Why?", "Why?"), ("Why?", "W\u200bhy\u202e?"), ("why?", "Why?"), ("(blank)", "(blank)")]
 )
 def test_questions_that_read_the_same_are_answered_one_after_the_other(texts: tuple[str, str]) -> None:
-    bus = asked("A bus", *texts)
+    bus = make_review("A bus", *texts)
     assert find_question([bus], texts[0]) == (bus, bus.questions[0])
     assert find_question([bus], bus.questions[1].question) == (bus, bus.questions[1])
 
 
 def test_question_is_found_by_its_words_and_its_text() -> None:
-    bus, mast = asked("A bus", "Who pays?", "Who drives?"), asked("A mast", "Who pays?")
+    bus, mast = make_review("A bus", "Who pays?", "Who drives?"), make_review("A mast", "Who pays?")
     assert find_question([bus, mast], "drives") == (bus, bus.questions[1])
     assert find_question([bus, mast], "Who pays?", "mast") == (mast, mast.questions[0])
     for given, why in (

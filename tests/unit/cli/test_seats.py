@@ -8,7 +8,7 @@ import pytest
 
 from tests.homes import PATIENCE, Home, running
 
-# The nodes serve all of these: they stay on one worker.
+# These tests share their nodes, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("seats")
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -39,26 +39,26 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Valley]:
         yield homes
 
 
-def until(home: Home, true: Callable[[], bool]) -> None:
+def until(home: Home, condition: Callable[[], bool]) -> None:
     """Wait until a condition is true that depends on operations that this node receives."""
-    home.client().wait(None, lambda: true() or None, float(PATIENCE))
+    home.client().wait(None, lambda: condition() or None, float(PATIENCE))
 
 
-def refusal(home: Home, *words: str) -> str:
+def run_refused(home: Home, *words: str) -> str:
     """Run a `moot` command that must be refused, and return its error message."""
     done = home.moot(*words, passphrase="correct horse")
     assert done.code == 1, done.out
     return done.err
 
 
-def test_a_commune_joins_is_carried_and_leaves(valley: Valley, tmp_path: Path) -> None:
+def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: Valley, tmp_path: Path) -> None:
     ana, ben, vera = valley
     assert ana.moot("seat", "list").out == "Mill has no member councils, and does not belong to a common council.\n"
     assert "has not decided to join a common council yet" in ana.moot("seat", "apply").err
     way = vera.moot("seat", "invite", "--json").json["way"]
-    assert "This is an invitation to The valley itself" in refusal(vera, "seat", "join", way)
+    assert "This is an invitation to The valley itself" in run_refused(vera, "seat", "join", way)
 
-    # The commune decides; both say the same thing, so it is one motion.
+    # Ana and Ben run the same command, which makes one motion.
     ana.sign("seat", "join", way)
     ben.moot("motion", "list", "--wait-for", "1", "--seconds", PATIENCE)
     done = ben.sign("seat", "join", way, *WAIT).out.splitlines()
@@ -70,14 +70,14 @@ def test_a_commune_joins_is_carried_and_leaves(valley: Valley, tmp_path: Path) -
     assert "Its log is not here yet" in ana.moot("seat", "list").out
     assert "Its nodes will use these addresses from now on" in ana.sign("seat", "join", way).out
 
-    # Its application goes by hand, as a file or as a text.
+    # The application is delivered by hand, as a file or as text.
     file = tmp_path / "mill.seat"
     assert ana.moot("seat", "apply", str(file)).out.endswith(
         "Give it to a member of The valley, who submits it there: moot seat bring FILE\n"
     )
     text = ana.moot("seat", "apply").out
     assert text == ana.moot("seat", "apply", "--json").json["application"] + "\n"
-    assert "No council called 'mill' has asked for a seat" in refusal(vera, "seat", "grant", "mill")
+    assert "No council called 'mill' has asked for a seat" in run_refused(vera, "seat", "grant", "mill")
     brought = vera.sign("seat", "bring", str(file), "--letter", "We share the river.")
     assert brought.out.startswith("Mill has applied for a seat in The valley.\nTo agree: moot seat grant bafyrei")
     assert "Mill asked The valley for a seat on " in vera.moot("remind").out
@@ -87,36 +87,36 @@ def test_a_commune_joins_is_carried_and_leaves(valley: Valley, tmp_path: Path) -
     assert (asked["people"], asked["belongs"], asked["letter"]) == (2, True, "We share the river.")
     assert "    We share the river.\n  To propose that: moot seat grant" in vera.moot("seat", "list").out
     assert vera.sign("seat", "grant", "mill", *WAIT).out.startswith("Decided: Mill has a seat here.\nThe nodes")
-    assert "Mill already has a seat here" in refusal(vera, "seat", "grant", "mill")
-    assert "already has a seat in The valley" in refusal(vera, "seat", "bring", str(file))
+    assert "Mill already has a seat here" in run_refused(vera, "seat", "grant", "mill")
+    assert "already has a seat in The valley" in run_refused(vera, "seat", "bring", str(file))
 
-    # Every node of the commune keeps the valley's log now, and reads it. It comes piece by piece, and that the Mill has its seat is said last.
+    # Every node of the commune now syncs the valley's log. It arrives in pieces, and the Mill's seat is in the last.
     tree = "The valley, 3 people\n└─ Mill, 2 people\n"
     for home in valley:
         until(home, lambda home=home: home.moot("federation", "show").out == tree)  # type: ignore[misc]  # mypy cannot infer defaults
     for home in (ana, ben):
         assert home.moot("council", "show").out.startswith("Mill\n")
         assert home.moot("council", "show", "-c", "valley").out.startswith("The valley\n")
-    assert "You can only read The valley: your council has a seat there" in refusal(
+    assert "You can only read The valley: your council has a seat there" in run_refused(
         ana, "propose", "A bridge", "--text", "Of oak.", "-c", "valley"
     )
     (top,) = ana.moot("federation", "show", "--json").json["councils"]
     assert [seat["name"] for seat in top["seats"]] == ["Mill"]
 
     # The commune's decisions reach the valley without further steps: here its decision to leave.
-    assert "You would decide this alone, because Mill has no say in it" in refusal(vera, "seat", "suspend", "mill")
+    assert "You would decide this alone, because Mill has no say in it" in run_refused(vera, "seat", "suspend", "mill")
     vera.sign("seat", "suspend", "mill", "--alone", *WAIT)
     assert "suspended: it has no vote here" in vera.moot("seat", "list").out
-    assert "Mill is already suspended" in refusal(vera, "seat", "suspend", "mill")
+    assert "Mill is already suspended" in run_refused(vera, "seat", "suspend", "mill")
     assert "suspended" in vera.moot("federation", "show").out
     vera.sign("seat", "suspend", "mill", "--end", "--alone", *WAIT)
-    assert "have not replaced its counting computers" in refusal(vera, "seat", "believe", "mill")
+    assert "have not replaced its counting computers" in run_refused(vera, "seat", "believe", "mill")
     ana.sign("seat", "leave")
     ben.moot("motion", "list", "--wait-for", "1", "--seconds", PATIENCE)
     ben.sign("seat", "leave", "valley", *WAIT)
     until(vera, lambda: not vera.moot("seat", "list", "--json").json["seats"])
     assert "Mill left" in vera.moot("council", "epochs").out
-    assert "This council does not belong to a common council" in refusal(ana, "seat", "leave")
+    assert "This council does not belong to a common council" in run_refused(ana, "seat", "leave")
 
 
 @pytest.mark.long
@@ -127,7 +127,7 @@ def test_a_node_with_both_logs_needs_no_application_file(valley: Valley) -> None
     early = vera.sign("seat", "bring", "barn", "-c", "valley")
     assert "its own members have not decided to join" in early.out
     assert "It has not decided to join this council yet" in vera.moot("seat", "list", "-c", "valley").out
-    assert "Barn cannot get a seat yet, because its members have not decided to join The valley." in refusal(
+    assert "Barn cannot get a seat yet, because its members have not decided to join The valley." in run_refused(
         vera, "seat", "grant", "barn", "-c", "valley"
     )
     way = vera.moot("seat", "invite", "-c", "valley").out.splitlines()[0]

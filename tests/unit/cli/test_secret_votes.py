@@ -21,7 +21,7 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
         yield hall
 
 
-def test_a_secret_vote_from_the_charter_to_the_wall(hall: Hall, tmp_path: Path) -> None:
+def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_path: Path) -> None:
     options = ("--rule", "schulze-winning", "--option", "Oak", "--option", "Elm")
     refused = hall.moot("ana", "ballot", "open", "Which tree?", *options, "--secret", "--in", "5m")
     assert refused.code == 1
@@ -46,8 +46,8 @@ def test_a_secret_vote_from_the_charter_to_the_wall(hall: Hall, tmp_path: Path) 
     assert "Not even this computer keeps a record" in asked.out
     typed = hall.sign("ben", "ballot", "cast", "Which tree?", "oak > elm")
     assert "Your shell may have stored your vote" in typed.err
-    told = hall.moot("cleo", "ballot", "cast", "Which tree?", "elm", "--reason", "It is larger")
-    assert "a reason could reveal" in told.err
+    with_reason = hall.moot("cleo", "ballot", "cast", "Which tree?", "elm", "--reason", "It is larger")
+    assert "a reason could reveal" in with_reason.err
     first = hall.sign("cleo", "ballot", "cast", "Which tree?", "oak", "--json").json
     assert first["choice"] is None
     hall.sign("cleo", "ballot", "cast", "Which tree?", "elm")
@@ -73,10 +73,10 @@ def test_a_secret_vote_from_the_charter_to_the_wall(hall: Hall, tmp_path: Path) 
     hall.look("export", str(log))
     assert hall.look("verify", str(log)).code == 0
 
-    for form, said in ((".blt", "2 1 2 0"), (".abif", "2:o1>o2"), (".csv", "Oak,Elm")):
-        file = tmp_path / f"tree{form}"
+    for suffix, expected in ((".blt", "2 1 2 0"), (".abif", "2:o1>o2"), (".csv", "Oak,Elm")):
+        file = tmp_path / f"tree{suffix}"
         assert "Saved 3 votes in" in hall.look("ballot", "votes", "Which tree?", str(file)).out
-        assert said in file.read_text().splitlines()
+        assert expected in file.read_text().splitlines()
     recount = hall.look("count", str(tmp_path / "tree.blt"), "--rule", "schulze-winning", "--json").json
     assert recount["elected"] == [0]
 
@@ -92,7 +92,7 @@ def test_invalid_secret_votes_are_refused(hall: Hall) -> None:
         assert words in done.err
 
 
-def test_a_program_that_does_not_seal_sends_nothing(hall: Hall) -> None:
+def test_an_unencrypted_vote_in_a_secret_ballot_is_not_sent(hall: Hall) -> None:
     """A member's program is too old to encrypt her vote. If it sent the vote without encryption, everyone would see it,
     although it does not count.
     """
@@ -104,7 +104,7 @@ def test_a_program_that_does_not_seal_sends_nothing(hall: Hall) -> None:
     assert hall.ballot(ballot)["voted"] == 0
 
 
-def test_a_vote_is_sealed_by_chance_alone() -> None:
+def test_sealing_the_same_vote_twice_gives_unrelated_ciphertexts() -> None:
     keys = [multiply_base(number).hex() for number in (5, 6, 7)]
     sealing = SealingAnswer(keys=keys, context="00", sort="question", answers=["yes", "no"], options=0)
     one, other = (voting._seal_choice(sealing, "yes") for _ in range(2))

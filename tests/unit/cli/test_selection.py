@@ -46,7 +46,7 @@ def test_an_applicant_is_not_told_to_apply(tmp_path: Path) -> None:
         assert "Your council is not on this computer yet" in other.home.moot("council", "show").err
 
 
-def test_a_council_that_has_anothers_id_as_its_name_does_not_get_its_seat() -> None:
+def test_an_application_is_matched_by_id_before_name() -> None:
     meant, other = (format_operation_id(bytes([number]) * 32) for number in (1, 2))
     somebody = PersonAnswer("ana", None, None, None, None)
     asking = [
@@ -58,7 +58,7 @@ def test_a_council_that_has_anothers_id_as_its_name_does_not_get_its_seat() -> N
     assert pick_application(answer, "mill").council == meant
 
 
-def test_a_council_that_is_put_away_is_meant_only_when_it_is_named(tmp_path: Path) -> None:
+def test_a_hidden_council_is_selected_only_by_name(tmp_path: Path) -> None:
     with running(tmp_path / "home") as node:
         ana = node.home
         ana.person("ana")
@@ -104,7 +104,7 @@ def test_a_member_of_one_of_two_councils_need_not_name_it(tmp_path: Path) -> Non
         assert "To see what there is: moot ballot list --all" in home.moot("ballot", "show", "A boat", "-c", "Barn").err
 
 
-class Several:
+class AmbiguousClient:
     """A stand-in for the client, whose node finds two proposals, whatever is searched for."""
 
     found: Final = [
@@ -125,7 +125,7 @@ def test_several_matches_can_be_chosen_by_number_at_a_terminal(monkeypatch: pyte
         monkeypatch.setattr("sys.stderr", terminal)
         os.write(screen, b"3\n2\n")
         with click.Context(click.Command("show")):
-            assert pick_operation(Several(), "a bench").title == "A bench by the river"  # type: ignore[arg-type]  # it has what is used
+            assert pick_operation(AmbiguousClient(), "a bench").title == "A bench by the river"  # type: ignore[arg-type]  # a stand-in
         shown = ""
         while "Which one?" not in shown.partition("bafyreib")[2]:
             shown += os.read(screen, 4096).decode()
@@ -133,4 +133,4 @@ def test_several_matches_can_be_chosen_by_number_at_a_terminal(monkeypatch: pyte
     assert "'a bench' matches several:" in shown
     assert "2. bafyreibbbbbbbb ('A bench by the river' by ana" in shown
     with pytest.raises(Refused, match="matches several: bafyreiaaaaaaaa"):
-        pick_operation(Several(), "a bench")  # type: ignore[arg-type]  # as above
+        pick_operation(AmbiguousClient(), "a bench")  # type: ignore[arg-type]  # as above

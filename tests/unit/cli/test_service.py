@@ -21,7 +21,7 @@ from tests.homes import Home
 from tests.warm_moot import Warm
 
 ROOT = Path(__file__).parents[3]
-ODD = Path('/tmp/a "strange" home, 100% $HOME')
+ODD_PATH = Path('/tmp/a "strange" home, 100% $HOME')
 
 
 @pytest.fixture
@@ -32,7 +32,7 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Home:
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="there is no systemd-analyze here")
 @pytest.mark.parametrize("user", [None, "daemon"])
-@pytest.mark.parametrize("where", [Path("/var/lib/folkmoot"), ODD])
+@pytest.mark.parametrize("where", [Path("/var/lib/folkmoot"), ODD_PATH])
 def test_systemd_accepts_the_unit(tmp_path: Path, user: str | None, where: Path) -> None:
     file = tmp_path / UNIT_NAME
     file.write_text(Unit(where, (sys.executable, "-c", "print('$HOME; 100%')"), user).text())
@@ -47,7 +47,7 @@ def test_systemd_accepts_the_unit(tmp_path: Path, user: str | None, where: Path)
     assert (done.returncode, [line for line in done.stderr.splitlines() if UNIT_NAME in line]) == (0, [])
 
 
-def test_a_unit_of_ones_own_asks_for_nothing_that_only_root_may() -> None:
+def test_a_user_unit_has_no_settings_that_need_root() -> None:
     text = Unit(Path("/home/ana/moot"), ("/opt/moot", "node", "run")).text()
     assert "\nNoNewPrivileges=yes\n" in text
     assert "WantedBy=default.target" in text
@@ -57,12 +57,12 @@ def test_a_unit_of_ones_own_asks_for_nothing_that_only_root_may() -> None:
     assert "\nReadWritePaths=/var/lib/folkmoot\n" in text
     assert "\nProtectSystem=strict\n" in text
     assert "\nRequiresMountsFor=/var/lib/folkmoot\n" in text, "without its disk it would begin anew in an empty folder"
-    # The C library asks by clock_adjtime whether the clock is right, and by clock_adjtime64 on a Raspberry Pi.
+    # The C library checks the clock's accuracy with clock_adjtime, or with clock_adjtime64 on a Raspberry Pi.
     assert "\nSystemCallFilter=@system-service @clock\n" in text
 
 
 @pytest.mark.skipif(is_systemd_running(), reason="here systemd would start it")
-def test_without_systemd_it_says_what_to_do(home: Home, tmp_path: Path) -> None:
+def test_installing_without_systemd_prints_the_remaining_steps(home: Home, tmp_path: Path) -> None:
     done = home.moot("service", "install")
     assert done.code == 0, done.err
     file = tmp_path / "config" / "systemd" / "user" / UNIT_NAME
@@ -70,8 +70,8 @@ def test_without_systemd_it_says_what_to_do(home: Home, tmp_path: Path) -> None:
     assert f"MOOT_HOME={home.path}" in file.read_text()
     assert "This computer does not run systemd" in done.out
     assert f"  systemctl --user enable {UNIT_NAME}\n  systemctl --user restart {UNIT_NAME}\n" in done.out
-    said = home.moot("service", "install", "--json").json
-    assert (said["unit"], said["started"], said["todo"][-1]) == (str(file), False, "loginctl enable-linger")
+    result = home.moot("service", "install", "--json").json
+    assert (result["unit"], result["started"], result["todo"][-1]) == (str(file), False, "loginctl enable-linger")
     assert (
         home.moot("service", "remove").out == "The node no longer starts with the computer. Its data is still here.\n"
     )
@@ -80,7 +80,7 @@ def test_without_systemd_it_says_what_to_do(home: Home, tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(is_systemd_running(), reason="here systemd would start it")
-def test_one_home_does_not_push_out_another(home: Home, tmp_path: Path) -> None:
+def test_installing_does_not_replace_the_unit_of_another_home(home: Home, tmp_path: Path) -> None:
     """Installing the system service for one node is refused while it runs the node of another data folder."""
     other = Home(tmp_path / "an other")
     assert [other.moot("service", "install").code for _ in range(2)] == [0, 0]
@@ -92,12 +92,12 @@ def test_one_home_does_not_push_out_another(home: Home, tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(is_systemd_running(), reason="here systemd would start it")
-def test_a_full_disk_leaves_the_unit_that_was_there(home: Home, tmp_path: Path) -> None:
+def test_a_full_disk_leaves_the_existing_unit_intact(home: Home, tmp_path: Path) -> None:
     assert home.moot("service", "install").code == 0
     file = tmp_path / "config" / "systemd" / "user" / UNIT_NAME
     before = file.read_text()
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
-    resource.setrlimit(resource.RLIMIT_FSIZE, (0, limits[1]))  # no file takes a byte more
+    resource.setrlimit(resource.RLIMIT_FSIZE, (0, limits[1]))  # Every write to a file now fails.
     try:
         done = home.moot("service", "install")
     finally:
@@ -106,14 +106,14 @@ def test_a_full_disk_leaves_the_unit_that_was_there(home: Home, tmp_path: Path) 
     assert [(path, path.read_text()) for path in file.parent.iterdir()] == [(file, before)]
 
 
-def as_if_systemd_ran(tmp_path: Path, script: str, systemctl: str) -> "subprocess.CompletedProcess[str]":
+def run_with_fake_systemd(tmp_path: Path, script: str, systemctl: str) -> "subprocess.CompletedProcess[str]":
     """Run `script` in a mount namespace that looks as if systemd were running, with `systemctl` as a stand-in."""
     if os.geteuid() or subprocess.run(["unshare", "-m", "true"], check=False).returncode:
         pytest.skip("only root may install it, and try that apart from this computer's files")
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin" / "systemctl").write_text(f"#!/bin/sh\n{systemctl}\n")
     (tmp_path / "bin" / "systemctl").chmod(0o755)
-    apart = f"""
+    wrapper = f"""
         set -e
         cp -a /etc {tmp_path}/etc
         rm -f {tmp_path}/etc/systemd/system/{UNIT_NAME}
@@ -124,7 +124,7 @@ def as_if_systemd_ran(tmp_path: Path, script: str, systemctl: str) -> "subproces
         {script}
     """
     return subprocess.run(
-        ["unshare", "-m", "sh", "-c", apart],
+        ["unshare", "-m", "sh", "-c", wrapper],
         env={**os.environ, "MOOT_HOME": str(tmp_path / "home"), "PATH": f"{tmp_path}/bin:{os.environ['PATH']}"},
         cwd=ROOT,
         capture_output=True,
@@ -134,14 +134,14 @@ def as_if_systemd_ran(tmp_path: Path, script: str, systemctl: str) -> "subproces
 
 
 @pytest.mark.long
-def test_a_node_that_runs_makes_room_for_systemds(home: Home, tmp_path: Path) -> None:
+def test_installing_stops_a_manually_started_node(home: Home, tmp_path: Path) -> None:
     script = """
         moot node start
         moot service install
         if moot node stop; then false; fi
         moot doctor || true
     """
-    done = as_if_systemd_ran(tmp_path, script, "exit 0")
+    done = run_with_fake_systemd(tmp_path, script, "exit 0")
     assert done.returncode == 0, done.stderr
     assert "The node is running, and will start with the computer. To check it: moot node status\n" in done.stdout
     assert "there is nothing to stop" in done.stderr
@@ -150,7 +150,9 @@ def test_a_node_that_runs_makes_room_for_systemds(home: Home, tmp_path: Path) ->
 
 def test_a_unit_that_systemd_does_not_start_is_a_failure(home: Home, tmp_path: Path) -> None:
     script = "moot service install --json"
-    done = as_if_systemd_ran(tmp_path, script, 'case "$*" in *restart*) echo "Job failed. See it." >&2; exit 1;; esac')
+    done = run_with_fake_systemd(
+        tmp_path, script, 'case "$*" in *restart*) echo "Job failed. See it." >&2; exit 1;; esac'
+    )
     assert (done.returncode, json.loads(done.stdout)["started"]) == (1, False)
     assert done.stderr == (
         "moot: systemd could not start the node (Job failed. See it). To find the cause: moot doctor\n"
@@ -159,8 +161,8 @@ def test_a_unit_that_systemd_does_not_start_is_a_failure(home: Home, tmp_path: P
     )
 
 
-def test_a_hall_without_its_certificate_stays_as_it_was(tmp_path: Path) -> None:
-    told, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
+def test_hall_settings_change_only_once_a_certificate_is_issued(tmp_path: Path) -> None:
+    calls, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
     hall = "moot service hall hall.example.org --mail ana@example.org --user root"
     script = f"""
         {hall} && exit 1
@@ -168,20 +170,20 @@ def test_a_hall_without_its_certificate_stays_as_it_was(tmp_path: Path) -> None:
         touch {tmp_path}/certified
         {hall}
     """
-    systemctl = f"""echo "$*" >> {told}
+    systemctl = f"""echo "$*" >> {calls}
         case "$*" in *folkmoot-hall.service) test -e {tmp_path}/certified || {{ echo "Job failed." >&2; exit 1; }};; esac"""
-    done = as_if_systemd_ran(tmp_path, script, systemctl)
+    done = run_with_fake_systemd(tmp_path, script, systemctl)
     assert done.returncode == 0, done.stderr
     assert "No certificate was issued, so the pages have not changed (Job failed)." in done.stderr
     assert done.stdout == "The pages are now at https://hall.example.org\n"
     assert settings.read_text() == 'hall = "hall.example.org"\n'
     getting = ["daemon-reload", "start folkmoot-hall.service"]
     starting = ["daemon-reload", "enable --now folkmoot-hall.timer", f"restart {UNIT_NAME}"]
-    assert told.read_text().splitlines() == [*getting, *getting, *starting]
+    assert calls.read_text().splitlines() == [*getting, *getting, *starting]
 
 
-def test_a_server_becomes_a_gate(tmp_path: Path) -> None:
-    told, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
+def test_a_server_is_set_up_as_a_gateway(tmp_path: Path) -> None:
+    calls, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
     settings.parent.mkdir(exist_ok=True)
     script = f"""
         echo 'mdns = false' > {settings}
@@ -189,19 +191,19 @@ def test_a_server_becomes_a_gate(tmp_path: Path) -> None:
         cat /etc/systemd/system/{UNIT_NAME}.d/gate.conf
         moot service gate other.example.org || moot service gate 'https://x' || moot service gate moot.example.org
     """
-    done = as_if_systemd_ran(tmp_path, script, f'echo "$*" >> {told}')
+    done = run_with_fake_systemd(tmp_path, script, f'echo "$*" >> {calls}')
     assert done.returncode == 0, done.stderr
     assert "This server is now a gate. Point *.moot.example.org to it" in done.stdout
     assert "\nLimitNOFILE=16384\n" in done.stdout
     assert "everyone would have to sign in again" in done.stderr
     assert "'https://x' is not a domain" in done.stderr
     assert settings.read_text() == 'mdns = false\ngate = "moot.example.org"\n'
-    assert told.read_text().splitlines() == ["daemon-reload", f"restart {UNIT_NAME}"] * 2
+    assert calls.read_text().splitlines() == ["daemon-reload", f"restart {UNIT_NAME}"] * 2
 
 
 @pytest.mark.skipif(shutil.which("lego") is None, reason="lego is missing: sudo apt-get install lego")
 def test_a_server_hosts_councils_once_it_has_a_token_and_a_certificate(tmp_path: Path) -> None:
-    told, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
+    calls, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
     host = "moot service gate valley.example --rooms 50"
     script = f"""
         {host} && exit 1
@@ -216,12 +218,12 @@ def test_a_server_hosts_councils_once_it_has_a_token_and_a_certificate(tmp_path:
         moot service gate valley.example --name x && exit 1
         cat /etc/systemd/system/{UNIT_NAME}.d/*.conf
     """
-    systemctl = f"""echo "$*" >> {told}
+    systemctl = f"""echo "$*" >> {calls}
         case "$*" in *folkmoot-host.service) test -e {tmp_path}/certified || {{ echo "Job failed." >&2; exit 1; }};; esac"""
-    done = as_if_systemd_ran(tmp_path, script, systemctl)
+    done = run_with_fake_systemd(tmp_path, script, systemctl)
     assert done.returncode == 0, done.stderr
-    said = [line.removeprefix("moot: ") for line in done.stderr.splitlines() if line.startswith("moot: ")]
-    assert [line.partition(":")[0] for line in said] == [
+    errors = [line.removeprefix("moot: ") for line in done.stderr.splitlines() if line.startswith("moot: ")]
+    assert [line.partition(":")[0] for line in errors] == [
         "First create a token for the DNS of valley.example at desec. The server needs it to get a certificate for all names below valley.example. Write it to /etc/folkmoot/dns, readable only by root, as a line DESEC_TOKEN=.... Then run this command again.",
         "Name the people who run this server",
         "Give an address to which people can report problems",
@@ -240,13 +242,13 @@ def test_a_server_hosts_councils_once_it_has_a_token_and_a_certificate(tmp_path:
     assert "\nAmbientCapabilities=CAP_SETUID CAP_SETGID" in done.stdout
     getting = ["daemon-reload", "start folkmoot-host.service"]
     starting = ["daemon-reload", "enable --now folkmoot-host.timer", f"restart {UNIT_NAME}"]
-    assert told.read_text().splitlines() == [*getting, *(getting + starting) * 2]
+    assert calls.read_text().splitlines() == [*getting, *(getting + starting) * 2]
 
 
 def test_the_service_of_a_hall_defines_its_user_and_home(tmp_path: Path) -> None:
     if subprocess.run(["runuser", "-u", "nobody", "--", sys.executable, "--version"], check=False).returncode:
         pytest.skip("this Python, or Folkmoot, lies where only root can read it; a node of another user needs both")
-    told = tmp_path / "told"
+    calls = tmp_path / "told"
     script = f"""
         touch {tmp_path}/home/node.key
         moot service install --system --user moot-hall
@@ -255,7 +257,7 @@ def test_the_service_of_a_hall_defines_its_user_and_home(tmp_path: Path) -> None
         stat -c %U:%n {tmp_path}/home/node.key
         cat /etc/systemd/system/{UNIT_NAME}
     """
-    done = as_if_systemd_ran(tmp_path, script, f'echo "$*" >> {told}')
+    done = run_with_fake_systemd(tmp_path, script, f'echo "$*" >> {calls}')
     assert done.returncode == 0, done.stderr
     seen = re.search(r"To check it: (?:sudo -u moot-hall )?(MOOT_HOME=\S+) (\S+) node status\n", done.stdout)
     assert seen is not None
@@ -264,7 +266,7 @@ def test_the_service_of_a_hall_defines_its_user_and_home(tmp_path: Path) -> None
     assert "\nmoot-hall:700\n" in done.stdout
     assert f"\nmoot-hall:{tmp_path}/home/node.key\n" in done.stdout, "root brought it back from a backup"
     assert "\nUser=moot-hall\n" in done.stdout
-    assert told.read_text().splitlines() == ["daemon-reload", f"enable {UNIT_NAME}", f"restart {UNIT_NAME}"]
+    assert calls.read_text().splitlines() == ["daemon-reload", f"enable {UNIT_NAME}", f"restart {UNIT_NAME}"]
 
 
 @pytest.mark.skipif(bool(os.geteuid()), reason="only root may become another user")
@@ -289,9 +291,9 @@ def test_a_command_that_its_user_cannot_run_is_refused(tmp_path: Path) -> None:
 
 
 def test_printing_installs_nothing(home: Home, tmp_path: Path) -> None:
-    said = home.moot("service", "install", "--system", "--user", "hall", "--print", "--json").json
-    assert (said["unit"], said["started"]) == (None, False)
-    assert "\nUser=hall\n" in said["text"]
+    result = home.moot("service", "install", "--system", "--user", "hall", "--print", "--json").json
+    assert (result["unit"], result["started"]) == (None, False)
+    assert "\nUser=hall\n" in result["text"]
     assert not (tmp_path / "config").exists()
 
 
@@ -303,54 +305,54 @@ def test_an_unwritable_unit_folder_is_reported(home: Home, tmp_path: Path) -> No
 
 
 def test_the_node_tells_systemd_when_it_is_ready_and_when_it_stops(home: Home, tmp_path: Path, warm_moot: Warm) -> None:
-    place = tmp_path / "notify"
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as heard:
-        heard.bind(str(place))
+    socket_path = tmp_path / "notify"
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
+        listener.bind(str(socket_path))
         node = subprocess.Popen(
             [warm_moot.moot, "node", "run"],
-            env={**os.environ, "MOOT_HOME": str(home.path), "NOTIFY_SOCKET": str(place)},
+            env={**os.environ, "MOOT_HOME": str(home.path), "NOTIFY_SOCKET": str(socket_path)},
             stdout=subprocess.DEVNULL,
         )
-        assert heard.recv(100) == b"READY=1"
+        assert listener.recv(100) == b"READY=1"
         assert home.moot("node", "health").code == 0
         stop(home.config)
-        assert heard.recv(100) == b"STOPPING=1"
+        assert listener.recv(100) == b"STOPPING=1"
         assert node.wait() == 0
 
 
-def instructions() -> list[tuple[str, str]]:
+def read_instructions() -> list[tuple[str, str]]:
     """Return the Containerfile's instructions with their arguments."""
     text = re.sub(r"\\\n", " ", (ROOT / "Containerfile").read_text())
     lines = [line for line in text.splitlines() if line.strip() and not line.startswith("#")]
     return [(name, rest) for name, _, rest in (line.partition(" ") for line in lines)]
 
 
-def test_the_containerfile_is_one() -> None:
+def test_the_containerfile_is_well_formed() -> None:
     """The Containerfile has only known instructions, begins with an official image, and copies files that exist."""
     known = {"FROM", "WORKDIR", "COPY", "RUN", "ENV", "USER", "VOLUME", "EXPOSE", "HEALTHCHECK", "STOPSIGNAL", "ENTRYPOINT", "CMD"}  # fmt: skip
-    said = instructions()
-    assert {name for name, _ in said} <= known
-    assert said[0][0] == "FROM"
-    for name, rest in said:
+    steps = read_instructions()
+    assert {name for name, _ in steps} <= known
+    assert steps[0][0] == "FROM"
+    for name, rest in steps:
         if name == "FROM":
             assert re.match(r"docker\.io/library/python:3\.11-slim( AS build)?$", rest)
         if name == "COPY" and not rest.startswith("--from"):
             assert all((ROOT / source).exists() for source in shlex.split(rest)[:-1]), rest
 
 
-def test_in_the_container_it_is_not_root_and_keeps_its_home_outside() -> None:
-    last = dict(instructions())
+def test_the_container_runs_without_root_and_keeps_its_home_in_a_volume() -> None:
+    last = dict(read_instructions())
     assert last["USER"] == "folkmoot"
     home = re.search(r"MOOT_HOME=(\S+)", last["ENV"])
     assert home is not None
     assert last["VOLUME"] == home[1]
-    names = [name for name, _ in instructions()]
+    names = [name for name, _ in read_instructions()]
     assert names.index("USER") < names.index("ENTRYPOINT")
     assert (last["ENTRYPOINT"], last["CMD"]) == ('["moot"]', '["node", "run"]')
     assert last["HEALTHCHECK"].endswith('CMD ["moot", "node", "health"]')
 
 
-def test_everything_that_is_packed_is_copied() -> None:
+def test_the_containerfile_copies_every_packaged_file() -> None:
     """The Containerfile copies all files that `pyproject.toml` puts into the package, and those that are needed to
     build it.
     """
@@ -359,7 +361,7 @@ def test_everything_that_is_packed_is_copied() -> None:
     packed = {*wheel["only-include"], *wheel["force-include"], described["readme"], *described["license-files"]}
     copied = {
         source.removeprefix("./")
-        for name, rest in instructions()
+        for name, rest in read_instructions()
         if name == "COPY" and not rest.startswith("--from")
         for source in shlex.split(rest)[:-1]
     }

@@ -26,14 +26,14 @@ def test_ids_and_attachments_are_given_as_text() -> None:
     assert needs == [proposal, version]
 
 
-def test_words_that_look_like_an_id_stay_text() -> None:
+def test_text_that_looks_like_an_id_stays_text() -> None:
     app = format_operation_id(FIRST)
     body, _, needs = build_body("app.say", {"on": app, "version": SECOND, "word": app, "title": "", "own": {"a": app}})
     assert body == SayInApp(FIRST, SECOND, word=app, title=0, own={"a": app})
     assert needs == [app]
 
 
-def test_parts_travel_with_the_operation() -> None:
+def test_a_record_is_attached_as_a_part() -> None:
     body, attached, _ = build_body("replacement.offer", {"record": b"a record"})
     assert body == ReplacementOffer(0)
     assert [one.reference().sort for one in attached.contents] == [PART]
@@ -49,11 +49,11 @@ def test_commands_sign_fields_that_exist() -> None:
         for node in ast.walk(parsed(path))
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr == "sign"
     ]
-    for place, call in calls:
+    for filename, call in calls:
         kind = call.args[0].value if call.args and isinstance(call.args[0], ast.Constant) else None
         given = {keyword.arg for keyword in call.keywords} - {"needs"}
         if isinstance(kind, str) and None not in given:
             known = {field.name: field.required for field in fields(OPERATION_KINDS[kind])}
             if given - known.keys() or {name for name, required in known.items() if required} - given:
-                wrong.append(f"{place}:{call.lineno}: {kind} has the fields {', '.join(known)}")
+                wrong.append(f"{filename}:{call.lineno}: {kind} has the fields {', '.join(known)}")
     assert not wrong, "\n".join(wrong)

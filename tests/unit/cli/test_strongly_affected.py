@@ -10,7 +10,7 @@ from tests.unit.cli.test_overview import founded, told
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
-def test_strongly_affected_members_are_heard_first(tmp_path: Path) -> None:
+def test_strongly_affected_members_are_shown_to_the_others(tmp_path: Path) -> None:
     with running(tmp_path / "home") as node:
         home = founded(node)
         home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
@@ -18,11 +18,11 @@ def test_strongly_affected_members_are_heard_first(tmp_path: Path) -> None:
         home.sign("--as", "ana", "propose", "Bins", "--text", "By the gate.")
         asked = told(home, "--as", "ben", "show", "Bins")
         assert "Does this strongly affect you? Say how, and what would help.\n  moot touched '" in asked
-        said = home.sign("--as", "ben", "touched", "Bins", "--text", "Below my window.", "--json").json
-        assert said.keys() == {"touched", "on"}
+        annotation = home.sign("--as", "ben", "touched", "Bins", "--text", "Below my window.", "--json").json
+        assert annotation.keys() == {"touched", "on"}
         read = told(home, "--as", "ana", "show", "Bins")
         assert "This strongly affects ben.\n  ben:\n    Below my window.\n" in read
-        home.sign("--as", "ana", "comment", said["touched"], "--text", "Behind the shed, then.")
+        home.sign("--as", "ana", "comment", annotation["touched"], "--text", "Behind the shed, then.")
         assert "Behind the shed, then." in told(home, "--as", "ben", "show", "Bins")
         assert "Does this strongly affect you" not in told(home, "--as", "ben", "show", "Bins")
         home.sign("--as", "ben", "touched", "Bins", "--no-more")

@@ -1,6 +1,4 @@
-"""Tests with `moot` of three tellers on three computers: people choose whether one of them may be offline, and read
-what that costs.
-"""
+"""Tests with `moot` of three tellers on three computers, of which the members may allow one to be offline."""
 
 import contextlib
 from collections.abc import Iterator
@@ -34,7 +32,9 @@ SECONDS = ("--seconds", PATIENCE)
         (10, 3, None, "10"),
     ],
 )
-def test_which_profile_it_is(count: int, off: int | None, before: str | None, profile: str) -> None:
+def test_the_profile_follows_from_the_number_of_tellers_and_absences(
+    count: int, off: int | None, before: str | None, profile: str
+) -> None:
     """A profile describes a group of tellers. It follows from their number and how many of them may be offline.
 
     count: the number of tellers. off: how many may be offline, if chosen. before: the present profile.
@@ -50,39 +50,41 @@ def test_impossible_teller_profiles_are_refused(count: int, off: int | None, wor
 
 @pytest.fixture
 def nodes(tmp_path: Path, clock: Clock) -> Iterator[dict[str, tuple[Running, contextlib.ExitStack]]]:
-    with contextlib.ExitStack() as all_:
-        found = {}
+    with contextlib.ExitStack() as outer:
+        started = {}
         for name in NAMES:
-            stack = all_.enter_context(contextlib.ExitStack())
-            found[name] = (stack.enter_context(running(tmp_path / name, clock)), stack)
-            found[name][0].home.person(name)
-        yield found
+            stack = outer.enter_context(contextlib.ExitStack())
+            started[name] = (stack.enter_context(running(tmp_path / name, clock)), stack)
+            started[name][0].home.person(name)
+        yield started
 
 
-def look(home: Home, *args: str) -> Any:
+def read_json(home: Home, *args: str) -> Any:
     """Run a `moot` command that only reads, and return its JSON output."""
     done = home.moot(*args, "--json")
     assert done.code == 0, done.err
     return done.json
 
 
-def decided(homes: dict[str, Home], motion: str) -> None:
+def pass_motion(homes: dict[str, Home], motion: str) -> None:
     """Let Ben agree to Ana's motion, and wait until both of their nodes show that it is in force."""
-    look(homes["ben"], "show", motion, "--wait", "here", *SECONDS)
+    read_json(homes["ben"], "show", motion, "--wait", "here", *SECONDS)
     homes["ben"].sign("assent", motion, *WAIT)
-    look(homes["ana"], "motion", "show", motion, *WAIT)
+    read_json(homes["ana"], "motion", "show", motion, *WAIT)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
-def test_a_secret_vote_is_opened_while_one_of_three_is_off(
+def test_a_secret_vote_is_counted_while_one_of_three_tellers_is_offline(
     nodes: dict[str, tuple[Running, contextlib.ExitStack]], clock: Clock
 ) -> None:
     homes = {name: node.home for name, (node, _) in nodes.items()}
     ana = homes["ana"]
-    nonce = look(ana, "council", "nonce")["nonce"]
-    tellers = [word for home in homes.values() for word in ("--teller", look(home, "node", "teller", nonce)["offer"])]
+    nonce = read_json(ana, "council", "nonce")["nonce"]
+    tellers = [
+        word for home in homes.values() for word in ("--teller", read_json(home, "node", "teller", nonce)["offer"])
+    ]
     spans = ("--notice", "0", "--discussion", "0", "--grace", "1s")
     size = ("--template", "working-group", "--min", "2", "--reason", "few")
     founded = ana.sign("council", "found", "--name", "Mill", *size, *spans, "--nonce", nonce, *tellers).out
@@ -91,37 +93,38 @@ def test_a_secret_vote_is_opened_while_one_of_three_is_off(
     ticket = ana.sign("invite", "--uses", "2", "--json").json["ticket"]
     let_in(homes, ticket)
 
-    council = look(ana, "council", "show")["council"]
-    offers = [look(home, "node", "teller", council)["offer"] for home in homes.values()]
+    council = read_json(ana, "council", "show")["council"]
+    offers = [read_json(home, "node", "teller", council)["offer"] for home in homes.values()]
     moved = ana.sign("motion", "tellers", *offers, "--may-be-off", "1").out
     assert "2 of the 3 have to be on, so 1 can be off" in moved
-    (motion,) = (one for one in look(ana, "motion", "list")["motions"] if one["state"] == "open")
+    (motion,) = (one for one in read_json(ana, "motion", "list")["motions"] if one["state"] == "open")
     assert "of which 1 may be off" in motion["words"]
-    decided(homes, motion["motion"])
+    pass_motion(homes, motion["motion"])
     assert "so 1 can be off" in ana.moot("council", "tellers").out
-    assert look(ana, "council", "show")["profile"] == "3-absence"
+    assert read_json(ana, "council", "show")["profile"] == "3-absence"
     ana.sign("motion", "charter", "--secret-votes")
-    (motion,) = (one for one in look(ana, "motion", "list")["motions"] if one["state"] == "open")
-    decided(homes, motion["motion"])
+    (motion,) = (one for one in read_json(ana, "motion", "list")["motions"] if one["state"] == "open")
+    pass_motion(homes, motion["motion"])
     while len(ana.client().get(f"/v1/councils/{council}/secrecy", SecrecyAnswer).keys) < len(NAMES):
-        pass  # a vote is sealed for the computers whose keys are there when it is opened
+        pass  # Votes are encrypted only for the tellers whose keys are known when the ballot opens.
     opened = ana.sign("ballot", "open", "Which stove?", "--secret", "--in", "3m", *WAIT).out
     assert "You can vote now." in opened
-    with clock.hurrying():  # each waits until the other computers have the vote
+    with clock.hurrying():  # Each command waits until the other computers have the vote.
         for name, choice in zip(NAMES, ("yes", "yes", "no"), strict=True):
-            look(homes[name], "ballot", "show", "Which stove?", "--wait", "accepted", *SECONDS)
+            read_json(homes[name], "ballot", "show", "Which stove?", "--wait", "accepted", *SECONDS)
             homes[name].sign("ballot", "cast", "Which stove?", choice, *WAIT)
     nodes["cleo"][1].close()
-    with clock.hurrying():  # a ballot is opened on an epoch that those who count know, and the result makes another
+    # A ballot opens on an epoch that the tellers know, and its result creates another epoch.
+    with clock.hurrying():
         results = [
-            look(homes[name], "ballot", "show", "Which stove?", "--wait", "final", *SECONDS) for name in NAMES[:2]
+            read_json(homes[name], "ballot", "show", "Which stove?", "--wait", "final", *SECONDS) for name in NAMES[:2]
         ]
     assert all(result["result"]["adopted"] for result in results)
 
     ana.sign("ballot", "open", "A bell?", "--in", "30s", *WAIT)
     nodes["ben"][1].close()
-    clock.reach(look(ana, "ballot", "show", "A bell?")["deadline"])
-    while look(ana, "ballot", "show", "A bell?")["state"] != "closed":
+    clock.reach(read_json(ana, "ballot", "show", "A bell?")["deadline"])
+    while read_json(ana, "ballot", "show", "A bell?")["state"] != "closed":
         pass
     off = "Voting is over, but too few of the counting computers are on."
     assert off in ana.moot("ballot", "show", "A bell?").out

@@ -22,11 +22,11 @@ from tests.small_councils import Person, wire
 from tests.traced_decisions import Floor, Tower
 from tests.vectors.council_histories import open_ballot
 
-# The nodes serve all of these: they stay on one worker.
+# These tests share their nodes, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("trace")
 
 
-class Held(NamedTuple):
+class TraceNodes(NamedTuple):
     """Two nodes with the logs of councils one above the other: `high` has all three, `low` those of the two lower ones.
 
     `decided` and `running` are ballots of the highest council.
@@ -40,34 +40,34 @@ class Held(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def held(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Held]:
+def held(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TraceNodes]:
     folder = tmp_path_factory.mktemp("trace")
     tower = Tower(Floor("valley", 4), Floor("town"), Floor("mill"))
     ballot = tower.decide()[0]
     valley = tower.floors[0]
     later = open_ballot(valley.world, valley.duties, SIMPLE)
     with running(folder / "high") as high, running(folder / "low") as low:
-        hold(high.home, *tower.floors)
-        hold(low.home, *tower.floors[1:])
+        submit_logs(high.home, *tower.floors)
+        submit_logs(low.home, *tower.floors[1:])
         for home in (high.home, low.home):
-            own(home, "ben", tower.floors[2].people[1])
-        yield Held(high.home, low.home, tower, format_operation_id(ballot), format_operation_id(later))
+            store_key(home, "ben", tower.floors[2].people[1])
+        yield TraceNodes(high.home, low.home, tower, format_operation_id(ballot), format_operation_id(later))
 
 
-def hold(home: Home, *floors: Floor) -> None:
+def submit_logs(home: Home, *floors: Floor) -> None:
     """Submit the whole logs of these councils to the node of a data folder."""
     for floor in floors:
-        for said in floor.world.said:
-            data = wire(said)
+        for envelope in floor.world.said:
+            data = wire(envelope)
             assert home.client().send("/v1/operations", data, Outcome).state == "accepted"
 
 
-def own(home: Home, name: str, person: Person) -> None:
+def store_key(home: Home, name: str, person: Person) -> None:
     """Store a person's key in this data folder under `name`, with another device key than the one with which she voted."""
     Keystore(home.config.keys_dir, cost=CHEAP).create(name, b"x", person.seed)
 
 
-def bring(held: Held, part: bytes, legs: list[TraceLeg]) -> None:
+def publish_proof(held: TraceNodes, part: bytes, legs: list[TraceLeg]) -> None:
     """Let the middle council's teller write the proof of a decision in the highest council into the middle one's log.
 
     part: the encoded proof. legs: its parts, one for each council.
@@ -76,12 +76,12 @@ def bring(held: Held, part: bytes, legs: list[TraceLeg]) -> None:
     shown = legs[0].ballot
     assert shown is not None
     body = {"ballot": decode_envelope(shown.opening).operation.id, "trace": 0}
-    said = town.draft(town.teller.seed, "trace.bring", body, contents=(Content(b"", part),))
-    town.insert(said)
-    assert held.low.client().send("/v1/operations", said.encode(), Outcome).state == "accepted"
+    envelope = town.draft(town.teller.seed, "trace.bring", body, contents=(Content(b"", part),))
+    town.insert(envelope)
+    assert held.low.client().send("/v1/operations", envelope.encode(), Outcome).state == "accepted"
 
 
-SAID = """\
+EXPECTED_TRACE = """\
 The valley decided “Shall we?”: Adopted. 4-0, 4 of 4 voted.
   The town voted yes there, because its members had decided that: 4-0, 4 of 4 voted (asked “Shall we?”).
     The mill voted yes there, because its members had decided that: 3-0, 3 of 3 voted (asked “Shall we?”).
@@ -90,58 +90,58 @@ This computer has checked every signature since each council was founded.
 """
 
 
-def test_a_decision_is_followed_down_to_ones_own_vote(held: Held, tmp_path: Path) -> None:
+def test_a_decision_is_followed_down_to_ones_own_vote(held: TraceNodes, tmp_path: Path) -> None:
     done = held.high.moot("trace", held.decided)
     assert done.code == 0, done.err
-    assert done.out.startswith(SAID)
+    assert done.out.startswith(EXPECTED_TRACE)
     assert "Not proven: The mill has, or had, only one teller" in done.out
 
     file, picture = tmp_path / "weir.trace", tmp_path / "weir.svg"
-    told = held.high.moot("trace", held.decided, "--file", str(file), "--svg", str(picture), "--json").json
-    assert [step["said"] for step in told["steps"]] == [None, "yes", "yes"]
-    assert (told["choice"], told["mine"], told["bytes"]) == ("yes", True, file.stat().st_size)
-    assert told["device"] == format_did_key(held.tower.floors[2].people[1].device())
+    trace = held.high.moot("trace", held.decided, "--file", str(file), "--svg", str(picture), "--json").json
+    assert [step["said"] for step in trace["steps"]] == [None, "yes", "yes"]
+    assert (trace["choice"], trace["mine"], trace["bytes"]) == ("yes", True, file.stat().st_size)
+    assert trace["device"] == format_did_key(held.tower.floors[2].people[1].device())
     assert ElementTree.parse(picture).getroot().tag.endswith("svg")
 
     # Another person reads the file, without a node and without a key.
-    nobody = Home(tmp_path / "nobody")
-    out = nobody.moot("trace", "--file", str(file)).out
+    stranger = Home(tmp_path / "nobody")
+    out = stranger.moot("trace", "--file", str(file)).out
     assert "      The owner of this trace voted yes, and this was counted.\n" in out
 
 
-def test_a_trace_from_a_parent_is_continued_with_the_local_logs(held: Held, tmp_path: Path) -> None:
+def test_a_trace_from_a_parent_is_continued_with_the_local_logs(held: TraceNodes, tmp_path: Path) -> None:
     assert "Nothing found for" in held.low.moot("trace", held.decided).err
     file = tmp_path / "valley.trace"
     legs = held.tower.legs(parse_operation_id(held.decided))
     file.write_bytes(Trace(1, TRACE_FORMAT, legs[:1], None).encode())
-    assert held.low.moot("trace", "--file", str(file)).out.startswith(SAID)
+    assert held.low.moot("trace", "--file", str(file)).out.startswith(EXPECTED_TRACE)
 
-    # Another council's tellers bring it down: then no one needs a file.
+    # Once the town's teller writes the proof into its log, no file is needed.
     assert held.low.moot("trace").out.startswith("There are no decisions of common councils")
-    bring(held, b"no trace", legs[:1])
-    bring(held, Trace(1, TRACE_FORMAT, legs[:2], None).encode(), legs[:1])
+    publish_proof(held, b"no trace", legs[:1])
+    publish_proof(held, Trace(1, TRACE_FORMAT, legs[:2], None).encode(), legs[:1])
     assert held.low.moot("trace", "--json").json == {"decisions": []}
-    bring(held, file.read_bytes(), legs[:1])
+    publish_proof(held, file.read_bytes(), legs[:1])
     listed = held.low.moot("trace").out
     assert f"The valley: Shall we?. Adopted. ({held.decided[:15]})" in listed
-    assert held.low.moot("trace", "Shall we").out.startswith(SAID)
-    assert held.low.moot("trace", held.decided[:15]).out.startswith(SAID)
-    assert held.low.moot("trace", held.decided[:15], "-c", "mill").out.startswith(SAID)
+    assert held.low.moot("trace", "Shall we").out.startswith(EXPECTED_TRACE)
+    assert held.low.moot("trace", held.decided[:15]).out.startswith(EXPECTED_TRACE)
+    assert held.low.moot("trace", held.decided[:15], "-c", "mill").out.startswith(EXPECTED_TRACE)
 
-    # Without a node it says what the file says.
+    # Without a node, only the content of the file is shown.
     alone = Home(tmp_path / "alone").moot("trace", "--file", str(file)).out
     assert "  None of the votes that counted in The valley is yours.\n" in alone
 
 
-def test_a_voter_at_the_top_reads_that_her_vote_counted(held: Held) -> None:
-    own(held.high, "ada", held.tower.floors[0].people[0])
+def test_a_voter_at_the_top_reads_that_her_vote_counted(held: TraceNodes) -> None:
+    store_key(held.high, "ada", held.tower.floors[0].people[0])
     done = held.high.moot("--as", "ada", "trace", held.decided)
     assert done.out.splitlines()[1] == "  You voted yes, and this was counted."
     # With several people at the computer, no particular one is assumed: the trace goes down as far as possible.
     assert len(held.high.moot("trace", held.decided, "--json").json["steps"]) == 3
 
 
-def test_a_decision_that_cannot_be_traced_is_reported(held: Held, tmp_path: Path) -> None:
+def test_a_decision_that_cannot_be_traced_is_reported(held: TraceNodes, tmp_path: Path) -> None:
     assert "has no certified result yet" in held.high.moot("trace", held.running).err
     bad = tmp_path / "bad"
     bad.write_bytes(b"hello")

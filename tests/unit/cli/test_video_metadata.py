@@ -1,6 +1,4 @@
-"""Tests: the texts and locations that a phone or camera adds to a film are removed before it is attached to an
-operation.
-"""
+"""Tests: the texts and locations that a camera adds to a video are removed before it is attached to an operation."""
 
 import json
 import shutil
@@ -19,64 +17,75 @@ PLACE = b"+52.5200+013.4050/"
 STATIC = Path(__file__).parents[3] / "node" / "web" / "static"
 
 
-def box(kind: bytes, *inside: bytes) -> bytes:
+def make_box(kind: bytes, *inside: bytes) -> bytes:
     data = b"".join(inside)
     return (8 + len(data)).to_bytes(4) + kind + data
 
 
-def table(kind: bytes, *numbers: int) -> bytes:
-    return box(kind, bytes(4), *(one.to_bytes(4) for one in numbers))
+def make_table(kind: bytes, *numbers: int) -> bytes:
+    return make_box(kind, bytes(4), *(one.to_bytes(4) for one in numbers))
 
 
-def track(handler: bytes, places: list[int], sizes: list[int]) -> bytes:
+def make_track(handler: bytes, offsets: list[int], sizes: list[int]) -> bytes:
     """Return a track of a film file whose samples are in two chunks: two samples in the first, one in the second.
 
     handler: the type of the track. places: the offsets of the chunks. sizes: the sizes of the samples.
     """
-    samples = box(
-        b"stbl", table(b"stsz", 0, 3, *sizes), table(b"stsc", 2, 1, 2, 1, 2, 1, 1), table(b"stco", 2, *places)
+    samples = make_box(
+        b"stbl",
+        make_table(b"stsz", 0, 3, *sizes),
+        make_table(b"stsc", 2, 1, 2, 1, 2, 1, 1),
+        make_table(b"stco", 2, *offsets),
     )
-    return box(b"trak", box(b"mdia", box(b"hdlr", bytes(8), handler, bytes(12)), box(b"minf", samples)))
+    return make_box(
+        b"trak", make_box(b"mdia", make_box(b"hdlr", bytes(8), handler, bytes(12)), make_box(b"minf", samples))
+    )
 
 
-def film(handler: bytes = b"meta") -> bytes:
-    """Return a film file whose second track contains the camera's location three times. handler: the type of that
-    track.
+def make_video(handler: bytes = b"meta") -> bytes:
+    """Return a video file whose second track contains the camera's location three times.
+
+    handler: the type of that track.
     """
-    begin, pictures = box(b"ftyp", b"isom"), b"PICTURES"
-    at = len(begin) + 8 + len(pictures)
+    header, pictures = make_box(b"ftyp", b"isom"), b"PICTURES"
+    at = len(header) + 8 + len(pictures)
     measured = PLACE + PLACE[:4] + b"MORE PICTURES" + PLACE
-    places = [at, at + len(PLACE) + 4 + 13]
-    words = box(b"udta", box(b"\xa9xyz", PLACE))
-    tracks = track(b"vide", [at - 8, at - 8], [1, 1, 1]), track(handler, places, [len(PLACE), 4, len(PLACE)])
-    return begin + box(b"mdat", pictures, measured) + box(b"moov", *tracks, words) + box(b"uuid", PLACE)
+    offsets = [at, at + len(PLACE) + 4 + 13]
+    user_data = make_box(b"udta", make_box(b"\xa9xyz", PLACE))
+    tracks = make_track(b"vide", [at - 8, at - 8], [1, 1, 1]), make_track(handler, offsets, [len(PLACE), 4, len(PLACE)])
+    return (
+        header
+        + make_box(b"mdat", pictures, measured)
+        + make_box(b"moov", *tracks, user_data)
+        + make_box(b"uuid", PLACE)
+    )
 
 
-def test_the_place_is_blanked_out_and_the_pictures_stay_where_they_are() -> None:
-    data = film()
-    found = strip_location(data)
+def test_the_location_is_blanked_and_the_frames_keep_their_offsets() -> None:
+    data = make_video()
+    stripped = strip_location(data)
     assert data.count(PLACE) == 4
-    assert (PLACE[:4] in found, len(found)) == (False, len(data))
-    assert [found.index(one) for one in (b"PICTURES", b"MORE PICTURES")] == [
+    assert (PLACE[:4] in stripped, len(stripped)) == (False, len(data))
+    assert [stripped.index(one) for one in (b"PICTURES", b"MORE PICTURES")] == [
         data.index(b"PICTURES"),
         data.index(b"MORE"),
     ]
-    assert strip_location(film(b"soun")).count(PLACE) == 2, "sound is no measurement"
+    assert strip_location(make_video(b"soun")).count(PLACE) == 2, "sound is no measurement"
 
 
 @given(st.integers(4, 400), st.integers(0, 255))
-def test_a_damaged_film_is_refused_or_read(cut: int, byte: int) -> None:
-    data = film()
+def test_a_damaged_video_is_refused_or_keeps_its_length(cut: int, byte: int) -> None:
+    data = make_video()
     with suppress(Refused):
         assert len(strip_location(data[:cut] + bytes([byte]) + data[cut + 1 :])) == len(data)
 
 
-def test_a_browser_does_the_same(tmp_path: Path) -> None:
+def test_the_browser_script_strips_videos_like_the_command(tmp_path: Path) -> None:
     node = shutil.which("node")
     if node is None:
         pytest.skip("Node is not installed")
-    wide = film().replace(b"stco", b"stcx")
-    films = [film(), film(b"soun"), wide, film()[:-30]]
+    wide = make_video().replace(b"stco", b"stcx")
+    films = [make_video(), make_video(b"soun"), wide, make_video()[:-30]]
     program = f"""
         import {{ isFilm, withoutPlace }} from "./films.mjs";
         for (const film of {json.dumps([list(one) for one in films])}) {{

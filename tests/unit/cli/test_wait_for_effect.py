@@ -1,6 +1,4 @@
-"""Tests: `moot` commands tell a person at the terminal that they are waiting, but print nothing about it if a program
-runs them.
-"""
+"""Tests: `moot` commands say that they are waiting at a terminal, but not when a program runs them."""
 
 import os
 import pty
@@ -54,7 +52,7 @@ def test_no_command_waits_silently(
     assert os.read(keyboard, 200).startswith(b"It is not here yet. Waiting for it. To stop waiting, press Ctrl+C")
 
 
-def test_no_command_waits_for_an_effect_that_another_just_caused(tmp_path: Path) -> None:
+def test_waiting_ends_if_another_operation_had_the_same_effect(tmp_path: Path) -> None:
     """Ada and Ben both register the same phone, and the teller signs both operations at once."""
     world = World()
     ben = world.admit(BEN, ADA)

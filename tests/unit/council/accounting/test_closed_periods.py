@@ -83,40 +83,40 @@ def test_unconfirmed_entries_count_if_the_report_includes_them(world: World) -> 
     """The report contains hours that no one has confirmed, and the council adopts it. In this way, old spreadsheets are
     imported, and hours that a former member received are recorded.
     """
-    given = write(world, BEN, (BEN, 120), (DOV, -120))
-    version, close = report(world, given)
-    assert not world.council.book.counts(given)
+    entry = write(world, BEN, (BEN, 120), (DOV, -120))
+    version, close = report(world, entry)
+    assert not world.council.book.counts(entry)
     adopt(world, version)
-    assert (world.council.book.counts(given), stands(world, BEN, DOV)) == (True, {"Ben": 120, "Dov": -120})
+    assert (world.council.book.counts(entry), stands(world, BEN, DOV)) == (True, {"Ben": 120, "Dov": -120})
     assert world.council.book.would_close(close) is None, "it is closed already"
 
 
-def test_a_reports_cash_balance_stays(world: World) -> None:
+def test_a_reports_cash_balance_survives_a_change_of_treasurer(world: World) -> None:
     """Ada, who manages the council's cash, paid Ben back what he had spent; he confirms it only after the period is
     closed.
     """
     book = world.council.book
-    back = write(world, ADA, (TILL, 500), (BEN, -500), unit="EUR")
+    refund = write(world, ADA, (TILL, 500), (BEN, -500), unit="EUR")
     version, _ = report(world)
     adopt(world, version)
     (period,) = book.periods()
-    lies = {account(world, TILL): 500, Account("way", back): -500}
-    assert (period.entries, period.there, period.balances) == (frozenset(), {back}, {"EUR": lies})
+    balances = {account(world, TILL): 500, Account("way", refund): -500}
+    assert (period.entries, period.there, period.balances) == (frozenset(), {refund}, {"EUR": balances})
     motion = world.move(ADA, {"kind": "office", "office": "treasurer", "members": [membership(world, CYD)]})
     for who in (BEN, CYD, DOV):
         world.assent(who, motion)
     world.epoch()
-    assert book.balances("EUR") == lies
-    sign(world, BEN, back)
+    assert book.balances("EUR") == balances
+    sign(world, BEN, refund)
     version, _ = report(world)
     adopt(world, version)
     assert (book.periods()[-1].entries, book.balances("EUR")) == (
-        {back},
+        {refund},
         {account(world, TILL): 500, account(world, BEN): -500},
     )
 
 
-def test_a_report_with_other_figures_or_not_after_the_last_closes_nothing(world: World) -> None:
+def test_a_report_with_wrong_balances_or_predecessor_closes_no_period(world: World) -> None:
     book = world.council.book
     write(world, ADA, (BEN, 60), (ADA, -60))
     wrong, close = report(world, balances=bytes(32))
@@ -137,44 +137,44 @@ def test_a_concurrent_entry_belongs_to_the_next_period(world: World) -> None:
     write(world, ADA, (BEN, 60), (ADA, -60))
     before = tuple(world.council.heads())
     version, _ = report(world)
-    beside = write(world, CYD, (BEN, 15), (CYD, -15), deps=before)
+    concurrent = write(world, CYD, (BEN, 15), (CYD, -15), deps=before)
     adopt(world, version)
-    assert beside not in book.periods()[0].entries
+    assert concurrent not in book.periods()[0].entries
     assert stands(world, ADA, BEN, CYD) == {"Ada": -60, "Ben": 75, "Cyd": -15}
     version, _ = report(world)
     adopt(world, version)
-    assert book.periods()[1].entries == {beside}
+    assert book.periods()[1].entries == {concurrent}
 
 
-def test_a_phone_revoked_between_the_report_and_its_adoption_takes_nothing_out_of_it(world: World) -> None:
+def test_revoking_a_phone_before_adoption_does_not_change_the_report(world: World) -> None:
     """Whether a signature in the accounts is valid depends on the members' devices when the report was written.
 
     The report therefore contains what its supporters have read.
     """
     before = tuple(world.council.heads())
-    given = write(world, DOV, (BEN, 60), (DOV, -60))
+    entry = write(world, DOV, (BEN, 60), (DOV, -60))
     version, _ = report(world)
     lost = revoke(world, DOV, carrier=ADA, deps=before)
-    record = world.council.compose((lost,))  # it has not heard of what Dov gave
+    record = world.council.compose((lost,))  # This epoch does not include Dov's entry.
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
-    assert not world.council.book.counts(given)
+    assert not world.council.book.counts(entry)
     motion = world.move(ADA, {"kind": "adopt", "proposal": version, "version": version}, (version,))
     for who in (BEN, CYD):
         world.assent(who, motion)
     world.epoch()
-    assert [period.entries for period in world.council.book.periods()] == [{given}]
-    assert world.council.book.counts(given)
+    assert [period.entries for period in world.council.book.periods()] == [{entry}]
+    assert world.council.book.counts(entry)
 
 
 def test_a_member_removed_before_the_report_adds_nothing_to_it(world: World) -> None:
     before = tuple(world.council.heads())
     remove(world, DOV, ADA, BEN, CYD)
-    given = write(world, DOV, (BEN, 600), (DOV, -600), deps=before)
-    record = world.council.compose(tuple(head for head in world.council.heads() if head != given))
+    entry = write(world, DOV, (BEN, 600), (DOV, -600), deps=before)
+    record = world.council.compose(tuple(head for head in world.council.heads() if head != entry))
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
-    yes = world.say(BEN, "book.sign", {"entries": [given]}, (given,)) if given in world.council else None
+    yes = world.say(BEN, "book.sign", {"entries": [entry]}, (entry,)) if entry in world.council else None
     assert yes is not None
     version, _ = report(world)
     motion = world.move(ADA, {"kind": "adopt", "proposal": version, "version": version}, (version,))

@@ -25,7 +25,7 @@ def world() -> World:
     return founded("Ben", "Cyd", "Mei", durations={"discussion": 0, "notice": 0})[0]
 
 
-def choose(world: World, *people: Person, office: str = "treasurer") -> None:
+def elect_treasurers(world: World, *people: Person, office: str = "treasurer") -> None:
     holders = sorted(membership(world, who) for who in people)
     motion = world.move(ADA, {"kind": "office", "office": office, "members": holders})
     for who in (BEN, CYD, MEI):
@@ -33,20 +33,20 @@ def choose(world: World, *people: Person, office: str = "treasurer") -> None:
     world.epoch()
 
 
-def euros(world: World, who: Person, *given: tuple[Person | tuple[str, str] | None, int], **more: Any) -> bytes:
-    return write(world, who, *given, unit="EUR", **more)
+def write_euros(world: World, who: Person, *lines: tuple[Person | tuple[str, str] | None, int], **more: Any) -> bytes:
+    return write(world, who, *lines, unit="EUR", **more)
 
 
-def standing(world: World) -> dict[str, int]:
+def get_balances(world: World) -> dict[str, int]:
     return stands(world, ADA, BEN, CYD, MEI, unit="EUR")
 
 
-def test_the_treasurer_repays_purchases_for_all(world: World) -> None:
-    choose(world, MEI)
+def test_the_treasurer_refunds_purchases_for_the_group(world: World) -> None:
+    elect_treasurers(world, MEI)
     book = world.council.book
-    euros(world, MEI, (TILL, -5000), (KITCHEN, 5000))
-    flour = euros(world, BEN, (BEN, 1234), (KITCHEN, -1234))
-    assert (standing(world), book.missing(flour)) == (
+    write_euros(world, MEI, (TILL, -5000), (KITCHEN, 5000))
+    flour = write_euros(world, BEN, (BEN, 1234), (KITCHEN, -1234))
+    assert (get_balances(world), book.missing(flour)) == (
         {"place till": -5000, "ours kitchen": 5000},
         {Account(COMMON_ACCOUNT, b"kitchen")},
     )
@@ -55,52 +55,55 @@ def test_the_treasurer_repays_purchases_for_all(world: World) -> None:
     assert [one.id for one in book.asked(membership(world, MEI))] == [flour]
     assert book.asked(membership(world, CYD)) == []
     sign(world, MEI, flour)
-    back = euros(world, MEI, (TILL, 1234), (BEN, -1234))
-    assert standing(world) == {"place till": -3766, "ours kitchen": 3766, "Ben": 1234, "way": -1234}
+    back = write_euros(world, MEI, (TILL, 1234), (BEN, -1234))
+    assert get_balances(world) == {"place till": -3766, "ours kitchen": 3766, "Ben": 1234, "way": -1234}
     assert [one.id for one in book.asked(membership(world, BEN))] == [back]
     sign(world, BEN, back)
-    assert standing(world) == {"place till": -3766, "ours kitchen": 3766}
+    assert get_balances(world) == {"place till": -3766, "ours kitchen": 3766}
 
 
 def test_no_one_confirms_her_own_payment_from_the_common_fund(world: World) -> None:
-    choose(world, MEI)
-    hers = euros(world, MEI, (MEI, 1000), (KITCHEN, -1000))
-    flat = euros(world, MEI, (MEI, 1000), (FLAT, -1000))
+    elect_treasurers(world, MEI)
+    hers = write_euros(world, MEI, (MEI, 1000), (KITCHEN, -1000))
+    flat = write_euros(world, MEI, (MEI, 1000), (FLAT, -1000))
     sign(world, MEI, hers, flat)
-    assert (standing(world), world.council.book.asked(membership(world, MEI))) == ({}, [])
-    lent = euros(world, MEI, (MEI, 500), (TILL, -500))
+    assert (get_balances(world), world.council.book.asked(membership(world, MEI))) == ({}, [])
+    lent = write_euros(world, MEI, (MEI, 500), (TILL, -500))
     assert world.council.book.counts(lent), "what lies in a place can be counted"
-    choose(world, MEI, CYD)
+    elect_treasurers(world, MEI, CYD)
     assert [one.id for one in world.council.book.asked(membership(world, CYD))] == [hers, flat]
     sign(world, CYD, hers)
     assert world.council.book.counts(hers)
 
 
-def test_payments_from_the_fund_to_a_home_need_two_people(world: World) -> None:
-    choose(world, MEI, CYD)
-    owed = euros(world, MEI, (FLAT, -5000), (None, 5000))
-    deposit = euros(world, MEI, (TILL, -8000), (DEPOSIT, 8000))
+def test_payments_from_the_fund_to_a_household_need_two_people(world: World) -> None:
+    elect_treasurers(world, MEI, CYD)
+    owed = write_euros(world, MEI, (FLAT, -5000), (None, 5000))
+    deposit = write_euros(world, MEI, (TILL, -8000), (DEPOSIT, 8000))
     assert world.council.book.counts(owed)
     assert world.council.book.counts(deposit)
-    for lost in (euros(world, MEI, (FLAT, 5000), (None, -5000)), euros(world, MEI, (FLAT, 8000), (DEPOSIT, -8000))):
+    for lost in (
+        write_euros(world, MEI, (FLAT, 5000), (None, -5000)),
+        write_euros(world, MEI, (FLAT, 8000), (DEPOSIT, -8000)),
+    ):
         sign(world, MEI, lost)
         assert not world.council.book.counts(lost)
         sign(world, CYD, lost)
         assert world.council.book.counts(lost)
-    assert standing(world) == {"place till": -8000, "home flat 07": 8000}
+    assert get_balances(world) == {"place till": -8000, "home flat 07": 8000}
 
 
 def test_the_founder_manages_the_fund_until_a_treasurer_is_chosen(world: World) -> None:
     book = world.council.book
     assert book.keepers() == {membership(world, ADA)}
-    paid = euros(world, BEN, (TILL, -500), (None, 500))
-    assert standing(world) == {}
+    paid = write_euros(world, BEN, (TILL, -500), (None, 500))
+    assert get_balances(world) == {}
     sign(world, ADA, paid)
-    choose(world, MEI, office=" Treasurer")
+    elect_treasurers(world, MEI, office=" Treasurer")
     assert book.keepers() == {membership(world, MEI)}, "whatever its case"
-    sign(world, ADA, later := euros(world, BEN, (TILL, -700), (None, 700)))
-    assert (standing(world), book.counts(later)) == ({"place till": -500, "ours": 500}, False)
-    choose(world, office=" Treasurer")
+    sign(world, ADA, later := write_euros(world, BEN, (TILL, -700), (None, 700)))
+    assert (get_balances(world), book.counts(later)) == ({"place till": -500, "ours": 500}, False)
+    elect_treasurers(world, office=" Treasurer")
     assert book.keepers() == frozenset()
     assert book.may_say(membership(world, ADA), later) == frozenset()
 
@@ -111,24 +114,24 @@ def test_a_treasurer_has_to_be_chosen_after_the_founder_leaves(world: World) -> 
     assert world.council.book.keepers() == frozenset()
 
 
-def test_a_former_treasurer_says_nothing_from_the_past(world: World) -> None:
-    choose(world, MEI)
-    in_time = euros(world, MEI, (TILL, -500), (None, 500))
+def test_a_backdated_entry_of_a_former_treasurer_does_not_count(world: World) -> None:
+    elect_treasurers(world, MEI)
+    in_time = write_euros(world, MEI, (TILL, -500), (None, 500))
     before = tuple(world.council.heads())
-    choose(world, CYD)
-    late = euros(world, MEI, (TILL, 40000), (None, -40000), deps=before)
+    elect_treasurers(world, CYD)
+    late = write_euros(world, MEI, (TILL, 40000), (None, -40000), deps=before)
     assert (world.council.book.counts(in_time), world.council.book.counts(late)) == (True, False)
-    choose(world, MEI)
+    elect_treasurers(world, MEI)
     assert not world.council.book.counts(late), "who is chosen again says it again"
     sign(world, MEI, late)
     assert world.council.book.counts(late)
 
 
 def test_a_later_treasurer_has_to_confirm_again(world: World) -> None:
-    choose(world, CYD)
-    flour = euros(world, BEN, (BEN, 1234), (KITCHEN, -1234))
+    elect_treasurers(world, CYD)
+    flour = write_euros(world, BEN, (BEN, 1234), (KITCHEN, -1234))
     sign(world, MEI, flour)
-    choose(world, MEI)
+    elect_treasurers(world, MEI)
     assert not world.council.book.counts(flour), "she was not the treasurer when she said so"
     sign(world, MEI, flour)
     assert world.council.book.counts(flour)
@@ -138,12 +141,12 @@ def test_an_entry_signed_as_the_office_ended_waits_for_the_new_treasurer(world: 
     """Mei writes the entry while the others elect Cyd as treasurer, so the teller had not signed it when her office
     ended.
     """
-    choose(world, MEI)
+    elect_treasurers(world, MEI)
     motion = world.move(ADA, {"kind": "office", "office": "treasurer", "members": [membership(world, CYD)]})
     for who in (BEN, CYD, MEI):
         world.assent(who, motion)
     basis = tuple(world.council.heads())
-    paid = euros(world, MEI, (TILL, -500), (None, 500))
+    paid = write_euros(world, MEI, (TILL, -500), (None, 500))
     assert world.council.book.counts(paid)
     record = world.council.compose(basis)
     assert record is not None
@@ -152,31 +155,31 @@ def test_an_entry_signed_as_the_office_ended_waits_for_the_new_treasurer(world: 
     assert [one.id for one in world.council.book.asked(membership(world, CYD))] == [paid]
 
 
-def test_a_lost_phone_says_nothing_from_the_past(world: World) -> None:
-    entry = euros(world, BEN, (BEN, 500), (CYD, -500))
+def test_a_backdated_confirmation_from_a_revoked_phone_does_not_count(world: World) -> None:
+    entry = write_euros(world, BEN, (BEN, 500), (CYD, -500))
     before = tuple(world.council.heads())
     revoke(world, CYD, carrier=ADA)
     world.epoch()
     yes = sign(world, CYD, entry, deps=before)
     world.say(BEN, "comment.write", {"on": yes, "text": 0}, (yes,), texts=("See?",))
-    assert standing(world) == {}
+    assert get_balances(world) == {}
 
 
 def test_names_that_differ_in_case_are_one_account(world: World) -> None:
     for name in ("Küche", "KÜCHE", "Ku\u0308che"):
-        euros(world, ADA, (TILL, -100), ((COMMON_ACCOUNT, name), 100))
-    assert standing(world) == {"place till": -300, "ours küche": 300}
+        write_euros(world, ADA, (TILL, -100), ((COMMON_ACCOUNT, name), 100))
+    assert get_balances(world) == {"place till": -300, "ours küche": 300}
 
 
 def test_unknown_accounts_do_not_count(world: World) -> None:
     for whose in ((COMMON_ACCOUNT, " kitchen"), (PLACE_ACCOUNT, ""), (HOUSEHOLD_ACCOUNT, ""), ("above", "valley")):
-        euros(world, ADA, (whose, -100), (TILL, 100))
+        write_euros(world, ADA, (whose, -100), (TILL, 100))
     lines = sorted([[PLACE_ACCOUNT, b"\xff", -100], [*account(world, TILL), 100]])
     world.say(ADA, "book.entry", {"day": "2027-03-01", "unit": "EUR", "lines": lines})
-    assert (standing(world), world.council.book.unread()) == ({}, 5)
+    assert (get_balances(world), world.council.book.unread()) == ({}, 5)
 
 
-def test_receipts_come_with_an_entry_or_later(world: World) -> None:
+def test_receipts_are_attached_with_an_entry_or_later(world: World) -> None:
     picture = {
         "day": "2027-03-01",
         "unit": "EUR",
@@ -193,16 +196,16 @@ def test_receipts_come_with_an_entry_or_later(world: World) -> None:
 
 def test_imported_line_of_a_bank_file_is_recognized(world: World) -> None:
     book, (a, b, c) = world.council.book, (bytes([number]) * 32 for number in range(3))
-    before = euros(world, ADA, (TILL, -500), (None, 500))
-    taken = euros(world, ADA, (TILL, -700), (None, 700), mark=a)
+    before = write_euros(world, ADA, (TILL, -500), (None, 500))
+    taken = write_euros(world, ADA, (TILL, -700), (None, 700), mark=a)
     assert book.marks() == {a: {taken}}
     world.say(ADA, "book.mark", {"marks": [[before, b], [taken, c]]}, (before, taken))
-    again = euros(world, ADA, (TILL, -700), (None, 700), mark=a)
+    again = write_euros(world, ADA, (TILL, -700), (None, 700), mark=a)
     assert book.marks() == {a: {taken, again}, b: {before}, c: {taken}}
-    euros(world, BEN, (TILL, -900), (None, 900), mark=a)
+    write_euros(world, BEN, (TILL, -900), (None, 900), mark=a)
     world.say(BEN, "book.mark", {"marks": [[before, a]]}, (before,))
     assert book.marks()[a] == {taken, again}, "Ben does not look after the money"
-    hers = euros(world, ADA, (ADA, 900), (None, -900), mark=a)
+    hers = write_euros(world, ADA, (ADA, 900), (None, -900), mark=a)
     assert hers in book.marks()[a]
     sign(world, ADA, hers, no=True)
     assert hers not in book.marks()[a]

@@ -1,4 +1,4 @@
-"""Tests of hours that people help each other, in a council's accounts: when an entry counts, and who can confirm it.
+"""Tests of hours of mutual help in a council's accounts: when an entry counts, and who can confirm it.
 
 The order in which operations arrive changes nothing.
 """
@@ -27,44 +27,48 @@ def world() -> World:
     return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
-def standing(world: World) -> dict[str, int]:
+def get_balances(world: World) -> dict[str, int]:
     return stands(world, ADA, BEN, CYD, DOV)
 
 
 def test_an_entry_counts_once_the_helped_person_confirms_it(world: World) -> None:
     shelves = write(world, BEN, (BEN, 120), (ADA, -120))
-    assert (standing(world), world.council.book.missing(shelves)) == ({}, {account(world, ADA)})
+    assert (get_balances(world), world.council.book.missing(shelves)) == ({}, {account(world, ADA)})
     assert [one.id for one in world.council.book.asked(membership(world, ADA))] == [shelves]
     sign(world, ADA, shelves, no=True)
     assert world.council.book.asked(membership(world, ADA)) == []
     assert world.council.book.said(shelves, no=True) == {membership(world, ADA)}
     sign(world, CYD, shelves)
-    assert standing(world) == {}
+    assert get_balances(world) == {}
     sign(world, ADA, shelves)
-    assert standing(world) == {"Ada": -120, "Ben": 120}
+    assert get_balances(world) == {"Ada": -120, "Ben": 120}
     sign(world, ADA, shelves, no=True)
     sign(world, BEN, shelves, no=True)
-    assert standing(world) == {"Ada": -120, "Ben": 120}, "a yes stays a yes; it is put right by an entry the other way"
+    assert get_balances(world) == {"Ada": -120, "Ben": 120}, (
+        "a yes stays a yes; it is put right by an entry the other way"
+    )
     write(world, ADA, (ADA, -30), (CYD, 30))
-    assert standing(world) == {"Ada": -150, "Ben": 120, "Cyd": 30}, "whoever was given time says so by writing it down"
+    assert get_balances(world) == {"Ada": -150, "Ben": 120, "Cyd": 30}, (
+        "whoever was given time says so by writing it down"
+    )
 
 
-def test_work_for_all_is_confirmed_by_another_member(world: World) -> None:
+def test_work_for_the_group_is_confirmed_by_another_member(world: World) -> None:
     snow = write(world, BEN, (BEN, 60), (None, -60))
     sign(world, BEN, snow)
-    assert (standing(world), world.council.book.missing(snow)) == ({}, {Account(COMMON_ACCOUNT, b"")})
+    assert (get_balances(world), world.council.book.missing(snow)) == ({}, {Account(COMMON_ACCOUNT, b"")})
     sign(world, DOV, snow)
-    assert standing(world) == {"Ben": 60, "ours": -60}
+    assert get_balances(world) == {"Ben": 60, "ours": -60}
 
 
-def test_an_entry_of_three_lines_counts_nowhere_here(world: World) -> None:
+def test_an_hours_entry_with_three_lines_does_not_count(world: World) -> None:
     """Members confirm an accounting entry as a single sentence, which therefore has to contain everything that they
     sign.
     """
     for given in (((BEN, 120), (ADA, -119), (CYD, -1)), ((BEN, 60), (CYD, 60), (None, -120)), ((None, 60), (ADA, -60))):
         sign(world, ADA, write(world, ADA, *given))
     write(world, ADA, (BEN, 9), (("ours", "kitchen"), -9))
-    assert (world.council.book.entries(), world.council.book.unread(), standing(world)) == ([], 4, {})
+    assert (world.council.book.entries(), world.council.book.unread(), get_balances(world)) == ([], 4, {})
 
 
 def test_a_withdrawn_entry_costs_its_author_nothing(world: World) -> None:
@@ -74,7 +78,7 @@ def test_a_withdrawn_entry_costs_its_author_nothing(world: World) -> None:
     hers = write(world, ADA, (BEN, 60), (CYD, -60))
     sign(world, ADA, hers, no=True)
     sign(world, CYD, hers)
-    assert standing(world) == {"Ben": 60, "Cyd": -60}
+    assert get_balances(world) == {"Ben": 60, "Cyd": -60}
 
 
 def test_a_removed_member_cannot_sign_entries_on_an_old_branch(world: World) -> None:
@@ -115,10 +119,10 @@ def test_any_order_gives_the_same_balances(world: World) -> None:
     sign(world, ADA, shelves, no=True)
     write(world, CYD, (BEN, 30), (CYD, -30))
     *rest, a, b, c, d = world.said
-    for some in permutations((a, b, c, d)):
+    for order in permutations((a, b, c, d)):
         council = Council.found(rest[0])
         assert isinstance(council, Council)
-        waiting = [*rest[1:], *some]
+        waiting = [*rest[1:], *order]
         while waiting:
             waiting = [one for one in waiting if isinstance(council.insert(one), WaitingOperation)]
         assert council.book.balances() == world.council.book.balances()
@@ -126,10 +130,10 @@ def test_any_order_gives_the_same_balances(world: World) -> None:
 
 def test_entries_of_newer_programs_are_reported_and_do_not_count(world: World) -> None:
     write(world, ADA, (ADA, -60), (BEN, 60), unit="share")
-    assert (world.council.book.entries(), world.council.book.unread(), standing(world)) == ([], 1, {})
+    assert (world.council.book.entries(), world.council.book.unread(), get_balances(world)) == ([], 1, {})
 
 
-def test_every_unit_has_its_digits() -> None:
+def test_every_unit_has_the_expected_decimal_places() -> None:
     vectors = json.loads((VECTORS / "units.json").read_text())
     assert {unit: get_decimal_places(unit) for unit in vectors["digits"]} == vectors["digits"]
     assert {unit: get_decimal_places(unit) for unit in ("EUR", "HUF", "JPY", "KWD", "min")} == {
@@ -142,17 +146,17 @@ def test_bills_receipts_marks_and_closes_are_accepted(world: World) -> None:
     supper = {"day": "2027-03-01", "unit": "EUR", "paid": 3000, "by": membership(world, ADA)}
     bill = world.say(ADA, "book.bill", supper)
     part = write(world, BEN, (ADA, 1000), (BEN, -1000), unit="EUR", on=bill, deps=(bill,))
-    said = [
+    operations = [
         bill,
         world.say(ADA, "book.receipt", {"on": part, "files": [0]}, (part,), texts=("receipt",)),
         world.say(ADA, "book.mark", {"marks": [[part, bytes(32)]]}, (part,)),
         world.say(ADA, "book.close", {"on": text, "balances": bytes(32)}, (text,)),
         world.say(ADA, "book.close", {"on": text, "balances": bytes(32), "entries": [part]}, (text, part)),
     ]
-    assert not {part, *said} & world.council.without_effect.keys()
+    assert not {part, *operations} & world.council.without_effect.keys()
 
 
-def test_why_it_has_no_effect(world: World) -> None:
+def test_invalid_accounting_operations_name_the_broken_rule(world: World) -> None:
     """For each invalid operation about accounting entries, the council names the rule that it breaks."""
     before = tuple(world.council.heads())
     good = write(world, BEN, (BEN, 120), (ADA, -120))
@@ -176,13 +180,13 @@ def test_the_owner_of_hours_can_give_them_away(world: World) -> None:
     write(world, ADA, (BEN, 120), (ADA, -120))
     on = world.say(BEN, "book.gift", {})
     gift = write(world, BEN, (ADA, 60), (BEN, -60), needs=(on,), on=on)
-    assert standing(world) == {"Ada": -60, "Ben": 60}
+    assert get_balances(world) == {"Ada": -60, "Ben": 60}
     assert [one.id for one in world.council.book.entries() if world.council.book.is_gift(one)] == [gift]
     write(world, CYD, (ADA, 60), (BEN, -60), needs=(on,), on=on)
-    assert standing(world) == {"Ada": -60, "Ben": 60}, "nobody gives away what is another's"
+    assert get_balances(world) == {"Ada": -60, "Ben": 60}, "nobody gives away what is another's"
 
 
-def test_only_new_entries_are_computed_on_the_next_look() -> None:
+def test_only_new_entries_are_computed_on_the_next_read() -> None:
     first, again = [], []
     for entries in (5, 50):
         world, _ = founded("Ben")
@@ -209,14 +213,14 @@ def test_only_changed_entries_are_checked_again(world: World) -> None:
     book = world.council.book
     number = book.begin()
     assert book.moved(number) == (number, set())
-    said = sign(world, ADA, shelves)
+    confirmation = sign(world, ADA, shelves)
     after, moved = book.moved(number)
-    assert {shelves, said} <= moved
+    assert {shelves, confirmation} <= moved
     assert snow not in moved
-    assert said in {word.id for word in map(book.word, moved)}
+    assert confirmation in {word.id for word in map(book.word, moved)}
     assert book.moved(after) == (after, set())
     assert book.begin() == after, "whoever else begins disturbs nobody"
-    # Dov leaves, and what he wrote just before may not hold any more.
+    # Dov leaves, so the entry that he wrote just before may no longer be valid.
     late = write(world, DOV, (DOV, 30), (ADA, -30))
     after, _ = book.moved(after)
     leave(world, DOV, deps=tuple(world.council.heads()))

@@ -1,6 +1,4 @@
-"""Tests of hours that people of another council in the same federation help: which entries are read, and who must
-confirm them.
-"""
+"""Tests of hours of help between councils of one federation: which entries are read, and who must confirm them."""
 
 from typing import Any
 
@@ -20,22 +18,22 @@ def world() -> World:
     return founded("Ben", durations={"discussion": 0, "notice": 0})[0]
 
 
-def entry(world: World, who: Person, gave: tuple[str, bytes], had: tuple[str, bytes], **more: Any) -> bytes:
-    lines = sorted([[*gave, 60], [*had, -60]])
+def write_entry(world: World, who: Person, giver: tuple[str, bytes], receiver: tuple[str, bytes], **more: Any) -> bytes:
+    lines = sorted([[*giver, 60], [*receiver, -60]])
     return world.say(who, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines, **more})
 
 
 def test_help_between_councils_is_confirmed_on_the_receiving_side(world: World) -> None:
     ada, ben = ((MEMBER_ACCOUNT, membership(world, who)) for who in (ADA, BEN))
     book = world.council.book
-    got = entry(world, BEN, (COUNCIL_ACCOUNT, FARM), ada)
+    got = write_entry(world, BEN, (COUNCIL_ACCOUNT, FARM), ada)
     assert (book.missing(got), book.may_say(ben[1], got)) == ({Account(*ada)}, frozenset())
     sign(world, ADA, got)
-    gave = entry(world, ADA, ada, (COUNCIL_ACCOUNT, FARM))
+    gave = write_entry(world, ADA, ada, (COUNCIL_ACCOUNT, FARM))
     assert (book.counts(gave), book.missing(gave)) == (False, {Account(COUNCIL_ACCOUNT, FARM)})
     assert book.balances() == {Account(COUNCIL_ACCOUNT, FARM): 60, Account(*ada): -60}
     sign(world, BEN, gave)
-    all_ = entry(world, ADA, (COUNCIL_ACCOUNT, PORT), (COMMON_ACCOUNT, b""))
+    all_ = write_entry(world, ADA, (COUNCIL_ACCOUNT, PORT), (COMMON_ACCOUNT, b""))
     assert book.counts(all_)
     assert book.balances() == {Account(COUNCIL_ACCOUNT, PORT): 60, Account(COMMON_ACCOUNT, b""): -60}
 
@@ -49,6 +47,6 @@ def test_entries_between_other_councils_do_not_count_here(world: World) -> None:
         ((COMMON_ACCOUNT, b""), (COUNCIL_ACCOUNT, FARM)),
         ((COUNCIL_ACCOUNT, FARM), (COMMON_ACCOUNT, b"kitchen")),
     ):
-        entry(world, ADA, gave, had)
-    entry(world, ADA, (COUNCIL_ACCOUNT, FARM), ada, unit="EUR")
+        write_entry(world, ADA, gave, had)
+    write_entry(world, ADA, (COUNCIL_ACCOUNT, FARM), ada, unit="EUR")
     assert (world.council.book.entries(), world.council.book.unread()) == ([], 6)

@@ -15,28 +15,29 @@ def world() -> World:
     return founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})[0]
 
 
-def standing(world: World) -> dict[str, int]:
+def get_balances(world: World) -> dict[str, int]:
     return stands(world, ADA, BEN, CYD, unit="EUR")
 
 
-def share(world: World, who: Person, supper: bytes, payer: Person, *parts: tuple[Person, int]) -> list[bytes]:
+def write_shares(world: World, who: Person, bill_id: bytes, payer: Person, *parts: tuple[Person, int]) -> list[bytes]:
     return [
-        write(world, who, (payer, part), (one, -part), unit="EUR", needs=(supper,), on=supper) for one, part in parts
+        write(world, who, (payer, part), (debtor, -part), unit="EUR", needs=(bill_id,), on=bill_id)
+        for debtor, part in parts
     ]
 
 
-def test_each_part_of_a_bill_counts_once_its_owner_says_so(world: World) -> None:
+def test_each_share_of_a_bill_counts_once_its_debtor_confirms(world: World) -> None:
     """Ada paid 30.00 for three people, including herself. Each of the others confirms their share."""
     book = world.council.book
     supper = bill(world, ADA, 3000)
-    bens, cyds = share(world, ADA, supper, ADA, (BEN, 1000), (CYD, 1000))
+    bens, cyds = write_shares(world, ADA, supper, ADA, (BEN, 1000), (CYD, 1000))
     (found,) = book.bills()
     assert (book.bill(supper), book.bill(bens)) == (found, None)
     assert [book.bill_of(part) for part in book.parts(found)] == [found, found]
-    assert (found.body.paid, [part.id for part in book.parts(found)], standing(world)) == (3000, [bens, cyds], {})
+    assert (found.body.paid, [part.id for part in book.parts(found)], get_balances(world)) == (3000, [bens, cyds], {})
     assert [one.id for one in book.asked(membership(world, BEN))] == [bens]
     sign(world, BEN, bens)
-    assert (book.counts(bens), book.counts(cyds), standing(world)) == (True, False, {"Ada": 1000, "Ben": -1000})
+    assert (book.counts(bens), book.counts(cyds), get_balances(world)) == (True, False, {"Ada": 1000, "Ben": -1000})
     assert [one.id for one in book.waiting()] == [cyds]
     sign(world, CYD, cyds, no=True)
     assert (book.asked(membership(world, CYD)), [one.id for one in book.waiting()]) == ([], [cyds])
@@ -45,7 +46,7 @@ def test_each_part_of_a_bill_counts_once_its_owner_says_so(world: World) -> None
 
 def test_a_share_has_its_bills_currency_and_goes_to_the_payer(world: World) -> None:
     supper = bill(world, BEN, 3000, ADA)
-    share(world, BEN, supper, CYD, (BEN, 1000))
+    write_shares(world, BEN, supper, CYD, (BEN, 1000))
     write(world, BEN, (ADA, 1000), (BEN, -1000), unit="CHF", needs=(supper,), on=supper)
     world.say(BEN, "comment.write", {"on": supper, "text": 0}, (supper,), texts=("Thank you.",))
     bill(world, BEN, 3000, unit="share")
@@ -58,9 +59,9 @@ def test_no_one_confirms_an_entry_for_two_people(world: World) -> None:
     debt.
     """
     write(world, ADA, (CYD, 2000), (ADA, -1000), (BEN, -1000), unit="EUR")
-    assert (world.council.book.unread(), world.council.book.waiting(), standing(world)) == (1, [], {})
+    assert (world.council.book.unread(), world.council.book.waiting(), get_balances(world)) == (1, [], {})
     write(world, ADA, (CYD, 500), (BEN, 500), (ADA, -1000), unit="EUR")
-    assert standing(world) == {"Ada": -1000, "Ben": 500, "Cyd": 500}
+    assert get_balances(world) == {"Ada": -1000, "Ben": 500, "Cyd": 500}
 
 
 def test_debts_between_two_members_are_netted(world: World) -> None:
@@ -75,11 +76,11 @@ def test_debts_between_two_members_are_netted(world: World) -> None:
     assert world.council.book.between("CHF") == {}
 
 
-def test_a_bill_names_a_member(world: World) -> None:
-    nobody = {"day": "2027-03-01", "unit": "EUR", "paid": 1, "by": bytes(32)}
+def test_bills_and_entries_of_unknown_members_have_no_effect(world: World) -> None:
+    unknown_payer = {"day": "2027-03-01", "unit": "EUR", "paid": 1, "by": bytes(32)}
     lines = [[MEMBER_ACCOUNT, bytes(32), 60], [*account(world, ADA), -60]]
-    for said in (
-        world.say(ADA, "book.bill", nobody),
+    for operation in (
+        world.say(ADA, "book.bill", unknown_payer),
         world.say(ADA, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines}),
     ):
-        assert world.council.without_effect[said].rule == "book-member"
+        assert world.council.without_effect[operation].rule == "book-member"

@@ -21,11 +21,11 @@ DAY = 86_400_000
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
 
 
-def house(rules: str = "folkmoot/5", **more: Any) -> World:
+def found_house(rules: str = "folkmoot/5", **more: Any) -> World:
     return founded("Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, **more)[0]
 
 
-def seen(world: World, day: float, *entries: bytes, by: Teller | None = None, **more: Any) -> bytes:
+def report_entries(world: World, day: float, *entries: bytes, by: Teller | None = None, **more: Any) -> bytes:
     """Let a teller state on this day, by its clock, that it has these accounting entries; return the statement's id.
 
     by: the teller, by default the council's only one. more: other arguments of `World.draft`.
@@ -36,25 +36,25 @@ def seen(world: World, day: float, *entries: bytes, by: Teller | None = None, **
     return envelope.operation.id
 
 
-def wait(world: World, *entries: bytes, days: int = 3, since: int = 10) -> None:
+def pass_days(world: World, *entries: bytes, days: int = 3, since: int = 10) -> None:
     """Let days pass: each day, the council's teller states that it has these accounting entries. since: the first day."""
     for day in range(days + 1):
-        seen(world, since + day, *entries)
+        report_entries(world, since + day, *entries)
 
 
-def owed(world: World) -> bytes:
+def write_debt(world: World) -> bytes:
     """Let Ada write an accounting entry that she helped Ben, and return its id."""
     return write(world, ADA, (ADA, 60), (BEN, -60))
 
 
 def test_entry_counts_after_three_days_without_an_objection() -> None:
-    world = house()
-    book, entry = world.council.book, owed(world)
+    world = found_house()
+    book, entry = world.council.book, write_debt(world)
     assert book.needs_no_answer(entry)
     assert [one.id for one in book.asked(membership(world, BEN))] == [entry], "she can still confirm it"
     assert book.objection_end(entry) is None
     for day, counts in ((10, False), (11, False), (12, False), (12.9, False), (13, True)):
-        seen(world, day, entry)
+        report_entries(world, day, entry)
         assert book.counts(entry) == counts
         assert counts or book.objection_end(entry) == 13 * DAY
     assert stands(world, ADA, BEN) == {"Ada": 60, "Ben": -60}
@@ -65,11 +65,11 @@ def test_entry_counts_after_three_days_without_an_objection() -> None:
 
 @pytest.mark.parametrize("who", [BEN, CYD, ADA], ids=["debtor", "neighbour", "author"])
 def test_after_an_objection_an_entry_needs_its_confirmation(who: Person) -> None:
-    world = house()
-    book, entry = world.council.book, owed(world)
-    wait(world, entry, days=2)
+    world = found_house()
+    book, entry = world.council.book, write_debt(world)
+    pass_days(world, entry, days=2)
     sign(world, who, entry, no=True)
-    wait(world, entry, since=12)
+    pass_days(world, entry, since=12)
     assert (book.counts(entry), book.needs_no_answer(entry)) == (False, False)
     assert [one.id for one in book.asked(membership(world, BEN))] == ([entry] if who == CYD else [])
     sign(world, BEN, entry)
@@ -81,11 +81,11 @@ def test_late_objection_changes_nothing_in_any_order_of_arrival() -> None:
 
     This holds for one that builds on the teller's last statement, and for one written at the same time while offline.
     """
-    world = house()
-    entry = owed(world)
-    wait(world, entry, days=2)
+    world = found_house()
+    entry = write_debt(world)
+    pass_days(world, entry, days=2)
     before, known = tuple(world.council.heads()), len(world.said)
-    seen(world, 13, entry)
+    report_entries(world, 13, entry)
     sign(world, BEN, entry, no=True, deps=tuple(sorted({*before, entry})))
     sign(world, CYD, entry, no=True)
     assert world.council.book.counts(entry)
@@ -108,19 +108,19 @@ def test_late_objection_changes_nothing_in_any_order_of_arrival() -> None:
         pytest.param((10, 10.5, 11, 11.5, 12, 12.5, 13), True, id="it says so twice a day"),
     ],
 )
-def test_no_clock_shortens_the_time_by_more_than_a_day(days: tuple[float, ...], counts: bool) -> None:
-    world = house()
-    entry = owed(world)
+def test_a_wrong_clock_shortens_the_period_by_at_most_a_day(days: tuple[float, ...], counts: bool) -> None:
+    world = found_house()
+    entry = write_debt(world)
     for day in days:
-        seen(world, day, entry)
+        report_entries(world, day, entry)
     assert world.council.book.counts(entry) == counts
 
 
 @pytest.mark.parametrize("why", ["absent", "left", "lost phone"])
 def test_time_does_not_run_while_the_debtor_cannot_object(why: str) -> None:
-    world = house()
-    book, entry = world.council.book, owed(world)
-    wait(world, entry, days=2)
+    world = found_house()
+    book, entry = world.council.book, write_debt(world)
+    pass_days(world, entry, days=2)
     match why:
         case "absent":
             world.say(BEN, "member.absent", {})
@@ -129,21 +129,21 @@ def test_time_does_not_run_while_the_debtor_cannot_object(why: str) -> None:
         case _:
             revoke(world, BEN, carrier=CYD)
     world.epoch()
-    wait(world, entry, since=13)
+    pass_days(world, entry, since=13)
     assert (book.counts(entry), book.silent_times(entry), book.objection_end(entry)) == (False, None, None)
     assert book.needs_no_answer(entry) == (why != "left")
     if why == "absent":
         world.say(BEN, "member.return", {})
         world.epoch()
         assert book.objection_end(entry) == 13 * DAY
-        wait(world, entry, since=30, days=0)
+        pass_days(world, entry, since=30, days=0)
         assert book.counts(entry), "a day at most, between the statements before and after"
 
 
 def test_entry_keeps_counting_after_its_debtor_or_author_left() -> None:
-    world = house()
-    entries = owed(world), write(world, BEN, (BEN, 15), (DOV, -15))
-    wait(world, *entries)
+    world = found_house()
+    entries = write_debt(world), write(world, BEN, (BEN, 15), (DOV, -15))
+    pass_days(world, *entries)
     for who in (BEN, DOV):
         leave(world, who)
     world.epoch()
@@ -151,8 +151,8 @@ def test_entry_keeps_counting_after_its_debtor_or_author_left() -> None:
     assert all(world.council.book.is_unconfirmed(entry) for entry in entries)
 
 
-def test_only_entries_of_members_who_receive_something_count_by_silence() -> None:
-    world = house()
+def test_only_debts_of_members_count_without_confirmation() -> None:
+    world = found_house()
     paid = write(world, ADA, (ADA, 500), (BEN, -500), unit="EUR")
     due = write(world, ADA, (("ours", "kitchen"), 20), (BEN, -20), unit="EUR")
     others = [
@@ -164,42 +164,42 @@ def test_only_entries_of_members_who_receive_something_count_by_silence() -> Non
     ]
     book = world.council.book
     assert [book.needs_no_answer(entry) for entry in (paid, due, *others)] == [True, True, *[False] * 4, True]
-    wait(world, paid, due, *others)
+    pass_days(world, paid, due, *others)
     assert [book.counts(entry) for entry in (paid, due, *others)] == [True, True, *[False] * 5]
     assert [one.id for one in book.asked(membership(world, ADA))] == others[1:], "the treasurer confirms as before"
     assert {account.sort for account in book.missing(others[-1])} == {"place"}
     assert not book.is_unconfirmed(others[-1])
 
 
-def test_older_rules_keep_their_confirmations() -> None:
+def test_entries_under_older_rules_still_need_confirmation() -> None:
     """Under version 4 of the rules, accounting entries need a confirmation. Those written before a change to version 5
     still do.
     """
-    world = house("folkmoot/4")
-    book, old = world.council.book, owed(world)
-    wait(world, old)
+    world = found_house("folkmoot/4")
+    book, old = world.council.book, write_debt(world)
+    pass_days(world, old)
     decide(world, PEOPLE, charter_change(world, rules=["folkmoot/5"]))
     world.epoch()
-    new = owed(world)
-    wait(world, old, new, days=2, since=20)
+    new = write_debt(world)
+    pass_days(world, old, new, days=2, since=20)
     assert [book.needs_no_answer(entry) for entry in (old, new)] == [False, True]
     decide(world, PEOPLE, charter_change(world, rules=["folkmoot/4"]))
     world.epoch()
-    wait(world, old, new, since=23)
+    pass_days(world, old, new, since=23)
     assert [book.counts(entry) for entry in (old, new)] == [False, False]
     assert [one.id for one in book.asked(membership(world, BEN))] == [old, new]
 
 
 def test_enough_tellers_have_to_agree_that_three_days_passed() -> None:
-    world = house(halls=tuple(Teller(name) for name in ("one", "two", "three")))
-    book, entry = world.council.book, owed(world)
+    world = found_house(halls=tuple(Teller(name) for name in ("one", "two", "three")))
+    book, entry = world.council.book, write_debt(world)
     for day in range(10, 15):
-        seen(world, day, entry, by=world.tellers[0])
+        report_entries(world, day, entry, by=world.tellers[0])
     assert (book.counts(entry), book.objection_end(entry)) == (False, None)
     for day in range(3):
-        seen(world, 500 + day, entry, by=world.tellers[1])
+        report_entries(world, 500 + day, entry, by=world.tellers[1])
     assert (book.counts(entry), book.objection_end(entry)) == (False, 503 * DAY)
-    seen(world, 503, entry, by=world.tellers[1])
+    report_entries(world, 503, entry, by=world.tellers[1])
     assert book.counts(entry)
 
 
@@ -209,16 +209,16 @@ def test_replaced_teller_adds_no_statements_on_an_old_state() -> None:
 
     The order in which they arrive does not matter.
     """
-    world = house()
-    book, entry, kept = world.council.book, owed(world), owed(world)
-    wait(world, kept)
+    world = found_house()
+    book, entry, kept = world.council.book, write_debt(world), write_debt(world)
+    pass_days(world, kept)
     world.say(CYD, "member.absent", {})
     world.epoch()
     before, known = tuple(world.council.heads()), len(world.said)
     replace_tellers(world, PEOPLE, Teller("new"))
     deps = tuple(sorted({*before, entry}))
     for day in range(4):
-        deps = (seen(world, 20 + day, entry, deps=tuple(sorted({*deps, entry}))),)
+        deps = (report_entries(world, 20 + day, entry, deps=tuple(sorted({*deps, entry}))),)
     late = world.said[known:]
     assert [book.counts(one) for one in (entry, kept)] == [False, True]
     world.say(ADA, "comment.write", {"on": deps[0], "text": 0}, deps, texts=("What is this?",))
@@ -231,12 +231,12 @@ def test_replaced_teller_adds_no_statements_on_an_old_state() -> None:
 
 
 def test_entry_written_just_before_a_report_belongs_to_the_next_period() -> None:
-    world = house()
-    book, early, late = world.council.book, owed(world), owed(world)
-    wait(world, early)
-    seen(world, 20, late)
+    world = found_house()
+    book, early, late = world.council.book, write_debt(world), write_debt(world)
+    pass_days(world, early)
+    report_entries(world, 20, late)
     version, close = report(world)
-    wait(world, late, since=21)
+    pass_days(world, late, since=21)
     assert book.counts(late), "it counts by now, but was not in the report"
     would = book.would_close(close)
     assert would is not None
@@ -251,9 +251,9 @@ def test_entry_written_just_before_a_report_belongs_to_the_next_period() -> None
     assert compute_balances_digest(book.closing().balances) != compute_balances_digest(period.balances)
 
 
-def test_entry_that_the_council_lets_count_was_not_left_unopposed() -> None:
-    world = house()
-    entry = owed(world)
+def test_opposed_entry_adopted_in_a_report_is_not_marked_unconfirmed() -> None:
+    world = found_house()
+    entry = write_debt(world)
     sign(world, BEN, entry, no=True)
     version, _ = report(world, entry)
     adopt(world, version)
@@ -261,11 +261,11 @@ def test_entry_that_the_council_lets_count_was_not_left_unopposed() -> None:
 
 
 def test_only_tellers_state_when_they_had_an_entry() -> None:
-    world = house()
-    entry = owed(world)
+    world = found_house()
+    entry = write_debt(world)
     body = {"entries": [entry], "at": 0}
     mine = world.say(BEN, "teller.entries", body, (entry,))
     text = world.proposal(ADA)
-    none = seen(world, 1, text)
+    none = report_entries(world, 1, text)
     without = world.council.without_effect
     assert (without[mine].rule, without[none].rule) == ("entries-teller", "book-entry")

@@ -56,8 +56,8 @@ def test_settlements_need_two_members_and_a_day(world: World) -> None:
         ({"gives": [[ben, ada, 0]]}, "body"),
         ({"gives": [[ben, ada, 1]] * 61}, "body"),
     ):
-        said = world.say(ADA, "book.even", good | wrong)
-        assert world.council.without_effect[said].rule == rule
+        operation = world.say(ADA, "book.even", good | wrong)
+        assert world.council.without_effect[operation].rule == rule
     assert world.council.book.evens() == []
 
 

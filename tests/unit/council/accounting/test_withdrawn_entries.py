@@ -1,6 +1,6 @@
-"""Tests of accounts under version 4 of the rules: withdrawing a mistaken charge to all households.
+"""Tests of accounts under version 4 of the rules.
 
-Others are about confirming entries for members who have left.
+They cover withdrawing a mistaken charge to all households, and confirming entries for members who have left.
 """
 
 from typing import Any
@@ -21,90 +21,90 @@ DUE = ((ONE, -50), (TWO, -60), (OURS, 110))
 BACK = ((ONE, 50), (TWO, 60), (OURS, -110))
 
 
-def house(**more: Any) -> World:
+def found_house(**more: Any) -> World:
     """Found a council in which Ada, the founder, manages the money alone. more: terms of its charter."""
     return founded("Ben", "Cyd", "Dov", **{**RULES, **more})[0]
 
 
-def owes(world: World, home: str = "flat 1") -> int:
+def get_debt(world: World, home: str = "flat 1") -> int:
     return -world.council.book.balances("EUR").get(Account("home", home.encode()), 0)
 
 
-def say(world: World, who: Person, *given: Any, on: bytes | None = None) -> bytes:
+def write_euros(world: World, who: Person, *lines: Any, on: bytes | None = None) -> bytes:
     more = {} if on is None else {"on": on}
-    return write(world, who, *given, unit="EUR", needs=() if on is None else (on,), **more)
+    return write(world, who, *lines, unit="EUR", needs=() if on is None else (on,), **more)
 
 
 def test_a_duplicate_charge_to_all_homes_is_withdrawn_by_its_author_alone() -> None:
-    world = house()
-    say(world, ADA, *DUE)
-    twice = say(world, ADA, *DUE)
-    assert owes(world) == 100
-    back = say(world, ADA, *BACK, on=twice)
-    assert (owes(world), world.council.book.counts(back)) == (50, True)
+    world = found_house()
+    write_euros(world, ADA, *DUE)
+    twice = write_euros(world, ADA, *DUE)
+    assert get_debt(world) == 100
+    back = write_euros(world, ADA, *BACK, on=twice)
+    assert (get_debt(world), world.council.book.counts(back)) == (50, True)
     world.epoch()
     alike(world)
 
 
-def test_no_home_is_given_anything_by_taking_back_the_same_twice() -> None:
-    world = house()
-    due = say(world, ADA, *DUE)
-    first, second = (say(world, ADA, *BACK, on=due) for _ in range(2))
+def test_withdrawing_a_charge_twice_counts_only_once() -> None:
+    world = found_house()
+    due = write_euros(world, ADA, *DUE)
+    first, second = (write_euros(world, ADA, *BACK, on=due) for _ in range(2))
     assert [world.council.book.counts(one) for one in (first, second)] == [True, False]
-    assert owes(world) == 0
-    again = say(world, ADA, *DUE, on=first)  # that was wrong, too
-    assert owes(world) == 50
-    say(world, ADA, *BACK, on=again)
-    assert owes(world) == 0
+    assert get_debt(world) == 0
+    again = write_euros(world, ADA, *DUE, on=first)  # The withdrawal was a mistake too.
+    assert get_debt(world) == 50
+    write_euros(world, ADA, *BACK, on=again)
+    assert get_debt(world) == 0
 
 
 @pytest.mark.parametrize("case", ["only one home", "another sum", "not asked", "nothing", "a payment"])
 def test_entries_that_withdraw_nothing_still_need_two_people(case: str) -> None:
-    world = house()
-    due = say(world, ADA, *DUE)
+    world = found_house()
+    due = write_euros(world, ADA, *DUE)
     match case:
         case "only one home":
-            entry = say(world, ADA, (ONE, 50), (OURS, -50), on=due)
+            entry = write_euros(world, ADA, (ONE, 50), (OURS, -50), on=due)
         case "another sum":
-            entry = say(world, ADA, (ONE, 60), (TWO, 50), (OURS, -110), on=due)
-        case "not asked":  # Ben cannot ask for it, so it does not count
-            entry = say(world, ADA, *BACK, on=say(world, BEN, *DUE))
+            entry = write_euros(world, ADA, (ONE, 60), (TWO, 50), (OURS, -110), on=due)
+        case "not asked":  # Ben may not charge households, so his charge does not count.
+            entry = write_euros(world, ADA, *BACK, on=write_euros(world, BEN, *DUE))
         case "nothing":
-            entry = say(world, ADA, *BACK)
-        case _:  # one person alone cannot withdraw and repay what a home paid
-            paid = say(world, ADA, (ONE, 50), (("place", "till"), -50))
-            back = say(world, ADA, (ONE, -50), (("place", "till"), 50), on=paid)
-            entry = say(world, ADA, (ONE, 50), (OURS, -50), on=back)
+            entry = write_euros(world, ADA, *BACK)
+        case _:  # One person alone cannot reverse a household's payment and refund it.
+            paid = write_euros(world, ADA, (ONE, 50), (("place", "till"), -50))
+            back = write_euros(world, ADA, (ONE, -50), (("place", "till"), 50), on=paid)
+            entry = write_euros(world, ADA, (ONE, 50), (OURS, -50), on=back)
     assert not world.council.book.counts(entry)
 
 
 def test_only_a_treasurer_withdraws_charges() -> None:
-    world = house()
-    due = say(world, ADA, *DUE)
-    theirs = say(world, BEN, *BACK, on=due)
+    world = found_house()
+    due = write_euros(world, ADA, *DUE)
+    theirs = write_euros(world, BEN, *BACK, on=due)
     assert not world.council.book.counts(theirs)
-    mine = say(world, ADA, *BACK, on=due)
+    mine = write_euros(world, ADA, *BACK, on=due)
     assert world.council.book.counts(mine)
-    assert owes(world) == 0
+    assert get_debt(world) == 0
 
 
-def test_a_report_closes_what_was_taken_back() -> None:
-    world = house()
-    due = say(world, ADA, *DUE)
-    say(world, ADA, *BACK, on=due)
-    say(world, ADA, (ONE, -5), (OURS, 5))
+def test_a_report_includes_withdrawn_charges() -> None:
+    world = found_house()
+    due = write_euros(world, ADA, *DUE)
+    write_euros(world, ADA, *BACK, on=due)
+    write_euros(world, ADA, (ONE, -5), (OURS, 5))
     version, _ = report(world)
     adopt(world, version)
     world.epoch()
     (period,) = world.council.book.periods()
-    assert (len(period.entries), owes(world)) == (3, 5)
+    assert (len(period.entries), get_debt(world)) == (3, 5)
     alike(world)
 
 
 def test_under_the_older_rules_a_withdrawal_needs_two_people() -> None:
-    world = house(rules=["folkmoot/3"])
-    due = say(world, ADA, *DUE)
-    back = say(world, ADA, *BACK, on=due)
+    world = found_house(rules=["folkmoot/3"])
+    due = write_euros(world, ADA, *DUE)
+    back = write_euros(world, ADA, *BACK, on=due)
     assert not world.council.book.counts(back)
     decide(world, PEOPLE, charter_change(world, rules=["folkmoot/4"]))
     world.epoch()
@@ -116,7 +116,7 @@ def test_under_the_older_rules_a_withdrawal_needs_two_people() -> None:
 
 def test_the_treasurer_confirms_for_a_departed_member() -> None:
     """Ben owes Dov 6 euros; Dov moves out; Ben pays it back, and Ada, the treasurer, confirms the payment."""
-    world = house()
+    world = found_house()
     write(world, DOV, (DOV, 6), (BEN, -6), unit="EUR")
     sign(world, BEN, *(one.id for one in world.council.book.entries()))
     gone, lines = membership(world, DOV), lines_of(world, (BEN, 6), (DOV, -6))
@@ -138,7 +138,7 @@ def test_the_treasurer_confirms_for_a_departed_member() -> None:
 
 
 def test_a_treasurer_does_not_confirm_a_departed_members_payment_to_herself() -> None:
-    world = house()
+    world = found_house()
     lines = lines_of(world, (ADA, 6), (DOV, -6))
     leave(world, DOV)
     world.epoch()
@@ -148,7 +148,7 @@ def test_a_treasurer_does_not_confirm_a_departed_members_payment_to_herself() ->
 
 
 def test_a_departed_members_confirmations_stay_valid() -> None:
-    world = house()
+    world = found_house()
     write(world, BEN, (BEN, 6), (DOV, -6), unit="EUR")
     (entry,) = world.council.book.entries()
     sign(world, DOV, entry.id)
@@ -159,10 +159,8 @@ def test_a_departed_members_confirmations_stay_valid() -> None:
 
 @pytest.mark.parametrize("unit", ["EUR", "min"])
 def test_an_entry_of_a_departed_member_counts_with_the_treasurers_signature(unit: str) -> None:
-    """Dov received 10 euros or minutes and moved out without confirming it. Nobody can confirm hours for him. unit:
-    which of them.
-    """
-    world = house()
+    """Dov received 10 euros or minutes and left without confirming it. Only money can be confirmed for him."""
+    world = found_house()
     given = ((("place", "till"), 10), (DOV, -10)) if unit == "EUR" else ((ADA, 10), (DOV, -10))
     entry = write(world, ADA, *given, unit=unit)
     assert not world.council.book.counts(entry)

@@ -1,4 +1,4 @@
-"""What a stranger learns from the certificates of an assembly, without a network."""
+"""Tests of what an outsider can verify offline from the certificates of an assembly."""
 
 from typing import Any
 
@@ -38,12 +38,12 @@ def evening() -> Evening:
     return Evening(LINES, "3-absence")
 
 
-def write(evening: Evening, *, casts: bool = False) -> AssemblyFile:
+def build_file(evening: Evening, *, casts: bool = False) -> AssemblyFile:
     assembly, links = evening.council.assemblies[evening.call], evening.council.branch.links
     return build_assembly_file(assembly, links, find(evening), casts=casts)
 
 
-def rule(certificate: Certificate) -> str:
+def get_refusal_rule(certificate: Certificate) -> str:
     """Return the rule by which a certificate is refused."""
     try:
         refusal = verify_certificate(read_certificate(certificate.encode())).refusal
@@ -78,46 +78,46 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Evenin
         ("certificate-notice", msgspec.structs.replace(shown, noticed=[late.encode(), *shown.noticed[1:]])),
     ]
     for expected, changed in rows:
-        assert rule(msgspec.structs.replace(good, assembly=changed)) == expected
+        assert get_refusal_rule(msgspec.structs.replace(good, assembly=changed)) == expected
     whole = certify(evening, "accounts")
     assert whole.assembly is not None
     assert whole.assembly.gives
     stranger = sign_again(whole.assembly.gives[0], bytes(32)).encode()
     for give, expected in ((other, "certificate-proxy"), (stranger, "certificate-missing")):
         changed = msgspec.structs.replace(whole.assembly, gives=[give])
-        assert rule(msgspec.structs.replace(whole, assembly=changed)) == expected
+        assert get_refusal_rule(msgspec.structs.replace(whole, assembly=changed)) == expected
 
 
 def test_a_second_call_needs_the_first_vote() -> None:
     lines = ["0 20:05 Ana opens accounts 5", "0 20:06 Ana votes accounts yes", "0 20:15 Ana opens accounts 30 again"]
     evening = Evening([*LINES[:2], "0 20:05 Gil opens house 5", *lines, "0 20:16 Ana votes accounts yes"])
     good, house = certify(evening, "accounts"), certify(evening, "house")
-    assert rule(good) == ""
+    assert get_refusal_rule(good) == ""
     assert good.assembly is not None
     assert good.assembly.first is not None
     certificate, opening = good.assembly.first
     for first in (None, (opening, opening), (certificate, house.opening)):
         changed = msgspec.structs.replace(good.assembly, first=first)
-        assert rule(msgspec.structs.replace(good, assembly=changed)) == "certificate-first"
+        assert get_refusal_rule(msgspec.structs.replace(good, assembly=changed)) == "certificate-first"
 
 
 @pytest.mark.parametrize(
     ("title", "late", "refused"), [("", 0, ""), ("Sell the house", 0, "item-title"), ("", 8 * DAY, "item-notice")]
 )
-def test_what_chair_and_tellers_falsify_is_named(evening: Evening, title: str, late: int, refused: str) -> None:
+def test_a_forged_title_or_late_notice_is_reported(evening: Evening, title: str, late: int, refused: str) -> None:
     forged = forge(evening, certify(evening, "accounts", casts=False), "Ana", title, late)
-    assert rule(forged) == refused
-    problems = verify_assembly(msgspec.structs.replace(write(evening), certificates=[forged.encode()])).problems
+    assert get_refusal_rule(forged) == refused
+    problems = verify_assembly(msgspec.structs.replace(build_file(evening), certificates=[forged.encode()])).problems
     assert [problem.partition(":")[0] for problem in problems] == ["Item 1"] * bool(refused)
 
 
-def test_a_vote_on_what_is_not_on_the_agenda_is_refused(evening: Evening) -> None:
-    assert rule(forge(evening, certify(evening, "accounts", casts=False), "Ana", item=3)) == "item-agenda"
+def test_a_vote_outside_the_agenda_is_refused(evening: Evening) -> None:
+    assert get_refusal_rule(forge(evening, certify(evening, "accounts", casts=False), "Ana", item=3)) == "item-agenda"
 
 
 def test_the_file_of_an_assembly_has_all_votes(evening: Evening) -> None:
     for casts in (True, False):
-        data = write(evening, casts=casts).encode()
+        data = build_file(evening, casts=casts).encode()
         assert is_assembly_file(data)
         file = read_assembly_file(data)
         findings = verify_assembly(file)
@@ -128,8 +128,8 @@ def test_the_file_of_an_assembly_has_all_votes(evening: Evening) -> None:
         ]
 
 
-def test_what_is_not_the_file_of_an_assembly_is_refused(evening: Evening) -> None:
-    good, vote = write(evening), certify(evening, "accounts")
+def test_a_malformed_assembly_file_is_refused(evening: Evening) -> None:
+    good, vote = build_file(evening), certify(evening, "accounts")
     assert not is_assembly_file(vote.encode())
     assert vote.assembly is not None
     other_vote = msgspec.structs.replace(vote, opening=vote.assembly.call)
@@ -152,10 +152,12 @@ def test_what_is_not_the_file_of_an_assembly_is_refused(evening: Evening) -> Non
         [*LINES[:3], "0 20:05 Ana opens accounts 5", "0 20:06 Ana,Ben,Cleo,Dov vote accounts yes"], "3-absence", 1
     )
     with pytest.raises(Malformed, match="different assemblies"):
-        verify_assembly(msgspec.structs.replace(good, certificates=[*good.certificates, *write(other).certificates]))
+        verify_assembly(
+            msgspec.structs.replace(good, certificates=[*good.certificates, *build_file(other).certificates])
+        )
 
 
-def test_a_second_vote_on_an_item_is_named() -> None:
+def test_a_second_vote_on_an_item_is_reported() -> None:
     """Two chairs open the item at once. Each vote reaches another teller first, so that both are accepted."""
     lines = [
         LINES[0], "-21 18:00 Ana calls accounts=ordinary", "-1 10:00 T3 sleeps", "0 20:05 Ana opens accounts 6 ~T1", "0 20:05 Gil opens accounts 6 ~T2",
@@ -164,16 +166,16 @@ def test_a_second_vote_on_an_item_is_named() -> None:
     evening = Evening(lines, "3-absence")
     results = sorted(describe(evening.council, ballot) for ballot in evening.votes["accounts"])
     assert results == ["adopted 4:0", "the item was decided already"]
-    findings = verify_assembly(write(evening))
+    findings = verify_assembly(build_file(evening))
     assert sorted(vote.lapsed for vote in findings.votes) == ["", "the item was decided already"]
     (problem,) = findings.problems
     assert problem == "Item 1 was decided by two votes. The council's epochs show that only one of them counts."
-    unsigned = [(record, pack_signatures(0, [])) for record, _ in write(evening).epochs]
-    (problem,) = verify_assembly(msgspec.structs.replace(write(evening), epochs=unsigned)).problems
+    unsigned = [(record, pack_signatures(0, [])) for record, _ in build_file(evening).epochs]
+    (problem,) = verify_assembly(msgspec.structs.replace(build_file(evening), epochs=unsigned)).problems
     assert problem == "Item 1 was decided by two votes. The file does not show which of them counts."
 
     (void,) = [vote.certificate.encode() for vote in findings.votes if vote.lapsed]
-    alone = msgspec.structs.replace(write(evening), certificates=[void])
+    alone = msgspec.structs.replace(build_file(evening), certificates=[void])
     assert verify_assembly(alone).problems == ("Item 1 was decided by an earlier vote, which is not in the file.",)
     (problem,) = verify_assembly(msgspec.structs.replace(alone, epochs=[])).problems
     assert problem.startswith("Item 1 has a result, but the file does not show that it counts.")

@@ -1,4 +1,4 @@
-"""Whole evenings of general assemblies, with real members, phones and tellers.
+"""Tests that play whole general assemblies, with real members, phones and tellers.
 
 **To add a story**, add a line to the table in `evenings.md`: what happens, the events, and the results. Events are
 separated by `;`, and so are results. `tests/assembly_evenings.py` lists what people and tellers can do. Four words set
@@ -29,7 +29,7 @@ CALL = "-21 18:00 Ana calls accounts=ordinary statutes=statutes board=choice"
 
 
 class Story(NamedTuple):
-    """A line of the table."""
+    """One row of the table in `evenings.md`: the events of an assembly and its expected results."""
 
     title: str
     events: tuple[str, ...]
@@ -56,8 +56,8 @@ def read_story(line: str) -> Story:
             story.append(event)
     if not any(" calls " in event for event in story):
         story.insert(0, CALL)
-    found = dict(result.strip().split(" ", 1) for result in results.split(";"))
-    return Story(title, tuple(story), found, profiles, rules)
+    expected = dict(result.strip().split(" ", 1) for result in results.split(";"))
+    return Story(title, tuple(story), expected, profiles, rules)
 
 
 LINES = Path(__file__).with_name("evenings.md").read_text().splitlines()
@@ -65,15 +65,15 @@ STORIES = [read_story(line) for line in LINES[LINES.index("|---|---|---|") + 1 :
 
 
 def list_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers. The quick tests play it once, and only `make test-all` again."""
+    """Yield each story with each number of tellers. Only `make test-all` plays a story more than once."""
     for number, story in enumerate(STORIES):
-        for place, profile in enumerate(story.profiles):
-            marks = () if place == number % len(story.profiles) else pytest.mark.exhaustive
-            yield pytest.param(story, profile, number + place, marks=marks, id=f"{story.title} ({profile})")
+        for index, profile in enumerate(story.profiles):
+            marks = () if index == number % len(story.profiles) else pytest.mark.exhaustive
+            yield pytest.param(story, profile, number + index, marks=marks, id=f"{story.title} ({profile})")
 
 
 @pytest.mark.parametrize(("story", "profile", "seed"), [*list_plays()])
-def test_an_evening_ends_as_everyone_expects(story: Story, profile: str, seed: int) -> None:
+def test_each_story_has_its_expected_results(story: Story, profile: str, seed: int) -> None:
     evening = Evening(story.events, profile, seed, **story.rules)
     assert {item: evening.describe(item) for item in story.results} == story.results
     other = count_in_another_order(evening, seed)

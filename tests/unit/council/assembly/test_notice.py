@@ -1,4 +1,4 @@
-"""Who can call an assembly, what tellers confirm, and which votes on its items they decline."""
+"""Tests of who can call an assembly, what tellers confirm, and which votes on its items they decline."""
 
 from dataclasses import replace
 from typing import Any
@@ -19,13 +19,13 @@ LINES = (
 
 
 def confirm(evening: Evening) -> bytes:
-    """Let the teller confirm the call at once, whatever it thinks of it."""
+    """Make the teller confirm the call at once, whether or not it is valid. Return the confirmation's id."""
     teller = evening["t0"].seed
     assert teller is not None
     evening.run(1)
-    said = evening.tell("t0", teller, "teller.noticed", {"call": evening.call}, evening.call)
+    confirmation = evening.tell("t0", teller, "teller.noticed", {"call": evening.call}, evening.call)
     evening.run(1)
-    return said
+    return confirmation
 
 
 def test_a_call_needs_enough_people_in_time() -> None:
@@ -40,7 +40,7 @@ def test_a_call_needs_enough_people_in_time() -> None:
     assert evening.attempt("Ben", "assembly.open", body, *needs, texts=("accounts",)) == "item-notice"
 
 
-def test_a_teller_confirms_sixteen_calls_of_one_member() -> None:
+def test_a_teller_confirms_at_most_sixteen_calls_per_member() -> None:
     evening = Evening(LINES, ends=False)
     item = ["ordinary", None, None, False]
     body = {"epoch": evening.council.head.digest, "chairs": [evening.member["Ana"]], "titles": [0], "items": [item]}
@@ -51,8 +51,8 @@ def test_a_teller_confirms_sixteen_calls_of_one_member() -> None:
 
 
 @holds_for(("name", "changed", "rule"), [("house", {"replaces": True}, "text"), ("accounts", {}, "item")])
-def test_tellers_decline_what_only_they_can_know(name: str, changed: dict[str, bool], rule: str) -> None:
-    """The text that a vote replaces is another one, or someone opens an item again because she does not know the result."""
+def test_tellers_decline_an_outdated_text_or_a_decided_item(name: str, changed: dict[str, bool], rule: str) -> None:
+    """A vote names the wrong text to replace, or a chair reopens an item because she has not seen its result."""
     story = ["-30 10:00 Eve writes rules", "-21 18:00 Ana calls accounts=ordinary house=ordinary:rules"]
     evening = Evening(story, ends=False)
     evening.wait_until(BEGINS + 1)
@@ -85,13 +85,13 @@ def test_an_erasure_with_a_false_time_waits_until_the_assembly_is_over() -> None
     assert AttachmentsErased(text, frozenset({0, 1})) in meet(first, others).insert(epoch).events
 
 
-def test_a_call_with_a_later_time_is_confirmed_once_that_time_has_come() -> None:
+def test_a_future_dated_call_is_confirmed_once_its_time_is_reached() -> None:
     evening = Evening(["-21 18:00 Ana calls accounts=ordinary ~17:00"])
     ((_, confirmed),) = evening.council.assemblies[evening.call].confirmed.values()
     assert confirmed == evening.council.assemblies[evening.call].time - 60_000
 
 
-def test_lookup_without_its_own_search_finds_the_same_past() -> None:
+def test_past_among_gives_the_same_result_without_search_past() -> None:
     world = GathersNow().world
     *earlier, middle, last = (one.operation.id for one in world.said)
     lookup = world.council.box.assemblies._ask

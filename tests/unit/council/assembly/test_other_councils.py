@@ -1,4 +1,4 @@
-"""An assembly in a council in which another council gets a seat."""
+"""Test of an assembly during which another council gets a seat."""
 
 from protocol.council.charter import ASSEMBLY_RULES, LASTING_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -13,7 +13,7 @@ QUESTION = {"rule": "majority-qualified/1", "settings": dict(RULES["majorities"]
 
 
 def open_item(parent: World, call: bytes, item: int, epoch: bytes, deps: tuple[bytes, ...]) -> bytes:
-    """Open the vote on an item for ten minutes. epoch, deps: what the chair knows."""
+    """Open the vote on an item for ten minutes. epoch, deps: the latest state that the chair has seen."""
     noticed = [*parent.council.assemblies[call].confirmed]
     body = {"epoch": epoch, "question": QUESTION, "title": 0, "deadline": parent.clock + 600_000}
     body |= {"call": call, "item": item, "noticed": noticed}
@@ -36,13 +36,13 @@ def test_a_council_that_gets_a_seat_has_no_part_in_an_assembly() -> None:
     tell(parent, tellers, 1)
 
     joined = seat(parent, *commune("mill"))
-    said = parent.draft(seed("node", "mill 0"), "seat.tell", {"ballot": running.id, "seat": joined}, (running.id,))
-    parent.insert(said)
+    envelope = parent.draft(seed("node", "mill 0"), "seat.tell", {"ballot": running.id, "seat": joined}, (running.id,))
+    parent.insert(envelope)
     outdated = council.box.ballots[open_item(parent, call.operation.id, 1, *known)]
     for who in VALLEY:
         cast_in(parent, running.id, who, "yes")
     tell(parent, tellers, 1000)
-    assert council.without_effect[said.operation.id].rule == "tell-seat"
+    assert council.without_effect[envelope.operation.id].rule == "tell-seat"
     assert not running.moved([joined], council.branch.links[-1])
     assert running.final is not None
     assert read_decision(running.final.record)["people"] == 4

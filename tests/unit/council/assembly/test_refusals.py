@@ -1,4 +1,4 @@
-"""Operations about assemblies that have no effect, each because of one rule."""
+"""Tests of assembly operations that have no effect, each because it breaks one rule."""
 
 from typing import Any
 
@@ -23,20 +23,20 @@ def evening() -> Evening:
 
 def begin() -> Evening:
     """Return an assembly that has just begun. Operations without effect do not change it."""
-    found = Evening([*WRITES, CALL, "-2 10:00 Olga gives Ben", "0 20:04 Gil opens board 5 A/B"], ends=False)
-    found.run(1)
-    return found
+    assembly = Evening([*WRITES, CALL, "-2 10:00 Olga gives Ben", "0 20:04 Gil opens board 5 A/B"], ends=False)
+    assembly.run(1)
+    return assembly
 
 
 def test_what_has_no_effect_is_refused_for_its_rule(evening: Evening) -> None:
     calls(evening)
-    openings(evening)
+    check_openings(evening)
     proxies(evening)
-    notices(evening)
+    check_notices(evening)
 
 
 def calls(evening: Evening) -> None:
-    """Call assemblies that cannot be."""
+    """Check that invalid calls of an assembly are refused."""
     ana, rules = evening.member["Ana"], evening.texts["rules"][0]
     plain: dict[str, Any] = {
         "epoch": evening.council.head.digest,
@@ -73,8 +73,8 @@ def calls(evening: Evening) -> None:
     del evening.left["Ana"]
 
 
-def openings(evening: Evening) -> None:
-    """Open votes that the agenda did not announce."""
+def check_openings(evening: Evening) -> None:
+    """Check that votes that the agenda did not announce are refused."""
     call, now = evening.call, evening.now
     plain, needs = evening.prepare_opening(now, "accounts", "5")
     majority = plain["question"]
@@ -116,14 +116,14 @@ def openings(evening: Evening) -> None:
         ],
     ]  # fmt: skip
     for rule, title, changed in rows:
-        found = evening.attempt("Gil", "assembly.open", plain | changed, *needs, rules, songs, texts=(title,))
-        assert found == rule, (title, changed)
+        actual = evening.attempt("Gil", "assembly.open", plain | changed, *needs, rules, songs, texts=(title,))
+        assert actual == rule, (title, changed)
     assert evening.attempt("Dov", "assembly.open", plain, *needs, texts=("accounts",)) == "item-chair"
     assert evening.attempt("Gil", "assembly.open", plain | {"call": needs[1]}, *needs, texts=("accounts",)) == "call"
 
 
 def proxies(evening: Evening) -> None:
-    """Vote for others without being asked, and change things that are not one's own."""
+    """Check that invalid proxies, proxy votes and changes to the call are refused."""
     call, board = evening.call, evening.votes["board"][0]
     give, member = evening.said["gives", "Olga", evening.call.hex()], evening.member
     plain = {"call": call, "to": member["Ben"], "revision": 0}
@@ -133,7 +133,7 @@ def proxies(evening: Evening) -> None:
     assert (
         evening.attempt("Eve", "proxy.give", plain | {"revision": 1, "replaces": give}, call, give) == "cast-revision"
     )
-    assert evening.attempt("Olga", "proxy.give", plain, call) == "cast-revision"  # she said it before
+    assert evening.attempt("Olga", "proxy.give", plain, call) == "cast-revision"  # She has already used this revision.
     vote = {"ballot": board, "revision": 0, "choice": [[0]], "for": member["Olga"]}
     assert evening.attempt("Ben", "proxy.cast", vote | {"ballot": call}, call, give) == "ballot"
     assert evening.attempt("Ben", "proxy.cast", vote, board) == "cast-proxy"
@@ -146,21 +146,23 @@ def proxies(evening: Evening) -> None:
     assert evening.attempt("Eve", "ballot.withdraw", {"ballot": call}, call) == "call-cancel"
     assert evening.attempt("Eve", "ballot.support", {"proposal": call}, call) is None
     assert evening.attempt("Ana", "talk.erase", {"operation": call, "attachments": [0]}, call) is None
-    assert evening.council.erased(call) == frozenset()  # its words stay
+    assert evening.council.erased(call) == frozenset()  # The text of a call cannot be erased.
 
 
-def notices(evening: Evening) -> None:
-    """Confirm a call as someone else, or another operation."""
+def check_notices(evening: Evening) -> None:
+    """Check that only tellers confirm calls, that they confirm nothing else, and that they give no proxies."""
     call = evening.call
     assert evening.attempt("Eve", "teller.noticed", {"call": call}, call) == "teller"
     teller = evening["t0"].seed
     assert teller is not None
-    said = evening.tell("t0", teller, "teller.noticed", {"call": evening.votes["board"][0]}, evening.votes["board"][0])
+    operation = evening.tell(
+        "t0", teller, "teller.noticed", {"call": evening.votes["board"][0]}, evening.votes["board"][0]
+    )
     evening.run(1)
-    assert evening.council.without_effect[said].rule == "call"
-    said = evening.tell("t0", teller, "proxy.give", {"call": call, "to": None, "revision": 0}, call)
+    assert evening.council.without_effect[operation].rule == "call"
+    operation = evening.tell("t0", teller, "proxy.give", {"call": call, "to": None, "revision": 0}, call)
     evening.run(1)
-    assert evening.council.without_effect[said].rule == "voice"
+    assert evening.council.without_effect[operation].rule == "voice"
 
 
 def test_a_close_lists_who_may_vote_for_whom(evening: Evening) -> None:
@@ -170,13 +172,13 @@ def test_a_close_lists_who_may_vote_for_whom(evening: Evening) -> None:
     nonce = evening["t0"].duty._ballots._compute_nonce(council.box.ballots[board], 0)
     plain = {"ballot": board, "instance": 0, "casts": 0, "nonce": nonce, "at": evening.now, "attended": True}
     for lists, rule in (([[], []], "casts"), ([[], [], [board]], "close-gives"), ([[], [], []], None)):
-        said = evening.tell("t0", teller, "teller.close", plain, accept, part=encode(lists))
+        close = evening.tell("t0", teller, "teller.close", plain, accept, part=encode(lists))
         evening.run(1)
-        refusal = council.without_effect.get(said)
+        refusal = council.without_effect.get(close)
         assert (None if refusal is None else refusal.rule) == rule
 
 
-def test_programs_have_no_part_in_assemblies(evening: Evening) -> None:
+def test_programs_cannot_take_part_in_assemblies(evening: Evening) -> None:
     kinds = ["assembly.call", "assembly.open", "proxy.cast", "proxy.give"]
     olga, member, bot = evening.people["Olga"], evening.member["Olga"], Person("bot")
     message = program_message(member, olga.key, bot.device(), kinds)
@@ -207,7 +209,7 @@ def test_programs_have_no_part_in_assemblies(evening: Evening) -> None:
     assert evening.attempt("bot", "proxy.cast", vote, board, give) == "voice"
 
 
-def test_nothing_of_an_assembly_has_an_effect_under_other_rules(evening: Evening) -> None:
+def test_assembly_operations_have_no_effect_without_assembly_rules(evening: Evening) -> None:
     plain = Evening([*WRITES, CALL, "0 20:04 Gil opens accounts 5", "0 20:05 Olga gives Ben"], ends=False)
     charter = {name: value for name, value in plain.council.charter.data().items() if name != "assembly"}
     effect = {
@@ -228,7 +230,8 @@ def test_nothing_of_an_assembly_has_an_effect_under_other_rules(evening: Evening
     )
     assert plain.attempt("Ben", "proxy.cast", vote, ballot, give) == "assembly-rules"
     body = {"ballot": ballot, "revision": 0, "choice": "yes"}
-    assert plain.attempt("Ben", "ballot.cast", body, ballot) is None  # the vote goes on by the rules of its opening
+    # The vote keeps the rules under which it was opened.
+    assert plain.attempt("Ben", "ballot.cast", body, ballot) is None
 
 
 @holds_for("changed", [{"notice": 86_400}, {"proxies": 3}])

@@ -1,4 +1,4 @@
-"""What an assembly decided, only an assembly changes."""
+"""Tests: a decision of an assembly can only be changed by another assembly."""
 
 from typing import Any
 
@@ -17,13 +17,13 @@ STORY = (
 )
 
 
-def explain(evening: Evening) -> str:
+def get_lapse_reason(evening: Evening) -> str:
     """Return why the last decision has no effect, or an empty string."""
     last: dict[str, Any] = evening.council.branch.links[-1].effects[-1]
     return str(last.get("why", ""))
 
 
-def elect(evening: Evening, name: str) -> None:
+def elect_treasurer(evening: Evening, name: str) -> None:
     """Let an ordinary vote elect a treasurer."""
     effect = {"kind": "elect", "office": "Treasurer", "candidates": [evening.member[name], None]}
     question = {"rule": "schulze-winning/1", "options": [name, "nobody"]}
@@ -33,28 +33,28 @@ def elect(evening: Evening, name: str) -> None:
     evening.run(3600)
 
 
-def test_only_an_assembly_changes_what_one_decided() -> None:
+def test_only_an_assembly_changes_an_assemblys_decision() -> None:
     evening, why = Evening(STORY), "only an assembly can change this"
     adopted = evening.council.adopted(evening.texts["rules"][0])
     assert adopted is not None
     assert adopted.version == evening.texts["rules"][-1]
     evening.happen("4 10:00 Eve changes rules", "4 10:10 council adopts rules")
-    assert explain(evening) == why
+    assert get_lapse_reason(evening) == why
     assert evening.council.adopted(evening.texts["rules"][0]) == adopted
 
-    elect(evening, "Gil")
-    assert explain(evening) == why
+    elect_treasurer(evening, "Gil")
+    assert get_lapse_reason(evening) == why
     gil = {"kind": "office", "office": "Treasurer", "members": [evening.member["Gil"]]}
     evening.agree("street", evening.people.values(), gil)
     evening.run(10)
-    assert explain(evening) == ""  # a motion of everyone can do it, so that people can resign
-    elect(evening, "Ben")
-    assert explain(evening) == ""
+    assert get_lapse_reason(evening) == ""  # A motion of all members can do it, so that people can resign.
+    elect_treasurer(evening, "Ben")
+    assert get_lapse_reason(evening) == ""
     assert evening.council.head.offices["Treasurer"] == (evening.member["Ben"],)
 
 
-def test_a_council_without_assemblies_changes_everything() -> None:
-    """This also holds if the teller was off, so that one epoch has the new charter and the change."""
+def test_assembly_decisions_can_be_changed_once_assemblies_are_abolished() -> None:
+    """The teller is offline, so that one epoch contains both the new charter and the change."""
     evening = Evening([*STORY, "2 10:00 T1 sleeps"])
     charter = {name: value for name, value in evening.council.charter.data().items() if name != "assembly"}
     effect = {"kind": "charter", "charter": {**charter, "rules": [LASTING_RULES]}}

@@ -26,7 +26,7 @@ def world() -> World:
     return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
-def say(world: World, who: Person, word: str, on: bytes, *also: bytes, words: str = "", **body: Any) -> bytes:
+def annotate(world: World, who: Person, word: str, on: bytes, *also: bytes, words: str = "", **body: Any) -> bytes:
     texts = (words,) if words else ()
     return world.say(who, f"talk.{word}", {"on": on, **body}, (on, *also), texts=texts)
 
@@ -35,34 +35,34 @@ def comment(world: World, who: Person, on: bytes) -> bytes:
     return world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=("Nonsense.",))
 
 
-def why(world: World, operation: bytes) -> str:
+def get_broken_rule(world: World, operation: bytes) -> str:
     return world.council.without_effect[operation].rule
 
 
-def ballot_on(world: World, **more: Any) -> bytes:
+def open_simple_ballot(world: World, **more: Any) -> bytes:
     hall = [TellerTasks(world.council, world.teller.seed, OnTime())]
     return open_ballot(world, hall, {"rule": "majority-simple/1"}, **more)
 
 
-def whom(world: World, *on: bytes) -> list[bytes]:
-    return [said.author for said in world.council.beside.touched(*on)]
+def list_affected(world: World, *on: bytes) -> list[bytes]:
+    return [annotation.author for annotation in world.council.beside.touched(*on)]
 
 
 def test_the_last_annotation_of_each_member_shows_who_is_strongly_affected(world: World) -> None:
     yard = world.proposal(ADA)
     cyd, dov = membership(world, CYD), membership(world, DOV)
-    say(world, CYD, "touch", yard, touched=True)
-    say(world, DOV, "touch", yard, touched=True, text=0, words="Below my window.")
-    assert whom(world, yard) == [cyd, dov]
+    annotate(world, CYD, "touch", yard, touched=True)
+    annotate(world, DOV, "touch", yard, touched=True, text=0, words="Below my window.")
+    assert list_affected(world, yard) == [cyd, dov]
     larch = world.say(
         ADA, "proposal.amend", {"proposal": yard, "replaces": yard, "text": 0}, (yard,), texts=("Behind the shed.",)
     )
-    ballot = ballot_on(world)
-    say(world, CYD, "touch", larch, touched=False)
-    say(world, BEN, "touch", ballot, touched=True)
-    assert whom(world, yard, larch, ballot) == [dov, membership(world, BEN)]
-    assert whom(world, yard) == [cyd, dov]
-    assert whom(world, larch) == []
+    ballot = open_simple_ballot(world)
+    annotate(world, CYD, "touch", larch, touched=False)
+    annotate(world, BEN, "touch", ballot, touched=True)
+    assert list_affected(world, yard, larch, ballot) == [dov, membership(world, BEN)]
+    assert list_affected(world, yard) == [cyd, dov]
+    assert list_affected(world, larch) == []
 
 
 @pytest.mark.parametrize("kind", ["office", "remove"])
@@ -73,7 +73,10 @@ def test_votes_about_people_do_not_ask_who_is_strongly_affected(world: World, ki
         if kind == "office"
         else {"kind": kind, "membership": ben}
     )
-    assert why(world, say(world, BEN, "touch", ballot_on(world, effect=effect), touched=True)) == "touch"
+    assert (
+        get_broken_rule(world, annotate(world, BEN, "touch", open_simple_ballot(world, effect=effect), touched=True))
+        == "touch"
+    )
 
 
 def test_comments_are_hidden_while_a_majority_of_answers_asks_for_it(world: World) -> None:
@@ -81,30 +84,30 @@ def test_comments_are_hidden_while_a_majority_of_answers_asks_for_it(world: Worl
     rude = comment(world, BEN, yard)
     author, beside = membership(world, BEN), world.council.beside
 
-    def folded(roll: set[Membership] | None = None) -> bool:
+    def is_hidden(roll: set[Membership] | None = None) -> bool:
         return beside.folding(rude, author, world.council.head.members if roll is None else roll)[1]
 
-    assert not folded()
-    say(world, ADA, "hide", rude, hidden=True, reason=0, words="Rude.")
-    assert folded()
-    assert not folded(set()), "who is not on the roll has no say"
-    say(world, BEN, "hide", rude, hidden=False)
-    assert folded(), "an appeal is a question to the others"
-    say(world, CYD, "hide", rude, hidden=False)
-    assert not folded()
-    say(world, DOV, "hide", rude, hidden=True, reason=0, words="Rude, yes.")
-    assert folded()
-    say(world, ADA, "hide", rude, hidden=False)
-    assert not folded()
-    assert [said.author for said in beside.folding(rude, author, world.council.head.members)[0]] == [
+    assert not is_hidden()
+    annotate(world, ADA, "hide", rude, hidden=True, reason=0, words="Rude.")
+    assert is_hidden()
+    assert not is_hidden(set()), "who is not on the roll has no say"
+    annotate(world, BEN, "hide", rude, hidden=False)
+    assert is_hidden(), "an appeal is a question to the others"
+    annotate(world, CYD, "hide", rude, hidden=False)
+    assert not is_hidden()
+    annotate(world, DOV, "hide", rude, hidden=True, reason=0, words="Rude, yes.")
+    assert is_hidden()
+    annotate(world, ADA, "hide", rude, hidden=False)
+    assert not is_hidden()
+    assert [annotation.author for annotation in beside.folding(rude, author, world.council.head.members)[0]] == [
         membership(world, who) for who in (BEN, CYD, DOV, ADA)
     ]
 
 
 def test_the_last_summary_applies_and_the_others_stay_readable(world: World) -> None:
     yard = world.proposal(ADA)
-    first = say(world, BEN, "summary", yard, text=0, words="For: air.")
-    second = say(world, CYD, "summary", yard, first, text=0, words="For: air. Against: noise.", replaces=first)
+    first = annotate(world, BEN, "summary", yard, text=0, words="For: air.")
+    second = annotate(world, CYD, "summary", yard, first, text=0, words="For: air. Against: noise.", replaces=first)
     assert [said.id for said in world.council.beside.summaries(yard)] == [first, second]
 
 
@@ -112,57 +115,57 @@ def test_the_assigned_member_reports_progress(world: World) -> None:
     yard = world.proposal(ADA)
     ben, cyd = membership(world, BEN), membership(world, CYD)
 
-    def stands() -> tuple[tuple[Membership, ...], bytes | None]:
-        found = world.council.beside.undertaking(yard)
-        return found.people, None if found.word is None else found.word.id
+    def get_progress() -> tuple[tuple[Membership, ...], bytes | None]:
+        assignment = world.council.beside.undertaking(yard)
+        return assignment.people, None if assignment.word is None else assignment.word.id
 
-    say(world, CYD, "touch", yard, touched=True)
-    assert stands() == ((), None)
-    anybody = say(world, ADA, "deed", yard, again="2027-06-01")
-    say(world, BEN, "deed", yard, does=True)
-    assert stands() == ((ben,), anybody)
-    say(world, ADA, "deed", yard, stands="done")
-    assert stands() == ((ben,), anybody), "who does it tells"
-    going = say(world, BEN, "deed", yard, stands="going", by="2027-03-01")
-    say(world, CYD, "deed", yard, does=True)
-    assert stands() == ((ben, cyd), going)
-    say(world, BEN, "deed", yard, does=False)
-    say(world, CYD, "deed", yard, does=False)
-    free = say(world, DOV, "deed", yard, stands="stuck")
-    assert stands() == ((), free)
+    annotate(world, CYD, "touch", yard, touched=True)
+    assert get_progress() == ((), None)
+    anybody = annotate(world, ADA, "deed", yard, again="2027-06-01")
+    annotate(world, BEN, "deed", yard, does=True)
+    assert get_progress() == ((ben,), anybody)
+    annotate(world, ADA, "deed", yard, stands="done")
+    assert get_progress() == ((ben,), anybody), "who does it tells"
+    going = annotate(world, BEN, "deed", yard, stands="going", by="2027-03-01")
+    annotate(world, CYD, "deed", yard, does=True)
+    assert get_progress() == ((ben, cyd), going)
+    annotate(world, BEN, "deed", yard, does=False)
+    annotate(world, CYD, "deed", yard, does=False)
+    free = annotate(world, DOV, "deed", yard, stands="stuck")
+    assert get_progress() == ((), free)
 
 
-def test_the_author_says_first_whether_something_is_a_rule(world: World) -> None:
-    yard, ballot = world.proposal(ADA), ballot_on(world)
+def test_the_authors_classification_as_a_rule_takes_precedence(world: World) -> None:
+    yard, ballot = world.proposal(ADA), open_simple_ballot(world)
     ada, beside = membership(world, ADA), world.council.beside
 
     def rule(on: bytes) -> bool | None:
         found = beside.classification(on, ada)
         return None if found is None else found[1]
 
-    say(world, CYD, "deed", yard, does=True)
+    annotate(world, CYD, "deed", yard, does=True)
     assert rule(yard) is None
-    say(world, BEN, "rule", yard, rule=True)
+    annotate(world, BEN, "rule", yard, rule=True)
     assert rule(yard) is True
-    say(world, CYD, "rule", yard)
+    annotate(world, CYD, "rule", yard)
     assert rule(yard) is None, "others take back what others said"
-    say(world, ADA, "rule", yard, rule=False)
-    say(world, BEN, "rule", yard, rule=True)
+    annotate(world, ADA, "rule", yard, rule=False)
+    annotate(world, BEN, "rule", yard, rule=True)
     assert rule(yard) is False, "but not what the author said"
-    say(world, ADA, "rule", yard)
+    annotate(world, ADA, "rule", yard)
     assert rule(yard) is None
-    say(world, BEN, "rule", ballot, rule=True)
+    annotate(world, BEN, "rule", ballot, rule=True)
     assert rule(ballot) is True
     assert beside.classified == {yard: 5, ballot: 1}
 
 
 def test_the_author_names_the_files(world: World) -> None:
     yard = world.proposal(ADA)
-    say(world, ADA, "touch", yard, touched=True)
+    annotate(world, ADA, "touch", yard, touched=True)
     assert world.council.beside.names(yard) is None
-    say(world, ADA, "names", yard, names=0, words="plan.pdf")
-    named = say(world, ADA, "names", yard, names=0, words="the plan.pdf")
-    say(world, ADA, "touch", yard, touched=False)
+    annotate(world, ADA, "names", yard, names=0, words="plan.pdf")
+    named = annotate(world, ADA, "names", yard, names=0, words="the plan.pdf")
+    annotate(world, ADA, "touch", yard, touched=False)
     found = world.council.beside.names(yard)
     assert found is not None
     assert found.id == named
@@ -170,44 +173,47 @@ def test_the_author_names_the_files(world: World) -> None:
 
 def test_only_the_author_edits_a_comment(world: World) -> None:
     yard = world.proposal(ADA)
-    said = comment(world, BEN, yard)
-    assert world.council.beside.edits(said) == []
-    edits = [say(world, BEN, "edit", said, text=0, words=words) for words in ("Oak.", "Larch.")]
-    say(world, ADA, "edit", said, text=0, words="Plastic.")
-    assert [one.id for one in world.council.beside.edits(said)] == edits
+    original = comment(world, BEN, yard)
+    assert world.council.beside.edits(original) == []
+    edits = [annotate(world, BEN, "edit", original, text=0, words=words) for words in ("Oak.", "Larch.")]
+    annotate(world, ADA, "edit", original, text=0, words="Plastic.")
+    assert [one.id for one in world.council.beside.edits(original)] == edits
 
 
-def test_annotation_without_effect_has_its_reason(world: World) -> None:
+def test_invalid_annotations_name_the_broken_rule(world: World) -> None:
     yard, bench = world.proposal(ADA), world.proposal(ADA)
     rude = comment(world, BEN, yard)
-    summary = say(world, BEN, "summary", yard, text=0, words="For: air.")
+    summary = annotate(world, BEN, "summary", yard, text=0, words="For: air.")
     apart = world.say(BEN, "talk.touch", {"on": yard, "touched": True}, deps=(bench,))
     for operation, rule in (
         (apart, "beside-on"),
-        (say(world, BEN, "touch", rude, touched=True), "touch"),
-        (say(world, BEN, "touch", yard, touched=True, weight=3), "body"),
-        (say(world, ADA, "hide", yard, hidden=True, reason=0, words="No."), "hide"),
-        (say(world, ADA, "edit", rude, text=0, words="Kind."), "edit"),
-        (say(world, ADA, "edit", yard, text=0, words="A pond."), "edit"),
-        (say(world, ADA, "hide", rude, hidden=True), "hide-reason"),
-        (say(world, ADA, "summary", rude, text=0, words="For: air."), "summary"),
-        (say(world, ADA, "summary", yard, rude, text=0, words="For: air.", replaces=rude), "summary-replaces"),
-        (say(world, ADA, "summary", bench, summary, text=0, words="For: air.", replaces=summary), "summary-replaces"),
-        (say(world, ADA, "deed", rude, does=True), "deed"),
-        (say(world, ADA, "deed", yard, by="2027-02-29"), "deed-day"),
-        (say(world, ADA, "deed", yard, again="2027-02-01\n"), "body"),
-        (say(world, ADA, "rule", rude, rule=True), "rule"),
-        (say(world, BEN, "names", yard, names=0, words="plan.pdf"), "names"),
+        (annotate(world, BEN, "touch", rude, touched=True), "touch"),
+        (annotate(world, BEN, "touch", yard, touched=True, weight=3), "body"),
+        (annotate(world, ADA, "hide", yard, hidden=True, reason=0, words="No."), "hide"),
+        (annotate(world, ADA, "edit", rude, text=0, words="Kind."), "edit"),
+        (annotate(world, ADA, "edit", yard, text=0, words="A pond."), "edit"),
+        (annotate(world, ADA, "hide", rude, hidden=True), "hide-reason"),
+        (annotate(world, ADA, "summary", rude, text=0, words="For: air."), "summary"),
+        (annotate(world, ADA, "summary", yard, rude, text=0, words="For: air.", replaces=rude), "summary-replaces"),
+        (
+            annotate(world, ADA, "summary", bench, summary, text=0, words="For: air.", replaces=summary),
+            "summary-replaces",
+        ),
+        (annotate(world, ADA, "deed", rude, does=True), "deed"),
+        (annotate(world, ADA, "deed", yard, by="2027-02-29"), "deed-day"),
+        (annotate(world, ADA, "deed", yard, again="2027-02-01\n"), "body"),
+        (annotate(world, ADA, "rule", rude, rule=True), "rule"),
+        (annotate(world, BEN, "names", yard, names=0, words="plan.pdf"), "names"),
     ):
-        assert why(world, operation) == rule
+        assert get_broken_rule(world, operation) == rule
     envelope = world.draft(world.teller.seed, "talk.touch", {"on": yard, "touched": True}, (yard,))
     world.insert(envelope)
-    assert why(world, envelope.operation.id) == "voice"
+    assert get_broken_rule(world, envelope.operation.id) == "voice"
 
 
 def test_entries_in_an_app_belong_to_its_proposal(world: World) -> None:
     app, bench = world.proposal(ADA), world.proposal(BEN)
-    say(world, CYD, "touch", app, touched=True)
+    annotate(world, CYD, "touch", app, touched=True)
 
     def enter(*deps: bytes, **more: Any) -> bytes:
         body = {"on": app, "version": app, "word": "bring", "title": 0, **more}
@@ -227,11 +233,11 @@ def test_entries_in_an_app_belong_to_its_proposal(world: World) -> None:
         (enter(word=""), "body"),
         (enter(later=True), "body"),
     ):
-        assert why(world, entry) == rule
+        assert get_broken_rule(world, entry) == rule
     assert [said.id for said, _ in world.council.beside.entries(app)] == [plain, counted]
     assert world.council.beside.entries(bench) == []
     assert world.council.head.digest == before
-    say(world, ADA, "hide", plain, hidden=True, reason=0, words="That was mine.")
+    annotate(world, ADA, "hide", plain, hidden=True, reason=0, words="That was mine.")
     assert world.council.beside.folding(plain, membership(world, CYD), world.council.head.members)[1]
 
 
@@ -240,37 +246,37 @@ def test_dropped_annotations_return_when_an_operation_refers_to_them(world: Worl
     before, ben = tuple(world.council.heads()), membership(world, BEN)
     remove(world, BEN, ADA, CYD, DOV)
     basis = tuple(world.council.heads())
-    apart = world.say(BEN, "talk.touch", {"on": yard, "touched": True}, deps=before)
+    concurrent = world.say(BEN, "talk.touch", {"on": yard, "touched": True}, deps=before)
     world.say(BEN, "talk.deed", {"on": yard, "does": True}, deps=before)
-    assert whom(world, yard) == [ben]
+    assert list_affected(world, yard) == [ben]
     assert world.council.beside.undertaken == {yard: 1}
     record = world.council.compose(basis)
     assert record is not None
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
     late = world.say(BEN, "talk.touch", {"on": yard, "touched": True}, deps=before)
-    assert whom(world, yard) == []
+    assert list_affected(world, yard) == []
     assert world.council.beside.undertaken == {}
-    for word in (apart, late):
-        comment(world, CYD, word)
-        assert whom(world, yard) == [ben]
+    for annotation in (concurrent, late):
+        comment(world, CYD, annotation)
+        assert list_affected(world, yard) == [ben]
     assert len(world.council.beside.said) == 2
     assert again(world).digest() == world.council.digest()
 
 
 def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytest.MonkeyPatch) -> None:
-    founding, said = beside()
+    founding, envelopes = beside()
 
-    def folded() -> Council:
+    def build_council() -> Council:
         council = Council.found(founding)
         assert isinstance(council, Council)
-        for envelope in said:
+        for envelope in envelopes:
             council.insert(envelope)
         return council
 
-    newer = folded()
+    newer = build_council()
     assert {type(one.body) for one in newer.beside.said.values()} == set(ANNOTATION_KINDS.values())
     for kind in ANNOTATION_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = folded()
+    older = build_council()
     assert not older.beside.said
     assert (older.digest(), older.head.digest) == (newer.digest(), newer.head.digest)

@@ -12,7 +12,7 @@ def erased(outcome: object) -> list[AttachmentsErased]:
     return [event for event in outcome.events if isinstance(event, AttachmentsErased)]
 
 
-def test_people_erase_their_own_words() -> None:
+def test_authors_erase_their_own_attachments() -> None:
     world, (_ada, ben) = founded("Ben")
     proposal = world.proposal(ben)
     body = {"operation": proposal, "attachments": [1]}
@@ -23,7 +23,7 @@ def test_people_erase_their_own_words() -> None:
     assert erased(more) == [AttachmentsErased(proposal, frozenset({0, 1}))]
 
 
-def test_the_council_erases_what_it_decides_to() -> None:
+def test_a_motion_erases_an_attachment_once() -> None:
     world, (ada, ben) = founded("Ben")
     picture = world.draft(
         world.teller.seed, "comment.write", {"on": NOTHING, "text": 0}, contents=(attachment("ugly"),)
@@ -43,8 +43,7 @@ def test_the_council_erases_what_it_decides_to() -> None:
 
 
 def adopt(world: World, version: bytes, proposal: bytes, replaces: bytes | None = None) -> object:
-    """Let Ada and Ben adopt a version of a proposal, and return the outcome of the operation with which the teller
-    applies this.
+    """Let Ada and Ben adopt a version of a proposal, and return the outcome of inserting the teller's epoch.
 
     replaces: the version that was adopted before, if any.
     """

@@ -35,8 +35,8 @@ def test_comments_belong_to_the_operation_that_they_name() -> None:
 def test_author_can_withdraw_a_proposal() -> None:
     world, (ada, _ben) = founded("Ben")
     proposal = world.proposal(ada)
-    word = world.say(ada, "proposal.withdraw", {"proposal": proposal}, (proposal,))
-    assert world.council.talk.proposals[proposal].withdrawn == {word}
+    withdrawal = world.say(ada, "proposal.withdraw", {"proposal": proposal}, (proposal,))
+    assert world.council.talk.proposals[proposal].withdrawn == {withdrawal}
 
 
 def test_an_operation_without_content_changes_nothing() -> None:
@@ -60,7 +60,7 @@ def test_an_added_operation_can_be_removed_completely() -> None:
     assert talk.thread == {}
 
 
-def test_comments_are_found_by_when_they_were_signed_however_they_came() -> None:
+def test_comments_are_ordered_by_signing_time_not_arrival() -> None:
     talk, who = Discussion(), Membership(seed("who"))
     for name, time in (("late", 5), ("early", 3), ("same", 5), ("between", 4)):
         talk.remark(name.encode(), CommentRecord(seed("on"), who, 1, time, 0))

@@ -1,5 +1,6 @@
-"""Tests of a council's committees: forming, changing and dissolving them. Their decisions bind within their subject and
-nowhere else.
+"""Tests of forming, changing and dissolving a council's committees.
+
+A committee's decisions are binding only within its subject.
 """
 
 from typing import Any
@@ -38,9 +39,7 @@ class Lane:
         return {"kind": "form", "committee": committee, "remit": remit, "members": self.members(*names)}
 
     def decide(self, *effects: dict[str, Any]) -> list[str]:
-        """Let everyone agree to these changes of the council, and return the kinds of the changes that the teller then
-        signs.
-        """
+        """Let everyone agree to these effects, and return the kinds of the effects that the teller then signs."""
         for effect in effects:
             decide(self.world, self.people, effect)
         return kinds(self.world)
@@ -60,8 +59,9 @@ class Lane:
         return self.world.say(Person(who), "ballot.open", body, tuple(terms.get("pins", ())), texts=("Shall we?",))
 
     def ballot(self, who: str, **terms: Any) -> bytes:
-        """Open a ballot in the committee 'Roads' that the teller agrees to count, and return its id. terms: other
-        fields of it.
+        """Open a ballot in the committee 'Roads' that the teller agrees to count, and return its id.
+
+        terms: other fields of the ballot.
         """
         ballot = self.open(who, **terms)
         assert ballot not in self.world.council.without_effect, self.world.council.without_effect[ballot]
@@ -69,8 +69,9 @@ class Lane:
         return ballot
 
     def refused(self, who: str, **terms: Any) -> str:
-        """Open a ballot in the committee 'Roads' that can have no effect, and return the rule that it breaks. terms:
-        other fields of it.
+        """Open an invalid ballot in the committee 'Roads', and return the rule that it breaks.
+
+        terms: other fields of the ballot.
         """
         return self.world.council.without_effect[self.open(who, **terms)].rule
 
@@ -97,7 +98,7 @@ def lane() -> Lane:
     return Lane()
 
 
-def said(world: World, effect: dict[str, Any]) -> str:
+def get_broken_rule(world: World, effect: dict[str, Any]) -> str:
     """Make a motion for an impossible change of the council, and return the rule that it breaks. effect: the change."""
     return world.council.without_effect[world.move(world.founder, effect)].rule
 
@@ -140,13 +141,13 @@ def test_decisions_that_no_longer_fit_lapse(lane: Lane) -> None:
     assert list(lane.state.committees[ROADS].members) == lane.members("Ben", "Cyd")
 
 
-def test_a_committee_that_cannot_be_is_not_moved(lane: Lane) -> None:
+def test_a_motion_for_an_invalid_committee_has_no_effect(lane: Lane) -> None:
     twice = {**lane.form("Ben"), "members": lane.members("Ben", "Ben")}
     nothing = {"kind": "reform", "committee": ROADS}
     blank = {"kind": "reform", "committee": ROADS, "remit": " \t"}
     for effect in (twice, nothing, blank, lane.form("Ben", committee=" ")):
-        assert said(lane.world, effect) == "motion-committee"
-    assert said(lane.world, {**lane.form("Ben"), "members": []}) == "body"
+        assert get_broken_rule(lane.world, effect) == "motion-committee"
+    assert get_broken_rule(lane.world, {**lane.form("Ben"), "members": []}) == "body"
 
 
 def test_leaving_the_council_ends_committee_memberships(lane: Lane) -> None:
@@ -164,10 +165,10 @@ def test_the_state_digest_includes_committees(lane: Lane) -> None:
     assert lane.world.council.data()["committees"] == [[ROADS, REMIT, lane.members("Ben"), number]]
 
 
-# --- what they decide -------------------------------------------------------------------------
+# --- committee decisions ----------------------------------------------------------------------
 
 
-def test_its_members_alone_decide_for_the_committee(lane: Lane) -> None:
+def test_only_committee_members_vote_in_its_ballots(lane: Lane) -> None:
     lane.decide(lane.form("Ben", "Cyd", "Dov"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes", Dov="no")
@@ -182,7 +183,7 @@ def test_its_members_alone_decide_for_the_committee(lane: Lane) -> None:
     assert ["resolved", [[ballot, ROADS]]] in [list(item) for item in lane.world.council.data().items()]
 
 
-def test_the_text_on_which_a_committee_decided_stays(lane: Lane) -> None:
+def test_a_text_that_a_committee_decided_on_cannot_be_erased(lane: Lane) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     roof, early = lane.world.proposal(Person("Dov"), "The roof"), lane.world.proposal(Person("Dov"), "The door")
     gone = {"operation": early, "attachments": [1]}
@@ -196,7 +197,7 @@ def test_the_text_on_which_a_committee_decided_stays(lane: Lane) -> None:
     assert lane.world.council.erased(early) == {1}, "that was erased before it was decided"
 
 
-def test_a_committee_asks_neither_the_charters_openers_nor_its_classes(lane: Lane) -> None:
+def test_committee_ballots_ignore_the_charters_openers_and_classes(lane: Lane) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     lane.decide({"kind": "office", "office": "Chair", "members": lane.members("Ada")})
     classes = {
@@ -226,7 +227,7 @@ def test_a_committees_decision_changes_nothing_in_the_council(lane: Lane, effect
     assert lane.refused("Ben", effect=effect) == "ballot-committee"
 
 
-def test_an_election_by_a_committee_is_no_election_by_the_council(lane: Lane) -> None:
+def test_a_committee_cannot_elect_to_an_office(lane: Lane) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     elect = {"kind": "elect", "office": "Chair", "candidates": lane.members("Ben")}
     question = {"rule": "approval/1", "options": ["Ben"]}
@@ -256,7 +257,7 @@ def test_votes_opened_under_another_remit_lapse(lane: Lane) -> None:
     lane.cast(ballot, Ben="yes", Cyd="yes")
     decide(lane.world, lane.people, {"kind": "reform", "committee": ROADS, "members": lane.members("Ben", "Dov")})
     tell(lane.world, lane.duty, 1)
-    assert lane.certify(ballot)["kind"] == "decision"  # who is asked stays pinned, as everywhere
+    assert lane.certify(ballot)["kind"] == "decision"  # The voters are fixed at the opening, as in every ballot.
     late = lane.ballot("Ben")
     lane.cast(late, Ben="yes")
     decide(lane.world, lane.people, {"kind": "reform", "committee": ROADS, "remit": "The lane's north side."})
@@ -264,7 +265,7 @@ def test_votes_opened_under_another_remit_lapse(lane: Lane) -> None:
     assert lane.certify(late)["why"] == "the committee was given another remit after it was opened"
 
 
-def test_the_council_sets_aside_what_a_committee_decided(lane: Lane) -> None:
+def test_the_council_overrules_a_committees_decision(lane: Lane) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")

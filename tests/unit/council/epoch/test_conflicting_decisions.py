@@ -1,6 +1,4 @@
-"""Tests of version 3 of the council's rules: two decisions about the same subject, by motion or by vote, have the
-outcome that members expect.
-"""
+"""Tests of two decisions about the same subject, by motion or by vote, under version 3 of the council's rules."""
 
 from typing import Any
 
@@ -21,12 +19,14 @@ ABOVE = bytes([7]) * 32
 NOBODY = {"rule": "approval/1", "options": ["Ben", "nobody"]}
 
 
-def nine() -> Street:
+def found_council_of_nine() -> Street:
     """Return a council of nine members, of whom five must agree to fill an office, and six to remove someone."""
     return Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", "Hal", "Ida")
 
 
-def together(street: Street, effects: list[tuple[dict[str, Any], tuple[bytes, ...]]], title: str) -> list[bytes]:
+def hold_simultaneous_votes(
+    street: Street, effects: list[tuple[dict[str, Any], tuple[bytes, ...]]], title: str
+) -> list[bytes]:
     """Hold votes on these changes that end in the same minute, in which everyone votes yes. Return their ids.
 
     effects: each change, with the operations to which it refers. title: the beginning of the votes' titles.
@@ -45,11 +45,11 @@ def together(street: Street, effects: list[tuple[dict[str, Any], tuple[bytes, ..
     return ballots
 
 
-# --- what everyone voted down ------------------------------------------------------------------------------
+# --- motions rejected by a vote ----------------------------------------------------------------------------
 
 
 def test_a_candidate_who_lost_is_not_elected_by_one_late_assent() -> None:
-    street = nine()
+    street = found_council_of_nine()
     motion = street.decide(4, cashier(street, "Ben"))
     election = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], None]}
     ballot = street.vote(election, **NOBODY)
@@ -57,7 +57,7 @@ def test_a_candidate_who_lost_is_not_elected_by_one_late_assent() -> None:
     assert street.end(ballot)["kind"] == "decision"
     street.world.assent(street.people[4], motion)
     assert street.sleep() == []
-    for person in street.people[:4]:  # they still want him, and know
+    for person in street.people[:4]:  # They assent again, now that they know the result.
         street.world.assent(person, motion)
     assert street.sleep() == ["office"]
 
@@ -67,7 +67,7 @@ def test_a_yes_in_a_hidden_vote_keeps_the_earlier_assent() -> None:
 
     Then a fifth member changes her mind and agrees to the motion, which is enough.
     """
-    street = nine()
+    street = found_council_of_nine()
     motion = street.decide(4, cashier(street, "Ben"))
     ballot = open_ballot(street.world, street.duty, PLAIN, effect=cashier(street, "Ben"), hidden=True)
     for person, choice in zip(street.people, ["yes"] * 4 + ["no"] * 5, strict=True):
@@ -98,7 +98,7 @@ def test_a_motion_rejected_in_secret_is_not_decided_by_one_late_assent(choices: 
 
 
 def test_an_election_by_few_without_a_winner_does_not_undo_a_larger_decision() -> None:
-    street = nine()
+    street = found_council_of_nine()
     election = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], None]}
     ballot = street.vote(election, **NOBODY)
     street.say(ballot, *[[1]] * 4)
@@ -115,19 +115,19 @@ def test_a_delegate_whom_everyone_rejected_is_not_chosen_by_one_more_assent() ->
 
     So they concern the same choice, and the vote also rejects the motion.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     decide(world, people, {"kind": "join", "parent": ABOVE})
     street.sleep()
-    speaks = [delegate(people[1], world.council.id, ABOVE)]
-    motion = street.decide(4, Mandated(ABOVE, speaks, 1000, LATEST - 1).data())
-    ballot = street.vote(Mandated(ABOVE, speaks, 2000, LATEST).data())
+    delegates = [delegate(people[1], world.council.id, ABOVE)]
+    motion = street.decide(4, Mandated(ABOVE, delegates, 1000, LATEST - 1).data())
+    ballot = street.vote(Mandated(ABOVE, delegates, 2000, LATEST).data())
     street.say(ballot, *["no"] * 9)
     assert street.end(ballot)["kind"] == "decision"
     world.assent(people[4], motion)
     assert street.sleep() == []
-    again = street.decide(4, Mandated(ABOVE, speaks, 1000, LATEST).data())
-    ballot = street.vote(ElectDelegates(ABOVE, [*speaks, None], 2000, LATEST).data(), **NOBODY)
+    again = street.decide(4, Mandated(ABOVE, delegates, 1000, LATEST).data())
+    ballot = street.vote(ElectDelegates(ABOVE, [*delegates, None], 2000, LATEST).data(), **NOBODY)
     street.say(ballot, *[[1]] * 9)
     assert street.end(ballot)["kind"] == "decision"
     world.assent(people[4], again)
@@ -139,15 +139,15 @@ def test_tellers_whom_everyone_rejected_are_not_chosen_by_one_more_assent() -> N
 
     So different addresses do not make it a different choice, and the vote also rejects the motion.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
 
-    def count(**more: Any) -> dict[str, Any]:
+    def tellers_effect(**more: Any) -> dict[str, Any]:
         tellers = [{**Teller("barn").keys(world.council.id), **more}]
         return {"kind": "tellers", "profile": "1", "tellers": tellers, "replaces": world.council.head.tellers_digest()}
 
-    motion = street.decide(4, count(addresses=["/ip4/192.0.2.1/tcp/4747"]))
-    ballot = street.vote(count())
+    motion = street.decide(4, tellers_effect(addresses=["/ip4/192.0.2.1/tcp/4747"]))
+    ballot = street.vote(tellers_effect())
     street.say(ballot, *["no"] * 9)
     assert street.end(ballot)["kind"] == "decision"
     world.assent(people[4], motion)
@@ -155,7 +155,7 @@ def test_tellers_whom_everyone_rejected_are_not_chosen_by_one_more_assent() -> N
 
 
 def test_an_adopted_text_is_not_erased_by_one_more_assent() -> None:
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     text = world.proposal(people[1])
     motion = world.move(people[0], {"kind": "erase", "operation": text, "attachment": 1}, (text,))
@@ -172,7 +172,7 @@ def test_an_adopted_text_is_not_erased_by_one_more_assent() -> None:
 @pytest.mark.parametrize(("choice", "gone"), [("yes", {1}), ("no", {0, 1})])
 def test_a_text_under_vote_keeps_its_title(choice: str, gone: set[int]) -> None:
     """Cyd improved the text of Ben's proposal. Ben erases his own version while the others vote on hers."""
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     text = world.proposal(people[1])
     body = {"proposal": text, "replaces": text, "text": 0}
@@ -191,8 +191,8 @@ def test_a_text_under_vote_keeps_its_title(choice: str, gone: set[int]) -> None:
 @pytest.mark.parametrize(("title", "in_order"), [("a", True), ("d", False)])
 def test_the_later_opened_of_two_simultaneous_votes_wins(title: str, in_order: bool) -> None:
     """The ids of ballots are random, so they must not decide which of the two votes counts."""
-    street = nine()
-    first, second = together(street, [(cashier(street, name), ()) for name in ("Ben", "Cyd")], title)
+    street = found_council_of_nine()
+    first, second = hold_simultaneous_votes(street, [(cashier(street, name), ()) for name in ("Ben", "Cyd")], title)
     assert (first < second) is in_order
     assert street.holder() == "Cyd"
 
@@ -202,25 +202,25 @@ def test_the_first_opened_of_two_votes_on_one_text_wins(title: str, in_order: bo
     """Each vote is on another version of the text. The second version does not build on the adoption of the first, so
     it must not replace it.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     text = world.proposal(people[1])
     body = {"proposal": text, "replaces": text, "text": 0}
     version = world.say(people[2], "proposal.amend", body, (text,), texts=("Better.",))
     effects = [({"kind": "adopt", "proposal": text, "version": one}, (one,)) for one in (text, version)]
-    first, second = together(street, effects, title)
+    first, second = hold_simultaneous_votes(street, effects, title)
     assert (first < second) is in_order
     assert world.council.head.adopted[text].version == text
 
 
-# --- the same, decided twice --------------------------------------------------------------------------------
+# --- duplicate decisions ------------------------------------------------------------------------------------
 
 
 def test_a_vote_on_a_matter_decided_meanwhile_reports_that_it_changes_nothing() -> None:
     """The message about the vote must not claim that the council decided differently, since the earlier decision was
     the same.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     text = world.proposal(people[1])
     barn = {"profile": "1", "tellers": [Teller("barn").keys(world.council.id)]}
@@ -230,7 +230,7 @@ def test_a_vote_on_a_matter_decided_meanwhile_reports_that_it_changes_nothing() 
         (charter_change(world, purpose="another"), ()),
         ({"kind": "tellers", **barn, "replaces": world.council.head.tellers_digest()}, ()),
     ]
-    came = []
+    outcomes = []
     for effect, needs in effects:
         ballot = street.vote(effect, *needs)
         street.say(ballot, *["yes"] * 9)
@@ -239,13 +239,13 @@ def test_a_vote_on_a_matter_decided_meanwhile_reports_that_it_changes_nothing() 
             tell(world, street.duty, 900, "teller.certify")
             world.tellers = (Teller("hall"), Teller("barn"))
             street.sleep()
-        came.append(street.end(ballot))
-    assert [effect["kind"] for effect in came] == ["office", "lapse", "lapse", "lapse"]
-    assert {effect["why"] for effect in came[1:]} == {"the same was decided already"}
+        outcomes.append(street.end(ballot))
+    assert [effect["kind"] for effect in outcomes] == ["office", "lapse", "lapse", "lapse"]
+    assert {effect["why"] for effect in outcomes[1:]} == {"the same was decided already"}
 
 
 def test_newly_chosen_tellers_can_be_replaced_before_their_term_begins() -> None:
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     world.tellers = tuple(map(Teller, ("hall", "barn", "mill")))
     for teller in world.tellers[1:]:
@@ -255,7 +255,7 @@ def test_newly_chosen_tellers_can_be_replaced_before_their_term_begins() -> None
     assert [teller.key for teller in world.council.head.tellers] == [Teller("mill").key]
 
 
-# --- who is not there any more ------------------------------------------------------------------------------
+# --- former members -----------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("awake", [False, True])
@@ -264,7 +264,7 @@ def test_a_removed_or_departed_member_does_not_decide_a_vote(how: str, awake: bo
     """A member has voted in one of two votes, and then leaves or is removed. If the teller had been online, she could
     not have voted in the other any more. Her earlier vote counts. how: whether she was removed or left.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     eve, others = people[4], [*people[:4], *people[5:]]
     before, after = street.vote(cashier(street, "Ben")), street.vote(cashier(street, "Cyd"))

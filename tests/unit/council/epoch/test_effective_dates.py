@@ -1,5 +1,4 @@
-"""Tests of version 4 of the council's rules: decisions apply to money, lists and reports from the time at which they
-are made.
+"""Tests of version 4 of the council's rules: decisions affect money, rotas and reports as soon as they are made.
 
 This holds even if the tellers, which sign the changes, are offline.
 """
@@ -29,7 +28,7 @@ def world() -> World:
     """A council in which Ben manages the money."""
     world = founded("Ben", "Cyd", "Dov", **RULES)[0]
     decide(world, PEOPLE, treasurer(world, BEN))
-    sleep(world)
+    sign_due_epochs(world)
     return world
 
 
@@ -37,18 +36,16 @@ def treasurer(world: World, who: Person, office: str = "treasurer") -> dict:
     return {"kind": "office", "office": office, "members": [membership(world, who)]}
 
 
-def sleep(world: World) -> None:
+def sign_due_epochs(world: World) -> None:
     while world.epoch():
         pass
 
 
-def morning(world: World) -> bool:
-    """Let the teller sign everything that is due, before and after one more decision; return whether the accounts
-    contain money.
-    """
-    sleep(world)
+def settle_and_check_money(world: World) -> bool:
+    """Sign all due epochs before and after one more decision, and return whether the accounts contain money."""
+    sign_due_epochs(world)
     decide(world, PEOPLE, {"kind": "office", "office": "Cook", "members": [membership(world, DOV)]})
-    sleep(world)
+    sign_due_epochs(world)
     alike(world)
     return bool(world.council.book.balances("EUR"))
 
@@ -62,14 +59,14 @@ def test_a_replaced_treasurer_takes_nothing_out_of_the_common_fund(world: World,
     old = (world.council.branch.links[-1].operation,)
     motion = decide(world, PEOPLE[:3], treasurer(world, CYD))
     if awake:
-        sleep(world)
-    word = write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=None if help == "none" else old)
+        sign_due_epochs(world)
+    entry = write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=None if help == "none" else old)
     if help == "a friend":
-        world.say(DOV, "comment.write", {"on": word, "text": 0}, deps=(word,), texts=("Fine",))
-    if help == "a late yes":  # it refers to the entry, and Ben builds on it at once, so that it is placed early
-        yes = world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, word))))
-        world.say(BEN, "comment.write", {"on": word, "text": 0}, deps=(yes,), texts=("Fine",))
-    assert not morning(world)
+        world.say(DOV, "comment.write", {"on": entry, "text": 0}, deps=(entry,), texts=("Fine",))
+    if help == "a late yes":  # Ben builds on this assent at once, so that it sorts early.
+        yes = world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, entry))))
+        world.say(BEN, "comment.write", {"on": entry, "text": 0}, deps=(yes,), texts=("Fine",))
+    assert not settle_and_check_money(world)
 
 
 @NIGHTS
@@ -82,18 +79,18 @@ def test_entries_before_the_last_assent_count(world: World, awake: bool) -> None
     for who in (CYD, DOV):
         world.assent(who, motion)
     if awake:
-        sleep(world)
-    sleep(world)
+        sign_due_epochs(world)
+    sign_due_epochs(world)
     world.assent(BEN, motion)  # too late to change anything
-    assert morning(world)
+    assert settle_and_check_money(world)
 
 
-def test_a_bill_without_a_line_waits_for_the_new_treasurer(world: World) -> None:
+def test_an_entry_written_offline_waits_for_the_new_treasurer(world: World) -> None:
     old = (world.council.branch.links[-1].operation,)
     decide(world, PEOPLE, treasurer(world, CYD))
-    word = write(world, BEN, (TILL, 5), (BEN, -5), unit="EUR", deps=old)
-    assert not morning(world)
-    sign(world, CYD, word)
+    entry = write(world, BEN, (TILL, 5), (BEN, -5), unit="EUR", deps=old)
+    assert not settle_and_check_money(world)
+    sign(world, CYD, entry)
     assert world.council.book.balances("EUR")
 
 
@@ -101,20 +98,20 @@ def test_a_bill_without_a_line_waits_for_the_new_treasurer(world: World) -> None
 def test_entries_by_the_new_treasurer_before_the_epoch_count(world: World, awake: bool) -> None:
     decide(world, PEOPLE, treasurer(world, CYD))
     if awake:
-        sleep(world)
+        sign_due_epochs(world)
     write(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
-    assert morning(world)
+    assert settle_and_check_money(world)
 
 
-def test_a_future_treasurer_signs_nothing_before_the_decision(world: World) -> None:
+def test_an_entry_from_before_a_treasurers_election_does_not_count(world: World) -> None:
     old = (world.council.branch.links[-1].operation,)
     decide(world, PEOPLE, treasurer(world, CYD))
     write(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR", deps=old)
-    assert not morning(world)
+    assert not settle_and_check_money(world)
 
 
 @pytest.mark.parametrize("when", ["while it runs", "once it is over", "with his own certificate"])
-def test_a_vote_chooses_a_treasurer(when: str) -> None:
+def test_a_replaced_treasurers_entries_count_only_until_the_vote_ends(when: str) -> None:
     street = Street(**RULES)
     world, (_, ben, *_), ids = street.world, street.people, street.ids
     decide(world, street.people, {"kind": "office", "office": "treasurer", "members": [ids["Ben"]]})
@@ -126,13 +123,13 @@ def test_a_vote_chooses_a_treasurer(when: str) -> None:
         write(world, ben, (TILL, 5), (ben, -5), unit="EUR")
     tell(world, street.duty, 900, "teller.certify")
     if when != "while it runs":
-        word = write(world, ben, (TILL, 500), (ben, -500), unit="EUR", deps=old)
-    if when == "with his own certificate":  # of two certificates that with the lower id comes first
+        entry = write(world, ben, (TILL, 500), (ben, -500), unit="EUR", deps=old)
+    if when == "with his own certificate":  # Of two certificates, the one with the lower id comes first.
         (theirs,) = [one for one in world.said if one.operation.kind == "teller.certify"]
         body = dict(theirs.operation.body)
         assert parse_body(theirs.operation)
         parts = tuple(Content(b"", one.data) for one in theirs.contents if one is not None)
-        deps = tuple(sorted({*theirs.operation.deps, word}))
+        deps = tuple(sorted({*theirs.operation.deps, entry}))
         mine = theirs
         while mine.operation.id >= theirs.operation.id:
             mine = world.draft(ben.device_seed(), "teller.certify", body, deps=deps, contents=parts)
@@ -147,19 +144,19 @@ def test_a_vote_chooses_a_treasurer(when: str) -> None:
 
 @NIGHTS
 @pytest.mark.parametrize("help", [False, True], ids=["", "old deps"])
-def test_a_thief_with_a_lost_phone_signs_nothing(world: World, awake: bool, help: bool) -> None:
+def test_an_entry_from_a_revoked_phone_does_not_count(world: World, awake: bool, help: bool) -> None:
     """Ben revokes his phone; the thief who has it records that Ben gave Ada an hour. This must not count."""
     enrol(world, BEN, BEN.device_seed(1))
-    sleep(world)
+    sign_due_epochs(world)
     write(world, BEN, (ADA, 20), (BEN, -20))
     before = tuple(world.council.heads())
     revoke(world, BEN, 0, carrier=ADA)
-    said = world.say(CYD, "comment.write", {"on": before[0], "text": 0}, (before[0],), texts=("Did you hear?",))
+    comment = world.say(CYD, "comment.write", {"on": before[0], "text": 0}, (before[0],), texts=("Did you hear?",))
     if awake:
-        sleep(world)
-    word = write(world, BEN, (ADA, 60), (BEN, -60), deps=before if help or awake else (said,))
-    world.say(CYD, "comment.write", {"on": word, "text": 0}, (word,), texts=("So much?",))
-    sleep(world)
+        sign_due_epochs(world)
+    entry = write(world, BEN, (ADA, 60), (BEN, -60), deps=before if help or awake else (comment,))
+    world.say(CYD, "comment.write", {"on": entry, "text": 0}, (entry,), texts=("So much?",))
+    sign_due_epochs(world)
     alike(world)
     assert sorted(world.council.book.balances().values()) == [-20, 20]
 
@@ -169,9 +166,9 @@ def test_a_removed_member_confirms_nothing_afterwards(world: World, awake: bool)
     old, lines = tuple(world.council.heads()), lines_of(world, (ADA, 60), (DOV, -60))
     remove(world, DOV, ADA, BEN, CYD)
     if awake:
-        sleep(world)
+        sign_due_epochs(world)
     world.say(DOV, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines}, deps=old)
-    sleep(world)
+    sign_due_epochs(world)
     alike(world)
     assert not world.council.book.balances()
 
@@ -182,16 +179,16 @@ def test_an_absent_members_late_assent_that_raises_the_threshold_changes_nothing
     Dov's late assent, signed after Ben's entry, would raise that to three.
     """
     world.say(DOV, "member.absent", {})
-    sleep(world)
+    sign_due_epochs(world)
     terms = {"thresholds": {**world.council.charter.data()["thresholds"]}}
     assert terms["thresholds"]["adoption"] == ["more_than", 1, 2]
     old = (world.council.branch.links[-1].operation,)
     motion = world.move(ADA, treasurer(world, CYD))
     world.assent(CYD, motion)
-    word = write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=old)
-    yes = world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, word))))
-    world.say(BEN, "comment.write", {"on": word, "text": 0}, deps=(yes,), texts=("Fine",))
-    sleep(world)
+    entry = write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=old)
+    yes = world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, entry))))
+    world.say(BEN, "comment.write", {"on": entry, "text": 0}, deps=(yes,), texts=("Fine",))
+    sign_due_epochs(world)
     alike(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
     assert not world.council.book.balances("EUR")
@@ -199,10 +196,10 @@ def test_an_absent_members_late_assent_that_raises_the_threshold_changes_nothing
 
 def test_the_last_elected_treasurer_counts_in_any_capitalization(world: World) -> None:
     decide(world, PEOPLE, treasurer(world, CYD, "Treasurer"))
-    sleep(world)
+    sign_due_epochs(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
     decide(world, PEOPLE, {"kind": "office", "office": "TREASURER", "members": []})
-    sleep(world)
+    sign_due_epochs(world)
     assert not world.council.book.keepers()
 
 
@@ -217,8 +214,8 @@ def test_the_last_adopted_rota_is_valid(world: World, awake: bool) -> None:
     for text in (march, week):
         decide(world, PEOPLE, {"kind": "adopt", "proposal": text, "version": text}, (text,))
         if awake:
-            sleep(world)
-    sleep(world)
+            sign_due_epochs(world)
+    sign_due_epochs(world)
     assert does(world) == {"1": "Ada", "2": "Ben", "3": "Ben", "4": "Ada"}
 
 
@@ -232,8 +229,8 @@ def test_a_report_adopted_before_the_one_that_it_follows_closes_nothing(world: W
     for text in (second, first):
         decide(world, PEOPLE, {"kind": "adopt", "proposal": text, "version": text}, (text,))
         if awake:
-            sleep(world)
-    sleep(world)
+            sign_due_epochs(world)
+    sign_due_epochs(world)
     assert len(world.council.book.periods()) == 1
 
 

@@ -1,6 +1,4 @@
-"""Tests of version 3 of the council's rules: more decisions than the tellers can sign at once, and decisions that
-waited for enough members.
-"""
+"""Tests of version 3 of the council's rules: decisions that exceed one epoch, or that wait for enough members."""
 
 import pytest
 
@@ -13,22 +11,20 @@ from tests.small_councils import Person
 from tests.vectors.council_histories import charter_change, decide, list_node
 
 
-def nearly(**charter: object) -> Street:
+def found_forming_council(**charter: object) -> Street:
     """Return a council of Ada and Ben, who need a third member before they can decide. charter: terms of its charter."""
     return Street("Ben", size={"min": 3, "max": 24, "reason": "few"}, **charter)
 
 
-def a_third(street: Street) -> None:
+def admit_third_member(street: Street) -> None:
     world, people = street.world, street.people
     request = world.request(world.invite(people[0]), Person("Cyd"))
     decide(world, people, {"kind": "admit", "request": request}, (request,))
 
 
 @pytest.mark.parametrize("awake", [False, True])
-def test_a_computer_that_is_taken_off_the_list_stays_off(awake: bool) -> None:
-    """Ben's computer was on a journey and published nine addresses in one night; then it was stolen, and Ben removed
-    it.
-    """
+def test_a_revoked_node_is_not_restored_by_earlier_enrolments(awake: bool) -> None:
+    """Ben's computer publishes nine addresses in one night. Then it is stolen, and Ben revokes it."""
     street = Street()
     ben = street.people[1]
     for number in range(9):
@@ -46,26 +42,27 @@ def test_unknown_rules_do_not_prevent_reading() -> None:
 
     It becomes effective with the third one. The program can still show the council.
     """
-    street = nearly()
+    street = found_forming_council()
     street.decide(2, charter_change(street.world, rules=["folkmoot/3", "folkmoot/9"]))
-    a_third(street)
+    admit_third_member(street)
     assert street.world.council.digest()
     with pytest.raises(UnknownRules, match="folkmoot/9"):
         street.world.council.compose()
 
 
 def test_motions_that_waited_for_members_fit_into_epochs() -> None:
-    charter = small = nearly().world.council.charter.data()
+    charter = small = found_forming_council().world.council.charter.data()
     thresholds = {**charter["thresholds"], "adoption": ["at_least", 1, 50]}
-    street = nearly(thresholds=thresholds, durations={**small["durations"], "motion_epochs": 1000})
+    street = found_forming_council(thresholds=thresholds, durations={**small["durations"], "motion_epochs": 1000})
     motions = [
         street.world.move(street.people[0], {"kind": "office", "office": f"Task {n}", "members": [street.ids["Ben"]]})
         for n in range(MAX_EPOCH_DECISIONS)
     ]
-    a_third(street)
+    admit_third_member(street)
     assert kinds(street.world) == ["admit"] + ["office"] * (MAX_EPOCH_DECISIONS - 1)
     assert kinds(street.world) == []
-    street.world.assent(street.people[1], max(motions))  # enough agree; it takes one more yes
+    # Enough members agree, but only a new assent triggers the decision.
+    street.world.assent(street.people[1], max(motions))
     assert kinds(street.world) == ["office"]
 
 
@@ -82,12 +79,12 @@ def test_a_decision_waiting_for_room_can_still_invalidate_an_entry() -> None:
     entry = world.say(ben, "book.entry", {"day": "2027-03-01", "unit": "EUR", "lines": lines})
     for task in range(MAX_EPOCH_DECISIONS + 1):
         decide(world, street.people, {"kind": "office", "office": f"Task {task}", "members": [street.ids["Ben"]]})
-    looked = []
+    rechecked = []
     for _ in range(4):
         number, moved = book.moved(number)
-        looked.append(entry in moved)
+        rechecked.append(entry in moved)
         kinds(world)
-    assert looked == [True, True, True, False]
+    assert rechecked == [True, True, True, False]
 
 
 def test_decisions_waiting_for_room_are_applied_in_their_order() -> None:

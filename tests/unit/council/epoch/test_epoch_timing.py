@@ -1,6 +1,4 @@
-"""Tests of version 4 of the council's rules: decisions have the same effect on money and members whenever the tellers
-sign them.
-"""
+"""Tests of version 4 of the council's rules: the effect of a decision does not depend on when the tellers sign it."""
 
 from typing import Any
 
@@ -19,11 +17,11 @@ ADA, BEN, CYD, DOV, EVE = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd
 TILL = ("place", "till")
 
 
-def house(many: int = 5, **charter: Any) -> World:
+def found_house(many: int = 5, **charter: Any) -> World:
     """Found a council with the first `many` people, in which Ben manages the money. charter: terms of its charter."""
     world = founded(*(person.name for person in PEOPLE[1:many]), **{**RULES, **charter})[0]
     decide(world, PEOPLE[:many], treasurer(world, BEN))
-    sleep(world)
+    sign_due_epochs(world)
     return world
 
 
@@ -35,12 +33,12 @@ def treasurer(world: World, who: Person) -> dict[str, Any]:
     return office(world, "treasurer", who)
 
 
-def sleep(world: World) -> None:
+def sign_due_epochs(world: World) -> None:
     while world.epoch():
         pass
 
 
-def takes(world: World, deps: tuple[bytes, ...] | None = None) -> bytes:
+def take_money(world: World, deps: tuple[bytes, ...] | None = None) -> bytes:
     """Let Ben take money out of the common fund, and return the id of the accounting entry.
 
     deps: the operations on which it builds, if not the latest ones.
@@ -48,19 +46,17 @@ def takes(world: World, deps: tuple[bytes, ...] | None = None) -> bytes:
     return write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=deps)
 
 
-def heard(world: World, word: bytes) -> None:
-    """Let Ben write a comment that builds on the operation `word` at once, so that it comes early in the order of
-    operations.
-    """
-    world.say(BEN, "comment.write", {"on": word, "text": 0}, deps=(word,), texts=("Hello",))
+def build_on(world: World, operation: bytes) -> None:
+    """Let Ben comment on `operation` at once, so that it comes early in the order of operations."""
+    world.say(BEN, "comment.write", {"on": operation, "text": 0}, deps=(operation,), texts=("Hello",))
 
 
-def counts(world: World) -> bool:
+def settle_and_check_money(world: World) -> bool:
     """Let the teller sign everything that is due, and return whether the accounts contain money.
 
     Also check that all copies of the council agree.
     """
-    sleep(world)
+    sign_due_epochs(world)
     alike(world)
     return bool(world.council.book.balances("EUR"))
 
@@ -74,15 +70,15 @@ def test_a_purchase_before_an_absent_members_deciding_assent_counts(awake: bool)
 
     Two members had assented when Ben went to the bakery.
     """
-    world = house()
+    world = found_house()
     world.say(DOV, "member.absent", {})
-    sleep(world)
+    sign_due_epochs(world)
     motion = decide(world, [ADA, CYD], treasurer(world, CYD))
     if awake:
         assert world.epoch() is None
-    takes(world)
+    take_money(world)
     world.assent(DOV, motion)
-    assert counts(world)
+    assert settle_and_check_money(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
 
 
@@ -91,16 +87,16 @@ def test_treasurers_entry_counts_whichever_assent_completed_her_election() -> No
 
     Cyd assents again from her new phone.
     """
-    world = house(4)
+    world = found_house(4)
     enrol(world, CYD, CYD.device_seed(1))
-    sleep(world)
+    sign_due_epochs(world)
     motion = decide(world, [ADA, CYD], treasurer(world, CYD))
-    takes(world)
+    take_money(world)
     world.say(BEN, "member.absent", {})
-    sleep(world)
+    sign_due_epochs(world)
     assert world.council.book.keepers() == {membership(world, BEN)}
     world.say(CYD, "motion.assent", {"motion": motion}, (motion,), device=1)
-    assert counts(world)
+    assert settle_and_check_money(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
 
 
@@ -108,44 +104,44 @@ def test_treasurers_entry_counts_whichever_assent_completed_her_election() -> No
 
 
 @NIGHTS
-def test_a_full_epoch_leaves_the_fund_to_no_former_treasurer(awake: bool) -> None:
+def test_a_replaced_treasurer_cannot_take_money_while_the_epoch_is_full(awake: bool) -> None:
     """The tellers can only sign a limited number of decisions at once, so the election of a new treasurer waits.
 
     The entry for the money that Ben, the old one, took on an earlier night stays valid.
     """
-    world = house(3)
-    takes(world)
+    world = found_house(3)
+    take_money(world)
     world.say(ADA, "member.absent", {})
-    sleep(world)
+    sign_due_epochs(world)
     world.say(ADA, "member.return", {})
-    sleep(world)
+    sign_due_epochs(world)
     for number in range(MAX_EPOCH_DECISIONS):
         decide(world, [ADA, CYD], office(world, f"Task {number}", ADA))
     decide(world, [ADA, CYD], treasurer(world, CYD))
     if awake:
-        sleep(world)
-    takes(world)
+        sign_due_epochs(world)
+    take_money(world)
     world.epoch()
     assert world.council.book.balances("EUR")  # a reader between two epochs sees the same balances as afterwards
-    assert counts(world)
+    assert settle_and_check_money(world)
     assert sorted(world.council.book.balances("EUR").values()) == [-500, 500]
 
 
 @NIGHTS
-def test_the_epoch_that_brings_these_rules_leaves_the_fund_to_no_former_treasurer(awake: bool) -> None:
-    world = house(3, rules=["folkmoot/3"])
+def test_a_replaced_treasurer_cannot_take_money_while_the_rules_change(awake: bool) -> None:
+    world = found_house(3, rules=["folkmoot/3"])
     decide(world, PEOPLE[:3], charter_change(world, rules=["folkmoot/4"]))
     decide(world, [ADA, CYD], treasurer(world, CYD))
     if awake:
-        sleep(world)
-    takes(world)
-    assert not counts(world)
+        sign_due_epochs(world)
+    take_money(world)
+    assert not settle_and_check_money(world)
 
 
 # --- what the new treasurer signs -----------------------------------------------------------------
 
 
-def pays(world: World) -> None:
+def pay_common_bill(world: World) -> None:
     """Let Cyd pay a common bill from the common fund."""
     write(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
 
@@ -153,28 +149,28 @@ def pays(world: World) -> None:
 @NIGHTS
 @pytest.mark.parametrize("away", [False, True], ids=["here", "away"])
 def test_the_new_treasurers_entries_count_despite_an_assent_she_had_not_received(awake: bool, away: bool) -> None:
-    world = house(4 if away else 5)
-    if away:  # of three, two are enough
+    world = found_house(4 if away else 5)
+    if away:  # Two of the three remaining members are enough.
         world.say(DOV, "member.absent", {})
-        sleep(world)
+        sign_due_epochs(world)
     motion = decide(world, [ADA, CYD] if away else [ADA, CYD, EVE], treasurer(world, CYD))
     if awake:
-        sleep(world)
-    pays(world)
-    heard(world, world.say(DOV, "motion.assent", {"motion": motion}, deps=(motion,)))
-    assert counts(world)
+        sign_due_epochs(world)
+    pay_common_bill(world)
+    build_on(world, world.say(DOV, "motion.assent", {"motion": motion}, deps=(motion,)))
+    assert settle_and_check_money(world)
 
 
 @NIGHTS
 def test_a_treasurers_confirmation_counts_after_her_reelection(awake: bool) -> None:
-    world = house()
+    world = found_house()
     for first in True, False:
         decide(world, [ADA, CYD, EVE], treasurer(world, CYD))
         if awake:
-            sleep(world)
+            sign_due_epochs(world)
         if first:
-            pays(world)
-    assert counts(world)
+            pay_common_bill(world)
+    assert settle_and_check_money(world)
 
 
 @NIGHTS
@@ -183,26 +179,26 @@ def test_the_new_treasurers_entries_count_though_another_was_chosen_before_her(a
 
     The tellers must sign the change of the rules before the decisions that follow it.
     """
-    world = house(rules=["folkmoot/3"])
+    world = found_house(rules=["folkmoot/3"])
     for effect in treasurer(world, DOV), charter_change(world, rules=["folkmoot/4"]), treasurer(world, CYD):
         decide(world, PEOPLE, effect)
         if awake:
-            sleep(world)
-    pays(world)
-    assert counts(world)
+            sign_due_epochs(world)
+    pay_common_bill(world)
+    assert settle_and_check_money(world)
 
 
 def test_entries_signed_an_epoch_before_the_election_do_not_count() -> None:
     """Cyd paid from the fund when three members had assented to her as treasurer, of whom Dov had withdrawn his assent."""
-    world = house()
+    world = found_house()
     motion = world.move(ADA, treasurer(world, CYD))
     world.say(DOV, "motion.withdraw", {"assent": world.assent(DOV, motion)})
     world.assent(CYD, motion)
-    pays(world)
+    pay_common_bill(world)
     world.say(BEN, "member.absent", {})
-    sleep(world)
+    sign_due_epochs(world)
     world.assent(EVE, motion)
-    assert not counts(world)
+    assert not settle_and_check_money(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
 
 
@@ -214,8 +210,8 @@ def test_an_elected_treasurer_signs_from_the_election_on() -> None:
     ballot = street.vote(treasurer(world, CYD))
     street.say(ballot, *["yes"] * 5)
     tell(world, street.duty, 900, "teller.certify")
-    pays(world)
-    assert counts(world)
+    pay_common_bill(world)
+    assert settle_and_check_money(world)
 
 
 # --- friends with old deps ------------------------------------------------------------------------
@@ -228,17 +224,17 @@ def test_a_member_who_returns_does_not_undo_a_decision(awake: bool, since: str) 
 
     since: on which operations his return builds.
     """
-    world = house(4)
+    world = found_house(4)
     gone = world.say(DOV, "member.absent", {})
     if awake or since == "before":
-        sleep(world)
+        sign_due_epochs(world)
     old = (gone, world.council.branch.links[-1].operation)
     decide(world, [ADA, CYD], treasurer(world, CYD))
     if awake:
-        sleep(world)
-    takes(world, tuple(sorted(old)))
-    heard(world, world.say(DOV, "member.return", {}, deps=tuple(sorted(old))))
-    assert not counts(world)
+        sign_due_epochs(world)
+    take_money(world, tuple(sorted(old)))
+    build_on(world, world.say(DOV, "member.return", {}, deps=tuple(sorted(old))))
+    assert not settle_and_check_money(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
 
 
@@ -247,51 +243,51 @@ def test_an_absent_friends_late_assent_does_not_backdate_an_entry(awake: bool) -
     """Cyd is to replace Ben as treasurer. With Dov's assent, which was signed after Ben's payment, it takes three;
     without it, two.
     """
-    world = house(4)
+    world = found_house(4)
     old = (world.say(DOV, "member.absent", {}),)
     if awake:
-        sleep(world)
+        sign_due_epochs(world)
     motion = world.move(ADA, treasurer(world, CYD))
     world.assent(CYD, motion)
     if awake:
-        sleep(world)
-    word = takes(world, old)
-    heard(world, world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, word)))))
-    assert not counts(world)
+        sign_due_epochs(world)
+    entry = take_money(world, old)
+    build_on(world, world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, entry)))))
+    assert not settle_and_check_money(world)
 
 
 @NIGHTS
-def test_a_friends_assent_to_an_admission_undoes_nothing(awake: bool) -> None:
+def test_a_concurrent_admission_does_not_undo_a_decision(awake: bool) -> None:
     """Three of five members choose Cyd as treasurer. Then Dov gives the last assent to Gil's admission; with six
     members it takes four.
     """
-    world = house()
+    world = found_house()
     request = world.request(world.invite(ADA), Person("Gil"))
     admission = world.move(ADA, {"kind": "admit", "request": request}, (request,))
     second = world.assent(CYD, admission)
     old = tuple(world.council.heads())
     decide(world, [ADA, CYD, EVE], treasurer(world, CYD))
     if awake:
-        sleep(world)
-    takes(world, old)
-    heard(world, world.say(DOV, "motion.assent", {"motion": admission}, deps=tuple(sorted((admission, second)))))
-    assert not counts(world)
+        sign_due_epochs(world)
+    take_money(world, old)
+    build_on(world, world.say(DOV, "motion.assent", {"motion": admission}, deps=tuple(sorted((admission, second)))))
+    assert not settle_and_check_money(world)
     assert len(world.council.head.members) == 6
 
 
 @NIGHTS
-def test_a_friend_who_returns_does_not_keep_a_removed_member(awake: bool) -> None:
+def test_a_returning_member_does_not_undo_a_removal(awake: bool) -> None:
     """Gus, one of seven members, is away, so four assents are enough to remove someone; with him it takes five."""
     world, (ada, ben, cyd, dov, eve, _, gus) = founded("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", **RULES)
     removed = membership(world, ben)
     world.say(gus, "member.absent", {})
-    sleep(world)
+    sign_due_epochs(world)
     old = (world.council.branch.links[-1].operation,)
     remove(world, ben, ada, cyd, dov, eve)
     if awake:
-        sleep(world)
-    heard(world, world.say(gus, "member.return", {}, deps=old))
-    sleep(world)
+        sign_due_epochs(world)
+    build_on(world, world.say(gus, "member.return", {}, deps=old))
+    sign_due_epochs(world)
     alike(world)
     assert removed not in world.council.head.members
 
@@ -304,7 +300,7 @@ def test_a_founder_decides_nothing_alone_while_the_others_are_being_admitted() -
     for person in BEN, CYD:
         request = world.request(invitation, person)
         world.move(ada, {"kind": "admit", "request": request}, (request,))
-    sleep(world)
+    sign_due_epochs(world)
     assert len(world.council.head.members) == 3
     assert world.council.charter.purpose != "mine"
 
@@ -315,32 +311,32 @@ def test_a_founder_decides_nothing_alone_while_the_others_are_being_admitted() -
 @NIGHTS
 @pytest.mark.parametrize("how", ["takes it back", "leaves"])
 def test_a_supporter_can_undo_a_decision_until_an_epoch_contains_it(awake: bool, how: str) -> None:
-    world = house()
+    world = found_house()
     motion = world.move(ADA, treasurer(world, CYD))
     yes = world.assent(DOV, motion)
     world.assent(CYD, motion)
     if awake:
-        sleep(world)
+        sign_due_epochs(world)
     if how == "leaves":
         leave(world, DOV, deps=(yes,))
     else:
         world.say(DOV, "motion.withdraw", {"assent": yes}, deps=(yes,))
-    sleep(world)
+    sign_due_epochs(world)
     alike(world)
     assert world.council.book.keepers() == {membership(world, CYD if awake else BEN)}
 
 
 @NIGHTS
-def test_a_treasurer_of_no_epoch_signed_nothing_as_treasurer(awake: bool) -> None:
-    world = house()
+def test_entries_of_a_treasurer_whom_no_epoch_recorded_do_not_count(awake: bool) -> None:
+    world = found_house()
     decide(world, PEOPLE, treasurer(world, CYD))
     if awake:
-        sleep(world)
-    pays(world)
+        sign_due_epochs(world)
+    pay_common_bill(world)
     if awake:
-        sleep(world)
+        sign_due_epochs(world)
     decide(world, PEOPLE, treasurer(world, DOV))
-    assert counts(world) is awake
+    assert settle_and_check_money(world) is awake
 
 
 # --- elections ------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""Tests of two features that each work alone: their combined effect under version 3 of the council's rules."""
+"""Tests of how pairs of features interact under version 3 of the council's rules."""
 
 from functools import partial
 from typing import Any
@@ -25,12 +25,12 @@ def street() -> Street:
     return Street()
 
 
-def effects(world: World) -> list[str]:
+def sign_epoch_kinds(world: World) -> list[str]:
     record = world.epoch()
     return [] if record is None else [effect["kind"] for effect in record.effects]
 
 
-# --- 1. a motion, and a vote on the same --------------------------------------------------------
+# --- a motion and a vote on the same effect ---------------------------------------------------
 
 
 def test_a_rejected_motion_is_not_decided_by_one_late_assent(street: Street) -> None:
@@ -42,16 +42,16 @@ def test_a_rejected_motion_is_not_decided_by_one_late_assent(street: Street) -> 
     street.say(ballot, "no", "no", "no", "no", "no")  # Ada and Ben too
     assert street.end(ballot)["kind"] == "decision"
     street.world.assent(cyd, motion)
-    assert effects(street.world) == []  # today: remove
+    assert sign_epoch_kinds(street.world) == []
 
 
-# --- 2. two motions about one thing, while the teller is offline -----------------------------------
+# --- two motions on one subject while the teller is offline -----------------------------------
 
 PARENT = bytes([7]) * 32
 
 
-def remit(_: Street, words: str) -> dict[str, Any]:
-    return {"kind": "reform", "committee": ROADS, "remit": words}
+def remit(_: Street, text: str) -> dict[str, Any]:
+    return {"kind": "reform", "committee": ROADS, "remit": text}
 
 
 def matter(_: Street, handed: str) -> dict[str, Any]:
@@ -62,7 +62,7 @@ def matter(_: Street, handed: str) -> dict[str, Any]:
     ("about", "first", "second"),
     [
         (cashier, ["Ben"], ["Cyd"]),
-        (cashier, ["Ben"], []),  # everyone dismisses him, and he stays
+        (cashier, ["Ben"], []),  # The second motion vacates the office.
         (remit, ["up to 9000"], ["up to 100"]),
         (matter, ["handed up"], ["taken back"]),
     ],
@@ -76,28 +76,28 @@ def test_the_last_decision_of_all_members_is_valid(
     The second is valid, even if the teller was offline.
     """
 
-    def morning(*, awake: bool) -> Any:
+    def play(*, awake: bool) -> Any:
         here = Street()
         world, people = here.world, here.people
         members = [here.ids["Ben"], here.ids["Cyd"]]
         decide(world, people, {"kind": "form", "committee": ROADS, "remit": "?", "members": members})
         decide(world, people, {"kind": "join", "parent": PARENT})
         world.epoch()
-        for who, words in ((people[:4], first), (people, second)):
-            decide(world, list(who), about(here, *words))
+        for who, args in ((people[:4], first), (people, second)):
+            decide(world, list(who), about(here, *args))
             if awake:
                 world.epoch()
         world.epoch()
         head = world.council.head
         return head.offices, head.committees[ROADS].remit, head.matters
 
-    assert morning(awake=False) == morning(awake=True)
+    assert play(awake=False) == play(awake=True)
 
 
-# --- 4. a vote, and its author or one other member ----------------------------------------------
+# --- one member acts against a running vote ---------------------------------------------------
 
 
-def test_its_author_does_not_undo_a_vote_by_taking_the_proposal_back(street: Street) -> None:
+def test_withdrawing_a_proposal_does_not_undo_its_vote(street: Street) -> None:
     proposal = street.world.proposal(street.people[1])
     ballot = street.vote({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     street.say(ballot, "yes", "no", "yes", "yes", "yes")
@@ -105,7 +105,7 @@ def test_its_author_does_not_undo_a_vote_by_taking_the_proposal_back(street: Str
     assert street.end(ballot)["kind"] == "adopt"
 
 
-def test_its_author_does_not_undo_a_vote_by_erasing_the_text(street: Street) -> None:
+def test_erasing_a_text_does_not_undo_its_vote(street: Street) -> None:
     proposal = street.world.proposal(street.people[1])
     ballot = street.vote({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     street.say(ballot, "yes", "no", "yes", "yes", "yes")
@@ -125,10 +125,10 @@ def test_one_member_does_not_undo_a_vote_by_withdrawing_the_invitation(street: S
 def test_an_adopted_text_can_be_amended_despite_its_authors_withdrawal(street: Street) -> None:
     world, (_, ben, cyd, *_) = street.world, street.people
     proposal = world.proposal(ben)
-    train = tuple(world.council.heads())  # Ben has no line
+    offline_heads = tuple(world.council.heads())  # Ben goes offline here.
     decide(world, street.people, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     assert kinds(world) == ["adopt"]
-    world.say(ben, "proposal.withdraw", {"proposal": proposal}, deps=train)
+    world.say(ben, "proposal.withdraw", {"proposal": proposal}, deps=offline_heads)
     body = {"proposal": proposal, "replaces": proposal, "text": 0}
     version = world.say(cyd, "proposal.amend", body, (proposal,), texts=("Two stoves.",))
     decide(
@@ -137,23 +137,23 @@ def test_an_adopted_text_can_be_amended_despite_its_authors_withdrawal(street: S
         {"kind": "adopt", "proposal": proposal, "version": version, "replaces": proposal},
         (version,),
     )
-    assert kinds(world) == ["adopt"]  # today it lapses, now and for ever
+    assert kinds(world) == ["adopt"]
 
 
-# --- 5. a lost phone ----------------------------------------------------------------------------
+# --- a lost phone -----------------------------------------------------------------------------
 
 
-def test_a_revoked_phone_tips_no_motion(street: Street) -> None:
+def test_an_assent_from_a_revoked_phone_does_not_count(street: Street) -> None:
     world, (ada, ben, cyd, _, eve) = street.world, street.people
     enrol(world, ben, ben.device_seed(1))
     kinds(world)
     motion = remove(world, eve, ada, cyd)
     revoke(world, ben, 0, carrier=ada)
     world.assent(ben, motion)  # signed by the thief who has the phone, after the revocation
-    assert effects(world) == ["revoke-device"]
+    assert sign_epoch_kinds(world) == ["revoke-device"]
 
 
-def test_new_keys_end_the_vote_of_the_lost_phone_as_its_revocation_does(street: Street) -> None:
+def test_a_rekey_invalidates_the_lost_phones_vote(street: Street) -> None:
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
     ballot = street.vote(None)
     cast_in(world, ballot, ben, "no")  # signed by the thief who has the phone
@@ -166,7 +166,7 @@ def test_new_keys_end_the_vote_of_the_lost_phone_as_its_revocation_does(street: 
     assert dict(street.record(ballot)["result"]["rounds"][0]["answers"])["no"] == 0
 
 
-# --- 6. an older vote, and a newer decision -----------------------------------------------------
+# --- an older vote and a newer decision -------------------------------------------------------
 
 
 def test_an_older_election_does_not_undo_a_newer_choice(street: Street) -> None:
@@ -179,7 +179,7 @@ def test_an_older_election_does_not_undo_a_newer_choice(street: Street) -> None:
     assert street.world.council.head.offices["Cashier"] == (cyd,)
 
 
-def test_a_committee_that_was_replaced_decides_no_more() -> None:
+def test_a_vote_of_a_replaced_committee_lapses() -> None:
     lane = Lane()
     assert lane.decide(lane.form("Ben", "Cyd")) == ["form"]
     ballot = lane.ballot("Ben")
@@ -188,10 +188,10 @@ def test_a_committee_that_was_replaced_decides_no_more() -> None:
     assert lane.certify(ballot)["kind"] == "lapse"
 
 
-# --- 8, 9. one who leaves, and what is left --------------------------------------------------------------
+# --- members who leave, and erased texts ------------------------------------------------------
 
 
-def test_a_vote_is_not_lost_because_a_neighbour_moves_away(street: Street) -> None:
+def test_a_vote_does_not_lapse_when_the_council_falls_below_its_minimum(street: Street) -> None:
     world = street.world
     decide(world, street.people, charter_change(world, size={"min": 5, "max": 24, "reason": "few"}))
     assert kinds(world) == ["charter"]
@@ -217,7 +217,7 @@ def test_elections_continue_after_the_last_member_of_a_class_has_left(street: St
     street.vote({"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], street.ids["Cyd"]]}, **CASHIER)
 
 
-def test_the_text_on_which_a_committee_decided_stays() -> None:
+def test_a_text_that_a_committee_decided_on_cannot_be_erased() -> None:
     lane = Lane()
     assert lane.decide(lane.form("Ben", "Cyd")) == ["form"]
     world = lane.world

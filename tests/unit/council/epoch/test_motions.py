@@ -15,23 +15,23 @@ def motion(n: int, moved: int = 0) -> Motion:
     return Motion(seed("motion", n), moved, Remove(seed("member")), {})
 
 
-def counted(assents: int) -> MotionCount:
+def make_count(assents: int) -> MotionCount:
     ids = tuple(sorted(seed("assent", n) for n in range(assents)))
     return MotionCount(frozenset(Membership(id) for id in ids), ids, assents, 1, True)
 
 
 def test_a_record_has_a_limited_number_of_motions() -> None:
-    some = [(motion(n), counted(1)) for n in range(MAX_MOTIONS + 5)]
-    assert limit_motions(some) == some[:MAX_MOTIONS]
-    assert limit_motions(some[:3]) == some[:3]
+    motions = [(motion(n), make_count(1)) for n in range(MAX_MOTIONS + 5)]
+    assert limit_motions(motions) == motions[:MAX_MOTIONS]
+    assert limit_motions(motions[:3]) == motions[:3]
     assert limit_motions([]) == []
 
 
 def test_a_record_has_a_limited_number_of_assents() -> None:
     third = MAX_ASSENTS // 3
-    some = [(motion(n), counted(third)) for n in range(5)]
-    assert limit_motions(some) == some[:3]
-    wide = [(motion(0), counted(third)), (motion(1), counted(MAX_ASSENTS)), (motion(2), counted(1))]
+    motions = [(motion(n), make_count(third)) for n in range(5)]
+    assert limit_motions(motions) == motions[:3]
+    wide = [(motion(0), make_count(third)), (motion(1), make_count(MAX_ASSENTS)), (motion(2), make_count(1))]
     assert limit_motions(wide) == wide[:1]
 
 

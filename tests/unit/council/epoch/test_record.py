@@ -29,7 +29,7 @@ def test_absorbing_operations_only_changes_the_pending_state() -> None:
     assert [act.id for act in after.acts] == [seed("absent")]
 
 
-def test_in_one_go_or_in_several_is_the_same() -> None:
+def test_absorbing_in_batches_gives_the_same_state() -> None:
     """If the tellers sign operations in two batches, they lead to the same state of the council as in one."""
     facts = [
         MOVE,
@@ -62,12 +62,12 @@ def test_no_one_withdraws_for_another_member() -> None:
     assert after.motions[MOVE.id].withdrawn == frozenset()
 
 
-def certified(name: str, ballot: str = "ballot") -> GoverningOperation:
+def make_decision(name: str, ballot: str = "ballot") -> GoverningOperation:
     return fact(name, Decision(seed(ballot), 0, seed("record")), None)
 
 
 def test_the_certificate_with_the_lowest_id_is_kept() -> None:
-    low, high = sorted([certified("one"), certified("other")], key=lambda fact: fact.id)
+    low, high = sorted([make_decision("one"), make_decision("other")], key=lambda fact: fact.id)
     for order in ([low, high], [high, low]):
         after = absorb_operations(STATE, order)
         assert after.decisions == {seed("ballot"): (low.id, low.body)}

@@ -1,7 +1,6 @@
-"""Tests of withdrawn assents and motions under version 3 of the rules: they mean the same however often the tellers
-sign changes.
+"""Tests of withdrawn assents and motions under version 3 of the rules.
 
-This also holds whatever rules applied before.
+Their effect depends neither on how often the tellers sign epochs nor on which rules applied before.
 """
 
 import pytest
@@ -14,7 +13,7 @@ from tests.vectors.council_histories import charter_change, decide
 
 
 @pytest.mark.parametrize("between", [False, True])
-def test_taking_back_a_yes_that_a_newer_one_replaced_changes_nothing(between: bool) -> None:
+def test_withdrawing_a_superseded_assent_changes_nothing(between: bool) -> None:
     street = Street()
     world, (ada, ben, cyd, _, eve) = street.world, street.people
     motion = world.move(ada, cashier(street, "Ben"))
@@ -49,7 +48,7 @@ def test_an_invitation_withdrawn_by_two_admits_no_one_after_either_withdrawal() 
     assert kinds(world) == ["lapse"]
 
 
-def test_a_text_that_was_adopted_and_withdrawn_by_older_rules_has_new_versions() -> None:
+def test_a_text_withdrawn_after_adoption_under_older_rules_can_be_amended() -> None:
     street = Street(rules=["folkmoot/2"])
     world, (_, ben, cyd, *_) = street.world, street.people
     text = world.proposal(ben)
@@ -65,7 +64,7 @@ def test_a_text_that_was_adopted_and_withdrawn_by_older_rules_has_new_versions()
     assert kinds(world) == ["adopt"]
 
 
-def test_a_motion_from_between_does_not_age_by_what_came_before_it() -> None:
+def test_a_motion_under_older_rules_is_not_aged_by_earlier_epochs() -> None:
     street = Street(durations={"discussion": 0, "notice": 0, "motion_epochs": 3})
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
     for name in ("Ben", "Cyd", "Dov", "Eve"):

@@ -15,8 +15,11 @@ from tests.small_councils import Person, Teller, World, refused, seed, small_cha
 
 
 def list_node(world: World, who: Person, n: int, *addresses: str, **more: Any) -> bytes:
-    """Register a node of a member in the council, and return the node's key. n: the number of the node. addresses:
-    those at which it can be reached. more: other arguments of `World.say`.
+    """Register a node of a member in the council, and return the node's key.
+
+    n: the number of the node.
+    addresses: the addresses at which it can be reached.
+    more: other arguments of `World.say`.
     """
     secret = seed("a node", who.name, n)
     possession = sign(secret, NODE_DOMAIN, node_message(membership(world, who), derive_public_key(secret)))
@@ -25,7 +28,7 @@ def list_node(world: World, who: Person, n: int, *addresses: str, **more: Any) -
     return derive_public_key(secret)
 
 
-def nodes(world: World, who: Person) -> dict[bytes, tuple[str, ...]]:
+def get_nodes(world: World, who: Person) -> dict[bytes, tuple[str, ...]]:
     """Return the keys of the member's nodes with their addresses."""
     return {key: listing.addresses for key, listing in world.council.head.members[membership(world, who)].nodes.items()}
 
@@ -38,14 +41,14 @@ def test_nodes_are_enrolled_moved_and_revoked() -> None:
     home = ada.node
     node = list_node(world, ada, 1, "/ip4/10.0.0.1/tcp/1")
     assert kinds(world) == ["enrol-node"]
-    assert nodes(world, ada) == {home: (), node: ("/ip4/10.0.0.1/tcp/1",)}
+    assert get_nodes(world, ada) == {home: (), node: ("/ip4/10.0.0.1/tcp/1",)}
     list_node(world, ada, 1, "/ip4/10.0.0.2/tcp/1")
     assert kinds(world) == ["enrol-node"]
-    assert nodes(world, ada)[node] == ("/ip4/10.0.0.2/tcp/1",)
+    assert get_nodes(world, ada)[node] == ("/ip4/10.0.0.2/tcp/1",)
     world.say(ada, "node.revoke", {"node": node})
     world.say(ada, "node.revoke", {"node": node})
     assert kinds(world) == ["revoke-node"]
-    assert nodes(world, ada) == {home: ()}
+    assert get_nodes(world, ada) == {home: ()}
 
 
 def test_a_node_without_proof_is_not_listed() -> None:
@@ -58,7 +61,7 @@ def test_changes_to_a_members_nodes_apply_in_the_order_they_were_signed() -> Non
     """If the tellers sign several changes at once, a node that was registered and then revoked is revoked, and its last
     addresses count.
     """
-    for n in range(8):  # whichever ids these operations happen to have
+    for n in range(8):  # Each run gives the operations other ids.
         world, (ada, _ben) = founded("Ben")
         world.clock += n
         gone = list_node(world, ada, 1)
@@ -66,7 +69,7 @@ def test_changes_to_a_members_nodes_apply_in_the_order_they_were_signed() -> Non
         moved = list_node(world, ada, 2, "/ip4/10.0.0.1/tcp/1")
         list_node(world, ada, 2, "/ip4/10.0.0.2/tcp/1")
         assert kinds(world) == ["enrol-node", "revoke-node", "enrol-node", "enrol-node"]
-        assert nodes(world, ada) == {ada.node: (), moved: ("/ip4/10.0.0.2/tcp/1",)}
+        assert get_nodes(world, ada) == {ada.node: (), moved: ("/ip4/10.0.0.2/tcp/1",)}
 
 
 def test_absence_and_return_apply_in_the_order_in_which_they_were_signed() -> None:
@@ -105,7 +108,7 @@ def test_unproven_or_late_acts_have_no_effect() -> None:
     assert kinds(world) == []
     enrol(world, ben, ben.device_seed(1))
     assert kinds(world) == ["enrol-device"]
-    # Possession by another key than the one that is enrolled.
+    # The proof of possession is signed with a different key than the enrolled one.
     message = enrolment_message(who, ben.key, ben.device(2))
     grant = sign(ben.seed, ENROLMENT_DOMAIN, message)
     possession = sign(cyd.device_seed(), POSSESSION_DOMAIN, message)
@@ -125,7 +128,7 @@ def test_more_acts_than_one_epoch_holds_wait_for_the_next() -> None:
     assert kinds(world) == ["enrol-node"] * MAX_ACTS
     assert kinds(world) == ["enrol-node"] * 4 + ["absent"]
     assert kinds(world) == []
-    assert f"/ip4/10.0.0.{MAX_ACTS + 3}/tcp/1" in str(nodes(world, ada))
+    assert f"/ip4/10.0.0.{MAX_ACTS + 3}/tcp/1" in str(get_nodes(world, ada))
 
 
 # --- motions ----------------------------------------------------------------------------------
@@ -169,7 +172,7 @@ def charter_change(world: World, **changes: Any) -> dict[str, Any]:
     return {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()}
 
 
-def test_a_charter_that_does_not_fit_lapses() -> None:
+def test_an_invalid_charter_change_lapses() -> None:
     world, _ = founded("Ben")
     size = {"min": 1, "max": 1, "reason": "alone"}
     for change, reason in (
@@ -200,7 +203,7 @@ def test_tellers_are_replaced_with_their_profile() -> None:
     assert ada.node in world.council.head.entitled()
 
 
-def test_tellers_that_cannot_serve_lapse() -> None:
+def test_an_invalid_teller_change_lapses() -> None:
     world, _ = founded("Ben")
     barn = new_tellers(world.council, Teller("barn")).data() | {"kind": "tellers"}
     for change, reason in (
@@ -215,12 +218,8 @@ def test_tellers_that_cannot_serve_lapse() -> None:
         assert why(world) == reason
 
 
-def test_a_charter_too_long_for_the_name_of_a_longer_profile() -> None:
-    """The charter has the maximum length. It names the type of the group of tellers, and the name for the new tellers
-    is longer.
-
-    So it does not fit, and the motion to replace the tellers lapses.
-    """
+def test_a_teller_change_lapses_if_the_charter_would_be_too_long() -> None:
+    """The charter is at its maximum length and names the tellers' profile, so a longer profile name does not fit."""
     long = small_charter(template="t" * 40, size={"min": 1, "reason": "r" * 500}).data()
     room = MAX_CHARTER - len(encode(long))
     wide = {**long, "purpose": "\U0001f600" * ((room - 4) // 4)}
@@ -239,7 +238,7 @@ def test_a_charter_too_long_for_the_name_of_a_longer_profile() -> None:
 # --- certified ballots ------------------------------------------------------------------------
 
 
-def decided(world: World, *effects: Effect | None, **changes: Any) -> tuple[EpochState, list[dict[str, Any]]]:
+def apply_decisions(world: World, *effects: Effect | None, **changes: Any) -> tuple[EpochState, list[dict[str, Any]]]:
     """Return the council's state and its changes after the teller has applied the results of ballots.
 
     effects: the change that each ballot makes. changes: fields of the state before.
@@ -259,7 +258,7 @@ def decided(world: World, *effects: Effect | None, **changes: Any) -> tuple[Epoc
 
 def test_a_ballots_decision_takes_effect_like_a_motion() -> None:
     world, (_ada, ben) = founded("Ben")
-    state, (effect,) = decided(world, Remove(membership(world, ben)))
+    state, (effect,) = apply_decisions(world, Remove(membership(world, ben)))
     assert effect == {
         "kind": "remove",
         "membership": membership(world, ben),
@@ -270,33 +269,33 @@ def test_a_ballots_decision_takes_effect_like_a_motion() -> None:
     assert len(state.members) == 1
 
 
-def test_a_decision_without_effect_is_noted() -> None:
+def test_a_decision_without_effect_is_recorded() -> None:
     world, _ = founded("Ben")
-    state, (effect,) = decided(world, None)
+    state, (effect,) = apply_decisions(world, None)
     assert effect["kind"] == "decision"
     assert state.members == world.council.head.members
 
 
-def test_a_decision_that_does_not_fit_lapses() -> None:
+def test_an_inapplicable_decision_lapses() -> None:
     world, (_ada, ben) = founded("Ben")
-    _, (effect,) = decided(world, Remove(seed("nobody")))
+    _, (effect,) = apply_decisions(world, Remove(seed("nobody")))
     assert (effect["kind"], effect["why"]) == ("lapse", "the membership had ended already")
-    _, (effect,) = decided(world, None, replaced=2)
+    _, (effect,) = apply_decisions(world, None, replaced=2)
     assert effect["why"] == "the members replaced the tellers after it was opened"
     forming = small_charter(size={"min": 9, "max": 24, "reason": "a test"})
-    _, (effect,) = decided(world, Remove(membership(world, ben)), charter=forming)
+    _, (effect,) = apply_decisions(world, Remove(membership(world, ben)), charter=forming)
     assert effect["why"] == "the council is forming"
-    _, (effect,) = decided(world, Admit(seed("nobody")), charter=forming)
+    _, (effect,) = apply_decisions(world, Admit(seed("nobody")), charter=forming)
     assert effect["why"] == "the request was used already, or is not proven"
 
 
 def test_more_decisions_than_one_epoch_holds_wait_for_the_next() -> None:
     world, _ = founded("Ben")
-    _, effects = decided(world, *[None] * (MAX_DECISIONS + 2))
+    _, effects = apply_decisions(world, *[None] * (MAX_DECISIONS + 2))
     assert len(effects) == MAX_DECISIONS
 
 
-def test_nothing_due_is_no_epoch() -> None:
+def test_no_epoch_is_composed_if_nothing_is_due() -> None:
     world, (ada, _ben) = founded("Ben")
     assert world.council.compose() is None
     world.say(ada, "merge", {})

@@ -1,4 +1,4 @@
-"""Tests of version 3 of the council's rules: what a decision ends, and what it leaves as it was."""
+"""Tests of version 3 of the council's rules: which earlier assents and votes a decision ends, and which it keeps."""
 
 from collections.abc import Callable
 from functools import partial
@@ -31,7 +31,7 @@ def street(in_turn: None) -> Street:
     return Street()
 
 
-def test_a_thief_on_an_old_branch_tips_nothing(street: Street) -> None:
+def test_a_backdated_assent_from_a_revoked_phone_does_not_count(street: Street) -> None:
     """A thief has Ben's phone and assents to a motion with it, without knowledge of the phone's revocation.
 
     The assent therefore comes before the revocation in the order of operations.
@@ -65,7 +65,7 @@ def test_a_founder_admits_a_dozen_at_once() -> None:
     assert kinds(world) == ["admit"] * 12
 
 
-def test_newcomers_count_for_everything_else() -> None:
+def test_newcomers_count_for_motions_other_than_admissions() -> None:
     """The founder cannot change the charter before the new members can vote, although there are enough members by then."""
     world, (ada,) = founded(size={"min": 3, "max": 24, "reason": "few"})
     world.move(ada, charter_change(world, purpose="mine"))
@@ -77,7 +77,7 @@ def test_newcomers_count_for_everything_else() -> None:
     assert kinds(world) == []
 
 
-def test_no_to_one_is_not_no_to_another(street: Street) -> None:
+def test_rejecting_one_candidate_keeps_the_assents_for_another(street: Street) -> None:
     world, people = street.world, street.people
     motion = world.move(people[0], cashier(street, "Cyd"))
     ballot = street.vote(cashier(street, "Ben"))
@@ -97,7 +97,7 @@ def test_a_vote_without_a_quorum_only_ends_its_voters_earlier_assents(street: St
     street.say(ballot, "no")
     assert street.end(ballot)["kind"] == "decision"
     world.assent(cyd, motion)
-    assert kinds(world) == []  # Ada said no since
+    assert kinds(world) == []  # Ada has voted no since her assent.
     world.assent(dov, motion)
     assert kinds(world) == ["remove"]
 
@@ -124,7 +124,7 @@ def test_an_invitation_withdrawn_during_a_vote_admits_no_one_else(street: Street
     assert kinds(world) == ["lapse"]
 
 
-def test_a_text_that_was_voted_down_is_its_authors_to_erase(street: Street) -> None:
+def test_an_author_can_erase_a_rejected_text(street: Street) -> None:
     world, ben = street.world, street.people[1]
     proposal = world.proposal(ben)
     ballot = street.vote({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
@@ -135,7 +135,7 @@ def test_a_text_that_was_voted_down_is_its_authors_to_erase(street: Street) -> N
     assert world.council.erased(proposal) == {1}
 
 
-def test_decisions_without_room_wait_in_order(street: Street) -> None:
+def test_decisions_that_exceed_an_epoch_wait_in_order(street: Street) -> None:
     world, people = street.world, street.people
     for number in range(100):
         decide(world, people[:3], {"kind": "office", "office": f"Task {number}", "members": [street.ids["Ben"]]})
@@ -196,15 +196,15 @@ def test_an_assent_on_an_old_branch_does_not_undo_what_all_decided_since(street:
     assert world.council.head.offices["Cashier"] == (street.ids["Cyd"],)
 
 
-def test_a_certificate_that_is_carried_twice_stops_nothing(street: Street) -> None:
+def test_a_duplicate_certificate_has_no_effect(street: Street) -> None:
     world = street.world
     ballot = street.vote(cashier(street, "Ben"))
     street.say(ballot, "yes", "yes", "yes", "yes")
     assert street.end(ballot)["kind"] == "office"
     (certified,) = world.council.box.ballots[ballot].certified.values()
     (first,) = [envelope for envelope in world.said if envelope.operation.id == certified.operation]
-    said = first.operation
-    again = world.draft(world.teller.seed, said.kind, said.body, contents=first.contents, deps=said.deps)
+    operation = first.operation
+    again = world.draft(world.teller.seed, operation.kind, operation.body, contents=first.contents, deps=operation.deps)
     assert isinstance(world.insert(again), InsertedOperation)
     assert kinds(world) == []
 
@@ -220,12 +220,12 @@ def test_a_yes_vote_keeps_the_earlier_assent(street: Street) -> None:
     assert kinds(world) == ["remove"]
 
 
-# --- nine neighbours --------------------------------------------------------------------------------------
+# --- councils of nine members -----------------------------------------------------------------------------
 
 OTHERS = ("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", "Hal", "Ida")
 
 
-def nine(**charter: object) -> Street:
+def found_council_of_nine(**charter: object) -> Street:
     """Return a council of nine members, of whom five must agree to fill an office, and six to remove someone.
 
     charter: terms of its charter.
@@ -233,18 +233,18 @@ def nine(**charter: object) -> Street:
     return Street(*OTHERS, **charter)
 
 
-def election(street: Street) -> bytes:
+def open_election(street: Street) -> bytes:
     """Open a ballot that elects Ben or Cyd as cashier, and return its id."""
     effect = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], street.ids["Cyd"]]}
     return street.vote(effect, **CASHIER)
 
 
 @pytest.mark.parametrize("meanwhile", [("Ida",), (), ("Ben",)], ids=["a stopgap", "a dismissal", "who has it anyway"])
-def test_a_few_do_not_end_what_most_voted_on(meanwhile: tuple[str, ...]) -> None:
-    street = nine()
+def test_a_smaller_motion_does_not_end_a_larger_vote(meanwhile: tuple[str, ...]) -> None:
+    street = found_council_of_nine()
     street.decide(9, cashier(street, "Ben"))
     street.sleep()
-    ballot = election(street)
+    ballot = open_election(street)
     street.say(ballot, *[[1]] * 8)
     street.decide(5, cashier(street, *meanwhile))
     street.sleep()
@@ -254,8 +254,8 @@ def test_a_few_do_not_end_what_most_voted_on(meanwhile: tuple[str, ...]) -> None
 
 
 def test_a_quicker_vote_does_not_end_a_larger_one() -> None:
-    street = nine()
-    ballot = election(street)
+    street = found_council_of_nine()
+    ballot = open_election(street)
     street.say(ballot, *[[1]] * 8)
     quick = street.world.clock + 120_000
     only = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], None]}
@@ -272,16 +272,16 @@ def test_a_quicker_vote_does_not_end_a_larger_one() -> None:
 
 @pytest.mark.parametrize("heard", [False, True], ids=["alone", "and somebody writes on top of it"])
 @pytest.mark.parametrize("awake", [False, True])
-def test_a_late_yes_from_an_old_copy_undoes_nothing(awake: bool, heard: bool) -> None:
+def test_a_late_assent_from_an_offline_phone_undoes_nothing(awake: bool, heard: bool) -> None:
     """Four members assent to Ben as cashier, then eight to Cyd.
 
     Then the fifth assent to Ben arrives from a phone that had been offline.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     motion = street.decide(4, cashier(street, "Ben"))
     old = tuple(world.council.heads())
-    if not awake and heard:  # both were offline: no one can tell which half was first
+    if not awake and heard:  # Both groups were offline, so their order is unknown.
         late = world.say(people[4], "motion.assent", {"motion": motion}, deps=old)
         world.say(people[5], "comment.write", {"on": motion, "text": 0}, deps=(late,), texts=("Good.",))
         later = world.say(people[0], "motion.move", {"effect": cashier(street, "Cyd")}, deps=old)
@@ -304,7 +304,7 @@ def test_the_larger_of_two_disconnected_groups_decides(first: str) -> None:
 
     The teller receives one side first.
     """
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     old = tuple(world.council.heads())
     tips: dict[str, bytes] = {}
@@ -322,7 +322,7 @@ def test_the_larger_of_two_disconnected_groups_decides(first: str) -> None:
     assert street.holder() == "Cyd"
 
 
-def test_absence_waits_in_turn_where_one_member_says_much(street: Street) -> None:
+def test_acts_beyond_one_members_limit_wait_for_the_next_epoch(street: Street) -> None:
     world, eve = street.world, street.people[4]
     for _ in range(9):
         world.say(eve, "member.absent", {})
@@ -333,7 +333,7 @@ def test_absence_waits_in_turn_where_one_member_says_much(street: Street) -> Non
 
 
 def test_supporters_of_an_overtaken_motion_have_to_assent_again() -> None:
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     motion = street.decide(4, cashier(street, "Ben"))
     street.decide(9, cashier(street, "Cyd"))
@@ -348,7 +348,7 @@ def test_supporters_of_an_overtaken_motion_have_to_assent_again() -> None:
 
 
 def test_a_few_no_votes_do_not_cancel_other_members_assents() -> None:
-    street = nine()
+    street = found_council_of_nine()
     world, people = street.world, street.people
     motion = street.decide(4, cashier(street, "Ben"))
     ballot = street.vote(cashier(street, "Ben"))
@@ -374,12 +374,12 @@ def test_only_an_assent_makes_a_motion_due(others: Callable[[Street], object]) -
 
     others: what changes the number.
     """
-    street = nine()
+    street = found_council_of_nine()
     motion = street.decide(4, cashier(street, "Ben"))
     others(street)
     assert "office" not in street.sleep()
     assert street.world.council.count(street.world.council.pending().motions[motion]).idle
-    street.world.assent(street.people[0], motion)  # she has agreed before
+    street.world.assent(street.people[0], motion)  # She repeats her earlier assent.
     assert street.sleep() == ["office"]
 
 
@@ -395,7 +395,7 @@ EASY = {
 
 
 def test_one_member_cannot_delay_the_others() -> None:
-    street = nine()
+    street = found_council_of_nine()
     world, eve = street.world, street.people[4]
     for _ in range(60):
         world.say(eve, "member.absent", {})
@@ -406,11 +406,11 @@ def test_one_member_cannot_delay_the_others() -> None:
     record = world.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects][-2:] == ["absent", "remove"]
-    assert world.epoch() is None  # what she had left to say went with her
+    assert world.epoch() is None  # Her remaining acts were dropped with her membership.
 
 
-def test_many_yeses_of_one_member_cost_no_more_than_they_are() -> None:
-    def work(many: int) -> int:
+def test_repeated_assents_of_one_member_take_linear_time() -> None:
+    def count_steps(many: int) -> int:
         street = Street()
         motion = street.world.move(street.people[0], cashier(street, "Ben"))
         for _ in range(many):
@@ -419,12 +419,12 @@ def test_many_yeses_of_one_member_cost_no_more_than_they_are() -> None:
             assert again(street.world).compose() is None
         return taken.steps
 
-    few, many = work(20), work(160)
+    few, many = count_steps(20), count_steps(160)
     assert many < few * 10
 
 
 def test_a_motion_continues_without_its_mover() -> None:
-    street = nine()
+    street = found_council_of_nine()
     world, eve = street.world, street.people[4]
     others = [person for person in street.people if person is not eve]
     remove(world, eve, *others[:6])
@@ -459,13 +459,13 @@ def test_a_decision_is_not_undone_by_an_assent_withdrawn_on_old_deps(street: Str
     assert kinds(world) == ["office"]
 
 
-def test_an_author_does_not_undo_a_decision_by_taking_his_text_back_on_old_deps(street: Street) -> None:
+def test_a_backdated_withdrawal_does_not_undo_an_adoption(street: Street) -> None:
     world, ben = street.world, street.people[1]
     proposal = world.proposal(ben)
     old = tuple(world.council.heads())
     decide(world, street.people, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.say(ben, "proposal.withdraw", {"proposal": proposal}, deps=old)
-    adopted = world.council.adopted(proposal)  # it is, though no epoch has taken that in
+    adopted = world.council.adopted(proposal)  # It is adopted, although no epoch records that yet.
     assert adopted is not None
     assert adopted.version == proposal
     assert not world.council.withdrawn(proposal)
@@ -504,7 +504,7 @@ def test_a_distant_deadline_does_not_keep_an_erased_text(street: Street) -> None
         assert world.council.erased(proposal) == kept
 
 
-# --- what it knows, and what it does not ---------------------------------------------------------------------
+# --- classes, tellers and unknown rules ----------------------------------------------------------------------
 
 
 def test_an_empty_class_has_no_say(street: Street) -> None:
@@ -525,7 +525,7 @@ def test_an_empty_class_has_no_say(street: Street) -> None:
     assert [name for name, *_ in street.record(ballot)["classes"]] == ["Tenants"]
 
 
-def test_a_vote_lapses_whose_tellers_the_members_replaced(street: Street) -> None:
+def test_a_vote_lapses_if_the_members_replace_its_tellers(street: Street) -> None:
     world = street.world
     ballot = street.vote(cashier(street, "Ben"))
     street.say(ballot, "yes", "yes", "yes")
@@ -553,19 +553,19 @@ def test_a_charter_with_unknown_rules_waits_with_all_later_decisions(
     motion = street.decide(3, cashier(street, "Ben"))
     with pytest.raises(UnknownRules, match="folkmoot/9"):
         world.council.compose()
-    assert motion not in world.council.pending().motions  # it comes after what no one here can follow
+    assert motion not in world.council.pending().motions  # It comes after the change to unknown rules.
     newer(monkeypatch)
     assert street.sleep() == ["charter", "office"]
 
 
-def test_ended_assent_has_its_reason(street: Street) -> None:
+def test_an_ended_assent_reports_why_it_ended(street: Street) -> None:
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
     bens = street.decide(2, cashier(street, "Ben"))
     taken = world.assent(cyd, bens)
     assert world.council.passed(bens)
     assert world.council.count(world.council.pending().motions[bens]).met  # it is due, and waits for the epoch
-    evess = world.move(eve, cashier(street, "Eve"))
-    yes = world.assent(dov, evess)
+    eves = world.move(eve, cashier(street, "Eve"))
+    yes = world.assent(dov, eves)
     world.epoch()
     world.say(dov, "motion.withdraw", {"assent": yes}, (yes,))
     street.decide(3, cashier(street, "Cyd"))
@@ -573,9 +573,9 @@ def test_ended_assent_has_its_reason(street: Street) -> None:
     removal = world.move(ada, effect)
     street.say(street.vote(effect), "no")
     pending = world.council.pending().motions
-    ended = {id: world.council.ended(pending[motion], id) for motion, id in ((evess, evess), (removal, removal))}
-    assert ended == {evess: "decided", removal: "voted"}
-    assert world.council.ended(pending[evess], yes) == "decided"
+    ended = {id: world.council.ended(pending[motion], id) for motion, id in ((eves, eves), (removal, removal))}
+    assert ended == {eves: "decided", removal: "voted"}
+    assert world.council.ended(pending[eves], yes) == "decided"
     assert taken not in pending
     fresh = world.move(ben, cashier(street, "Ben"))
     assert world.council.ended(world.council.pending().motions[fresh], fresh) is None
@@ -583,9 +583,9 @@ def test_ended_assent_has_its_reason(street: Street) -> None:
 
 def test_the_subjects_of_effects_are_listed() -> None:
     parent, one = bytes([7]) * 32, bytes([8]) * 32
-    speaks = Delegate(one, one, bytes(64), bytes(64))
+    delegate = Delegate(one, one, bytes(64), bytes(64))
     assert list_subjects(Recall(parent, one)) == {("delegate", parent, one)}
-    assert list_subjects(Mandated(parent, [speaks], 0, 1)) == {("delegates", parent), ("delegate", parent, one)}
+    assert list_subjects(Mandated(parent, [delegate], 0, 1)) == {("delegates", parent), ("delegate", parent, one)}
     assert list_subjects(Believe(one, parent)) == {("believed", one)}
     assert list_subjects(Instruct(parent, one)) == {("instruction", parent, one)}
     assert list_subjects(Suspend(one, True)) == list_subjects(Suspend(one, False)) == {("seat", one)}

@@ -31,7 +31,7 @@ class Board:
     def __init__(self, by: str) -> None:
         self.world = parent_of()
         self.councils: dict[str, tuple[World, list[Person]]] = {name: commune(name) for name in BELOW}
-        self.seats = {name: seat(self.world, *found) for name, found in self.councils.items()}
+        self.seats = {name: seat(self.world, *council) for name, council in self.councils.items()}
         for name, (child, people) in self.councils.items():
             decide(child, people, mandate(child, self.world, people[0]))
             self.bring(name)
@@ -98,9 +98,9 @@ class Board:
             instruct = {"kind": "instruct", "parent": self.world.council.id, "ballot": ballot, "split": ANSWERS[answer]}
             decide(child, people, instruct)
             self.bring(name)
-            told = {"ballot": ballot, "seat": self.seats[name]}
+            report = {"ballot": ballot, "seat": self.seats[name]}
             node = seed("node", child.teller.name)
-            self.world.insert(self.world.draft(node, "seat.tell", told, (ballot,)))
+            self.world.insert(self.world.draft(node, "seat.tell", report, (ballot,)))
         tell(self.world, self.duty, 700)
         self.ballot = self.world.council.box.ballots[ballot]
         (certified,) = self.ballot.certified.values()
@@ -112,7 +112,7 @@ class Board:
         return self.councils["depot"][1][0]
 
 
-def answers(result: dict[str, Any]) -> dict[str, Any]:
+def get_answer_weights(result: dict[str, Any]) -> dict[str, Any]:
     """Return the weight of each answer that was given in the board's ballot. result: the record of the result."""
     return {answer: weight for answer, weight in result["rounds"][0]["answers"] if weight}
 
@@ -127,10 +127,10 @@ def thirds() -> Board:
     return Board("shares")
 
 
-def test_every_third_has_to_adopt_it(each: Board) -> None:
+def test_every_class_has_to_adopt_the_text(each: Board) -> None:
     record, effect = each.ask(depot="yes", garage="yes", riders="yes", town="no")
-    assert answers(record["result"]) == {"yes": 3, "no": 1}
-    assert [(name, answers(result)) for name, _, _, result in record["classes"]] == [
+    assert get_answer_weights(record["result"]) == {"yes": 3, "no": 1}
+    assert [(name, get_answer_weights(result)) for name, _, _, result in record["classes"]] == [
         ("authority", {"no": 1}),
         ("users", {"yes": 1}),
         ("workers", {"yes": 2}),
@@ -141,26 +141,26 @@ def test_every_third_has_to_adopt_it(each: Board) -> None:
 
 def test_a_split_instruction_counts_by_its_shares_in_each_class(each: Board) -> None:
     record, effect = each.ask(depot="half", garage="half", riders="yes", town="half")
-    assert answers(record["result"]) == {"yes": "5/2", "no": "3/4"}
+    assert get_answer_weights(record["result"]) == {"yes": "5/2", "no": "3/4"}
     name, people, voted, result = record["classes"][2]
-    assert (name, people, voted, answers(result)) == ("workers", 2, 2, {"yes": 1, "no": "1/2"})
+    assert (name, people, voted, get_answer_weights(result)) == ("workers", 2, 2, {"yes": 1, "no": "1/2"})
     assert is_decision_adopted(record)
     assert effect == "adopt"
 
 
 def test_each_third_weighs_a_third_and_the_equal_result_is_shown_too(thirds: Board) -> None:
     record, effect = thirds.ask(depot="no", garage="no", riders="yes", town="half")
-    # Four seats: a third is 4/3, and of the two workers each has half of that.
+    # With four seats, a third weighs 4/3. Each of the two workers' councils has half of that.
     assert {name: thirds.ballot.weight(Membership(seat)) for name, seat in thirds.seats.items()} == {
         "depot": Fraction(2, 3),
         "garage": Fraction(2, 3),
         "riders": Fraction(4, 3),
         "town": Fraction(4, 3),
     }
-    assert answers(record["result"]) == {"yes": 2, "no": "5/3"}
-    assert answers(record["equal"]) == {"yes": "3/2", "no": "9/4"}
+    assert get_answer_weights(record["result"]) == {"yes": 2, "no": "5/3"}
+    assert get_answer_weights(record["equal"]) == {"yes": "3/2", "no": "9/4"}
     assert (record["result"]["elected"], record["equal"]["elected"]) == ([0], [])
-    assert effect == "adopt"  # the charter says what a vote weighs, not who opened the ballot
+    assert effect == "adopt"  # The weights come from the charter, not from the opener, so they are binding.
 
 
 def test_the_certificate_contains_the_weights_of_votes(thirds: Board) -> None:
@@ -169,6 +169,6 @@ def test_the_certificate_contains_the_weights_of_votes(thirds: Board) -> None:
     (certified,) = thirds.ballot.certified.values()
     proof = build_certificate(thirds.ballot, certified, envelopes.__getitem__, casts=True)
     assert verify_certificate(proof, frozenset(thirds.ballot.tellers)).refusal is None
-    # No one has to know who sits there to see it.
+    # The weights can be read without the roll.
     assert proof.roll is None
     assert proof.fields()["weights"] == [["authority", 1, "4/3"], ["users", 1, "4/3"], ["workers", 2, "2/3"]]

@@ -8,26 +8,27 @@ from tests.federations import VALLEY, apply, decide
 from tests.vectors.council_histories import decide as agree
 
 
-def valley(**more: object) -> Assembly:
+def found_valley(**more: object) -> Assembly:
     return assembly(hamlet("mill"), hamlet("barn"), hamlet("weir"), rules=["folkmoot/4"], **more)
 
 
-def parts(top: Assembly, place: int) -> None:
+def leave_federation(top: Assembly, index: int) -> None:
     """Let a commune decide to leave the federation, and deliver this decision.
 
-    top: the federation. place: the number of the commune.
+    top: the federation.
+    index: the commune's position in `top.below`.
     """
-    top.below[place].decide({"kind": "part", "parent": top.id})
-    top.bring(place)
-    assert top.seats[place] not in top.world.council.head.members
+    top.below[index].decide({"kind": "part", "parent": top.id})
+    top.bring(index)
+    assert top.seats[index] not in top.world.council.head.members
 
 
 def test_the_yes_of_a_commune_that_left_does_not_endorse() -> None:
-    top = valley()
+    top = found_valley()
     _, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
-    parts(top, 0)
+    leave_federation(top, 0)
     top.answer(1, ballot, "yes")
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (2, 1)
@@ -36,11 +37,11 @@ def test_the_yes_of_a_commune_that_left_does_not_endorse() -> None:
 
 
 def test_communes_that_left_without_a_vote_block_nothing() -> None:
-    top = valley()
+    top = found_valley()
     _, version = top.adopt()
     ballot = top.ask(version)
-    parts(top, 0)
-    parts(top, 2)
+    leave_federation(top, 0)
+    leave_federation(top, 2)
     top.answer(1, ballot, "yes")
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (1, 1)
@@ -49,12 +50,12 @@ def test_communes_that_left_without_a_vote_block_nothing() -> None:
 
 
 def test_a_text_is_returned_if_all_councils_that_were_asked_have_left() -> None:
-    top = valley()
+    top = found_valley()
     _, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
-    for place in range(3):
-        parts(top, place)
+    for index in range(3):
+        leave_federation(top, index)
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (0, 0)
     assert top.came_of(ballot)["kind"] == "returned"
@@ -62,7 +63,7 @@ def test_a_text_is_returned_if_all_councils_that_were_asked_have_left() -> None:
 
 
 @NIGHTS
-def test_a_commune_that_got_its_seat_before_is_asked(awake: bool) -> None:
+def test_a_commune_seated_before_the_ballot_is_asked(awake: bool) -> None:
     top = assembly(hamlet("mill"), hamlet("barn"), rules=["folkmoot/4"])
     _, version = top.adopt()
     late = hamlet("weir")
@@ -80,7 +81,7 @@ def test_a_commune_that_got_its_seat_before_is_asked(awake: bool) -> None:
 
 
 def test_a_suspended_commune_is_not_asked() -> None:
-    top = valley()
+    top = found_valley()
     _, version = top.adopt()
     top.decide({"kind": "suspend", "seat": top.seats[0], "suspended": True})
     ballot = top.ask(version)
@@ -90,13 +91,13 @@ def test_a_suspended_commune_is_not_asked() -> None:
 
 @pytest.mark.parametrize("answers", [True, False], ids=["with its yes", "without a description"])
 def test_a_commune_that_returned_is_asked_as_before(answers: bool) -> None:
-    top = valley()
+    top = found_valley()
     _, version = top.adopt()
     ballot = top.ask(version)
     if answers:
         top.answer(0, ballot, "yes")
     top.answer(1, ballot, "yes")
-    parts(top, 0)
+    leave_federation(top, 0)
     mill = top.below[0]
     decide(mill.world, mill.people, {"kind": "join", "parent": top.id})
     again = apply(top.world, top.world.founder, mill.world)

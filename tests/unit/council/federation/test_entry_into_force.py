@@ -1,6 +1,4 @@
-"""Tests of endorsements: a text that a federation adopts comes into force once enough of its member councils endorse
-it.
-"""
+"""Tests of endorsements: a federation's adopted text comes into force once enough member councils endorse it."""
 
 from typing import Any
 
@@ -14,67 +12,65 @@ from tests.federations import VALLEY, mandate
 from tests.operation_delivery import portrait
 
 
-def valley(**more: Any) -> Assembly:
+def found_valley(**more: Any) -> Assembly:
     """Return a federation of a large commune and two small ones. more: terms of its charter."""
     return assembly(hamlet("mill"), hamlet("barn"), hamlet("weir", 8), **more)
 
 
-def in_force(where: Assembly, proposal: bytes) -> bytes | None:
-    """Return the version of a proposal that is in force in the federation, or None, after checking that another copy of
-    the council agrees.
-    """
-    held = where.world.council.head.in_force(proposal)
-    assert portrait(again(where.world)) == portrait(where.world.council)
-    return None if held is None else held.version
+def get_version_in_force(federation: Assembly, proposal: bytes) -> bytes | None:
+    """Return the version of a proposal that is in force, or None. Also check that a replay of the log agrees."""
+    adopted = federation.world.council.head.in_force(proposal)
+    assert portrait(again(federation.world)) == portrait(federation.world.council)
+    return None if adopted is None else adopted.version
 
 
-def refused(where: Assembly, operation: bytes) -> str | None:
+def get_broken_rule(where: Assembly, operation: bytes) -> str | None:
     refusal = where.world.council.without_effect.get(operation)
     return None if refusal is None else refusal.rule
 
 
-def standing(record: dict[str, Any]) -> tuple[list[Any], list[Any]]:
+def get_totals(record: dict[str, Any]) -> tuple[list[Any], list[Any]]:
     """Return the yes votes and the total in a federation's ballot, first counted by people, then by councils.
 
-    record: that of the result.
+    record: the record of the ballot's result.
     """
     rounds = [record[name]["rounds"][0] for name in ("result", "equal")]
     people, councils = ([one["answers"][0][1], one["whole"]] for one in rounds)
     return people, councils
 
 
-def test_a_text_waits_until_councils_and_people_enough_endorse_it() -> None:
-    top = valley()
+def test_a_text_waits_until_enough_councils_and_people_endorse_it() -> None:
+    top = found_valley()
     proposal, version = top.adopt()
     assert top.world.council.head.adopted[proposal] == AdoptedText(version, top.world.council.head.number)
-    assert in_force(top, proposal) is None
+    assert get_version_in_force(top, proposal) is None
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
     top.answer(2, ballot, "yes")
     record = top.count(ballot)
-    assert standing(record) == ([11, 14], [2, 3])
+    assert get_totals(record) == ([11, 14], [2, 3])
     assert (record["people"], record["voted"]) == (3, 2)
     assert top.came_of(ballot)["kind"] == "in-force"
-    assert in_force(top, proposal) == version
+    assert get_version_in_force(top, proposal) == version
     assert top.world.council.head.referred == {}
 
 
 @pytest.mark.parametrize(("answers", "people", "councils"), [([0, 1], [6, 14], [2, 3]), ([2], [8, 14], [1, 3])])
-def test_most_councils_are_not_enough_nor_are_most_people(
+def test_a_majority_of_only_councils_or_only_people_is_not_enough(
     answers: list[int], people: list[int], councils: list[int]
 ) -> None:
-    top = valley()
+    top = found_valley()
     proposal, version = top.adopt()
     ballot = top.ask(version)
-    for place in answers:
-        top.answer(place, ballot, "yes")
-    assert standing(top.count(ballot)) == (people, councils)
+    for index in answers:
+        top.answer(index, ballot, "yes")
+    assert get_totals(top.count(ballot)) == (people, councils)
     assert top.came_of(ballot)["kind"] == "returned"
-    assert in_force(top, proposal) is None
+    assert get_version_in_force(top, proposal) is None
 
 
 def test_silence_endorses_nothing_and_a_returned_text_can_be_put_to_the_councils_again() -> None:
-    top = valley()
+    top = found_valley()
     proposal, version = top.adopt()
     ballot = top.ask(version)
     record = top.count(ballot)
@@ -82,59 +78,59 @@ def test_silence_endorses_nothing_and_a_returned_text_can_be_put_to_the_councils
     assert top.came_of(ballot)["kind"] == "returned"
     assert top.world.council.head.referred[proposal].returned
     second = top.ask(version)
-    for place in range(3):
-        top.answer(place, second, "yes")
+    for index in range(3):
+        top.answer(index, second, "yes")
     top.count(second)
-    assert in_force(top, proposal) == version
+    assert get_version_in_force(top, proposal) == version
 
 
-def test_an_earlier_version_stays_in_force_until_the_next_is() -> None:
-    top = valley()
+def test_an_earlier_version_stays_in_force_until_the_next_is_endorsed() -> None:
+    top = found_valley()
     proposal, first = top.adopt()
     ballot = top.ask(first)
-    for place in range(3):
-        top.answer(place, ballot, "yes")
+    for index in range(3):
+        top.answer(index, ballot, "yes")
     top.count(ballot)
     _, second = top.adopt(proposal)
     assert top.world.council.head.adopted[proposal].version == second
-    assert in_force(top, proposal) == first
+    assert get_version_in_force(top, proposal) == first
     # The author of the text in force cannot erase it, even after another version is adopted.
     top.world.say(VALLEY[0], "talk.erase", {"operation": first, "attachments": [1]}, (first,))
     assert top.world.council.erased(first) == frozenset()
     ballot = top.ask(second)
     top.count(ballot)
-    assert in_force(top, proposal) == first
+    assert get_version_in_force(top, proposal) == first
     again = top.ask(second)
-    for place in range(3):
-        top.answer(place, again, "yes")
+    for index in range(3):
+        top.answer(index, again, "yes")
     top.count(again)
-    assert in_force(top, proposal) == second
+    assert get_version_in_force(top, proposal) == second
     assert top.came_of(again)["replaces"] == first
     assert top.world.council.erased(first) == {1}
 
 
 def test_the_text_in_force_can_be_readopted_at_once() -> None:
-    top = valley()
+    top = found_valley()
     proposal, first = top.adopt()
     ballot = top.ask(first)
-    for place in range(3):
-        top.answer(place, ballot, "yes")
+    for index in range(3):
+        top.answer(index, ballot, "yes")
     top.count(ballot)
     _, second = top.adopt(proposal)
     back = {"kind": "adopt", "proposal": proposal, "version": first, "replaces": second}
     assert "referred" not in top.decide(back, first)
-    assert in_force(top, proposal) == first
+    assert get_version_in_force(top, proposal) == first
     assert top.world.council.head.referred == {}
 
 
 def test_a_text_is_in_force_at_once_without_member_councils_or_an_endorsement_rule() -> None:
     alone = assembly()
     proposal, version = alone.adopt()
-    assert in_force(alone, proposal) == version
-    assert refused(alone, alone.ask(version)) == "endorsement-subject"
+    assert get_version_in_force(alone, proposal) == version
+    assert get_broken_rule(alone, alone.ask(version)) == "endorsement-subject"
     free = assembly(hamlet("mill"), endorsement=None)
     proposal, version = free.adopt()
-    assert in_force(free, proposal) == version
+    assert get_version_in_force(free, proposal) == version
     question = {"rule": "majority-simple/1"}
     body = {
         "title": 0,
@@ -144,14 +140,14 @@ def test_a_text_is_in_force_at_once_without_member_councils_or_an_endorsement_ru
         "endorses": version,
     }
     ballot = free.world.say(VALLEY[0], "ballot.open", body, texts=("Do you?",))
-    assert refused(free, ballot) == "endorsement"
+    assert get_broken_rule(free, ballot) == "endorsement"
 
 
 # --- who answers --------------------------------------------------------------------------------
 
 
 def test_a_delegate_does_not_answer_for_her_council() -> None:
-    top = valley()
+    top = found_valley()
     mill = top.below[0]
     ben = mill.people[1]
     mill.decide(mandate(mill.world, top.world, ben))
@@ -159,10 +155,10 @@ def test_a_delegate_does_not_answer_for_her_council() -> None:
     _, version = top.adopt()
     ballot = top.ask(version)
     cast = top.world.say(ben, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=5)
-    assert refused(top, cast) == "cast-endorsement"
+    assert get_broken_rule(top, cast) == "cast-endorsement"
     top.tells(0, ballot)
     by_founder = {"ballot": ballot, "revision": 0, "choice": "yes"}
-    assert refused(top, top.world.say(VALLEY[0], "ballot.cast", by_founder, (ballot,))) == "cast-roll"
+    assert get_broken_rule(top, top.world.say(VALLEY[0], "ballot.cast", by_founder, (ballot,))) == "cast-roll"
     assert top.count(ballot)["voted"] == 0
 
 
@@ -186,7 +182,7 @@ def test_a_council_answers_as_a_whole_or_not_at_all(told: dict[str, Any]) -> Non
     assert top.count(ballot)["voted"] == 0
 
 
-def test_the_later_answer_of_a_council_governs_and_says_why() -> None:
+def test_the_later_answer_of_a_council_counts_with_its_reason() -> None:
     top = assembly(hamlet("mill"))
     proposal, version = top.adopt()
     ballot = top.ask(version)
@@ -196,7 +192,7 @@ def test_the_later_answer_of_a_council_governs_and_says_why() -> None:
     assert shown.point.instruction is not None
     assert shown.point.instruction.why == "Too dear."
     assert top.count(ballot)["result"]["rounds"][0]["answers"][1] == ["no", 3]
-    assert in_force(top, proposal) is None
+    assert get_version_in_force(top, proposal) is None
 
 
 def test_the_councils_with_a_seat_at_the_opening_are_asked() -> None:
@@ -204,7 +200,7 @@ def test_the_councils_with_a_seat_at_the_opening_are_asked() -> None:
 
     One leaves after its yes, one is suspended before it can answer, and another joins too late.
     """
-    top = valley()
+    top = found_valley()
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
@@ -213,8 +209,8 @@ def test_the_councils_with_a_seat_at_the_opening_are_asked() -> None:
     top.bring(0)
     top.decide({"kind": "suspend", "seat": top.seats[1], "suspended": True})
     assert top.seats[0] not in top.world.council.head.seats
-    assert standing(top.count(ballot)) == ([11, 14], [2, 3])
-    assert in_force(top, proposal) == version
+    assert get_totals(top.count(ballot)) == ([11, 14], [2, 3])
+    assert get_version_in_force(top, proposal) == version
     _, second = top.adopt(proposal)
     later = top.ask(second)
     assert top.world.council.box.ballots[later].roll.keys() == {top.seats[2]}
@@ -224,22 +220,22 @@ def test_a_question_without_member_councils_is_refused() -> None:
     top = assembly(hamlet("mill"))
     proposal, version = top.adopt()
     top.decide({"kind": "suspend", "seat": top.seats[0], "suspended": True})
-    assert refused(top, top.ask(version)) == "ballot-voters"
-    # That those below were silenced puts nothing in force, nor does a text that is adopted now.
-    assert in_force(top, proposal) is None
+    assert get_broken_rule(top, top.ask(version)) == "ballot-voters"
+    # Suspending all member councils puts no text in force, whether it was adopted before or afterwards.
+    assert get_version_in_force(top, proposal) is None
     other, _ = top.adopt()
-    assert in_force(top, other) is None
+    assert get_version_in_force(top, other) is None
 
 
 # --- how it is asked ----------------------------------------------------------------------------
 
 
-def test_any_member_can_ask_and_only_the_charters_question() -> None:
-    top = valley(ballots={"supporters": 3})
+def test_any_member_can_ask_but_only_on_the_charters_terms() -> None:
+    top = found_valley(ballots={"supporters": 3})
     _, version = top.adopt()
     low = {"rule": "majority-qualified/1", "settings": {"base": "roll", "threshold": ["more_than", 1, 3]}}
     seats = top.world.council.head.seats
-    for more, found in (
+    for more, rule in (
         ({"question": low}, "endorsement-terms"),
         ({"weights": [[next(iter(seats)), 9, 1]]}, "endorsement-terms"),
         ({"hidden": True}, "endorsement-terms"),
@@ -253,11 +249,11 @@ def test_any_member_can_ask_and_only_the_charters_question() -> None:
         ),
         ({}, None),
     ):
-        assert refused(top, top.ask(version, **more)) == found, more
-    assert refused(top, top.ask(version, who=VALLEY[1].device_seed())) is None
+        assert get_broken_rule(top, top.ask(version, **more)) == rule, more
+    assert get_broken_rule(top, top.ask(version, who=VALLEY[1].device_seed())) is None
 
 
-def test_tellers_accept_it_while_councils_have_time_enough() -> None:
+def test_tellers_accept_an_endorsement_ballot_only_with_enough_notice() -> None:
     top = assembly(hamlet("mill"), endorsement={**MORE_THAN_HALF, "notice": 86_400})
     _, version = top.adopt()
     ballot = top.ask(version)
@@ -267,7 +263,7 @@ def test_tellers_accept_it_while_councils_have_time_enough() -> None:
     assert top.world.council.box.ballots[later].accepted()
 
 
-# --- what does not fit any more -----------------------------------------------------------------
+# --- outdated ballots ---------------------------------------------------------------------------
 
 
 def test_the_first_endorsing_ballot_on_a_text_counts() -> None:
@@ -277,10 +273,10 @@ def test_the_first_endorsing_ballot_on_a_text_counts() -> None:
     for ballot in (first, second):
         top.answer(0, ballot, "yes")
     top.count(first)
-    came = sorted((top.came_of(ballot) for ballot in (first, second)), key=lambda effect: str(effect["kind"]))
-    assert [effect["kind"] for effect in came] == ["in-force", "lapse"]
-    assert came[1]["why"] == "the text is in force already"
-    assert in_force(top, proposal) == version
+    outcomes = sorted((top.came_of(ballot) for ballot in (first, second)), key=lambda effect: str(effect["kind"]))
+    assert [effect["kind"] for effect in outcomes] == ["in-force", "lapse"]
+    assert outcomes[1]["why"] == "the text is in force already"
+    assert get_version_in_force(top, proposal) == version
 
 
 def test_an_old_ballot_does_not_put_a_replaced_or_readopted_text_in_force() -> None:
@@ -296,7 +292,7 @@ def test_an_old_ballot_does_not_put_a_replaced_or_readopted_text_in_force() -> N
     top.decide({"kind": "adopt", "proposal": proposal, "version": second, "replaces": second}, second)
     top.count(ballot)
     assert top.came_of(ballot)["why"] == "it was adopted anew after the ballot was opened"
-    assert in_force(top, proposal) is None
+    assert get_version_in_force(top, proposal) is None
 
 
 def test_a_text_that_was_erased_is_not_in_force() -> None:
@@ -307,7 +303,7 @@ def test_a_text_that_was_erased_is_not_in_force() -> None:
     top.decide({"kind": "erase", "operation": version, "attachment": 1}, version)
     top.count(ballot)
     assert top.came_of(ballot)["why"] == "the text was erased"
-    assert in_force(top, proposal) is None
+    assert get_version_in_force(top, proposal) is None
 
 
 @pytest.mark.parametrize("rules", ["folkmoot/3", "folkmoot/5"])
@@ -331,16 +327,16 @@ def test_absent_tellers_decide_nothing(rules: str) -> None:
 # --- charters -----------------------------------------------------------------------------------
 
 
-def amended(where: Assembly, **changes: Any) -> dict[str, Any]:
+def make_charter_change(federation: Assembly, **changes: Any) -> dict[str, Any]:
     """Return the decision that changes these fields of the federation's charter; a field that is None is removed."""
-    council = where.world.council
+    council = federation.world.council
     data = {name: value for name, value in {**council.charter.data(), **changes}.items() if value is not None}
     return {"kind": "charter", "charter": data, "replaces": council.charter.digest()}
 
 
-def test_the_council_does_not_free_itself_of_those_below() -> None:
+def test_abolishing_endorsement_needs_an_endorsement() -> None:
     top = assembly(hamlet("mill"))
-    effect = amended(top, endorsement=None)
+    effect = make_charter_change(top, endorsement=None)
     name = parse_charter(effect["charter"]).digest()
     assert top.decide(effect)["referred"] is True
     assert top.world.council.charter.endorsement is not None
@@ -355,12 +351,12 @@ def test_the_council_does_not_free_itself_of_those_below() -> None:
     assert top.came_of(ballot) | {"kind": "charter", "charter": name} == top.came_of(ballot)
     assert top.world.council.charter.digest() == name
     proposal, version = top.adopt()
-    assert in_force(top, proposal) == version
+    assert get_version_in_force(top, proposal) == version
 
 
 def test_an_old_ballot_does_not_apply_a_charter_that_was_readopted_or_no_longer_fits() -> None:
     top = assembly(hamlet("mill"))
-    effect = amended(top, purpose="to endorse")
+    effect = make_charter_change(top, purpose="to endorse")
     name = parse_charter(effect["charter"]).digest()
     top.decide(effect)
     ballot = top.ask(name)
@@ -372,24 +368,24 @@ def test_an_old_ballot_does_not_apply_a_charter_that_was_readopted_or_no_longer_
     top.answer(0, ballot, "yes")
     top.below[0].decide({"kind": "part", "parent": top.id})
     top.bring(0)
-    top.decide(amended(top, purpose="to be alone"))
+    top.decide(make_charter_change(top, purpose="to be alone"))
     assert top.world.council.charter.purpose == "to be alone"
     assert top.world.council.head.amendment is None
     top.count(ballot)
     assert top.came_of(ballot)["why"] == "another version was adopted meanwhile"
 
 
-# --- further down -------------------------------------------------------------------------------
+# --- nested federations -------------------------------------------------------------------------
 
 
-def tiers() -> tuple[Assembly, Assembly]:
+def found_nested_federations() -> tuple[Assembly, Assembly]:
     """Return a federation, and a second federation of three communes that is a member of the first."""
     middle = assembly(hamlet("mill"), hamlet("barn", 5), name="The dale")
     return assembly(middle, name="The land"), middle
 
 
-def test_a_federation_does_not_answer_for_those_below_it() -> None:
-    top, middle = tiers()
+def test_a_federation_cannot_answer_without_asking_its_member_councils() -> None:
+    top, middle = found_nested_federations()
     _, version = top.adopt()
     ballot = top.ask(version)
     effect = {"kind": "instruct", "parent": top.id, "ballot": ballot, "split": [[1, 1, "yes"]]}
@@ -401,28 +397,28 @@ def test_a_federation_does_not_answer_for_those_below_it() -> None:
 
 @pytest.mark.parametrize(("answers", "given"), [({0: "yes", 1: "yes"}, "yes"), ({0: "no", 1: "no"}, "no"), ({}, "no")])
 def test_the_question_is_passed_down_and_one_answer_is_passed_up(answers: dict[int, str], given: str) -> None:
-    top, middle = tiers()
+    top, middle = found_nested_federations()
     proposal, version = top.adopt()
     ballot = top.ask(version)
     asked = middle.ask(version, effect={"kind": "instruct", "parent": top.id, "ballot": ballot})
-    assert refused(middle, asked) is None
-    for place, answer in answers.items():
-        middle.answer(place, asked, answer, why=f"{answer} from {place}")
+    assert get_broken_rule(middle, asked) is None
+    for index, answer in answers.items():
+        middle.answer(index, asked, answer, why=f"{answer} from {index}")
     middle.count(asked)
-    came = middle.came_of(asked)
-    assert (came["kind"], came["ballot"], came["split"]) == ("instruct", ballot, [[1, 1, given]])
-    assert "alone" not in came
+    outcome = middle.came_of(asked)
+    assert (outcome["kind"], outcome["ballot"], outcome["split"]) == ("instruct", ballot, [[1, 1, given]])
+    assert "alone" not in outcome
     # The reason comes from the largest council that refused.
-    assert came.get("why") == ("no from 1" if "no" in answers.values() else None)
+    assert outcome.get("why") == ("no from 1" if "no" in answers.values() else None)
     top.bring(0)
     top.tells(0, ballot)
     record = top.count(ballot)
     assert dict(record["equal"]["rounds"][0]["answers"])[given] == 1
-    assert in_force(top, proposal) == (version if given == "yes" else None)
+    assert get_version_in_force(top, proposal) == (version if given == "yes" else None)
 
 
-def test_a_council_that_left_the_one_above_answers_it_no_more() -> None:
-    top, middle = tiers()
+def test_an_answer_lapses_if_the_council_has_left_its_parent() -> None:
+    top, middle = found_nested_federations()
     asked = middle.ask(bytes(32), effect={"kind": "instruct", "parent": top.id, "ballot": bytes(32)})
     middle.decide({"kind": "part", "parent": top.id})
     middle.count(asked)

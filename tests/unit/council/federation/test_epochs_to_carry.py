@@ -26,13 +26,11 @@ NODE = seed("node", "mill 0")
 
 
 def parts_of(child: World) -> Callable[[bytes], tuple[bytes, bytes]]:
-    """Return a function that finds the record and the signatures of one of the child council's signed states in its
-    log.
-    """
-    said: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in child.said}
+    """Return a function that finds the record and the signatures of an epoch in the child council's log."""
+    envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in child.said}
 
     def parts(operation: bytes) -> tuple[bytes, bytes]:
-        record, signatures = said[operation].parts()
+        record, signatures = envelopes[operation].parts()
         return record, signatures
 
     return parts
@@ -56,12 +54,12 @@ def bring(parent: World, child: World, at: bytes, author: bytes = NODE) -> list[
     return out
 
 
-def seated() -> tuple[World, World, list[Person], bytes]:
+def seat_commune() -> tuple[World, World, list[Person], bytes]:
     parent, (child, people) = parent_of(), commune("mill")
     return parent, child, people, seat(parent, child, people)
 
 
-def away(child: World, who: Person, times: int) -> None:
+def toggle_absence(child: World, who: Person, times: int) -> None:
     """Let the tellers of the council sign this many changes, in which someone is absent and returns in turn.
 
     These do not change how the council is represented elsewhere.
@@ -72,36 +70,36 @@ def away(child: World, who: Person, times: int) -> None:
 
 
 def test_many_missing_epochs_of_a_child_are_carried_in_parts() -> None:
-    parent, child, people, at = seated()
-    away(child, people[0], MAX_CARRIED + 2)
+    parent, child, people, at = seat_commune()
+    toggle_absence(child, people[0], MAX_CARRIED + 2)
     assert count_missing_epochs(parent.council, child.council, at) == MAX_CARRIED + 2
     brought = bring(parent, child, at)
     assert [len(epochs) for epochs in brought] == [MAX_CARRIED, 2]
     assert count_missing_epochs(parent.council, child.council, at) == 0
-    # No one's coming or going: so no roll is shown, and no epoch is made of it alone.
+    # No member joined or left, so no roll is attached, and the parent needs no epoch for this alone.
     assert {epoch[2] for epochs in brought for epoch in epochs} == {None}
     assert parent.council.compose() is None
     child.admit(Person("Eve"), *people)
-    apply(parent, parent.founder, commune("barn")[0])  # what is known of another council is no matter
+    apply(parent, parent.founder, commune("barn")[0])  # Another council's application makes no difference.
     (epochs,) = bring(parent, child, at)
     assert epochs[-1][2] is not None
     assert parent.epoch() is not None
     link = parent.council.head.seats[at]
     assert (link.number, link.people, link.counted) == (child.council.head.number, 4, link.number)
-    away(child, people[0], 2)
+    toggle_absence(child, people[0], 2)
     assert bring(parent, child, at)[-1][-1][2] is None
 
 
 def test_the_carried_epochs_fit_into_one_operation() -> None:
-    parent, child, people, at = seated()
-    away(child, people[0], 5)
+    parent, child, people, at = seat_commune()
+    toggle_absence(child, people[0], 5)
     large = find_next_carriage(parent.council, child.council, at, lambda _: (bytes(MAX_PARTS // 3), b""))
     assert large is not None
     assert (large.last - large.first + 1, len(large.epochs) < MAX_PARTS) == (2, True)
 
 
-def test_members_who_replaced_the_tellers_are_shown_with_their_roll() -> None:
-    parent, child, people, at = seated()
+def test_a_teller_replacement_by_members_is_carried_with_their_roll() -> None:
+    parent, child, people, at = seat_commune()
     record = child.council.compose_replacement(new_tellers(child.council, Teller("hall")))
     assert not isinstance(record, Refusal)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
@@ -114,65 +112,65 @@ def test_members_who_replaced_the_tellers_are_shown_with_their_roll() -> None:
 
 
 def test_the_proof_is_carried_if_the_parent_accepted_another_epoch() -> None:
-    parent, child, people, at = seated()
+    parent, child, people, at = seat_commune()
     lie = forge(child, [{"kind": "join", "parent": seed("elsewhere")}]).data
     carry_up(parent, NODE, at, [(lie, seals(lie, child.teller), None)])
     decide(parent, VALLEY, {"kind": "office", "office": "Clerk", "members": [parent.council.id]})
     assert parent.council.head.seats[at].number == child.council.head.number + 1
-    away(child, people[0], 2)
+    toggle_absence(child, people[0], 2)
     assert count_missing_epochs(parent.council, child.council, at) == 2
     assert len(bring(parent, child, at)) == 1
     (rivals,) = parent.council.fold.seats.rivals(at)
     assert len(rivals) == 2
 
 
-def test_nothing_is_carried_of_a_council_that_is_not_known_there() -> None:
-    parent, child, _, _ = seated()
+def test_nothing_is_carried_for_an_unknown_seat() -> None:
+    parent, child, _, _ = seat_commune()
     other, _ = commune("barn")
     assert count_missing_epochs(parent.council, other.council, seed("nothing")) == 0
     assert find_next_carriage(parent.council, child.council, seed("nothing"), parts_of(child)) is None
 
 
-def test_an_application_shows_everything_and_is_brought_up_to_date() -> None:
+def test_an_application_contains_all_epochs_and_can_be_updated() -> None:
     parent, (child, people) = parent_of(), commune("mill")
     early = build_seat_application(child.council, child.said[0], parts_of(child))
     asked = apply(parent, parent.founder, child, founding=early.founding, epochs=early.epochs[0])
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    away(child, people[0], MAX_CARRIED)
+    toggle_absence(child, people[0], MAX_CARRIED)
     assert len(build_seat_application(child.council, child.said[0], parts_of(child)).epochs) == 2
     assert len(bring(parent, child, asked, parent.teller.seed)) == 2
     assert decide(parent, VALLEY, {"kind": "seat", "application": asked}, asked)["kind"] == "seat"
 
 
-def test_a_council_that_decided_nothing_yet_can_ask_too() -> None:
+def test_a_council_without_epochs_can_apply() -> None:
     world = World()
-    paper = build_seat_application(world.council, world.said[0], parts_of(world))
-    assert paper.epochs == (b"\x80",)
+    application = build_seat_application(world.council, world.said[0], parts_of(world))
+    assert application.epochs == (b"\x80",)
 
 
-def of(valley: Sitting, later: int = 0) -> list[tuple[bytes, Membership]]:
+def list_unreported(valley: Sitting, later: int = 0) -> list[tuple[bytes, Membership]]:
     return list(list_unreported_standpoints(valley.parent.council, valley.parent.clock + later))
 
 
 def test_changes_to_a_seats_vote_are_delivered_to_the_ballot_once() -> None:
     valley = Sitting()
     here = [(valley.ballot, Membership(valley.seat))]
-    assert of(valley) == []
+    assert list_unreported(valley) == []
     effect = {"kind": "instruct", "parent": valley.parent.council.id, "ballot": valley.ballot, "split": YES}
     decide(valley.child, valley.people, effect)
     valley.bring()
-    assert of(valley) == here
-    assert of(valley, later=10_000_000) == []
+    assert list_unreported(valley) == here
+    assert list_unreported(valley, later=10_000_000) == []
     valley.tells()
-    assert of(valley) == []
-    # News that changes nothing here: another joins the commune.
+    assert list_unreported(valley) == []
+    # A new member of the commune does not change the seat's vote.
     valley.child.admit(Person("Eve"), *valley.people)
     valley.bring()
-    assert of(valley) == []
+    assert list_unreported(valley) == []
     recall = {"kind": "recall", "parent": valley.parent.council.id, "person": valley.ben.key}
     decide(valley.child, valley.people, recall)
     valley.bring()
-    assert of(valley) == here
+    assert list_unreported(valley) == here
 
 
 def test_a_recall_alone_is_delivered_too() -> None:
@@ -180,7 +178,7 @@ def test_a_recall_alone_is_delivered_too() -> None:
     recall = {"kind": "recall", "parent": valley.parent.council.id, "person": valley.ben.key}
     decide(valley.child, valley.people, recall)
     valley.bring()
-    assert of(valley) == [(valley.ballot, Membership(valley.seat))]
+    assert list_unreported(valley) == [(valley.ballot, Membership(valley.seat))]
 
 
 def test_instructions_that_cannot_count_are_not_delivered() -> None:
@@ -188,20 +186,20 @@ def test_instructions_that_cannot_count_are_not_delivered() -> None:
     recall = {"kind": "recall", "parent": hidden.parent.council.id, "person": hidden.ben.key}
     decide(hidden.child, hidden.people, recall)
     hidden.bring()
-    assert of(hidden) == []
+    assert list_unreported(hidden) == []
     valley = Sitting(until=1000)
     decide(valley.parent, VALLEY, {"kind": "suspend", "seat": valley.seat, "suspended": True})
     valley.ballot = open_ballot(valley.parent, valley.tellers, SIMPLE)
     barn, people = commune("barn")
     assert seat(valley.parent, barn, people)
-    assert of(valley) == []
+    assert list_unreported(valley) == []
 
 
 def test_no_epochs_are_missing_from_an_incomplete_child_log() -> None:
-    parent, child, people, at = seated()
-    away(child, people[0], 4)
+    parent, child, people, at = seat_commune()
+    toggle_absence(child, people[0], 4)
     bring(parent, child, at)
-    epochs = [place for place, envelope in enumerate(child.said) if envelope.operation.kind == "council.epoch"]
+    epochs = [index for index, envelope in enumerate(child.said) if envelope.operation.kind == "council.epoch"]
     half = again(child, child.said[: epochs[-2] + 1])
     assert half.head.number == child.council.head.number - 1
     assert count_missing_epochs(parent.council, half, at) == 0

@@ -13,7 +13,7 @@ def leave(world: World, who: Person) -> None:
     world.epoch()
 
 
-def test_in_the_end_only_councils_have_seats() -> None:
+def test_a_federation_decides_after_its_founders_have_left() -> None:
     valley = parent_of(least=2)
     communes = [commune(name) for name in ("mill", "barn", "forge")]
     seats = [seat(valley, child, people) for child, people in communes]
@@ -26,7 +26,7 @@ def test_in_the_end_only_councils_have_seats() -> None:
     assert valley.council.head.members.keys() == set(seats)
     assert not valley.council.head.forming
 
-    # Half of three is two, and one speaks: nothing is decided, and nothing is lost, until another is chosen.
+    # Two of three seats are needed and only one has a delegate, so the motion waits for a second delegate.
     effect = {"kind": "office", "office": "Clerk", "members": [seats[0]]}
     motion = valley.say(people[1], "motion.move", {"effect": effect}, device=5)
     assert valley.epoch() is None

@@ -1,6 +1,4 @@
-"""Tests: if a council decides how to vote in its federation, that is its vote. A different vote of its delegate changes
-nothing.
-"""
+"""Tests of instructions: a council's decision is its vote in the federation, however its delegate votes."""
 
 from typing import Any
 
@@ -31,15 +29,15 @@ def test_without_an_instruction_the_delegate_decides() -> None:
 
 
 def test_an_instruction_is_the_cast_whatever_the_delegate_says() -> None:
-    for said in (None, "no"):
+    for choice in (None, "no"):
         valley = Sitting()
-        if said is not None:
-            valley.says(said)
+        if choice is not None:
+            valley.says(choice)
         valley.instruct(split=YES)
         assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
 
 
-def test_the_later_instruction_governs() -> None:
+def test_the_later_instruction_counts() -> None:
     valley = Sitting()
     valley.instruct(split=YES)
     valley.instruct(split=[[1, 1, "abstain"]])
@@ -48,15 +46,15 @@ def test_the_later_instruction_governs() -> None:
 
 def test_a_council_may_instruct_by_a_ballot_of_its_own() -> None:
     valley = Sitting()
-    halls = [TellerTasks(valley.child.council, valley.child.teller.seed, OnTime())]
+    tellers = [TellerTasks(valley.child.council, valley.child.teller.seed, OnTime())]
     effect = {"kind": "instruct", "parent": valley.parent.council.id, "ballot": valley.ballot, "split": YES}
-    own = open_ballot(valley.child, halls, SIMPLE, effect=effect)
+    own = open_ballot(valley.child, tellers, SIMPLE, effect=effect)
     for person in valley.people:
         cast_in(valley.child, own, person, "yes")
-    tell(valley.child, halls, 700)
+    tell(valley.child, tellers, 700)
     (certified,) = valley.child.council.box.ballots[own].certified.values()
-    (told,) = read_record(epochs_of(valley.child.council, valley.child.said)[-1][0]).effects
-    assert (told["ballot"], told["record"]) == (valley.ballot, digest(certified.record))
+    (instruction,) = read_record(epochs_of(valley.child.council, valley.child.said)[-1][0]).effects
+    assert (instruction["ballot"], instruction["record"]) == (valley.ballot, digest(certified.record))
     valley.bring()
     valley.tells()
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
@@ -102,10 +100,10 @@ def test_split_vote_counts_with_weights_and_in_classes() -> None:
 
 
 def test_a_delegate_is_free_among_the_allowed_choices() -> None:
-    for said, voted in (("yes", {"voted": 5, "yes": 1, "no": 4}), ("no", {"voted": 4, "no": 4})):
+    for choice, voted in (("yes", {"voted": 5, "yes": 1, "no": 4}), ("no", {"voted": 4, "no": 4})):
         valley = Sitting()
         valley.instruct(allowed=["yes", "abstain"])
-        valley.says(said)
+        valley.says(choice)
         assert valley.answers() == voted
 
 
@@ -143,16 +141,14 @@ def test_without_a_mandate_only_the_instruction_counts() -> None:
 def test_an_instruction_after_the_close_is_late() -> None:
     valley = Sitting()
     late = OnTime()
-    told = valley.instruct(split=YES)
-    received = {told: valley.parent.clock + 10_000_000}
-    valley.tellers = [TellerTasks(valley.parent.council, valley.parent.teller.seed, Late(late, received))]
+    delivery = valley.instruct(split=YES)
+    received = {delivery: valley.parent.clock + 10_000_000}
+    valley.tellers = [TellerTasks(valley.parent.council, valley.parent.teller.seed, LateReceiver(late, received))]
     assert valley.answers() == {"voted": 4, "no": 4}
 
 
-class Late:
-    """A stand-in for the node of a simulated teller, which received these operations at these times, and everything
-    else in time.
-    """
+class LateReceiver:
+    """A stand-in for a teller's node that received some operations at given times, and all others in time."""
 
     def __init__(self, rest: OnTime, received: dict[bytes, int]) -> None:
         self._rest, self._received = rest, received
@@ -164,7 +160,7 @@ class Late:
         return self._rest.in_contact()
 
 
-def test_a_delegate_cannot_crowd_an_instruction_out() -> None:
+def test_a_delegates_many_votes_do_not_displace_an_instruction() -> None:
     valley = Sitting()
     last = valley.says("no")
     ballot = valley.parent.council.box.ballots[valley.ballot]
@@ -205,18 +201,18 @@ def test_a_seat_that_left_gets_no_more_instructions() -> None:
     valley = Sitting()
     decide(valley.child, valley.people, {"kind": "part", "parent": valley.parent.council.id})
     valley.bring()
-    told = valley.tells(VALLEY[0].device_seed())
-    assert valley.parent.council.without_effect[told].rule == "tell-seat"
+    delivery = valley.tells(VALLEY[0].device_seed())
+    assert valley.parent.council.without_effect[delivery].rule == "tell-seat"
 
 
 # --- whether delegates follow their instructions -----------------------------------------------------
 
 
-def obedience(sitting: Sitting) -> tuple[str, list[Any]]:
+def get_verdict(sitting: Sitting) -> tuple[str, list[Any]]:
     """Return the verdict on whether the delegate voted as his council decided, and his choices that contradict it."""
-    (one,) = sitting.parent.council.box.ballots[sitting.ballot].obedience().values()
-    assert {cast.id for cast in one.against} <= {cast.id for cast in one.said}
-    return one.verdict, [cast.choice for cast in one.against]
+    (report,) = sitting.parent.council.box.ballots[sitting.ballot].obedience().values()
+    assert {cast.id for cast in report.against} <= {cast.id for cast in report.said}
+    return report.verdict, [cast.choice for cast in report.against]
 
 
 def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
@@ -224,61 +220,61 @@ def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
     ballot = sitting.parent.council.box.ballots[sitting.ballot]
     assert ballot.obedience() == {}
     sitting.tells()
-    assert obedience(sitting) == ("silent", [])
+    assert get_verdict(sitting) == ("silent", [])
     first = sitting.says("no")
-    assert obedience(sitting) == ("free", [])
+    assert get_verdict(sitting) == ("free", [])
     sitting.instruct(allowed=["yes", "abstain"])
-    assert obedience(sitting) == ("differs", ["no"])
+    assert get_verdict(sitting) == ("differs", ["no"])
     sitting.instruct(split=YES)
-    assert obedience(sitting) == ("differs", ["no"])
+    assert get_verdict(sitting) == ("differs", ["no"])
     sitting.says("yes", revision=1, replaces=first)
-    assert obedience(sitting) == ("as told", [])
+    assert get_verdict(sitting) == ("as told", [])
     recall = {"kind": "recall", "parent": sitting.parent.council.id, "person": sitting.ben.key}
     decide(sitting.child, sitting.people, recall)
     sitting.bring()
     sitting.tells()
-    assert obedience(sitting) == ("silent", ["yes"])
+    assert get_verdict(sitting) == ("silent", ["yes"])
 
 
 def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
     for late in (False, True):
         sitting = Sitting()
-        told = sitting.instruct(split=YES)
+        delivery = sitting.instruct(split=YES)
         if late:
-            received = {told: sitting.parent.clock + 10_000_000}
+            received = {delivery: sitting.parent.clock + 10_000_000}
             sitting.tellers = [
-                TellerTasks(sitting.parent.council, sitting.parent.teller.seed, Late(OnTime(), received))
+                TellerTasks(sitting.parent.council, sitting.parent.teller.seed, LateReceiver(OnTime(), received))
             ]
         sitting.answers()
         verdicts = [one.verdict for one in sitting.parent.council.box.ballots[sitting.ballot].obedience().values()]
         assert verdicts == ([] if late else ["silent"])
 
 
-def test_a_ballot_that_lapsed_listed_nothing() -> None:
+def test_a_lapsed_ballot_lists_no_votes() -> None:
     sitting = Sitting()
     sitting.instruct(split=YES)
     ballot = sitting.parent.council.box.ballots[sitting.ballot]
     assert ballot.listed() is None
     while not ballot.certified:
-        # Its teller is too late, again and again.
+        # The teller misses every deadline.
         sitting.parent.clock = ballot.current.deadline + ATTENDANCE_PERIOD + 1
         tell(sitting.parent, sitting.tellers, 30)
     assert read_decision(ballot.certified[max(ballot.certified)].record)["outcome"] == "lapsed"
     assert ballot.listed() is None
-    assert obedience(sitting) == ("silent", [])
+    assert get_verdict(sitting) == ("silent", [])
 
 
 def test_voting_only_half_of_a_split_instruction_is_a_deviation() -> None:
     sitting = Sitting()
     sitting.instruct(split=[[1, 2, "yes"], [1, 2, "no"]])
     sitting.says("yes")
-    assert obedience(sitting) == ("differs", ["yes"])
+    assert get_verdict(sitting) == ("differs", ["yes"])
 
 
 # --- the instruction itself --------------------------------------------------------------------------
 
 
-def test_why_a_council_cannot_instruct() -> None:
+def test_invalid_instructions_lapse_or_are_refused() -> None:
     """A council's decision how to vote in a ballot of its federation lapses if it is invalid, with the reason."""
     parent = parent_of()
     child, people = commune("mill")
@@ -301,8 +297,8 @@ def test_a_light_client_reads_instructions() -> None:
     chain = begun(valley.child.said[0])
     for epoch in epochs_of(valley.child.council, valley.child.said):
         assert isinstance(chain.take(*epoch), EpochLink)
-    told = chain.tip.instructions[(valley.parent.council.id, valley.ballot)]
-    assert (told.number, told.choices) == (chain.tip.number, ("yes",))
+    instruction = chain.tip.instructions[(valley.parent.council.id, valley.ballot)]
+    assert (instruction.number, instruction.choices) == (chain.tip.number, ("yes",))
 
 
 @pytest.mark.parametrize("effect", [{}, {"parent": NOTHING, "ballot": NOTHING, "split": YES, "allowed": ["no"]}])
@@ -311,10 +307,8 @@ def test_an_incomplete_instruction_changes_nothing(effect: dict[str, Any]) -> No
     assert apply_instruction(before, 1, effect) is before
 
 
-def test_old_instructions_go() -> None:
-    """A council can store a limited number of decisions on how it votes in its federation. A new one replaces the
-    oldest.
-    """
+def test_the_oldest_instruction_is_dropped_at_the_limit() -> None:
+    """A council stores a limited number of instructions for its votes in a federation."""
     held = {(NOTHING, seed(n)): Instruction(n, (), ("yes",)) for n in range(MAX_INSTRUCTIONS)}
     after = apply_instruction(held, 999, {"parent": NOTHING, "ballot": NOTHING, "split": YES})
     assert len(after) == MAX_INSTRUCTIONS
@@ -324,14 +318,14 @@ def test_old_instructions_go() -> None:
 
 def test_standpoints_are_dropped_with_the_operations_that_delivered_them() -> None:
     valley = Sitting()
-    told = valley.instruct(split=YES)
+    delivery = valley.instruct(split=YES)
     points = valley.parent.council.box.ballots[valley.ballot].standpoints
-    assert points.told.keys() == {told}
-    point = points.of(told)
+    assert points.told.keys() == {delivery}
+    point = points.of(delivery)
     assert point is not None
-    assert points.telling(point.seat, point.number) == [told]
+    assert points.telling(point.seat, point.number) == [delivery]
     assert points.telling(point.seat, point.number + 1) == []
-    valley.parent.council.box.discard(told, valley.ballot)
+    valley.parent.council.box.discard(delivery, valley.ballot)
     assert not points.told
-    assert points.of(told) is not None
+    assert points.of(delivery) is not None
     assert points.of(NOTHING) is None

@@ -35,98 +35,96 @@ NODE = seed("node", "mill 0")
 NOTHING = seed("nothing")
 
 
-def seated() -> tuple[World, World, list[Person], bytes]:
+def seat_commune() -> tuple[World, World, list[Person], bytes]:
     """Return a parent council, its child council, the child's members, and the id of the child's membership."""
     parent = parent_of()
     child, people = commune("mill")
     return parent, child, people, seat(parent, child, people)
 
 
-def bring(parent: World, child: World, sits: bytes) -> None:
-    """Deliver the child council's new decisions to the parent, whose teller applies them. sits: the id of the child's
-    membership.
-    """
-    carry_up(parent, NODE, sits, shown(child, parent.council.head.seats[sits].number + 1))
+def bring(parent: World, child: World, seat_id: bytes) -> None:
+    """Deliver the child council's new decisions to the parent, whose teller applies them."""
+    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     assert parent.epoch() is not None
 
 
-def devices(parent: World, sits: bytes) -> frozenset[bytes]:
-    return parent.council.head.members[Membership(sits)].devices
+def get_devices(parent: World, seat_id: bytes) -> frozenset[bytes]:
+    return parent.council.head.members[Membership(seat_id)].devices
 
 
 def test_a_delegate_represents_her_council() -> None:
-    parent, child, people, sits = seated()
+    parent, child, people, seat_id = seat_commune()
     ben, cyd = people[1], people[2]
-    told = decide(child, people, mandate(child, parent, ben, cyd, since=1, until=2_000_000_000_000))
-    assert told["kind"] == "mandate"
+    effect = decide(child, people, mandate(child, parent, ben, cyd, since=1, until=2_000_000_000_000))
+    assert effect["kind"] == "mandate"
     assert child.council.data()["mandates"] == [
         [parent.council.id, [[ben.key, ben.device(5)], [cyd.key, cyd.device(5)]], 1, 2_000_000_000_000]
     ]
-    bring(parent, child, sits)
-    member = parent.council.head.members[Membership(sits)]
+    bring(parent, child, seat_id)
+    member = parent.council.head.members[Membership(seat_id)]
     assert member.devices == {ben.device(5)}
     assert member.seat is not None
     assert member.seat.until == 2_000_000_000_000
-    said = parent.say(ben, "proposal.open", {"title": 0, "text": 1}, texts=("t", "u"), device=5)
-    assert parent.council.membership_of(said) == sits
-    motion = parent.move(VALLEY[0], {"kind": "adopt", "proposal": said, "version": said}, (said,))
+    proposal = parent.say(ben, "proposal.open", {"title": 0, "text": 1}, texts=("t", "u"), device=5)
+    assert parent.council.membership_of(proposal) == seat_id
+    motion = parent.move(VALLEY[0], {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     parent.assent(ben, motion, device=5)
     standing = parent.council.count(parent.council.pending().motions[motion])
     assert (len(standing.yes), standing.of) == (2, 5)
     assert portrait(again(parent)) == portrait(parent.council)
 
 
-def test_an_alternate_steps_in_for_who_is_recalled_and_goodwill_is_not_asked() -> None:
-    parent, child, people, sits = seated()
+def test_an_alternate_replaces_a_recalled_delegate() -> None:
+    parent, child, people, seat_id = seat_commune()
     _, ben, cyd = people
     decide(child, people, mandate(child, parent, ben, cyd))
-    bring(parent, child, sits)
+    bring(parent, child, seat_id)
     recall = {"kind": "recall", "parent": parent.council.id, "person": ben.key}
     assert decide(child, people, recall)["kind"] == "recall"
-    bring(parent, child, sits)
-    assert devices(parent, sits) == {cyd.device(5)}
+    bring(parent, child, seat_id)
+    assert get_devices(parent, seat_id) == {cyd.device(5)}
     assert refused(parent.council.insert(parent.draft(ben.device_seed(5), "merge", {}))) == "standing"
     assert decide(child, people, recall)["why"] == "the person has no mandate there"
     decide(child, people, {**recall, "person": cyd.key})
-    bring(parent, child, sits)
-    member = parent.council.head.members[Membership(sits)]
+    bring(parent, child, seat_id)
+    member = parent.council.head.members[Membership(seat_id)]
     assert (member.devices, member.seat and member.seat.until) == (frozenset(), None)
-    # Elected again she comes with another device: a key that ended does not return.
+    # A re-elected delegate needs another device, because a key that has ended cannot be used again.
     decide(child, people, mandate(child, parent, ben))
-    bring(parent, child, sits)
-    assert devices(parent, sits) == frozenset()
+    bring(parent, child, seat_id)
+    assert get_devices(parent, seat_id) == frozenset()
     decide(child, people, mandate(child, parent, ben, device=6))
-    bring(parent, child, sits)
-    assert devices(parent, sits) == {ben.device(6)}
-    # Another term in a row goes on with the same one.
+    bring(parent, child, seat_id)
+    assert get_devices(parent, seat_id) == {ben.device(6)}
+    # A consecutive term keeps the same device.
     decide(child, people, mandate(child, parent, ben, device=6, until=9))
-    bring(parent, child, sits)
-    assert devices(parent, sits) == {ben.device(6)}
+    bring(parent, child, seat_id)
+    assert get_devices(parent, seat_id) == {ben.device(6)}
 
 
 def test_a_delegate_who_leaves_her_council_loses_the_mandate() -> None:
-    parent, child, people, sits = seated()
+    parent, child, people, seat_id = seat_commune()
     _, ben, cyd = people
     decide(child, people, mandate(child, parent, ben, cyd))
-    bring(parent, child, sits)
+    bring(parent, child, seat_id)
     leave(child, ben)
     record = child.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["leave", "recall"]
     assert "reason" not in record.effects[1]
-    bring(parent, child, sits)
-    assert devices(parent, sits) == {cyd.device(5)}
+    bring(parent, child, seat_id)
+    assert get_devices(parent, seat_id) == {cyd.device(5)}
 
 
 def test_a_mandate_ends_on_time_without_anyone_acting() -> None:
-    parent, child, people, sits = seated()
+    parent, child, people, seat_id = seat_commune()
     ben = people[1]
     decide(child, people, mandate(child, parent, ben, until=parent.clock + 60_000))
-    bring(parent, child, sits)
+    bring(parent, child, seat_id)
     counted = []
     for _ in range(2):
-        said = parent.proposal(VALLEY[0])
-        motion = parent.move(VALLEY[0], {"kind": "adopt", "proposal": said, "version": said}, (said,))
+        proposal = parent.proposal(VALLEY[0])
+        motion = parent.move(VALLEY[0], {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
         parent.assent(ben, motion, device=5)
         standing = parent.council.count(parent.council.pending().motions[motion])
         counted.append((len(standing.yes), standing.of))
@@ -134,11 +132,11 @@ def test_a_mandate_ends_on_time_without_anyone_acting() -> None:
     assert counted == [(2, 5), (1, 5)]
 
 
-def test_a_delegate_casts_in_ballots_that_end_before_her_mandate() -> None:
-    parent, child, people, sits = seated()
+def test_a_delegate_votes_only_in_ballots_that_end_within_her_mandate() -> None:
+    parent, child, people, seat_id = seat_commune()
     ben = people[1]
     decide(child, people, mandate(child, parent, ben, until=parent.clock + 60_000))
-    bring(parent, child, sits)
+    bring(parent, child, seat_id)
     for late in (False, True):
         body = {
             "epoch": parent.council.head.digest,
@@ -155,32 +153,32 @@ def test_a_delegate_casts_in_ballots_that_end_before_her_mandate() -> None:
 
 
 def test_a_suspended_seat_can_comment_but_not_decide() -> None:
-    parent, child, people, sits = seated()
+    parent, child, people, seat_id = seat_commune()
     ben = people[1]
     decide(child, people, mandate(child, parent, ben))
-    bring(parent, child, sits)
-    decide(parent, VALLEY, {"kind": "suspend", "seat": sits, "suspended": True})
-    said = parent.say(ben, "proposal.open", {"title": 0, "text": 1}, texts=("t", "u"), device=5)
-    motion = parent.move(VALLEY[0], {"kind": "adopt", "proposal": said, "version": said}, (said,))
+    bring(parent, child, seat_id)
+    decide(parent, VALLEY, {"kind": "suspend", "seat": seat_id, "suspended": True})
+    proposal = parent.say(ben, "proposal.open", {"title": 0, "text": 1}, texts=("t", "u"), device=5)
+    motion = parent.move(VALLEY[0], {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     parent.assent(ben, motion, device=5)
     standing = parent.council.count(parent.council.pending().motions[motion])
     assert (len(standing.yes), standing.of) == (1, 4)
-    decide(parent, VALLEY, {"kind": "suspend", "seat": sits, "suspended": False})
-    assert devices(parent, sits) == {ben.device(5)}
+    decide(parent, VALLEY, {"kind": "suspend", "seat": seat_id, "suspended": False})
+    assert get_devices(parent, seat_id) == {ben.device(5)}
     standing = parent.council.count(parent.council.pending().motions[motion])
     assert (len(standing.yes), standing.of) == (2, 5)
 
 
-def test_a_key_that_represents_another_member_is_no_delegates() -> None:
-    parent, child, people, sits = seated()
-    # Ben of the valley sits there himself; he takes the same device for both.
+def test_a_members_device_cannot_also_be_a_delegates() -> None:
+    parent, child, people, seat_id = seat_commune()
+    # Eva is a member of the valley herself, and uses the same device as a delegate.
     ben = people[1]
     eva = Person("Eva")
     parent.admit(eva, *VALLEY)
     child.admit(eva, *people)
     decide(child, people, mandate(child, parent, eva, ben, device=0))
-    bring(parent, child, sits)
-    assert devices(parent, sits) == frozenset()
+    bring(parent, child, seat_id)
+    assert get_devices(parent, seat_id) == frozenset()
 
 
 def test_a_delegate_chosen_before_the_seat_exists_represents_it_from_the_beginning() -> None:
@@ -188,8 +186,8 @@ def test_a_delegate_chosen_before_the_seat_exists_represents_it_from_the_beginni
     child, people = commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
     decide(child, people, mandate(child, parent, people[0]))
-    sits = seat_again(parent, child)
-    assert devices(parent, sits) == {people[0].device(5)}
+    seat_id = seat_again(parent, child)
+    assert get_devices(parent, seat_id) == {people[0].device(5)}
 
 
 def seat_again(parent: World, child: World) -> bytes:
@@ -198,7 +196,7 @@ def seat_again(parent: World, child: World) -> bytes:
     return asked
 
 
-def chosen(
+def elect_delegates(
     child: World, people: list[Person], candidates: list[Any], votes: list[Any], **more: Any
 ) -> list[dict[str, Any]]:
     """Hold an election of two delegates in the child council, and return the changes that it makes.
@@ -221,25 +219,25 @@ def chosen(
 
 
 def test_delegates_are_elected_by_any_rule_with_the_runner_up_as_alternate() -> None:
-    parent, child, people, _ = seated()
-    here, there = child.council.id, parent.council.id
-    one, two, three = (delegate(who, here, there) for who in people)
+    parent, child, people, _ = seat_commune()
+    child_id, parent_id = child.council.id, parent.council.id
+    one, two, three = (delegate(who, child_id, parent_id) for who in people)
     votes = [[0, 2], [2], [0, 1, 2]]
-    (effect,) = chosen(child, people, [one, two, three], votes, parent=there)
+    (effect,) = elect_delegates(child, people, [one, two, three], votes, parent=parent_id)
     assert (effect["kind"], [who["person"] for who in effect["delegates"]]) == ("mandate", [three.person, one.person])
-    mandated = child.council.head.mandates[there]
+    mandated = child.council.head.mandates[parent_id]
     assert [person for person, _ in mandated.delegates] == [three.person, one.person]
-    # No one was chosen who is someone; and weights do not change who comes first.
-    (effect,) = chosen(child, people, [None, two, None], [[0, 2]] * 3, parent=there)
+    # No mandate results if only the 'nobody' options win, or if the opener's weights change who comes first.
+    (effect,) = elect_delegates(child, people, [None, two, None], [[0, 2]] * 3, parent=parent_id)
     assert effect["kind"] == "decision"
     weights = [[membership, 9, 1] for membership in [child.council.id]]
-    (effect,) = chosen(child, people, [one, two], [[0], [1], [1]], parent=there, weights=weights)
+    (effect,) = elect_delegates(child, people, [one, two], [[0], [1], [1]], parent=parent_id, weights=weights)
     assert effect["kind"] == "decision"
 
 
 @pytest.mark.parametrize("fault", ["rule", "number", "twice", "nobody"])
 def test_invalid_elections_of_delegates_are_refused(fault: str) -> None:
-    parent, child, people, _ = seated()
+    parent, child, people, _ = seat_commune()
     one = delegate(people[0], child.council.id, parent.council.id)
     several: dict[str, list[Any]] = {"twice": [one, one], "nobody": [None, None]}
     candidates = several.get(fault, [one])
@@ -255,9 +253,9 @@ def test_invalid_elections_of_delegates_are_refused(fault: str) -> None:
     assert child.council.without_effect[ballot].rule == "ballot-election"
 
 
-def test_why_mandates_lapse() -> None:
+def test_invalid_mandates_lapse_with_a_reason() -> None:
     """The decision to send someone as delegate lapses if it is invalid, with the reason."""
-    parent, child, people, _ = seated()
+    parent, child, people, _ = seat_commune()
     ben, stranger = people[1], Person("a stranger")
 
     def why(effect: dict[str, Any]) -> str:
@@ -272,10 +270,10 @@ def test_why_mandates_lapse() -> None:
     assert why(Mandated(parent.council.id, [elsewhere], 0, 1).data()) == nobody
     recall = {"kind": "recall", "parent": parent.council.id, "person": ben.key}
     assert why(recall) == "the person has no mandate there"
-    told = decide(child, people, mandate(child, parent, stranger, ben))
-    assert [one["person"] for one in told["delegates"]] == [ben.key]
+    granted = decide(child, people, mandate(child, parent, stranger, ben))
+    assert [one["person"] for one in granted["delegates"]] == [ben.key]
     assert why({**recall, "person": stranger.key}) == "the person has no mandate there"
-    # A council that leaves takes its mandates along.
+    # A council's mandates end when it leaves its parent.
     decide(child, people, {"kind": "part", "parent": parent.council.id})
     assert "mandates" not in child.council.data()
     chain = begun(child.said[0])
@@ -291,7 +289,7 @@ def test_invalid_mandates_are_ignored(effect: dict[str, Any]) -> None:
 
 
 def test_invalid_mandates_signed_by_tellers_change_nothing() -> None:
-    _, child, people, _ = seated()
+    _, child, people, _ = seat_commune()
     chain = begun(child.said[0])
     for epoch in epochs_of(child.council, child.said):
         chain.take(*epoch)

@@ -1,6 +1,4 @@
-"""Tests of subjects that a council can pass to its federation: which it passes, which it keeps, and whom a text on them
-binds.
-"""
+"""Tests of matters, the subjects that a council hands up to its federation, and of whom a text on them binds."""
 
 from typing import Any
 
@@ -14,13 +12,13 @@ from tests.small_councils import seed
 ROADS = "Roads and bridges"
 
 
-def effect(top: Assembly, matter: str = ROADS, *, handed: bool = True) -> dict[str, Any]:
+def hand_up_effect(top: Assembly, matter: str = ROADS, *, handed: bool = True) -> dict[str, Any]:
     return {"kind": "hand-up", "parent": top.id, "matter": matter, "handed": handed}
 
 
 def test_a_text_binds_and_asks_only_councils_that_handed_its_matter_up() -> None:
     top = assembly(hamlet("mill"), hamlet("barn"))
-    assert top.below[0].decide(effect(top))["kind"] == "hand-up"
+    assert top.below[0].decide(hand_up_effect(top))["kind"] == "hand-up"
     top.bring(0)
     head = top.world.council.head
     assert list_bound_seats(head, ROADS) == {top.seats[0]}
@@ -32,7 +30,7 @@ def test_a_text_binds_and_asks_only_councils_that_handed_its_matter_up() -> None
     top.answer(0, ballot, "yes")
     top.count(ballot)
     assert top.world.council.head.in_force(proposal) is not None
-    # About everything it would bind the barn too: it has to be asked first.
+    # Without a matter, the text would also bind the barn, so it needs a new endorsement.
     more = {"kind": "adopt", "proposal": proposal, "version": version, "replaces": version}
     assert top.decide(more, version)["referred"] is True
     held = top.world.council.head.in_force(proposal)
@@ -50,27 +48,27 @@ def test_a_council_takes_back_a_matter_and_certifies_one_that_it_never_handed_up
     top = assembly(hamlet("mill"))
     mill = top.below[0]
     state = mill.world.council
-    said = mill.decide(effect(top, "Schools", handed=False))
-    assert (said["kind"], said["handed"]) == ("hand-up", False)
+    outcome = mill.decide(hand_up_effect(top, "Schools", handed=False))
+    assert (outcome["kind"], outcome["handed"]) == ("hand-up", False)
     assert "matters" not in state.data()
-    mill.decide(effect(top))
+    mill.decide(hand_up_effect(top))
     assert state.data()["matters"] == [[top.id, [ROADS]]]
-    assert mill.decide(effect(top))["why"] == "the matter was handed up already"
+    assert mill.decide(hand_up_effect(top))["why"] == "the matter was handed up already"
     top.bring(0)
     assert top.world.council.head.seats[top.seats[0]].matters == {(top.id, ROADS)}
-    mill.decide(effect(top, handed=False))
+    mill.decide(hand_up_effect(top, handed=False))
     top.bring(0)
     assert top.world.council.head.seats[top.seats[0]].matters == frozenset()
     assert len(epochs_of(state, mill.world.said)) == state.head.number
 
 
-def test_to_hand_up_needs_more_than_to_take_back() -> None:
+def test_handing_up_needs_more_assents_than_taking_back() -> None:
     top = assembly(hamlet("mill", 5))
     mill = top.below[0]
     three = mill.people[:3]
 
     def moved(handed: bool) -> bool:
-        motion = mill.world.move(three[0], effect(top, handed=handed))
+        motion = mill.world.move(three[0], hand_up_effect(top, handed=handed))
         for other in three[1:]:
             mill.world.assent(other, motion)
         return mill.world.epoch() is not None
@@ -79,17 +77,17 @@ def test_to_hand_up_needs_more_than_to_take_back() -> None:
     assert moved(False)
 
 
-def test_leaving_takes_everything_back() -> None:
+def test_leaving_takes_back_all_matters() -> None:
     top = assembly(hamlet("mill"))
     mill = top.below[0]
-    mill.decide(effect(top))
+    mill.decide(hand_up_effect(top))
     top.bring(0)
     mill.decide({"kind": "part", "parent": top.id})
     assert mill.world.council.head.matters == frozenset()
-    assert mill.decide(effect(top))["why"] == "the council does not belong to that one"
+    assert mill.decide(hand_up_effect(top))["why"] == "the council does not belong to that one"
 
 
-def test_a_council_hands_up_only_so_much() -> None:
+def test_the_number_of_handed_up_matters_is_limited() -> None:
     top = assembly(hamlet("mill"))
     state = top.below[0].world.council.head
     for number in range(MAX_MATTERS):
@@ -97,15 +95,15 @@ def test_a_council_hands_up_only_so_much() -> None:
     assert len(state.matters) == MAX_MATTERS
     whole = top.below[0].world
     whole.council.branch.head = state
-    assert top.below[0].decide(effect(top))["why"] == "the council handed up as many matters as it can"
+    assert top.below[0].decide(hand_up_effect(top))["why"] == "the council handed up as many matters as it can"
 
 
-def test_a_matter_has_a_name() -> None:
+def test_a_blank_matter_name_is_refused() -> None:
     top = assembly(hamlet("mill"))
     mill = top.below[0]
     text = mill.world.proposal(mill.people[0])
     adoption = {"kind": "adopt", "proposal": text, "version": text, "matter": " "}
-    for made in (effect(top, " \t"), adoption):
+    for made in (hand_up_effect(top, " \t"), adoption):
         motion = mill.world.move(mill.people[0], made, (text,))
         assert mill.world.council.without_effect[motion].rule == "motion-matter"
 

@@ -21,10 +21,10 @@ def valley() -> Checked:
     return Checked()
 
 
-# --- it sits, and never votes ---------------------------------------------------------------------
+# --- the reviewer's seat --------------------------------------------------------------------------
 
 
-def test_its_seat_never_votes_nor_counts(valley: Checked) -> None:
+def test_a_reviewers_seat_never_votes_or_counts(valley: Checked) -> None:
     top, ben = valley.top, valley.coalition.people[1]
     assert valley.state.members[valley.seat].seat.suspended
     valley.coalition.decide(mandate(valley.coalition.world, top.world, ben))
@@ -36,7 +36,7 @@ def test_its_seat_never_votes_nor_counts(valley: Checked) -> None:
     top.bring(2)
     assert top.world.council.without_effect[top.tells(2, ballot)].rule == "tell-seat"
 
-    # Nor in a ballot of the whole council, which it cannot open either; nor does its assent count.
+    # The reviewer also cannot open or vote in an ordinary ballot, and its assent does not count.
     terms = {"epoch": valley.state.digest, "question": {"rule": "majority-simple/1"}, "deadline": top.world.clock + 1}
     own = top.world.say(ben, "ballot.open", {"title": 0, **terms}, texts=("Us?",), device=5)
     assert top.world.council.without_effect[own].rule == "ballot-supporters"
@@ -52,7 +52,7 @@ def test_its_seat_never_votes_nor_counts(valley: Checked) -> None:
     assert proposal in valley.state.referred
 
 
-def test_the_federation_cannot_give_it_a_vote(valley: Checked) -> None:
+def test_the_federation_cannot_give_a_reviewer_a_vote(valley: Checked) -> None:
     effect = valley.top.decide({"kind": "suspend", "seat": valley.seat, "suspended": False})
     assert effect["why"] == "the council checks this one, and never votes here"
 
@@ -64,20 +64,20 @@ def test_a_seat_is_suspended_once_the_charter_names_its_council_as_reviewer() ->
     data = {**top.world.council.charter.data(), "endorsement": MORE_THAN_HALF, "check": check}
     top.decide({"kind": "charter", "charter": data, "replaces": top.world.council.charter.digest()})
     assert top.world.council.head.members[Membership(top.seats[0])].seat.suspended  # type: ignore[union-attr]  # a seat
-    # No one is left who could endorse anything: nothing waits.
+    # No council is left that could endorse a text, so it is in force at once.
     proposal, version = top.adopt()
     assert top.world.council.head.in_force(proposal).version == version  # type: ignore[union-attr]  # adopted
 
 
-# --- it asks --------------------------------------------------------------------------------------
+# --- questions ------------------------------------------------------------------------------------
 
 
 def test_a_text_waits_until_every_question_is_answered(valley: Checked) -> None:
     proposal, version = valley.top.adopt()
     assert valley.says("ask", version, "Who pays?")["kind"] == "ask"
     valley.says("ask", version, "Who cleans?")
-    came = valley.endorse(version)
-    assert (came["kind"], came["version"]) == ("endorsed", version)
+    outcome = valley.endorse(version)
+    assert (outcome["kind"], outcome["version"]) == ("endorsed", version)
     assert valley.in_force(proposal) is None
     assert valley.top.world.council.data()["referred"] == [[proposal, None, False, True]]
     assert valley.answer(version, "Who pays?")["kind"] == "answer"
@@ -96,7 +96,7 @@ def test_a_question_answered_in_time_does_not_delay_the_text(valley: Checked) ->
     assert valley.in_force(proposal) == version
 
 
-def test_a_thousand_questions_are_two(valley: Checked) -> None:
+def test_questions_beyond_the_limit_are_ignored(valley: Checked) -> None:
     """Only the first two questions of the reviewing coalition about a text have to be answered."""
     proposal, version = valley.top.adopt()
     for number in range(5):
@@ -104,14 +104,14 @@ def test_a_thousand_questions_are_two(valley: Checked) -> None:
     number = valley.state.number
     valley.coalition.decide({"kind": "ask", "parent": valley.top.id, "subject": version, "text": "And why not?"})
     valley.top.bring(2)
-    assert valley.state.number == number  # nor is it a reason for an epoch
+    assert valley.state.number == number  # An excess question does not cause an epoch either.
     assert valley.endorse(version)["kind"] == "endorsed"
     for number in range(2):
         valley.answer(version, f"Why number {number}?")
     assert valley.in_force(proposal) == version
 
 
-def test_questions_end_with_the_check(valley: Checked) -> None:
+def test_open_questions_end_when_the_reviewer_leaves(valley: Checked) -> None:
     """If the reviewing council leaves the federation or is removed, its open questions delay no text any more."""
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
@@ -122,7 +122,7 @@ def test_questions_end_with_the_check(valley: Checked) -> None:
     assert valley.in_force(proposal) == version
 
 
-def test_only_the_check_asks(valley: Checked) -> None:
+def test_only_the_reviewer_can_delay_a_text(valley: Checked) -> None:
     proposal, version = valley.top.adopt()
     mill = valley.top.below[0]
     for kind in ("ask", "stay"):
@@ -134,20 +134,20 @@ def test_only_the_check_asks(valley: Checked) -> None:
     assert effect["why"] == "the council does not belong to that one"
 
 
-# --- it has a text read again -----------------------------------------------------------------------
+# --- second readings --------------------------------------------------------------------------------
 
 
 def test_a_text_gets_one_second_reading_with_its_minimum_time(valley: Checked) -> None:
     proposal, version = valley.top.adopt()
     ballot = valley.ask(version)
-    for place in range(2):
-        valley.top.answer(place, ballot, "yes")
+    for index in range(2):
+        valley.top.answer(index, ballot, "yes")
     valley.says("stay", version, "The river was forgotten.")
     assert valley.last() == ["carried", "stayed"]
     valley.top.count(ballot)
     assert valley.top.came_of(ballot)["why"] == "it was sent back for a second reading after the ballot was opened"
 
-    # Tellers see to it that the communes have their time, and that it is no longer than the charter says.
+    # Tellers enforce the minimum time for a second reading, and a text gets only one.
     hasty = valley.ask(version)
     assert set(valley.top.world.council.box.ballots[hasty].declines.values()) == {"notice"}
     valley.says("stay", version, "And the meadow.")
@@ -176,7 +176,7 @@ def test_reviews_before_the_adoption_count_from_the_adoption_on(valley: Checked)
     assert valley.top.world.council.data()["stayed"] == [[proposal, valley.state.number]]
 
 
-def test_a_text_that_was_endorsed_and_waits_for_an_answer_can_still_go_back(valley: Checked) -> None:
+def test_an_endorsed_text_with_an_open_question_can_get_a_second_reading(valley: Checked) -> None:
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
     valley.endorse(version)
@@ -187,7 +187,7 @@ def test_a_text_that_was_endorsed_and_waits_for_an_answer_can_still_go_back(vall
     assert valley.in_force(proposal) == version
 
 
-def test_a_text_that_was_erased_meanwhile_is_not_in_force_by_an_answer(valley: Checked) -> None:
+def test_an_answer_does_not_put_an_erased_text_in_force(valley: Checked) -> None:
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
     valley.endorse(version)
@@ -200,7 +200,7 @@ def test_a_text_that_was_erased_meanwhile_is_not_in_force_by_an_answer(valley: C
 # --- charters -----------------------------------------------------------------------------------------
 
 
-def test_the_federation_does_not_free_itself_of_its_check_in_a_hurry(valley: Checked) -> None:
+def test_a_charter_that_removes_the_reviewer_is_reviewed_too(valley: Checked) -> None:
     council = valley.top.world.council
     data = {name: value for name, value in council.charter.data().items() if name != "check"}
     name = parse_charter(data).digest()
@@ -216,7 +216,7 @@ def test_the_federation_does_not_free_itself_of_its_check_in_a_hurry(valley: Che
     assert council.charter.check is None
 
 
-def test_a_charter_that_does_not_fit_any_more_once_its_questions_are_answered(valley: Checked) -> None:
+def test_a_charter_is_returned_if_it_no_longer_fits_after_its_review(valley: Checked) -> None:
     council = valley.top.world.council
     size = {**council.charter.data()["size"], "max": len(council.head.members)}
     data = {**council.charter.data(), "size": size}
@@ -246,21 +246,23 @@ def test_charters_with_an_invalid_review_are_refused(valley: Checked, changes: d
     assert caught.value.rule == "charter-check"
 
 
-# --- as others read it --------------------------------------------------------------------------------
+# --- limits -------------------------------------------------------------------------------------------
 
 
-def test_a_flood_of_reviews_is_kept_only_in_part() -> None:
-    said = apply_review({}, {"kind": "ask", "parent": b"p" * 32, "subject": b"s" * 32, "text": ""})
-    assert not said
+def test_stored_reviews_are_limited() -> None:
+    reviews = apply_review({}, {"kind": "ask", "parent": b"p" * 32, "subject": b"s" * 32, "text": ""})
+    assert not reviews
     for number in range(MAX_QUESTIONS + 3):
         effect = {"kind": "ask", "parent": b"p" * 32, "subject": b"s" * 32, "text": f"{number // 2}?"}
-        said = apply_review(said, effect)
-    assert len(said[b"p" * 32, b"s" * 32].questions) == (MAX_QUESTIONS + 3 + 1) // 2
+        reviews = apply_review(reviews, effect)
+    assert len(reviews[b"p" * 32, b"s" * 32].questions) == (MAX_QUESTIONS + 3 + 1) // 2
     for number in range(MAX_QUESTIONS):
-        said = apply_review(said, {"kind": "ask", "parent": b"p" * 32, "subject": b"s" * 32, "text": f"No {number}"})
-    assert len(said[b"p" * 32, b"s" * 32].questions) == MAX_QUESTIONS
+        reviews = apply_review(
+            reviews, {"kind": "ask", "parent": b"p" * 32, "subject": b"s" * 32, "text": f"No {number}"}
+        )
+    assert len(reviews[b"p" * 32, b"s" * 32].questions) == MAX_QUESTIONS
     for number in range(MAX_TEXTS):
         subject = number.to_bytes(32, "big")
-        said = apply_review(said, {"kind": "stay", "parent": b"p" * 32, "subject": subject, "text": "Wait."})
-    assert len(said) == MAX_TEXTS
-    assert (b"p" * 32, b"s" * 32) not in said
+        reviews = apply_review(reviews, {"kind": "stay", "parent": b"p" * 32, "subject": subject, "text": "Wait."})
+    assert len(reviews) == MAX_TEXTS
+    assert (b"p" * 32, b"s" * 32) not in reviews

@@ -1,6 +1,4 @@
-"""Tests of councils that are members of another one: how they join, which of their claims are accepted, and how they
-leave.
-"""
+"""Tests of seats: how a council joins another one, which of its claims are accepted, and how it leaves."""
 
 from collections.abc import Callable
 from typing import Any
@@ -37,12 +35,12 @@ from tests.table_tests import holds_for
 NOTHING = seed("nothing")
 
 
-def why(world: World, operation: bytes) -> str:
+def get_broken_rule(world: World, operation: bytes) -> str:
     """Return the rule by which an operation in the log has no effect."""
     return world.council.without_effect[operation].rule
 
 
-def due(world: World) -> list[str]:
+def list_due_effects(world: World) -> list[str]:
     """Return the kinds of the changes that the council's teller would sign now."""
     record = world.council.compose()
     return [] if record is None else [effect["kind"] for effect in record.effects]
@@ -91,7 +89,7 @@ def test_a_council_that_did_not_decide_gets_no_seat() -> None:
     assert "carried" not in parent.council.data()
 
 
-def test_why_seats_are_not_given() -> None:
+def test_impossible_seat_decisions_lapse_with_a_reason() -> None:
     """The decision to admit a council to a federation lapses if it is impossible, with the reason."""
     parent, child, people, application = seated()
     ada = parent.founder
@@ -128,11 +126,11 @@ def test_seats_are_granted_only_to_applicants() -> None:
     comment = parent.say(parent.founder, "merge", {})
     for needs in ((), (comment,)):
         motion = parent.move(parent.founder, {"kind": "seat", "application": comment}, needs)
-        assert why(parent, motion) == "motion-seat"
+        assert get_broken_rule(parent, motion) == "motion-seat"
     made = application(child)
     envelope = parent.draft(parent.teller.seed, "seat.apply", made["body"], contents=made["contents"])
     parent.insert(envelope)
-    assert why(parent, envelope.operation.id) == "voice"
+    assert get_broken_rule(parent, envelope.operation.id) == "voice"
 
 
 @holds_for(
@@ -148,7 +146,7 @@ def test_seats_are_granted_only_to_applicants() -> None:
         ({"epochs": encode([[encode({}), b"", None]])}, "seat-record"),
     ],
 )
-def test_an_application_that_proves_nothing(changed: dict[str, bytes], rule: str | None) -> None:
+def test_an_application_with_invalid_proofs_has_no_effect(changed: dict[str, bytes], rule: str | None) -> None:
     """A council's application to join a federation has no effect if its proofs are invalid, and is not listed.
 
     changed: false data in the application. rule: the rule that it breaks, if known.
@@ -156,7 +154,7 @@ def test_an_application_that_proves_nothing(changed: dict[str, bytes], rule: str
     parent = parent_of()
     child, _ = commune("mill")
     asked = apply(parent, parent.founder, child, **changed)
-    assert rule is None or why(parent, asked) == rule
+    assert rule is None or get_broken_rule(parent, asked) == rule
     assert asked in parent.council.without_effect
     assert not parent.council.fold.seats.is_application(asked)
 
@@ -165,7 +163,7 @@ def test_an_application_without_a_founding_operation_has_no_effect() -> None:
     parent = parent_of()
     child, _ = commune("mill")
     asked = apply(parent, parent.founder, child, founding=child.said[1].encode())
-    assert why(parent, asked) == "seat-founding"
+    assert get_broken_rule(parent, asked) == "seat-founding"
 
 
 # --- carrying -------------------------------------------------------------------------------------
@@ -178,7 +176,7 @@ def test_a_listed_node_carries_epochs_without_anyones_help() -> None:
     decide(child, people, {"kind": "tellers", **new_tellers(child.council, barn).data()})
     carried = carry_up(parent, node, application, shown(child, 4))
     assert carried not in parent.council.without_effect
-    assert due(parent) == ["carried"]  # other tellers are a reason for an epoch by themselves
+    assert list_due_effects(parent) == ["carried"]  # A change of tellers alone causes an epoch.
     record = parent.epoch()
     assert record is not None
     (effect,) = record.effects
@@ -188,7 +186,7 @@ def test_a_listed_node_carries_epochs_without_anyones_help() -> None:
         "left": False, "reason": carried,
     }  # fmt: skip
     assert list(parent.council.head.members[Membership(application)].nodes) == [barn.node]
-    # The node that is not listed any more may carry no more; the new one may.
+    # Only the new teller's node can carry epochs now.
     child.tellers = (barn,)
     decide(child, people, {"kind": "join", "parent": NOTHING})
     stranger = parent.draft(node, "seat.carry", {"seat": application, "epochs": 0}, contents=(Content(b"", pack([])),))
@@ -212,9 +210,9 @@ def test_news_without_urgency_waits_for_the_next_epoch() -> None:
     parent, child, people, application = seated(visibility="members")
     decide(child, people, {"kind": "join", "parent": NOTHING})
     carry_up(parent, parent.founder.device_seed(), application, shown(child, 4))
-    assert due(parent) == []
+    assert list_due_effects(parent) == []
     parent.say(parent.founder, "member.absent", {})
-    assert due(parent) == ["absent", "carried"]
+    assert list_due_effects(parent) == ["absent", "carried"]
     parent.epoch()
     assert parent.council.head.seats[application].number == 4
 
@@ -250,8 +248,8 @@ def test_accepted_epochs_are_not_carried_again() -> None:
     parent.epoch()
     assert "carried" not in parent.council.data()
     late = carry_up(parent, ada, application, shown(child, 4))
-    assert why(parent, late) == "seat-known"
-    assert due(parent) == []
+    assert get_broken_rule(parent, late) == "seat-known"
+    assert list_due_effects(parent) == []
 
 
 @pytest.mark.parametrize(
@@ -267,7 +265,7 @@ def test_accepted_epochs_are_not_carried_again() -> None:
 )
 def test_invalid_deliveries_have_no_effect(made: Callable[[World, World, bytes], bytes], rule: str) -> None:
     parent, child, _, application = seated()
-    assert why(parent, made(parent, child, application)) == rule
+    assert get_broken_rule(parent, made(parent, child, application)) == rule
 
 
 def test_a_delivery_that_names_no_dependency_has_no_effect() -> None:
@@ -277,10 +275,10 @@ def test_a_delivery_that_names_no_dependency_has_no_effect() -> None:
     part = Content(b"", pack(shown(child)))
     envelope = parent.draft(parent.founder.device_seed(), "seat.carry", body, contents=(part,), deps=(head,))
     parent.insert(envelope)
-    assert why(parent, envelope.operation.id) == "carry-after"
+    assert get_broken_rule(parent, envelope.operation.id) == "carry-after"
 
 
-def test_two_epochs_of_one_number_are_shown_and_stop_nothing() -> None:
+def test_two_epochs_with_one_number_are_reported_and_block_nothing() -> None:
     parent, child, people, application = seated()
     ada = parent.founder.device_seed()
     lies = [forge(child, [{"kind": "part", "parent": seed("a parent", n)}]).data for n in range(2)]
@@ -292,13 +290,13 @@ def test_two_epochs_of_one_number_are_shown_and_stop_nothing() -> None:
     assert len(pair) == 2
     parent.say(parent.founder, "member.absent", {})
     parent.epoch()
-    # Two at once: everyone goes on with the same one.
+    # If two arrive at once, every node chooses the same one.
     assert parent.council.head.seats[application].digest == pair[0].digest
     assert parent.council.fold.seats.rivals(NOTHING) == []
     assert people
 
 
-def test_a_rival_that_comes_after_the_epoch_is_only_shown() -> None:
+def test_a_rival_epoch_that_arrives_late_is_only_reported() -> None:
     parent, child, people, application = seated()
     lie = forge(child, [{"kind": "part", "parent": parent.council.id}]).data
     old = tuple(parent.council.heads())
@@ -309,7 +307,7 @@ def test_a_rival_that_comes_after_the_epoch_is_only_shown() -> None:
         parent, parent.founder.device_seed(), application, [(lie, seals(lie, Teller("mill 0")), None)], deps=old
     )
     assert late not in parent.council.without_effect
-    assert due(parent) == []
+    assert list_due_effects(parent) == []
     assert len(parent.council.fold.seats.rivals(application)) == 1
     assert Membership(application) in parent.council.head.members
     parent.say(parent.founder, "member.absent", {})
@@ -317,7 +315,7 @@ def test_a_rival_that_comes_after_the_epoch_is_only_shown() -> None:
     assert parent.council.head.seats[application].number == 4
 
 
-# --- going, and being sent ------------------------------------------------------------------------
+# --- leaving and removal --------------------------------------------------------------------------
 
 
 def test_a_child_leaves_by_its_own_decision() -> None:
@@ -338,7 +336,7 @@ def test_a_child_leaves_by_its_own_decision() -> None:
     assert not parent.council.branch.seats_of(parent.council.id)
 
 
-def test_a_parent_sends_a_child_away_and_its_old_application_is_spent() -> None:
+def test_a_removed_child_cannot_reuse_its_application() -> None:
     parent, _, _, application = seated()
     removed = decide(parent, VALLEY, {"kind": "remove", "membership": application})
     assert (removed["kind"], dict(parent.council.head.seats)) == ("remove", {})
@@ -392,7 +390,7 @@ def test_reading_rights_depend_on_the_charter() -> None:
 # --- members that replaced the tellers ---------------------------------------------------------------
 
 
-def test_a_replacement_by_the_childs_members_acts_once_the_parent_decided_so() -> None:
+def test_a_teller_replacement_in_the_child_needs_the_parents_approval() -> None:
     parent, child, people, application = seated()
     ada = parent.founder
     record = child.council.compose_replacement(new_tellers(child.council, Teller("barn")))
@@ -400,12 +398,12 @@ def test_a_replacement_by_the_childs_members_acts_once_the_parent_decided_so() -
     by = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
     signatures = pack_signatures(0, by)
     refused_without = carry_up(parent, ada.device_seed(), application, [(record.data, signatures, None)])
-    assert why(parent, refused_without) == "seat-roll"
+    assert get_broken_rule(parent, refused_without) == "seat-roll"
     carry_up(parent, ada.device_seed(), application, [(record.data, signatures, roll_bytes(child.council))])
-    assert due(parent) == []
+    assert list_due_effects(parent) == []
     assert decide(parent, VALLEY, {"kind": "believe", "seat": application, "epoch": record.digest})["kind"] == "believe"
     assert parent.council.data()["believed"] == [[application, record.digest]]
-    assert due(parent) == ["carried"]
+    assert list_due_effects(parent) == ["carried"]
     parent.epoch()
     tip = parent.council.head.seats[application]
     assert (tip.number, tip.tellers, tip.by_members) == (4, ((Teller("barn").key, Teller("barn").node),), True)
@@ -438,7 +436,7 @@ def test_council_with_replaced_tellers_gets_a_seat_once_the_parent_believes_it()
     assert decide(parent, VALLEY, granting, asked)["epoch"] == child.council.head.digest
 
 
-def test_epochs_before_a_replacement_of_tellers_are_accepted_and_it_waits() -> None:
+def test_only_epochs_before_an_unapproved_teller_replacement_are_accepted() -> None:
     parent, child, people, application = seated()
     ada = parent.founder.device_seed()
     decide(child, people, {"kind": "tellers", **new_tellers(child.council, Teller("inn")).data()})
@@ -450,7 +448,7 @@ def test_epochs_before_a_replacement_of_tellers_are_accepted_and_it_waits() -> N
     parent.epoch()
     assert parent.council.head.seats[application].number == 4
     assert parent.council.data()["carried"] == [[application, [record.digest]]]
-    # An application is spent, whatever is still carried to it.
+    # An application cannot be granted twice, even if epochs are still carried to it.
     lapse = decide(parent, VALLEY, {"kind": "seat", "application": application}, application)
     assert lapse["why"] == "there is no such application, or it was granted"
     decide(parent, VALLEY, {"kind": "believe", "seat": application, "epoch": record.digest})
@@ -468,12 +466,12 @@ def test_a_former_nodes_late_delivery_returns_with_a_reference_to_it() -> None:
     parent.epoch()
     lie = forge(child, [], of=child.council.head).data
     digest = parent.council.digest()
-    # On the past, where it could still carry: first kept away, then referred to, then away again.
+    # The former node builds on a state in which it could still carry. That is ignored until a member refers to it.
     late = carry_up(parent, node, application, [(lie, seals(lie, Teller("barn")), None)], deps=old)
     assert (parent.council.digest(), parent.council.fold.seats.rivals(application)) == (digest, [])
     assert late not in parent.council.without_effect
     parent.say(parent.founder, "merge", {}, (late,))
-    assert why(parent, late) == "seat-order"
+    assert get_broken_rule(parent, late) == "seat-order"
     carried = carry_up(parent, node, application, shown(child, 4), deps=old)
     assert carried not in parent.council.fold.seats.carried
     parent.say(parent.founder, "merge", {}, (carried,))

@@ -11,10 +11,10 @@ from tests.operation_delivery import portrait
 from tests.small_councils import Person, World, seed
 
 LIMITS = {"term": 100, "terms": 2, "notice": 0, "petition": ["at_least", 1, 3]}
-AGAIN = "a delegate has spoken there for as many terms in a row as the charter allows"
+TOO_MANY_TERMS = "a delegate has spoken there for as many terms in a row as the charter allows"
 
 
-def limited(**changed: Any) -> tuple[World, World, list[Person]]:
+def found_with_limits(**changed: Any) -> tuple[World, World, list[Person]]:
     """Return a parent council, its child council with term limits in the charter, and the child's members.
 
     changed: other term limits.
@@ -25,7 +25,7 @@ def limited(**changed: Any) -> tuple[World, World, list[Person]]:
     return parent, child, people
 
 
-def given(parent: World, child: World, people: list[Person], *who: Person, lasts: int = 100) -> str:
+def try_mandate(parent: World, child: World, people: list[Person], *who: Person, lasts: int = 100) -> str:
     """Return the result if the child council sends these people to its parent as delegates.
 
     It is `mandate`, or the reason why the decision lapsed. lasts: for how many seconds they are sent.
@@ -36,40 +36,43 @@ def given(parent: World, child: World, people: list[Person], *who: Person, lasts
 
 
 def test_a_mandate_is_no_longer_than_the_charter_says() -> None:
-    parent, child, people = limited()
-    assert given(parent, child, people, people[1], lasts=101) == "the mandate would be longer than the charter allows"
-    assert given(parent, child, people, people[1]) == "mandate"
+    parent, child, people = found_with_limits()
+    assert (
+        try_mandate(parent, child, people, people[1], lasts=101)
+        == "the mandate would be longer than the charter allows"
+    )
+    assert try_mandate(parent, child, people, people[1]) == "mandate"
 
 
 def test_a_delegate_serves_no_more_terms_in_a_row_than_the_charter_allows() -> None:
-    parent, child, people = limited()
+    parent, child, people = found_with_limits()
     _, ben, cyd = people
-    assert [given(parent, child, people, ben) for _ in range(3)] == ["mandate", "mandate", AGAIN]
-    assert given(parent, child, people, cyd, ben) == AGAIN
-    assert given(parent, child, people, cyd) == "mandate"
-    assert given(parent, child, people, ben) == "mandate"
+    assert [try_mandate(parent, child, people, ben) for _ in range(3)] == ["mandate", "mandate", TOO_MANY_TERMS]
+    assert try_mandate(parent, child, people, cyd, ben) == TOO_MANY_TERMS
+    assert try_mandate(parent, child, people, cyd) == "mandate"
+    assert try_mandate(parent, child, people, ben) == "mandate"
     assert portrait(again(child)) == portrait(child.council)
 
 
-def test_an_alternate_has_spoken_once_she_stepped_in() -> None:
+def test_an_alternates_term_counts_once_she_takes_over() -> None:
     for steps_in in (False, True):
-        parent, child, people = limited(terms=1)
+        parent, child, people = found_with_limits(terms=1)
         _, ben, cyd = people
-        assert given(parent, child, people, ben, cyd) == "mandate"
+        assert try_mandate(parent, child, people, ben, cyd) == "mandate"
         if steps_in:
             decide(child, people, {"kind": "recall", "parent": parent.council.id, "person": ben.key})
-        assert given(parent, child, people, cyd) == (AGAIN if steps_in else "mandate")
+        assert try_mandate(parent, child, people, cyd) == (TOO_MANY_TERMS if steps_in else "mandate")
 
 
 def test_terms_are_counted_before_there_is_a_limit() -> None:
     parent = parent_of()
     child, people = commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    assert given(parent, child, people, people[1], lasts=10**6) == "mandate"
+    assert try_mandate(parent, child, people, people[1], lasts=10**6) == "mandate"
     charter = {**child.council.charter.data(), "mandates": {**LIMITS, "terms": 1}}
     effect = {"kind": "charter", "charter": charter, "replaces": child.council.charter.digest()}
     assert decide(child, people, effect)["kind"] == "charter"
-    assert given(parent, child, people, people[1]) == AGAIN
+    assert try_mandate(parent, child, people, people[1]) == TOO_MANY_TERMS
 
 
 def test_a_term_without_a_delegate_starts_the_count_again() -> None:
@@ -79,8 +82,8 @@ def test_a_term_without_a_delegate_starts_the_count_again() -> None:
     assert rotation.speaking(second).after().terms(first) == 1
 
 
-def test_a_mandate_does_not_begin_after_it_is_decided() -> None:
-    parent, child, people = limited()
+def test_a_mandate_that_starts_in_the_future_is_refused() -> None:
+    parent, child, people = found_with_limits()
     late = child.clock + 10_000_000
     motion = child.move(people[0], mandate(child, parent, people[1], since=late, until=late + 1))
     assert child.council.without_effect[motion].rule == "motion-mandate"
@@ -107,8 +110,9 @@ class Region:
         decide(self.valley, VALLEY, {"kind": "join", "parent": self.region.council.id})
 
     def sends(self, *who: Person, **more: Any) -> None:
-        """Let the mill choose its delegates to the valley, and deliver the decision. more: other arguments of
-        `mandate`.
+        """Let the mill choose its delegates to the valley, and deliver the decision.
+
+        more: other arguments of `mandate`.
         """
         decide(self.mill, self.people, mandate(self.mill, self.valley, *who, **more))
         self.heard()
@@ -122,23 +126,26 @@ class Region:
         return record.effects
 
     def sent(self, *who: Person, until: int) -> str:
-        """Let the valley send these delegates to the region until this time in ms, and return the result as `given`
-        does.
+        """Let the valley send these delegates to the region. Return `mandate`, or the reason why the decision lapsed.
+
+        until: the end of the mandate, in ms.
         """
         effect = decide(self.valley, VALLEY, mandate(self.valley, self.region, *who, until=until, device=7))
         return str(effect.get("why", effect["kind"]))
 
 
-NOBODY = "nobody of the delegates is a member, or speaks here for one as long, and proven; or one is named twice"
+NO_VALID_DELEGATE = (
+    "nobody of the delegates is a member, or speaks here for one as long, and proven; or one is named twice"
+)
 
 
 def test_a_member_councils_delegate_can_represent_this_council_too() -> None:
     world = Region()
     end = world.valley.clock + 10_000_000
-    assert world.sent(world.ben, until=end) == NOBODY
+    assert world.sent(world.ben, until=end) == NO_VALID_DELEGATE
     world.sends(world.ben, world.cyd, until=end)
-    assert world.sent(world.ben, until=end + 1) == NOBODY
-    assert world.sent(world.cyd, until=end) == NOBODY
+    assert world.sent(world.ben, until=end + 1) == NO_VALID_DELEGATE
+    assert world.sent(world.cyd, until=end) == NO_VALID_DELEGATE
     assert world.sent(world.ben, VALLEY[0], until=end) == "mandate"
     assert portrait(again(world.valley)) == portrait(world.valley.council)
 

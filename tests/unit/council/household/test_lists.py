@@ -27,31 +27,31 @@ def mark(world: World, who: Person, item: bytes, state: str, deps: tuple[bytes, 
     return world.say(who, "list.mark", {"item": item, "state": state}, (item,), deps=deps)
 
 
-def only(world: World) -> ListItem:
+def get_item(world: World) -> ListItem:
     (found,) = world.council.lists.all()
     return found
 
 
 def test_an_item_belongs_to_the_first_who_takes_it_until_it_is_free(world: World) -> None:
     item = add(world)
-    assert (only(world).by, only(world).who, only(world).is_gone) == (membership(world, ADA), None, False)
+    assert (get_item(world).by, get_item(world).who, get_item(world).is_gone) == (membership(world, ADA), None, False)
     before = tuple(world.council.heads())
     both = [mark(world, who, item, "taken", before) for who in (BEN, CYD)]
     first = (BEN, CYD)[both.index(min(both))]
-    assert only(world).who == membership(world, first)
+    assert get_item(world).who == membership(world, first)
     mark(world, ADA, item, "free")
-    assert (only(world).who, only(world).since) == (None, None)
+    assert (get_item(world).who, get_item(world).since) == (None, None)
     mark(world, ADA, item, "taken")
-    assert only(world).who == membership(world, ADA)
+    assert get_item(world).who == membership(world, ADA)
 
 
 def test_a_removed_item_returns_once_someone_marks_it_free(world: World) -> None:
     item = add(world)
     mark(world, BEN, item, "taken")
     mark(world, CYD, item, "gone")
-    assert (only(world).who, only(world).is_gone) == (membership(world, BEN), True)
+    assert (get_item(world).who, get_item(world).is_gone) == (membership(world, BEN), True)
     mark(world, BEN, item, "free")
-    assert (only(world).who, only(world).is_gone) == (None, False)
+    assert (get_item(world).who, get_item(world).is_gone) == (None, False)
 
 
 def test_only_items_among_the_deps_can_be_marked(world: World) -> None:

@@ -53,26 +53,30 @@ def attest(world: World, who: Person, on: bytes, held: bytes) -> bytes:
     )
 
 
-def only(world: World) -> Meeting:
+def get_meeting(world: World) -> Meeting:
     (found,) = world.council.meetings.all()
     return found
 
 
-def why(world: World, operation: bytes) -> str | None:
+def get_broken_rule(world: World, operation: bytes) -> str | None:
     refusal = world.council.without_effect.get(operation)
     return None if refusal is None else refusal.rule
 
 
 def test_only_its_caller_moves_or_cancels_a_meeting(world: World) -> None:
     meeting = call(world)
-    assert why(world, say(world, BEN, "call", meeting, on=meeting, at=SEVEN + 1)) == "meeting-whose"
+    assert get_broken_rule(world, say(world, BEN, "call", meeting, on=meeting, at=SEVEN + 1)) == "meeting-whose"
     say(world, ADA, "call", meeting, on=meeting, at=SEVEN + 2)
-    assert (only(world).id, only(world).at, only(world).where) == (meeting, SEVEN + 2, (meeting, 0))
+    assert (get_meeting(world).id, get_meeting(world).at, get_meeting(world).where) == (
+        meeting,
+        SEVEN + 2,
+        (meeting, 0),
+    )
     moved = say(world, ADA, "call", meeting, on=meeting, at=SEVEN + 3, title=0, words="In the yard")
-    assert only(world).where == (moved, 0)
+    assert get_meeting(world).where == (moved, 0)
     say(world, ADA, "call", meeting, on=meeting)
-    assert only(world).off
-    assert only(world).at == SEVEN + 3
+    assert get_meeting(world).off
+    assert get_meeting(world).at == SEVEN + 3
 
 
 def test_any_member_moves_a_meeting_whose_caller_has_left(world: World) -> None:
@@ -80,11 +84,11 @@ def test_any_member_moves_a_meeting_whose_caller_has_left(world: World) -> None:
     leave(world, CYD)
     world.epoch()
     moved = say(world, BEN, "call", meeting, on=meeting, at=SEVEN + 2)
-    assert why(world, moved) is None
-    assert (only(world).id, only(world).at, only(world).said.id) == (meeting, SEVEN + 2, moved)
+    assert get_broken_rule(world, moved) is None
+    assert (get_meeting(world).id, get_meeting(world).at, get_meeting(world).said.id) == (meeting, SEVEN + 2, moved)
 
 
-def test_members_say_again_whether_they_come_if_the_time_changes(world: World) -> None:
+def test_replies_count_only_for_the_meetings_current_time(world: World) -> None:
     meeting, second = call(world), call(world, BEN)
 
     def reply(who: Person, at: int, says: str, on: bytes = meeting) -> bytes:
@@ -109,29 +113,29 @@ def test_members_say_again_whether_they_come_if_the_time_changes(world: World) -
     say(world, ADA, "call", meeting, on=meeting, at=SEVEN)
     assert len(replies()) == 2, "at this time they have said it already"
     note_id = note(world, BEN, meeting, "Quiet after ten.")
-    assert why(world, reply(BEN, SEVEN, "yes", note_id)) == "meeting"
+    assert get_broken_rule(world, reply(BEN, SEVEN, "yes", note_id)) == "meeting"
 
 
 def test_a_note_needs_a_meeting_and_contents(world: World) -> None:
     meeting, point = call(world), say(world, CYD, "point", title=0, words="The noise")
     wrote, second = note(world, BEN, meeting, "Quiet after ten.", about=point), call(world, BEN)
     moved, begun = say(world, ADA, "call", meeting, on=meeting, at=SEVEN + 2), hold(world, BEN, meeting)
-    assert why(world, say(world, BEN, "call")) == "meeting-time"
-    assert why(world, say(world, BEN, "note", on=b"n" * 32, text=0, words="What?")) == "meeting-deps"
+    assert get_broken_rule(world, say(world, BEN, "call")) == "meeting-time"
+    assert get_broken_rule(world, say(world, BEN, "note", on=b"n" * 32, text=0, words="What?")) == "meeting-deps"
     for other in (point, moved):
-        assert why(world, say(world, BEN, "note", other, on=other, text=0, words="What?")) == "meeting"
-    assert why(world, say(world, BEN, "note", meeting, on=meeting)) == "meeting-note"
-    assert why(world, note(world, BEN, second, "No.", replaces=wrote)) == "meeting-note"
-    assert why(world, hold(world, BEN, meeting, 2, ended=1)) == "meeting-end"
-    assert why(world, hold(world, BEN, meeting, 0, ended=25 * HOUR)) == "meeting-end"
+        assert get_broken_rule(world, say(world, BEN, "note", other, on=other, text=0, words="What?")) == "meeting"
+    assert get_broken_rule(world, say(world, BEN, "note", meeting, on=meeting)) == "meeting-note"
+    assert get_broken_rule(world, note(world, BEN, second, "No.", replaces=wrote)) == "meeting-note"
+    assert get_broken_rule(world, hold(world, BEN, meeting, 2, ended=1)) == "meeting-end"
+    assert get_broken_rule(world, hold(world, BEN, meeting, 0, ended=25 * HOUR)) == "meeting-end"
     saw = {"held": begun, "saw": b"s" * 32}
-    assert why(world, say(world, BEN, "attest", second, begun, on=second, **saw)) == "meeting-held"
+    assert get_broken_rule(world, say(world, BEN, "attest", second, begun, on=second, **saw)) == "meeting-held"
     teller = world.draft(world.teller.seed, "meet.note", {"on": meeting, "about": point}, (meeting, point))
     world.insert(teller)
-    assert why(world, teller.operation.id) == "voice"
+    assert get_broken_rule(world, teller.operation.id) == "voice"
 
 
-def test_two_rooms_that_do_not_reach_one_another_write_the_same_minutes(world: World) -> None:
+def test_concurrent_notes_merge_into_the_same_minutes(world: World) -> None:
     meeting = call(world)
     ours, theirs = Council.found(world.said[0]), Council.found(world.said[0])
     assert isinstance(ours, Council)
@@ -139,7 +143,7 @@ def test_two_rooms_that_do_not_reach_one_another_write_the_same_minutes(world: W
     for council in (ours, theirs):
         for one in world.said[1:]:
             council.insert(one)
-    # Each signs on what it has: neither knows the other's sentence.
+    # The notes are concurrent: neither author has seen the other's.
     notes = [
         world.draft(
             who.device_seed(),
@@ -161,17 +165,17 @@ def test_two_rooms_that_do_not_reach_one_another_write_the_same_minutes(world: W
     assert ours.digest() == theirs.digest()
 
 
-def test_a_sentence_takes_the_place_of_another_and_a_point_is_talked_about_once(world: World) -> None:
+def test_a_note_replaces_another_and_marks_its_agenda_point_as_discussed(world: World) -> None:
     meeting, point = call(world), say(world, CYD, "point", title=0, words="The noise")
     assert [one.id for one in world.council.meetings.points()] == [point]
-    assert [world.council.meetings.of(word) for word in (meeting, point)] == [meeting, point]
+    assert [world.council.meetings.of(operation) for operation in (meeting, point)] == [meeting, point]
     assert world.council.meetings.noted() == {}
     first = note(world, BEN, meeting, "Quiet after nine.")
     talked = say(world, DOV, "note", meeting, point, on=meeting, about=point)
-    mended = note(world, CYD, meeting, "After ten.", replaces=first)
+    corrected = note(world, CYD, meeting, "After ten.", replaces=first)
     for council in (world.council, again(world)):
         (found,) = council.meetings.all()
-        assert [one.id for one in found.notes] == [talked, mended]
+        assert [one.id for one in found.notes] == [talked, corrected]
         assert council.meetings.noted() == {point: {meeting}}
 
 
@@ -183,13 +187,13 @@ def test_one_member_alone_cannot_change_confirmed_minutes(world: World) -> None:
     early = tuple(world.council.heads())
     hold(world, ADA, meeting)
     ended = hold(world, ADA, meeting, ended=SEVEN + HOUR, people=[3, 1])
-    assert only(world).held is not None
+    assert get_meeting(world).held is not None
     old = {"on": meeting, "begun": SEVEN - 40 * HOUR, "ended": SEVEN - 39 * HOUR, "people": [2, 0]}
     world.say(BEN, "meet.hold", old, deps=early)
-    assert only(world).others == ()
+    assert get_meeting(world).others == ()
     body = {**old, "begun": SEVEN - 20 * HOUR, "ended": SEVEN - 19 * HOUR}
     moved = world.say(BEN, "meet.hold", body, deps=early)
-    assert [one.id for one in only(world).others] == [ended]
+    assert [one.id for one in get_meeting(world).others] == [ended]
     for who in (ADA, CYD):
         attest(world, who, meeting, ended)
     attest(world, BEN, meeting, moved)
@@ -198,11 +202,11 @@ def test_one_member_alone_cannot_change_confirmed_minutes(world: World) -> None:
         assert found.held is not None
         assert found.held.id == ended
         assert [one.id for one in found.others] == [moved]
-    hold(world, BEN, meeting, SEVEN + 2 * HOUR)  # begins it again, which has no end
-    assert only(world).held is not None
-    assert only(world).held.id == ended  # type: ignore[union-attr]  # it is there, as before
-    assert why(world, hold(world, BEN, meeting, ended=SEVEN + 1, people=[9_999, 0])) == "meeting-people"
-    assert why(world, hold(world, BEN, meeting, ended=SEVEN + 1, people=[4, 1])) == "meeting-people"
+    hold(world, BEN, meeting, SEVEN + 2 * HOUR)  # This starts the meeting again, without an end time.
+    assert get_meeting(world).held is not None
+    assert get_meeting(world).held.id == ended  # type: ignore[union-attr]  # The line above rules out None.
+    assert get_broken_rule(world, hold(world, BEN, meeting, ended=SEVEN + 1, people=[9_999, 0])) == "meeting-people"
+    assert get_broken_rule(world, hold(world, BEN, meeting, ended=SEVEN + 1, people=[4, 1])) == "meeting-people"
 
 
 def test_a_confirmation_of_minutes_names_the_sentences_seen(world: World) -> None:
@@ -214,24 +218,24 @@ def test_a_confirmation_of_minutes_names_the_sentences_seen(world: World) -> Non
     ended = hold(world, ADA, meeting, ended=SEVEN + HOUR)
     note(world, ADA, meeting, "Quiet after ten.")
     attest(world, BEN, meeting, ended)
-    (yes,) = only(world).attests
-    assert getattr(yes.body, "saw", None) == compute_minutes_digest(only(world).notes)
+    (yes,) = get_meeting(world).attests
+    assert getattr(yes.body, "saw", None) == compute_minutes_digest(get_meeting(world).notes)
     world.say(CYD, "meet.note", {"on": meeting, "text": 0}, texts=("Ben pays for the roof.",), deps=early)
-    assert getattr(yes.body, "saw", None) != compute_minutes_digest(only(world).notes)
+    assert getattr(yes.body, "saw", None) != compute_minutes_digest(get_meeting(world).notes)
     attest(world, BEN, meeting, ended)
-    (yes,) = only(world).attests
+    (yes,) = get_meeting(world).attests
     assert (yes.author, getattr(yes.body, "saw", None)) == (
         membership(world, BEN),
-        compute_minutes_digest(only(world).notes),
+        compute_minutes_digest(get_meeting(world).notes),
     )
 
 
-def test_an_insult_in_the_minutes_can_be_folded(world: World) -> None:
+def test_an_insult_in_the_minutes_can_be_hidden(world: World) -> None:
     meeting = call(world)
     insult = note(world, BEN, meeting, "Cyd is a fool.")
     for who in (ADA, DOV):
         hide = world.say(who, "talk.hide", {"on": insult, "hidden": True, "reason": 0}, (insult,), texts=("Rude",))
-        assert why(world, hide) is None
+        assert get_broken_rule(world, hide) is None
     assert world.council.beside.folding(insult, membership(world, BEN), world.council.head.members)[1]
 
 
@@ -241,11 +245,11 @@ def test_a_departed_members_late_operations_are_dropped(world: World) -> None:
     leave(world, CYD)
     basis = tuple(world.council.heads())
     late = world.say(CYD, "meet.note", {"on": meeting, "text": 0}, texts=("Late",), deps=before)
-    assert [one.id for one in only(world).notes] == [late]
+    assert [one.id for one in get_meeting(world).notes] == [late]
     record = world.council.compose(basis)
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
-    assert only(world).notes == ()
+    assert get_meeting(world).notes == ()
 
 
 def test_a_node_without_meetings_has_the_same_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

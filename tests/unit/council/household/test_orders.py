@@ -24,7 +24,7 @@ def world() -> World:
     return founded("Ben", "Cyd")[0]
 
 
-def opens(world: World, who: Person = ADA, until: int = 100) -> bytes:
+def open_order(world: World, who: Person = ADA, until: int = 100) -> bytes:
     body = {"title": 0, "until": until, "money": "EUR", "articles": [FLOUR, OIL]}
     return world.say(who, "order.open", body, texts=("Flour and oil",))
 
@@ -33,22 +33,22 @@ def say(world: World, who: Person, what: str, order: bytes, *needs: bytes, **bod
     return world.say(who, f"order.{what}", {"order": order, **body}, (order, *needs))
 
 
-def only(world: World) -> Order:
+def get_order(world: World) -> Order:
     (found,) = world.council.orders.all()
     return found
 
 
 def test_the_last_request_of_each_member_counts_until_the_order_is_placed(world: World) -> None:
-    order = opens(world)
+    order = open_order(world)
     say(world, BEN, "say", order, wants=[[0, 5, 8]])
     ben = say(world, BEN, "say", order, wants=[[0, 6, 8]])
     cyd = say(world, CYD, "say", order, wants=[[1, 1, 1]])
     say(world, ADA, "longer", order, until=50)
     say(world, ADA, "longer", order, until=300)
     say(world, ADA, "longer", order, until=200)
-    stands = only(world)
-    assert (stands.until, stands.sent) == (300, None), "it was left open until then"
-    assert {who: word.id for who, word in stands.wants.items()} == {
+    state = get_order(world)
+    assert (state.until, state.sent) == (300, None), "it was left open until then"
+    assert {who: request.id for who, request in state.wants.items()} == {
         membership(world, BEN): ben,
         membership(world, CYD): cyd,
     }
@@ -58,7 +58,7 @@ def test_changes_after_an_order_was_placed_have_no_effect(world: World) -> None:
     """Ada places the order from two phones with different data: the first operation in the order of the log counts, for
     everyone.
     """
-    order = opens(world)
+    order = open_order(world)
     ben = say(world, BEN, "say", order, wants=[[0, 5, 8]])
     before = tuple(world.council.heads())
     cyd = say(world, CYD, "say", order, wants=[[1, 4, 4]])
@@ -67,43 +67,43 @@ def test_changes_after_an_order_was_placed_have_no_effect(world: World) -> None:
         say(world, ADA, "sent", order, ben, cyd, says=[ben, cyd]),
     ]
     say(world, BEN, "say", order, wants=[[0, 25, 25]])
-    stands = only(world)
-    assert stands.sent is not None
-    assert stands.sent.id == sent[0]
-    assert {who: word.id for who, word in stands.wants.items()} == {membership(world, BEN): ben}
+    state = get_order(world)
+    assert state.sent is not None
+    assert state.sent.id == sent[0]
+    assert {who: request.id for who, request in state.wants.items()} == {membership(world, BEN): ben}
 
 
-def test_the_author_learns_that_an_order_does_not_count(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_request_that_does_not_count_is_listed_as_late(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("protocol.council.household.orders.MAX_ORDER_PEOPLE", 1)
-    order = opens(world)
+    order = open_order(world)
     first = say(world, ADA, "say", order, wants=[[0, 25, 25]])
     late = say(world, BEN, "say", order, wants=[[0, 5, 8]])
-    assert only(world).late == {membership(world, BEN): world.council.orders.said[late]}, "no more fit in"
-    assert list(only(world).parts().gets) == [membership(world, ADA)]
+    assert get_order(world).late == {membership(world, BEN): world.council.orders.said[late]}, "no more fit in"
+    assert list(get_order(world).parts().gets) == [membership(world, ADA)]
     say(world, ADA, "say", order, wants=[])
-    assert not only(world).late, "there is room again"
+    assert not get_order(world).late, "there is room again"
     say(world, ADA, "sent", order, first, late, says=[first, late])
-    assert set(only(world).late) == {membership(world, ADA)}, "she gave it up after it was counted"
+    assert set(get_order(world).late) == {membership(world, ADA)}, "she gave it up after it was counted"
 
 
 def test_a_different_delivery_changes_the_shares_and_the_last_report_counts(world: World) -> None:
-    order = opens(world)
+    order = open_order(world)
     ben, cyd = (
         say(world, who, "say", order, wants=wants)
         for who, wants in ((BEN, [[0, 13, 13], [1, 2, 2]]), (CYD, [[0, 12, 12], [1, 2, 2]]))
     )
     say(world, ADA, "came", order, came=[[1, 1, 900]])
-    assert only(world).came is None, "nothing has come of what nobody has ordered"
+    assert get_order(world).came is None, "nothing has come of what nobody has ordered"
     say(world, ADA, "sent", order, ben, cyd, says=[ben, cyd], besides=500)
-    assert only(world).parts().whole == 2749 + 4 * 900 + 500, "what she said before counts for nothing"
+    assert get_order(world).parts().whole == 2749 + 4 * 900 + 500, "what she said before counts for nothing"
     say(world, ADA, "came", order, came=[[0, 23, 2600]], besides=490)
-    assert only(world).parts() is only(world).parts(), "it is shared out once"
-    table, (first, second) = only(world).parts(), (membership(world, who) for who in (BEN, CYD))
+    assert get_order(world).parts() is get_order(world).parts(), "it is shared out once"
+    table, (first, second) = get_order(world).parts(), (membership(world, who) for who in (BEN, CYD))
     assert {first: table.gets[first], second: table.gets[second]} == {first: [12, 2], second: [11, 2]}
     assert sum(table.pays.values()) == table.whole == 2600 + 4 * 900 + 490
 
 
-def test_departed_members_go_without_before_present_ones() -> None:
+def test_departed_members_bear_a_short_delivery_first() -> None:
     """Two members ordered one sack each, and one of them has left. One of the two sacks arrives.
 
     In another order, one of three arrives, and the departed member's share does not cover the loss.
@@ -124,11 +124,11 @@ def test_departed_members_go_without_before_present_ones() -> None:
     }
 
 
-def test_why_it_has_no_effect() -> None:
+def test_invalid_order_operations_name_the_broken_rule() -> None:
     """For each invalid operation about an order, the council names the rule that it breaks."""
-    first, said = story()
+    first, envelopes = story()
     council = meet(first)
-    deliver(council, said)
+    deliver(council, envelopes)
     rules = [fault.rule for fault in council.without_effect.values()]
     assert sorted({rule for rule in rules if rule.startswith("order")}) == [
         "order",
@@ -141,7 +141,7 @@ def test_why_it_has_no_effect() -> None:
 
 
 def test_dropped_operations_are_removed(world: World) -> None:
-    order = opens(world)
+    order = open_order(world)
     before = tuple(world.council.heads())
     leave(world, CYD)
     basis = tuple(world.council.heads())
@@ -150,11 +150,11 @@ def test_dropped_operations_are_removed(world: World) -> None:
     record = world.council.compose(basis)
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
-    assert only(world).wants == {}
+    assert get_order(world).wants == {}
 
 
 def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    order = opens(world)
+    order = open_order(world)
     ben = say(world, BEN, "say", order, wants=[[0, 5, 8]])
     say(world, ADA, "longer", order, until=300)
     say(world, ADA, "sent", order, ben, says=[ben])
@@ -184,23 +184,23 @@ wishes = st.dictionaries(
 
 
 @given(articles, wishes, st.integers(0, 900))
-def test_whole_packs_are_ordered_and_all_parts_together_are_the_invoice(
+def test_whole_packs_are_ordered_and_the_shares_add_up_to_the_invoice(
     offered: list[Article], said: dict[bytes, dict[int, tuple[int, int]]], besides: int
 ) -> None:
-    said = {who: {place: one for place, one in row.items() if place < len(offered)} for who, row in said.items()}
-    found = compute_order_shares(offered, said, besides)
-    ordered = sum(number for counts in found.gets.values() for number in counts)
-    goods = sum(packs * price for packs, (_, _, price, _, _) in zip(found.packs, offered, strict=True))
-    assert found.whole == sum(found.pays.values()) == goods + (besides if ordered else 0)
-    for place, (_, _, _, pack, least) in enumerate(offered):
-        number = sum(counts[place] for counts in found.gets.values())
-        wanted = sum(row.get(place, (0, 0))[0] for row in said.values())
-        assert number == found.packs[place] * pack
+    said = {who: {index: one for index, one in row.items() if index < len(offered)} for who, row in said.items()}
+    shares = compute_order_shares(offered, said, besides)
+    ordered = sum(number for counts in shares.gets.values() for number in counts)
+    goods = sum(packs * price for packs, (_, _, price, _, _) in zip(shares.packs, offered, strict=True))
+    assert shares.whole == sum(shares.pays.values()) == goods + (besides if ordered else 0)
+    for index, (_, _, _, pack, least) in enumerate(offered):
+        number = sum(counts[index] for counts in shares.gets.values())
+        wanted = sum(row.get(index, (0, 0))[0] for row in said.values())
+        assert number == shares.packs[index] * pack
         assert number == 0 or number >= least
-        for who, counts in found.gets.items():
-            wants, most = said[who].get(place, (0, 0))
-            assert counts[place] <= (most if number >= wanted else wants)
-    assert compute_order_shares(offered, dict(reversed(said.items())), besides) == found
+        for who, counts in shares.gets.items():
+            wants, limit = said[who].get(index, (0, 0))
+            assert counts[index] <= (limit if number >= wanted else wants)
+    assert compute_order_shares(offered, dict(reversed(said.items())), besides) == shares
 
 
 @given(articles, wishes, st.dictionaries(st.integers(0, 2), st.tuples(st.integers(0, 90), st.integers(0, 9000))))
@@ -213,20 +213,20 @@ def test_for_any_delivery_the_shares_add_up_to_the_invoice(
     """
     ordered = compute_order_shares(offered, said)
     sizes = [packs * pack for packs, (_, _, _, pack, _) in zip(ordered.packs, offered, strict=True)]
-    came = {place: (min(number, sizes[place]), cost) for place, (number, cost) in came.items() if place < len(offered)}
-    found = compute_order_shares(offered, said, 0, came)
-    goods = [came.get(place, (sizes[place], ordered.packs[place] * offered[place][2])) for place in range(len(offered))]
-    assert found.whole == sum(found.pays.values()) == sum(cost for number, cost in goods if number)
-    for place, (number, _) in enumerate(goods):
-        assert sum(counts[place] for counts in found.gets.values()) == number
-    assert all(few <= many for who in said for few, many in zip(found.gets[who], ordered.gets[who], strict=True))
+    came = {index: (min(number, sizes[index]), cost) for index, (number, cost) in came.items() if index < len(offered)}
+    shares = compute_order_shares(offered, said, 0, came)
+    goods = [came.get(index, (sizes[index], ordered.packs[index] * offered[index][2])) for index in range(len(offered))]
+    assert shares.whole == sum(shares.pays.values()) == sum(cost for number, cost in goods if number)
+    for index, (number, _) in enumerate(goods):
+        assert sum(counts[index] for counts in shares.gets.values()) == number
+    assert all(few <= many for who in said for few, many in zip(shares.gets[who], ordered.gets[who], strict=True))
 
 
 @given(st.integers(0, 10**9), st.dictionaries(st.integers(), st.integers(0, 2000)))
 def test_an_amount_is_shared_out_to_the_last_cent(amount: int, weights: dict[int, int]) -> None:
-    found, whole = split_amount(amount, weights), sum(weights.values())
-    assert sum(found.values()) == (amount if whole else 0)
-    assert all(abs(found[who] * whole - amount * weight) < whole for who, weight in weights.items() if whole)
+    shares, whole = split_amount(amount, weights), sum(weights.values())
+    assert sum(shares.values()) == (amount if whole else 0)
+    assert all(abs(shares[who] * whole - amount * weight) < whole for who, weight in weights.items() if whole)
 
 
 def test_filling_a_pack_costs_each_member_about_the_same() -> None:
@@ -234,16 +234,16 @@ def test_filling_a_pack_costs_each_member_about_the_same() -> None:
     it cost one member 19, and the other 3.
     """
     offered: list[Article] = [("A", "", 10, 5, 0), ("B", "", 54, 18, 0)]
-    said = {b"1": {0: (2, 4), 1: (3, 8)}, b"2": {0: (1, 2), 1: (9, 13)}}
-    found = compute_order_shares(offered, said)
+    wants = {b"1": {0: (2, 4), 1: (3, 8)}, b"2": {0: (1, 2), 1: (9, 13)}}
+    shares = compute_order_shares(offered, wants)
     more = {
-        who: sum(each * (found.gets[who][place] - said[who][place][0]) for place, each in enumerate((2, 3)))
-        for who in said
+        who: sum(each * (shares.gets[who][index] - wants[who][index][0]) for index, each in enumerate((2, 3)))
+        for who in wants
     }
     assert more == {b"1": 11, b"2": 11}
 
 
-def test_a_supplier_sends_no_fewer_than_four() -> None:
+def test_an_order_below_the_suppliers_minimum_is_filled_or_dropped() -> None:
     """The supplier accepts no order of fewer than four. In foodcoops/foodsoft #827, two were wanted and four would be
     delivered.
     """

@@ -1,5 +1,6 @@
-"""Tests of postings, operations that every node stores without checking what they mean. They must build on the
-operations that they name, and are listed in the order of the log.
+"""Tests of postings, operations that every node stores without checking what they mean.
+
+They must build on the operations that they name, and are listed in the order of the log.
 """
 
 import msgspec

@@ -28,16 +28,16 @@ def asks(world: World, *answers: str, who: Person = ADA, **more: Any) -> bytes:
     )
 
 
-def says(world: World, who: Person, ask: bytes, *said: list[Any]) -> bytes:
-    return world.say(who, "quick.say", {"ask": ask, "says": list(said)}, (ask,))
+def says(world: World, who: Person, ask: bytes, *choices: list[Any]) -> bytes:
+    return world.say(who, "quick.say", {"ask": ask, "says": list(choices)}, (ask,))
 
 
-def only(world: World) -> QuickQuestion:
+def get_question(world: World) -> QuickQuestion:
     (found,) = world.council.quick.all()
     return found
 
 
-def why(world: World, operation: bytes) -> str | None:
+def get_broken_rule(world: World, operation: bytes) -> str | None:
     refusal = world.council.without_effect.get(operation)
     return None if refusal is None else refusal.rule
 
@@ -48,9 +48,9 @@ def test_each_members_last_choice_for_each_answer_counts(world: World) -> None:
     says(world, BEN, ask, [1, "yes"])
     says(world, BEN, ask, [0, "no"])
     says(world, CYD, ask, [0, "no"], [1, "if need be"])
-    assert world.council.quick.question(ask) == only(world)
+    assert world.council.quick.question(ask) == get_question(world)
     assert world.council.quick.question(world.council.id) is None
-    assert only(world).says == {
+    assert get_question(world).says == {
         membership(world, BEN): {0: "no", 1: "yes"},
         membership(world, CYD): {0: "no", 1: "if need be"},
     }
@@ -63,27 +63,27 @@ def test_only_one_answer_is_accepted_unless_the_question_allows_more(world: Worl
         says(world, BEN, ask, [1, "yes"])
     found = {question.id: question.says[membership(world, BEN)] for question in world.council.quick.all()}
     assert found == {one: {1: "yes"}, more: {0: "yes", 1: "yes"}}
-    assert why(world, says(world, CYD, one, [0, "yes"], [1, "yes"])) == "quick-one"
-    assert why(world, says(world, CYD, one, [0, "no"], [1, "no"])) is None
+    assert get_broken_rule(world, says(world, CYD, one, [0, "yes"], [1, "yes"])) == "quick-one"
+    assert get_broken_rule(world, says(world, CYD, one, [0, "no"], [1, "no"])) is None
 
 
 def test_a_question_can_be_withdrawn_by_its_author_even_after_its_end(world: World) -> None:
     ask = asks(world, "Ben", "Cyd")
-    assert why(world, world.say(BEN, "quick.end", {"ask": ask, "back": True}, (ask,))) == "quick-by"
+    assert get_broken_rule(world, world.say(BEN, "quick.end", {"ask": ask, "back": True}, (ask,))) == "quick-by"
     world.say(ADA, "quick.end", {"ask": ask}, (ask,))
-    assert not only(world).back
+    assert not get_question(world).back
     world.say(ADA, "quick.end", {"ask": ask, "back": True}, (ask,))
-    assert only(world).back
+    assert get_question(world).back
 
 
 def test_only_the_author_ends_a_question_and_offline_answers_still_count(world: World) -> None:
     ask = asks(world)
-    assert why(world, world.say(BEN, "quick.end", {"ask": ask}, (ask,))) == "quick-by"
-    assert only(world).ended is None
+    assert get_broken_rule(world, world.say(BEN, "quick.end", {"ask": ask}, (ask,))) == "quick-by"
+    assert get_question(world).ended is None
     world.say(ADA, "quick.end", {"ask": ask}, (ask,))
-    assert only(world).until < 10**13
-    assert why(world, says(world, CYD, ask, [0, "yes"])) is None
-    assert only(world).says == {membership(world, CYD): {0: "yes"}}
+    assert get_question(world).until < 10**13
+    assert get_broken_rule(world, says(world, CYD, ask, [0, "yes"])) is None
+    assert get_question(world).says == {membership(world, CYD): {0: "yes"}}
 
 
 @pytest.mark.parametrize(
@@ -101,7 +101,7 @@ def test_only_the_author_ends_a_question_and_offline_answers_still_count(world: 
 def test_invalid_days_and_duplicate_answers_are_refused(
     world: World, answers: list[str], days: bool, rule: str | None
 ) -> None:
-    assert why(world, asks(world, *answers, days=days)) == rule
+    assert get_broken_rule(world, asks(world, *answers, days=days)) == rule
 
 
 @pytest.mark.parametrize(
@@ -114,13 +114,13 @@ def test_invalid_days_and_duplicate_answers_are_refused(
     ],
 )
 def test_a_response_can_only_name_existing_answers(world: World, said: list[Any], rule: str | None) -> None:
-    assert why(world, says(world, BEN, asks(world, "Pizza", "Soup"), *said)) == rule
+    assert get_broken_rule(world, says(world, BEN, asks(world, "Pizza", "Soup"), *said)) == rule
 
 
 def test_a_response_needs_a_question_among_its_deps(world: World) -> None:
     ask = asks(world)
     other = world.say(BEN, "comment.write", {"on": ask, "text": 0}, (ask,), texts=("Why?",))
-    assert why(world, says(world, CYD, other, [0, "yes"])) == "quick"
+    assert get_broken_rule(world, says(world, CYD, other, [0, "yes"])) == "quick"
 
 
 def test_a_departed_members_late_operations_are_dropped(world: World) -> None:
@@ -134,14 +134,14 @@ def test_a_departed_members_late_operations_are_dropped(world: World) -> None:
     record = world.council.compose(basis)
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
-    assert only(world).says == {}
+    assert get_question(world).says == {}
 
 
-def test_a_tellers_key_asks_nothing(world: World) -> None:
+def test_a_teller_cannot_ask_a_quick_question(world: World) -> None:
     body = {"title": 0, "until": 1}
-    said = world.draft(world.teller.seed, "quick.ask", body, (), contents=(attachment("What?"),))
-    world.insert(said)
-    assert why(world, said.operation.id) == "voice"
+    envelope = world.draft(world.teller.seed, "quick.ask", body, (), contents=(attachment("What?"),))
+    world.insert(envelope)
+    assert get_broken_rule(world, envelope.operation.id) == "voice"
 
 
 def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,6 +1,4 @@
-"""Tests of the rota: what people say about their tasks, which lists of shifts are valid, and who takes over a shift for
-someone else.
-"""
+"""Tests of the rota: members' task preferences, which lists of shifts are valid, and swapping shifts."""
 
 from datetime import date
 from typing import Any
@@ -39,8 +37,8 @@ def plan(world: World, who: Person, on: bytes, *people: Person, first: str = "20
         "tasks": [["Cooking", "heavy"]],
         "people": [[one, 4] for one in sorted({membership(world, one) for one in people})],
     }
-    places = [one for one, _ in body["people"]]
-    body["shifts"] = [[day, 0, places.index(membership(world, one))] for day, one in enumerate(people)]
+    members = [one for one, _ in body["people"]]
+    body["shifts"] = [[day, 0, members.index(membership(world, one))] for day, one in enumerate(people)]
     return world.say(who, "rota.list", {**body, **more}, (on,))
 
 
@@ -62,7 +60,7 @@ def does(world: World) -> dict[str, str | None]:
     return {str(shift.day.day): names.get(shift.who or b"") for shift in list_shifts(world.council)}
 
 
-def why(world: World, operation: bytes) -> str:
+def get_broken_rule(world: World, operation: bytes) -> str:
     return world.council.without_effect[operation].rule
 
 
@@ -92,7 +90,7 @@ def test_a_members_own_settings_are_kept_field_by_field(world: World) -> None:
     assert [day for day in range(1, 7) if mine.is_away(date(2027, 3, day))] == [2, 3, 4]
 
 
-def test_a_rota_is_valid_once_its_supporters_have_it(world: World) -> None:
+def test_an_adoption_covers_only_the_rota_that_its_supporters_had_seen(world: World) -> None:
     text = world.proposal(ADA)
     plan(world, ADA, text, ADA, BEN)
     plan(world, ADA, text, BEN, ADA, CYD)
@@ -165,7 +163,7 @@ def test_shifts_without_a_member_can_be_taken_by_anyone(world: World) -> None:
     assert {shift.who for shift in list_shifts(world.council)} == {membership(world, CYD), membership(world, DOV)}
 
 
-def test_why_it_has_no_effect(world: World) -> None:
+def test_invalid_rota_operations_name_the_broken_rule(world: World) -> None:
     """For each invalid operation about the rota, the council names the rule that it breaks."""
     text, other = world.proposal(ADA), world.proposal(BEN)
     march = plan(world, ADA, text, ADA, BEN)
@@ -197,7 +195,7 @@ def test_why_it_has_no_effect(world: World) -> None:
         (say(world, ADA, "take", march, swap=march), "rota-take"),
         (world.say(ADA, "rota.take", {"swap": offer}, deps=(text,)), "rota-take"),
     ):
-        assert why(world, operation) == rule
+        assert get_broken_rule(world, operation) == rule
     assert plan(world, ADA, text, ADA, first="9999-12-31") not in world.council.without_effect
 
 
@@ -205,13 +203,13 @@ def test_dropped_entries_return_when_an_operation_refers_to_them(world: World) -
     before = tuple(world.council.heads())
     leave(world, DOV)
     basis = tuple(world.council.heads())
-    word = world.say(DOV, "rota.task", {"task": "Snow", "days": [0]}, deps=before)
+    operation = world.say(DOV, "rota.task", {"task": "Snow", "days": [0]}, deps=before)
     assert "Snow" in world.council.rota.tasks()
     record = world.council.compose(basis)
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
     assert world.council.rota.tasks() == {}
-    world.say(CYD, "comment.write", {"on": word, "text": 0}, (word,), texts=("Yes, snow.",))
+    world.say(CYD, "comment.write", {"on": operation, "text": 0}, (operation,), texts=("Yes, snow.",))
     assert "Snow" in world.council.rota.tasks()
 
 

@@ -25,7 +25,7 @@ from tests.small_councils import Person, World
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 MARCH = date(2027, 3, 1)
 """The first day of the drafted rotas, a Monday."""
-GOOD = ShiftListIssues([], [], [], [], False)
+NO_ISSUES = ShiftListIssues([], [], [], [], False)
 
 
 @pytest.fixture
@@ -37,51 +37,51 @@ def say(world: World, who: Person, what: str, **body: Any) -> None:
     world.say(who, f"rota.{what}", body)
 
 
-def does(world: World, found: RotaDraft) -> dict[str, list[str]]:
+def list_assignees(world: World, draft: RotaDraft) -> dict[str, list[str]]:
     """Return the people for each task in the draft of a rota, day by day."""
     names = {
         membership(world, one): one.name for one in (ADA, BEN, CYD, DOV) if one.key in world.council.head.persons()
     }
-    out: dict[str, list[str]] = {}
-    for _, task, who in found.shifts:
-        out.setdefault(found.tasks[task][0], []).append("nobody" if who is None else names[found.people[who][0]])
-    return out
+    by_task: dict[str, list[str]] = {}
+    for _, task, who in draft.shifts:
+        by_task.setdefault(draft.tasks[task][0], []).append("nobody" if who is None else names[draft.people[who][0]])
+    return by_task
 
 
-def adopted(world: World, first: date, days: int, promised: PromisedWork | None = None, **changed: Any) -> bytes:
+def adopt_draft(world: World, first: date, days: int, promised: PromisedWork | None = None, **changed: Any) -> bytes:
     """Let Ada propose the next rota and the others adopt it; return its id.
 
     first, days: the period. promised: how much work people have offered. changed: other fields.
     """
     text = world.proposal(ADA)
     body = {**draft_rota(world.council, first, days, promised).body(text), **changed}
-    named = world.say(ADA, "rota.list", body, (text,))
+    rota = world.say(ADA, "rota.list", body, (text,))
     motion = world.move(ADA, {"kind": "adopt", "proposal": text, "version": text}, (text,))
     for other in (BEN, CYD):
         world.assent(other, motion)
     world.epoch()
-    return named
+    return rota
 
 
 def test_members_keep_their_share_without_shifts_on_days_they_never_can(world: World) -> None:
     say(world, BEN, "task", task="Cooking", days=[0, 1, 2, 3])
-    before = adopted(world, MARCH, 28)
+    before = adopt_draft(world, MARCH, 28)
     for who in (ADA, BEN, CYD, DOV):
         say(world, who, "week", never=[1])
-    assert len(judged(world, before).cannot) == 4
+    assert len(find_issues(world, before).cannot) == 4
     say(world, DOV, "week", never=[])
-    found = draft_rota(world.council, MARCH, 28)
-    names = does(world, found)["Cooking"]
+    draft = draft_rota(world.council, MARCH, 28)
+    names = list_assignees(world, draft)["Cooking"]
     assert Counter(names) == dict.fromkeys(("Ada", "Ben", "Cyd", "Dov"), 4)
-    assert {who for (day, *_), who in zip(found.shifts, names, strict=True) if day % 7 == 1} == {"Dov"}
+    assert {who for (day, *_), who in zip(draft.shifts, names, strict=True) if day % 7 == 1} == {"Dov"}
 
 
-def judged(world: World, named: bytes, promised: PromisedWork | None = None) -> ShiftListIssues:
-    (found,) = [(said, body) for said, body in world.council.rota.lists() if said.id == named]
+def find_issues(world: World, rota: bytes, promised: PromisedWork | None = None) -> ShiftListIssues:
+    (found,) = [(operation, body) for operation, body in world.council.rota.lists() if operation.id == rota]
     return find_shift_list_issues(world.council, *found, promised)
 
 
-def test_on_which_days_a_task_is_done() -> None:
+def test_task_days_follow_the_weekdays_and_the_interval() -> None:
     assert list(list_task_days(Task("Bins", [3, 0]), MARCH, 10)) == [0, 3, 7]
     assert list(list_task_days(Task("Bins", [3, 0], weeks=2, since="2027-03-10"), MARCH, 28)) == [10, 21, 24]
 
@@ -92,13 +92,13 @@ def test_tasks_are_shared_evenly_among_those_who_can_do_them(world: World) -> No
     say(world, ADA, "say", task="Cooking", was="heavy")
     say(world, ADA, "say", task="Bins", can="no")
     say(world, BEN, "say", task="Bins", can="rather not")
-    found = does(world, draft_rota(world.council, MARCH, 28))
-    assert Counter(found["Cooking"]) == {"Ada": 7, "Ben": 7, "Cyd": 7, "Dov": 7}
-    assert {who: found["Bins"].count(who) for who in ("Ada", "Ben")} == {"Ada": 0, "Ben": 1}, (
+    assigned = list_assignees(world, draft_rota(world.council, MARCH, 28))
+    assert Counter(assigned["Cooking"]) == {"Ada": 7, "Ben": 7, "Cyd": 7, "Dov": 7}
+    assert {who: assigned["Bins"].count(who) for who in ("Ada", "Ben")} == {"Ada": 0, "Ben": 1}, (
         "even parts come before wishes"
     )
     for day in range(25):
-        assert len(set(found["Cooking"][day : day + 3])) == 3, "nobody cooks again at once"
+        assert len(set(assigned["Cooking"][day : day + 3])) == 3, "nobody cooks again at once"
 
 
 def test_absent_members_get_no_shifts_and_half_timers_get_half(world: World) -> None:
@@ -106,12 +106,12 @@ def test_absent_members_get_no_shifts_and_half_timers_get_half(world: World) -> 
     say(world, BEN, "part", away=[["2027-03-01", "2027-03-14"]])
     say(world, CYD, "part", quarters=2)
     say(world, DOV, "part", quarters=0)
-    found = does(world, draft_rota(world.council, MARCH, 28))["Cooking"]
-    assert "Ben" not in found[:14]
-    assert Counter(found) == {"Ada": 14, "Ben": 7, "Cyd": 7}
+    cooks = list_assignees(world, draft_rota(world.council, MARCH, 28))["Cooking"]
+    assert "Ben" not in cooks[:14]
+    assert Counter(cooks) == {"Ada": 14, "Ben": 7, "Cyd": 7}
     world.say(ADA, "member.absent", {})
     world.epoch()
-    assert "Ada" not in does(world, draft_rota(world.council, MARCH, 28))["Cooking"]
+    assert "Ada" not in list_assignees(world, draft_rota(world.council, MARCH, 28))["Cooking"]
 
 
 def test_a_task_that_no_one_can_do_stays_open(world: World) -> None:
@@ -119,17 +119,17 @@ def test_a_task_that_no_one_can_do_stays_open(world: World) -> None:
     say(world, ADA, "task", task="Cooking", days=[0], people=2)
     for who in (ADA, BEN, CYD):
         say(world, who, "say", task="Cooking", can="no")
-    assert does(world, draft_rota(world.council, MARCH, 7)) == {"Cooking": ["Dov", "nobody"]}
-    assert judged(world, adopted(world, MARCH, 7)) == GOOD
+    assert list_assignees(world, draft_rota(world.council, MARCH, 7)) == {"Cooking": ["Dov", "nobody"]}
+    assert find_issues(world, adopt_draft(world, MARCH, 7)) == NO_ISSUES
     assert [shift.who for shift in list_shifts(world.council)] == [membership(world, DOV), None]
     for who in (ADA, BEN, CYD, DOV):
         say(world, who, "part", quarters=0)
-    assert does(world, draft_rota(world.council, MARCH, 7)) == {"Cooking": ["nobody", "nobody"]}
+    assert list_assignees(world, draft_rota(world.council, MARCH, 7)) == {"Cooking": ["nobody", "nobody"]}
 
 
 def test_earlier_shortfalls_are_made_up_and_newcomers_start_even(world: World) -> None:
     say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
-    march = adopted(world, MARCH, 28)
+    march = adopt_draft(world, MARCH, 28)
     mine = [shift for shift in list_shifts(world.council) if shift.who == membership(world, ADA)]
     for shift in mine[:2]:
         offer = world.say(ADA, "rota.swap", {"list": march, "shift": shift.number}, (march,))
@@ -150,26 +150,26 @@ def test_earlier_shortfalls_are_made_up_and_newcomers_start_even(world: World) -
 
 def test_any_member_can_check_a_rota(world: World) -> None:
     say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3], people=1)
-    good = adopted(world, MARCH, 7)
-    assert judged(world, good) == GOOD
+    good = adopt_draft(world, MARCH, 7)
+    assert find_issues(world, good) == NO_ISSUES
     plan = draft_rota(world.council, MARCH, 7)
     people = [who for who, _ in plan.people]
     ben, cyd = people.index(membership(world, BEN)), people.index(membership(world, CYD))
-    uneven = adopted(world, date(2027, 4, 5), 7, shifts=[[0, 0, ben], [1, 0, ben], [2, 0, cyd], [3, 0, cyd]])
-    assert judged(world, uneven) == GOOD._replace(uneven=True)
-    left = adopted(world, date(2027, 5, 3), 7, shifts=[[0, 0, ben], [1, 0, cyd], [2, 0]])
-    assert judged(world, left) == GOOD._replace(uneven=True)
-    twice = adopted(world, date(2027, 6, 7), 7, shifts=[[0, 0, ben], [0, 0, ben]])
-    assert judged(world, twice) == GOOD._replace(twice=[1])
+    uneven = adopt_draft(world, date(2027, 4, 5), 7, shifts=[[0, 0, ben], [1, 0, ben], [2, 0, cyd], [3, 0, cyd]])
+    assert find_issues(world, uneven) == NO_ISSUES._replace(uneven=True)
+    left = adopt_draft(world, date(2027, 5, 3), 7, shifts=[[0, 0, ben], [1, 0, cyd], [2, 0]])
+    assert find_issues(world, left) == NO_ISSUES._replace(uneven=True)
+    twice = adopt_draft(world, date(2027, 6, 7), 7, shifts=[[0, 0, ben], [0, 0, ben]])
+    assert find_issues(world, twice) == NO_ISSUES._replace(twice=[1])
     body = next(body for said, body in world.council.rota.lists() if said.id == good)
     his = [number for number, shift in enumerate(body.shifts) if shift[2] == ben]
     say(world, BEN, "say", task="Cooking", can="no")
-    assert judged(world, good) == GOOD._replace(cannot=his)
+    assert find_issues(world, good) == NO_ISSUES._replace(cannot=his)
     say(world, BEN, "say", task="Cooking", can="yes")
     say(world, BEN, "part", away=[["2027-03-01", "2027-03-05"]])
-    assert judged(world, good) == GOOD._replace(away=his, parts=[membership(world, BEN)])
+    assert find_issues(world, good) == NO_ISSUES._replace(away=his, parts=[membership(world, BEN)])
     say(world, BEN, "part", quarters=0, away=[])
-    assert judged(world, good) == GOOD._replace(parts=[membership(world, BEN)])
+    assert find_issues(world, good) == NO_ISSUES._replace(parts=[membership(world, BEN)])
     assert isinstance(body, ShiftList)
 
 
@@ -177,20 +177,24 @@ def test_members_get_the_hours_they_promised_and_the_rest_stays_open(world: Worl
     say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
     say(world, BEN, "part", quarters=1)
     say(world, ADA, "say", task="Cooking", was="heavy")
-    adopted(world, date(2027, 2, 1), 28, people=[[membership(world, ADA), 1]], shifts=[[0, 0, 0]])
+    adopt_draft(world, date(2027, 2, 1), 28, people=[[membership(world, ADA), 1]], shifts=[[0, 0, 0]])
     hours = {membership(world, who): number for who, number in ((ADA, 8), (BEN, 16), (CYD, 24), (DOV, 0))}
-    whole = does(world, draft_rota(world.council, MARCH, 24, PromisedWork(hours)))["Cooking"]
+    whole = list_assignees(world, draft_rota(world.council, MARCH, 24, PromisedWork(hours)))["Cooking"]
     assert Counter(whole) == {"Ada": 4, "Ben": 8, "Cyd": 12}, "whatever they did before"
     short = PromisedWork(hours, 8)
-    march = adopted(world, MARCH, 28, short)
+    march = adopt_draft(world, MARCH, 28, short)
     counts = Counter(shift.who for shift in list_shifts(world.council) if shift.day >= MARCH)
     assert {who: counts[who] for who in (*hours, None)} == {
         **{who: number // 2 for who, number in hours.items()},
         None: 4,
     }
-    assert judged(world, march, short) == GOOD
-    assert judged(world, march, PromisedWork(hours)) == GOOD._replace(uneven=True), "there is somebody for each"
-    assert judged(world, march, PromisedWork({**hours, membership(world, ADA): 9}, 8)).parts == [membership(world, ADA)]
+    assert find_issues(world, march, short) == NO_ISSUES
+    assert find_issues(world, march, PromisedWork(hours)) == NO_ISSUES._replace(uneven=True), (
+        "there is somebody for each"
+    )
+    assert find_issues(world, march, PromisedWork({**hours, membership(world, ADA): 9}, 8)).parts == [
+        membership(world, ADA)
+    ]
     many = {who: number * 1000 for who, number in hours.items()}
     assert sorted(part for _, part in draft_rota(world.council, MARCH, 28, PromisedWork(many)).people) == [
         534,
@@ -207,19 +211,21 @@ def test_equal_promises_give_equal_hours_for_tasks_of_any_length(world: World) -
     hours = {membership(world, who): number for who, number in ((ADA, 6), (BEN, 6), (CYD, 6), (DOV, 3))}
     long = {"Cooking": 180, "Bins": 30}
     month = PromisedWork(hours, long=long)
-    found = does(world, draft_rota(world.council, MARCH, 14, month))
+    assigned = list_assignees(world, draft_rota(world.council, MARCH, 14, month))
     minutes = Counter[str]()
-    for task, some in found.items():
-        for who in some:
+    for task, names in assigned.items():
+        for who in names:
             minutes[who] += long[task]
     assert sorted(minutes[who] for who in ("Ada", "Ben", "Cyd")) == [390, 420, 420]
     assert minutes["Dov"] == 210, "half as many hours, and none of them at the stove"
-    listed = adopted(world, MARCH, 14, month)
-    assert judged(world, listed, month) == GOOD
-    assert judged(world, listed, PromisedWork(hours)) == GOOD._replace(uneven=True), "they would be equally long"
+    listed = adopt_draft(world, MARCH, 14, month)
+    assert find_issues(world, listed, month) == NO_ISSUES
+    assert find_issues(world, listed, PromisedWork(hours)) == NO_ISSUES._replace(uneven=True), (
+        "they would be equally long"
+    )
 
 
-def test_a_longer_shift_is_changed_for_a_shorter_one_by_those_who_can_do_both() -> None:
+def test_a_longer_shift_is_swapped_for_a_shorter_one_if_both_members_can_do_them() -> None:
     both, hers = ShiftGroup(0, 1, 1, (0, 1), long=180), ShiftGroup(0, 1, 1, (0,), long=30)
     short = ShiftGroup(0, 1, 1, (0, 1), long=30)
     division = ShiftDivision([RotaWorker(1)] * 2, [both, hers, short], [{0: 1}, {0: 1}, {1: 1}])

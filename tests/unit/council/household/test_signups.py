@@ -52,10 +52,10 @@ class Trip:
 
     def show(self, slot: int = 0) -> str:
         """Return the same as `read`, after checking that a node which gets the operations in another order agrees."""
-        founding, *said = self.world.said
-        Random(len(said)).shuffle(said)
+        founding, *envelopes = self.world.said
+        Random(len(envelopes)).shuffle(envelopes)
         shown = self.read(self.world.council, slot)
-        assert self.read(meet(founding, said), slot) == shown
+        assert self.read(meet(founding, envelopes), slot) == shown
         return shown
 
 
@@ -155,10 +155,10 @@ def test_teller_that_was_cut_off_cannot_let_a_later_signup_in_first(tellers: int
     assert {trip.read(one.council) for one in net.all.values()} == {"Ben | Dov"}
 
 
-def test_operations_without_effect() -> None:
-    founding, said = signed_up()
-    refused = meet(founding, said).without_effect
-    assert [refused[one.operation.id].rule for one in said if one.operation.id in refused] == [
+def test_invalid_signup_operations_name_the_broken_rule() -> None:
+    founding, envelopes = signed_up()
+    refused = meet(founding, envelopes).without_effect
+    assert [refused[one.operation.id].rule for one in envelopes if one.operation.id in refused] == [
         "signup-day", "signup-day", "signup-slot", "signup", "signup", "voice", "signup-seen", "teller-only",
         "signup-slot", "signup-by",
     ]  # fmt: skip

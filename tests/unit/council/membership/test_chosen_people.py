@@ -19,7 +19,7 @@ def group() -> World:
     return found_group()
 
 
-def people(world: World) -> set[bytes]:
+def get_member_keys(world: World) -> set[bytes]:
     return set(world.council.head.persons())
 
 
@@ -30,30 +30,30 @@ def test_people_chosen_at_the_founding_join_by_accepting(group: World) -> None:
     record = group.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["admit"]
-    assert people(group) == {ADA.key, BEN.key}
+    assert get_member_keys(group) == {ADA.key, BEN.key}
     group.insert(answer(group, cyd, CYD))
     group.epoch()
-    assert people(group) == {ADA.key, BEN.key, CYD.key}
+    assert get_member_keys(group) == {ADA.key, BEN.key, CYD.key}
     group.proposal(CYD)
     assert portrait(again(group)) == portrait(group.council)
 
 
-def test_everyone_chosen_with_the_founding_joins_at_once_whoever_answers_first() -> None:
+def test_people_chosen_at_the_founding_join_regardless_of_earlier_answers() -> None:
     """Each choice builds on the founding alone, as the pages sign it."""
     group, neighbours = found_group(most=20), [Person(f"neighbour {number}") for number in range(12)]
     choices = [choose(group, ADA, who, (group.council.id,)) for who in neighbours]
     for choice, who in zip(choices, neighbours, strict=True):
         group.insert(answer(group, choice, who))
         group.epoch()
-    assert len(people(group)) == 13
+    assert len(get_member_keys(group)) == 13
 
 
 def test_choices_and_answers_that_arrive_together_have_the_same_result(group: World) -> None:
     for who in (BEN, CYD):
         accept(group, ADA, who)
     group.epoch()
-    # Ben had answered before Cyd was chosen, so he has a say about her.
-    assert people(group) == {ADA.key, BEN.key}
+    # Ben had answered before Cyd was chosen, so her admission needs his assent.
+    assert get_member_keys(group) == {ADA.key, BEN.key}
 
 
 def test_people_chosen_later_need_the_members_assents(group: World) -> None:
@@ -64,7 +64,7 @@ def test_people_chosen_later_need_the_members_assents(group: World) -> None:
     (request,) = group.council.pending().requests
     group.assent(ADA, group.move(BEN, {"kind": "admit", "request": request}, (request,)))
     group.epoch()
-    assert CYD.key in people(group)
+    assert CYD.key in get_member_keys(group)
 
 
 def test_person_who_left_cannot_return_by_the_same_choice(group: World) -> None:
@@ -73,7 +73,7 @@ def test_person_who_left_cannot_return_by_the_same_choice(group: World) -> None:
     group.epoch()
     leave(group, BEN)
     group.epoch()
-    assert people(group) == {ADA.key}
+    assert get_member_keys(group) == {ADA.key}
     group.insert(answer(group, choice, BEN))
     assert group.epoch() is None
 
@@ -84,7 +84,7 @@ def test_withdrawn_choice_and_full_group_admit_no_one(group: World) -> None:
     group.epoch()
     group.insert(answer(group, choice, BEN))
     group.epoch()
-    assert people(group) == {ADA.key}
+    assert get_member_keys(group) == {ADA.key}
     full = found_group(most=1)
     accept(full, ADA, BEN)
     assert full.epoch() is None
@@ -108,13 +108,13 @@ def test_only_the_chosen_person_can_answer(group: World) -> None:
         group.draft(BEN.device_seed(), "council.request", BEN.enrolment(choice), deps=(choice,)),
         group.draft(letter.seed, "council.accept", answer(group, letter.id, BEN).operation.body, deps=(letter.id,)),
     ]
-    for said in wrong:
-        assert refused(group.council.foresee(said)) == "standing"
-        assert refused(group.insert(said)) == "standing"
+    for envelope in wrong:
+        assert refused(group.council.foresee(envelope)) == "standing"
+        assert refused(group.insert(envelope)) == "standing"
     assert group.council.foresee(answer(group, choice, BEN)) is None
 
 
-def test_other_councils_only_have_invitations() -> None:
+def test_choosing_people_has_no_effect_under_other_rules() -> None:
     world = World(founder=ADA, charter=small_charter(rules=[LASTING_RULES, SECRET_RULES]))
     choice = choose(world, ADA, BEN)
     assert world.council.without_effect[choice].rule == "choose-rules"

@@ -28,7 +28,7 @@ def founding(**changes: Any) -> Envelope:
     return Draft(**{**fields, **changes}).signed(ADA.device_seed())
 
 
-def test_a_council_is_what_its_founding_operation_says() -> None:
+def test_a_new_councils_state_matches_its_founding_operation() -> None:
     world = World()
     council = world.council
     assert council.id == world.said[0].operation.id

@@ -24,10 +24,11 @@ def enrol(
     by: Person | None = None,
     **changed: bytes,
 ) -> bytes:
-    """Let `owner` allow a program to write operations of these kinds; return the id of the operation with which `by`
-    publishes this.
+    """Let `owner` allow a program to write operations of these kinds, and return the enrolment's id.
 
-    bot: the seed of the program's key. changed: other fields of the operation.
+    bot: the seed of the program's key.
+    by: the member who publishes the enrolment, if not the owner.
+    changed: other fields of the operation.
     """
     member, key = membership(world, owner), public_key(bot)
     message = program_message(member, owner.key, key, kinds)
@@ -60,10 +61,10 @@ def test_program_writes_what_it_may_in_its_owners_name(street: tuple[World, list
         membership(world, ben),
     )
     body = {"on": proposal, "text": 0}
-    said = world.draft(BOT, "comment.write", body, (proposal,), contents=(attachment("It rains."),))
-    assert isinstance(world.insert(said), InsertedOperation)
-    assert world.council.membership_of(said.operation.id) == membership(world, ben)
-    assert said.operation.id not in world.council.without_effect
+    comment = world.draft(BOT, "comment.write", body, (proposal,), contents=(attachment("It rains."),))
+    assert isinstance(world.insert(comment), InsertedOperation)
+    assert world.council.membership_of(comment.operation.id) == membership(world, ben)
+    assert comment.operation.id not in world.council.without_effect
     # It cannot do anything else, not even what every member can.
     for kind, other in (("merge", {}), ("member.absent", {}), ("proposal.open", {"title": 0, "text": 0})):
         contents = (attachment("A bench"),) if other else ()
@@ -85,13 +86,14 @@ def test_revoked_program_cannot_write(street: tuple[World, list[Person]]) -> Non
     assert refused(world.insert(remark(world))) == "standing"
     assert isinstance(world.insert(old), InsertedOperation)  # it was signed before, but no one refers to it
     assert not world.council.dag.is_kept(world.council.dag.rows[old.operation.id])
-    enrol(world, ben)  # a key is used once
+    enrol(world, ben)  # A key cannot be enrolled twice.
     assert world.epoch() is None
     assert portrait(again(world)) == portrait(world.council)
 
 
 class Bot(Person):
     """A member who has authorized a program. Test helpers that revoke the member's device revoke the program instead.
+
     bot: the seed of the program's key.
     """
 
@@ -144,14 +146,14 @@ def test_program_with_a_wrong_proof_or_too_many_keys_is_not_added(street: tuple[
     enrol(world, ben, grant=bytes(64))
     enrol(world, ben, possession=bytes(64))
     assert world.epoch() is None
-    for number in range(2):  # two keys for each member, and one is her phone
+    for number in range(2):  # A member may have two keys, and one is her phone's.
         enrol(world, cyd, bot=seed("bot", number))
     record = world.epoch()
     assert record is not None
     assert len(record.effects) == 1
 
 
-def test_phone_is_not_added_if_a_program_has_the_last_place(street: tuple[World, list[Person]]) -> None:
+def test_phone_is_not_added_if_a_program_fills_the_device_limit(street: tuple[World, list[Person]]) -> None:
     world, (_, ben, _) = street
     enrol(world, ben)
     assert world.epoch() is not None

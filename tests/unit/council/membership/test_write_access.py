@@ -27,7 +27,7 @@ def test_a_new_term_is_a_new_standing() -> None:
     assert first.until == 2
 
 
-def test_each_role_ends_by_itself() -> None:
+def test_each_role_of_a_key_ends_independently() -> None:
     standings = Standings()
     teller = standings.begin(ANN, "teller", None, 0)
     standings.end(ANN, "teller", 3)

@@ -191,25 +191,25 @@ def test_bodies_are_restored_from_their_data(kind: str, body: dict[str, Any]) ->
     assert parsed.data() == body
 
 
-def test_a_kind_unknown_here_has_no_body() -> None:
+def test_an_unknown_kind_has_no_body() -> None:
     assert parse("garden.plan", {"beds": 3}) is None
 
 
 @holds_for(("kind", "body"), BODIES)
-def test_nothing_unknown_and_nothing_left_out(kind: str, body: dict[str, Any]) -> None:
+def test_unknown_and_missing_fields_are_refused(kind: str, body: dict[str, Any]) -> None:
     with pytest.raises(Malformed, match="does not fit its kind") as caught:
         parse(kind, {**body, "more": 1})
     assert caught.value.rule == "body"
-    required = [field for field in OPERATION_KINDS[kind].__struct_fields__ if _required(kind, field)]
+    required = [field for field in OPERATION_KINDS[kind].__struct_fields__ if _is_required(kind, field)]
     for field in required:
         with pytest.raises(Malformed):
             parse(kind, {name: value for name, value in body.items() if name != field})
 
 
-def _required(kind: str, field: str) -> bool:
-    sort = OPERATION_KINDS[kind]
-    defaults = sort.__struct_defaults__
-    return sort.__struct_fields__.index(field) < len(sort.__struct_fields__) - len(defaults)
+def _is_required(kind: str, field: str) -> bool:
+    body_type = OPERATION_KINDS[kind]
+    defaults = body_type.__struct_defaults__
+    return body_type.__struct_fields__.index(field) < len(body_type.__struct_fields__) - len(defaults)
 
 
 @holds_for(
@@ -257,7 +257,7 @@ def test_bodies_that_do_not_fit_their_kind_are_refused(kind: str, body: dict[str
     ("kind", "body"),
     [
         ("comment.write", {"on": ID, "text": 1}),  # a part
-        ("comment.write", {"on": ID, "text": 2}),  # not there
+        ("comment.write", {"on": ID, "text": 2}),  # out of range
         ("proposal.open", {"title": 0, "text": 0, "files": [0, 1]}),
         ("proposal.amend", {"proposal": ID, "replaces": ID, "text": 0, "note": 5}),
         ("motion.move", {"effect": {"kind": "remove", "membership": ID}, "reason": 1}),
@@ -266,7 +266,7 @@ def test_bodies_that_do_not_fit_their_kind_are_refused(kind: str, body: dict[str
         ("replacement.offer", {"record": 0}),
     ],
 )
-def test_indices_name_contents_of_their_sort(kind: str, body: dict[str, Any]) -> None:
+def test_an_index_must_refer_to_content_of_the_right_type(kind: str, body: dict[str, Any]) -> None:
     with pytest.raises(Malformed, match="refers to an attachment that does not exist") as caught:
         parse(kind, body)
     assert caught.value.rule == "body"
@@ -284,7 +284,7 @@ def test_effects_are_distinguished_by_their_kind() -> None:
     assert body.effect == Remove(ID)
 
 
-def test_keys_prove_themselves_for_one_context() -> None:
+def test_a_key_proof_is_valid_for_one_context_only() -> None:
     body = parse("council.request", {**ADA.enrolment(ID), **ADA.listing(ID)})
     assert isinstance(body, Request)
     assert body.proven(ID)
@@ -294,7 +294,7 @@ def test_keys_prove_themselves_for_one_context() -> None:
     assert not keys.proven(seed("another id"))
 
 
-def test_a_node_is_named_with_its_proof_or_not_at_all() -> None:
+def test_a_node_is_listed_only_with_its_own_proof() -> None:
     proof = ADA.listing(ID)["node_possession"]
     assert is_node_proven(ID, None, None)
     assert is_node_proven(ID, ADA.node, proof)

@@ -26,10 +26,12 @@ RULES = pytest.mark.parametrize("rules", ["folkmoot/1", "folkmoot/2", "folkmoot/
 NIGHTS = pytest.mark.parametrize("awake", [True, False], ids=["awake", "asleep"])
 
 
-def street(rules: str, halls: int = 3, **durations: int) -> Computers:
+def start_network(rules: str, halls: int = 3, **durations: int) -> Computers:
     """Return the simulated computers of Ada, Ben, Cyd and Dov and of the tellers. Gil has asked to join.
 
-    rules: the version of the council's rules. halls: how many tellers. durations: of the charter.
+    rules: the version of the council's rules.
+    halls: the number of tellers.
+    durations: the durations in the charter.
     """
     world, _ = founded("Ben", "Cyd", "Dov", halls=HALLS[:halls], rules=[rules], durations={**AT_ONCE, **durations})
     world.request(world.invite(ADA), Person("Gil"))
@@ -47,37 +49,38 @@ def tellers(net: Computers, *chosen: Teller) -> dict[str, Any]:
     return {"kind": "tellers", "profile": profile, "tellers": keys, "replaces": net.world.council.head.tellers_digest()}
 
 
-def numbers(net: Computers, *names: str) -> list[int]:
+def get_epoch_numbers(net: Computers, *names: str) -> list[int]:
     return [net[name].council.head.number for name in names]
 
 
-def answers(net: Computers, name: str) -> list[str]:
-    """Return how the teller called `name` answered when votes were opened, each time as the kind of its operation:
-    `teller.accept` if it agreed to count the vote, and `teller.decline` if not.
-    """
+def list_answers(net: Computers, name: str) -> list[str]:
+    """Return each `teller.accept` and `teller.decline` of the teller called `name`, with the rule of a decline."""
     return [what for _, who, what in net.trace if who == name and what.startswith(("teller.accept", "teller.decline"))]
 
 
-def everybody_votes(net: Computers, at: str, ballot: bytes, *people: Person) -> None:
+def cast_yes_votes(net: Computers, at: str, ballot: bytes, *people: Person) -> None:
     for who in people or PEOPLE:
         net.cast(at, who, ballot, "yes")
 
 
-# --- in the second in which an epoch comes --------------------------------------------------------
+# --- while an epoch is being signed ---------------------------------------------------------------
 
 
-def between_epochs(net: Computers, effect: dict[str, Any], *needs: bytes) -> tuple[str, str]:
+def run_until_epochs_differ(net: Computers, effect: dict[str, Any], *needs: bytes) -> tuple[str, str]:
     """Decide a change without Ada's computer, until one teller has the council's next signed state and another does
     not.
 
     effect: the change. needs: the operations to which it refers. Return the names of these two tellers.
     """
-    begin, net["ada"].side = numbers(net, "t0")[0], 1
+    begin, net["ada"].side = get_epoch_numbers(net, "t0")[0], 1
     net.agree("t0", PEOPLE, effect, *needs)
     halls = [name for name in ("t0", "t1", "t2") if net[name].on]
-    net.run(30, lambda: max(numbers(net, *halls)) > begin)
-    after, before = max(halls, key=lambda name: numbers(net, name)), min(halls, key=lambda name: numbers(net, name))
-    assert numbers(net, after, before) == [begin + 1, begin]
+    net.run(30, lambda: max(get_epoch_numbers(net, *halls)) > begin)
+    after, before = (
+        max(halls, key=lambda name: get_epoch_numbers(net, name)),
+        min(halls, key=lambda name: get_epoch_numbers(net, name)),
+    )
+    assert get_epoch_numbers(net, after, before) == [begin + 1, begin]
     return after, before
 
 
@@ -97,67 +100,67 @@ def admission(net: Computers) -> tuple[dict[str, Any], bytes]:
 
 
 @RULES
-def test_one_has_the_new_epoch_and_another_is_off(rules: str) -> None:
-    net = street(rules)
+def test_a_vote_is_accepted_if_one_teller_is_ahead_and_another_is_offline(rules: str) -> None:
+    net = start_network(rules)
     net["t2"].on = False
-    after, before = between_epochs(net, *admission(net))
+    after, before = run_until_epochs_differ(net, *admission(net))
     ballot = ask_both(net, before, after)
     net.run(60)
-    found = net[after].council.box.ballots[ballot]
-    assert found.accepted()
-    assert answers(net, after) == ["teller.decline epoch", "teller.accept"]
+    vote = net[after].council.box.ballots[ballot]
+    assert vote.accepted()
+    assert list_answers(net, after) == ["teller.decline epoch", "teller.accept"]
 
 
 @RULES
 def test_a_teller_that_declined_joins_a_running_vote(rules: str) -> None:
-    net = street(rules)
-    after, before = between_epochs(net, *admission(net))
+    net = start_network(rules)
+    after, before = run_until_epochs_differ(net, *admission(net))
     ballot = ask_both(net, before, after)
     net.run(60)
-    found = net["ada"].council.box.ballots[ballot]
-    assert len(found.accepts) == 3
-    everybody_votes(net, "ada", ballot)
+    vote = net["ada"].council.box.ballots[ballot]
+    assert len(vote.accepts) == 3
+    cast_yes_votes(net, "ada", ballot)
     net.run(60)
     net["t0"].on = False
     net.run(DAY)
-    assert found.certified
+    assert vote.certified
 
 
 @RULES
-def test_an_epoch_that_keeps_the_voters_makes_no_vote_late(rules: str) -> None:
-    net = street(rules)
-    after, before = between_epochs(net, cook(net))
+def test_an_epoch_that_keeps_the_voters_outdates_only_votes_on_its_subject(rules: str) -> None:
+    net = start_network(rules)
+    after, before = run_until_epochs_differ(net, cook(net))
     ask_both(net, before, after)
     net.run(60)
-    assert {one for name in ("t0", "t1", "t2") for one in answers(net, name)} == {"teller.accept"}
-    after, before = between_epochs(net, cook(net, CYD))
-    ask_both(net, before, after, effect=cook(net, DOV))  # about the same office: she has to know who was chosen
+    assert {one for name in ("t0", "t1", "t2") for one in list_answers(net, name)} == {"teller.accept"}
+    after, before = run_until_epochs_differ(net, cook(net, CYD))
+    ask_both(net, before, after, effect=cook(net, DOV))  # A vote on the same office needs the new epoch.
     net.run(60)
-    assert "teller.decline epoch" in answers(net, after)
+    assert "teller.decline epoch" in list_answers(net, after)
 
 
 @pytest.mark.parametrize("rules", ["folkmoot/3"])
-def test_tellers_whose_clocks_differ_agree_whether_there_was_time(rules: str) -> None:
+def test_tellers_with_different_clocks_agree_on_the_notice_period(rules: str) -> None:
     """The notice before a vote is just too short by one teller's clock, and the third teller is offline."""
-    net = street(rules, notice=600)
+    net = start_network(rules, notice=600)
     net["t2"].on = False
     net["t1"].ahead = 5_000
     ballot = net.ask("ada", ADA, 601)
     net.run(60)
     assert net["ada"].council.box.ballots[ballot].accepted()
-    assert answers(net, "t1") == ["teller.decline notice", "teller.accept"]
+    assert list_answers(net, "t1") == ["teller.decline notice", "teller.accept"]
 
 
 @RULES
 def test_a_vote_that_enough_declined_stays_declined(rules: str) -> None:
-    net = street(rules, notice=600)
+    net = start_network(rules, notice=600)
     ballot = net.ask("ada", ADA, 300)
     net.run(DAY)
     assert net["ada"].council.box.ballots[ballot].refused()
-    assert [answers(net, name) for name in ("t0", "t1", "t2")] == [["teller.decline notice"]] * 3
+    assert [list_answers(net, name) for name in ("t0", "t1", "t2")] == [["teller.decline notice"]] * 3
 
 
-def answered(street: Street, link: BranchEpoch, *deps: bytes) -> TellerAction | None:
+def open_and_poll(street: Street, link: BranchEpoch, *deps: bytes) -> TellerAction | None:
     """Let Ada open a vote, knowing only one signed state of the council and the operations `deps`.
 
     link: the state. Return the teller's answer, if it gives one.
@@ -165,9 +168,9 @@ def answered(street: Street, link: BranchEpoch, *deps: bytes) -> TellerAction | 
     world = street.world
     body = {"title": 0, "question": PLAIN, "epoch": link.digest, "deadline": world.clock + 600_000}
     ballot = world.say(ADA, "ballot.open", body, texts=("Shall we?",), deps=deps or (link.operation,))
-    deed = street.duty[0].poll(world.clock)
-    assert deed is None or deed.body["ballot"] == ballot
-    return deed
+    action = street.duty[0].poll(world.clock)
+    assert action is None or action.body["ballot"] == ballot
+    return action
 
 
 def test_a_vote_opened_on_a_very_old_epoch_has_to_be_opened_again() -> None:
@@ -180,24 +183,24 @@ def test_a_vote_opened_on_a_very_old_epoch_has_to_be_opened_again() -> None:
     for turn in range(MAX_BALLOT_EPOCHS - 1):
         world.say(ben, "member.return" if turn % 2 else "member.absent", {})
         assert world.epoch()
-    deed = answered(street, link)
-    assert deed is not None
-    assert deed.kind == "teller.accept"
+    action = open_and_poll(street, link)
+    assert action is not None
+    assert action.kind == "teller.accept"
     tell(world, street.duty, 0)
     world.say(ben, "member.return", {})
     assert world.epoch()
-    deed = answered(street, link)
-    assert deed is not None
-    assert (deed.kind, deed.body["rule"]) == ("teller.decline", "epoch")
+    action = open_and_poll(street, link)
+    assert action is not None
+    assert (action.kind, action.body["rule"]) == ("teller.decline", "epoch")
 
 
 def test_a_vote_under_rules_unknown_to_the_teller_has_to_be_opened_again() -> None:
     street = Street()
     world = street.world
     street.decide(5, charter_change(world, rules=["folkmoot/3", "folkmoot/9"]))
-    deed = answered(street, world.council.branch.links[-1], *world.council.heads())
-    assert deed is not None
-    assert (deed.kind, deed.body["rule"]) == ("teller.decline", "epoch")
+    action = open_and_poll(street, world.council.branch.links[-1], *world.council.heads())
+    assert action is not None
+    assert (action.kind, action.body["rule"]) == ("teller.decline", "epoch")
 
 
 def test_members_are_warned_before_they_open_a_vote_that_would_be_declined() -> None:
@@ -214,12 +217,12 @@ def test_members_are_warned_before_they_open_a_vote_that_would_be_declined() -> 
     assert not is_roll_settled(council)
 
 
-def test_tellers_sign_nothing_that_the_members_alone_can_do() -> None:
+def test_tellers_do_not_sign_a_replacement_that_only_members_can_make() -> None:
     """Only the members can replace the tellers. A dishonest teller proposes other tellers and signs for the members.
 
     That could never become a valid state of the council.
     """
-    net = street("folkmoot/3", 4)
+    net = start_network("folkmoot/3", 4)
     council = net["ada"].council
     record = council.compose_replacement(new_tellers(council, *HALLS[:3], Teller("new"), profile="4"))
     maker = council.box.epoch(council.head.number).agreement.proposer(0)
@@ -240,11 +243,11 @@ def test_tellers_sign_nothing_that_the_members_alone_can_do() -> None:
 @pytest.mark.parametrize("halls", [3, 4])
 def test_a_teller_that_missed_the_whole_vote_helps_to_count_it(rules: str, halls: int) -> None:
     """One teller returns after the end of the vote; another, which had agreed to count the vote, never does."""
-    net = street(rules, halls, extension=3_600)
+    net = start_network(rules, halls, extension=3_600)
     net["t0"].on = False
     ballot = net.ask("ada", ADA)
     net.run(60)
-    everybody_votes(net, "ada", ballot)
+    cast_yes_votes(net, "ada", ballot)
     net.run(500)
     net["t1"].on = False
     net.run(DAY)
@@ -254,17 +257,18 @@ def test_a_teller_that_missed_the_whole_vote_helps_to_count_it(rules: str, halls
     assert net["ada"].council.box.ballots[ballot].certified
 
 
-# --- others take their place ----------------------------------------------------------------------
+# --- while tellers are replaced -------------------------------------------------------------------
 
 
 @RULES
 @pytest.mark.parametrize("stay", [0, 1, 2])
 def test_ballot_opened_while_tellers_are_replaced_is_counted_or_must_be_repeated(rules: str, stay: int) -> None:
     """Either the old tellers agree to count the ballot and do so, or it is certain that it has to be opened again.
+
     stay: how many tellers remain.
     """
     for wait in (0.0, 0.05, 0.1, 0.15, 0.2, 0.25):
-        net = street(rules)
+        net = start_network(rules)
         fresh = [Teller(name) for name in ("a", "b", "c")][stay:]
         for number, teller in enumerate(fresh):
             net.add(f"new {number}", teller, "ada")
@@ -272,31 +276,31 @@ def test_ballot_opened_while_tellers_are_replaced_is_counted_or_must_be_repeated
         net.run(wait)
         ballot = net.ask("t0", ADA)
         net.run(30)
-        found = net["ada"].council.box.ballots[ballot]
-        assert found.accepted() or found.refused(), wait
+        vote = net["ada"].council.box.ballots[ballot]
+        assert vote.accepted() or vote.refused(), wait
         assert net["ada"].council.head.number > net.world.council.head.number
-        if found.accepted():
-            everybody_votes(net, "ada", ballot)
+        if vote.accepted():
+            cast_yes_votes(net, "ada", ballot)
             net.run(DAY)
-            assert found.certified, wait
+            assert vote.certified, wait
 
 
 @RULES
 def test_a_vote_just_after_the_only_tellers_replacement_has_to_be_opened_again(rules: str) -> None:
-    net = street(rules, 1)
+    net = start_network(rules, 1)
     net.add("new", HALLS[1], "ada")
     net.agree("t0", PEOPLE, tellers(net, HALLS[1]))
     net.run(0.01)
     ballot = net.ask("ada", ADA)
     net.run(60)
-    found = net["ada"].council.box.ballots[ballot]
-    assert found.left()
-    assert found.refused()
+    vote = net["ada"].council.box.ballots[ballot]
+    assert vote.left()
+    assert vote.refused()
 
 
 @RULES
 def test_a_replaced_teller_cannot_stay_by_accepting_repeatedly(rules: str) -> None:
-    net = street(rules, 4)
+    net = start_network(rules, 4)
     ballot = net.ask("ada", ADA)
     net.run(30)
     liar, net["t3"].duty = net["t3"], None
@@ -314,13 +318,13 @@ def test_a_replaced_teller_cannot_stay_by_accepting_repeatedly(rules: str) -> No
 # --- while the teller is offline ------------------------------------------------------------------
 
 
-def night(rules: str, awake: bool, effect: Any, *by: Person, **more: Any) -> tuple[Computers, Any]:
+def decide_then_open(rules: str, awake: bool, effect: Any, *by: Person, **more: Any) -> tuple[Computers, Any]:
     """Let people decide a change of the council, and then Ada open a vote. Return the computers and the vote.
 
     effect: returns the change for these computers. by: who decides. awake: whether the teller acts after each step, or
     only in the morning.
     """
-    net = street(rules, 1)
+    net = start_network(rules, 1)
     effect, *needs = effect(net)
     net["t0"].on = awake
     net.agree("ada", by, effect, *needs)
@@ -334,27 +338,27 @@ def night(rules: str, awake: bool, effect: Any, *by: Person, **more: Any) -> tup
 @RULES
 @NIGHTS
 def test_a_member_admitted_before_the_vote_can_vote_or_it_is_opened_again(rules: str, awake: bool) -> None:
-    net, found = night(rules, awake, admission, *PEOPLE)
+    net, vote = decide_then_open(rules, awake, admission, *PEOPLE)
     (gil,) = net["ada"].council.head.members.keys() - net.world.council.head.members.keys()
-    assert (gil in found.roll, found.refused()) == (awake, not awake)
+    assert (gil in vote.roll, vote.refused()) == (awake, not awake)
 
 
 @RULES
 @NIGHTS
 def test_a_member_removed_before_the_vote_is_not_counted(rules: str, awake: bool) -> None:
-    def out(net: Computers) -> tuple[dict[str, Any]]:
+    def removal(net: Computers) -> tuple[dict[str, Any]]:
         return ({"kind": "remove", "membership": membership(net.world, DOV)},)
 
-    net, found = night(rules, awake, out, ADA, BEN, CYD)
+    net, vote = decide_then_open(rules, awake, removal, ADA, BEN, CYD)
     assert membership(net.world, DOV) not in net["ada"].council.head.members
-    assert (len(found.roll), found.refused()) == ((3, False) if awake else (4, True))
+    assert (len(vote.roll), vote.refused()) == ((3, False) if awake else (4, True))
 
 
 @RULES
 @NIGHTS
 def test_unrelated_decisions_do_not_delay_a_vote(rules: str, awake: bool) -> None:
-    _, found = night(rules, awake, lambda net: (cook(net),), *PEOPLE)
-    assert found.accepted()
+    _, vote = decide_then_open(rules, awake, lambda net: (cook(net),), *PEOPLE)
+    assert vote.accepted()
 
 
 @RULES
@@ -362,23 +366,23 @@ def test_a_vote_opened_before_an_admission_excludes_the_newcomer(rules: str) -> 
     """A newcomer is admitted after the vote was opened. The result is the same whether or not the teller is online at
     that time.
     """
-    net = street(rules, 1)
+    net = start_network(rules, 1)
     net["t0"].on = False
     ballot = net.ask("ada", ADA, 3_600)
     effect, request = admission(net)
     net.agree("ada", PEOPLE, effect, request)
     net.wake("t0")
     net.run(5)
-    found = net["ada"].council.box.ballots[ballot]
-    assert found.accepted()
-    assert request in net["ada"].council.head.members.keys() - found.roll.keys()
+    vote = net["ada"].council.box.ballots[ballot]
+    assert vote.accepted()
+    assert request in net["ada"].council.head.members.keys() - vote.roll.keys()
 
 
 @RULES
 @NIGHTS
 @pytest.mark.parametrize("asks", [True, False], ids=["it-asks", "another-asks"])
-def test_a_committee_asks_on_what_it_may_decide(rules: str, awake: bool, asks: bool) -> None:
-    net = street(rules, 1)
+def test_a_pending_remit_change_blocks_only_that_committees_vote(rules: str, awake: bool, asks: bool) -> None:
+    net = start_network(rules, 1)
     members = [membership(net.world, who) for who in (ADA, BEN)]
     for name in ("Roads", "Trees"):
         net.agree("ada", PEOPLE, {"kind": "form", "committee": name, "remit": "up to 100", "members": members})
@@ -389,9 +393,9 @@ def test_a_committee_asks_on_what_it_may_decide(rules: str, awake: bool, asks: b
     ballot = net.ask("ada", ADA, committee="Roads" if asks else "Trees")
     net.wake("t0")
     net.run(5)
-    found = net["ada"].council.box.ballots[ballot]
-    assert found.refused() is (asks and not awake)
-    if not found.refused():
-        everybody_votes(net, "ada", ballot, ADA, BEN)
+    vote = net["ada"].council.box.ballots[ballot]
+    assert vote.refused() is (asks and not awake)
+    if not vote.refused():
+        cast_yes_votes(net, "ada", ballot, ADA, BEN)
         net.run(DAY)
         assert ballot in net["ada"].council.head.resolved

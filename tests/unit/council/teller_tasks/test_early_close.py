@@ -1,6 +1,4 @@
-"""Tests: if the person who opened a ballot chose so, it ends as soon as everyone has voted; all nodes still agree on
-the result.
-"""
+"""Tests of closing a ballot early: if its opener chose so, it ends once everyone has voted, and all nodes agree."""
 
 from typing import Any
 
@@ -20,13 +18,13 @@ from tests.unit.council.voting.test_withdrawal import PROFILES, council, why
 MINUTE = 60_000
 
 
-def early(hall: Hall, who: Person, ballot: bytes, **more: Any) -> bytes:
-    said = hall.world.say(who, "ballot.early", {"ballot": ballot}, (ballot,), **more)
+def request_early_close(hall: Hall, who: Person, ballot: bytes, **more: Any) -> bytes:
+    request = hall.world.say(who, "ballot.early", {"ballot": ballot}, (ballot,), **more)
     hall.note()
-    return said
+    return request
 
 
-def ended(hall: Hall, ballot: bytes) -> bool:
+def has_ended(hall: Hall, ballot: bytes) -> bool:
     return bool(hall.world.council.box.ballots[ballot].certified)
 
 
@@ -36,27 +34,27 @@ def test_a_ballot_ends_ten_minutes_after_the_last_vote(
 ) -> None:
     hall = council(profile, tellers)
     proposal, ballot = adoption(hall)
-    held = hall.world.council.box.ballots[ballot]
-    early(hall, ADA, ballot)
+    vote = hall.world.council.box.ballots[ballot]
+    request_early_close(hall, ADA, ballot)
     hall.until(hall.now + 1000)
-    assert held.ends_early()
+    assert vote.ends_early()
     for who in (ADA, BEN):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 20 * MINUTE)
-    assert not ended(hall, ballot), "Cyd is waited for"
+    assert not has_ended(hall, ballot), "Cyd is waited for"
     hall.cast(CYD, ballot, "yes")
     hall.until(hall.now + 9 * MINUTE)
-    first = max(held.casts, key=lambda id: held.casts[id].voter == hall.world.council.head.persons()[CYD.key])
+    first = max(vote.casts, key=lambda id: vote.casts[id].voter == hall.world.council.head.persons()[CYD.key])
     body = {"ballot": ballot, "revision": 1, "choice": "no", "replaces": first}
     hall.world.say(CYD, "ballot.cast", body, (ballot, first))
     hall.until(hall.now + 9 * MINUTE)
-    assert not ended(hall, ballot), "Cyd has thought better of it, and can do so again"
+    assert not has_ended(hall, ballot), "Cyd has thought better of it, and can do so again"
     hall.until(hall.now + 3 * MINUTE)
-    assert hall.now < held.body.deadline
+    assert hall.now < vote.body.deadline
     fields = certified(hall, casts=True).fields()
     assert (fields["outcome"], fields["voted"]) == ("decided", 3)
     assert fields["result"]["rounds"][0]["answers"] == [["yes", 2], ["no", 1], ["abstain", 0]]
-    assert not held.withdrawn()
+    assert not vote.withdrawn()
     hall.until(hall.now + HOUR)
     assert proposal in hall.world.council.head.adopted
     # A node whose program knows neither kind of operation agrees.
@@ -71,24 +69,24 @@ def test_ballot_without_a_request_to_close_early_stays_open_until_its_deadline()
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 30 * MINUTE)
-    assert not ended(hall, ballot)
+    assert not has_ended(hall, ballot)
 
 
-def test_only_its_opener_says_so_and_only_before_others_vote() -> None:
+def test_only_the_opener_requests_an_early_close_before_others_vote() -> None:
     hall = council()
     _, ballot = adoption(hall)
-    assert why(hall, early(hall, BEN, ballot)) == "early-opener"
+    assert why(hall, request_early_close(hall, BEN, ballot)) == "early-opener"
     before = tuple(hall.world.council.heads())
     hall.cast(BEN, ballot, "yes")
-    assert why(hall, early(hall, ADA, ballot)) == "early-opener"
+    assert why(hall, request_early_close(hall, ADA, ballot)) == "early-opener"
     hall.now += 1000
     # Ada signs as if she had not seen Ben's vote, but the teller has it.
-    early(hall, ADA, ballot, deps=tuple(sorted({*before, ballot})))
+    request_early_close(hall, ADA, ballot, deps=tuple(sorted({*before, ballot})))
     hall.cast(ADA, ballot, "yes")
     hall.cast(CYD, ballot, "yes")
     hall.until(hall.now + 30 * MINUTE)
     assert not hall.world.council.box.ballots[ballot].heeding
-    assert not ended(hall, ballot)
+    assert not has_ended(hall, ballot)
 
 
 def test_an_offline_teller_learns_from_the_votes_whether_voters_knew() -> None:
@@ -98,25 +96,25 @@ def test_an_offline_teller_learns_from_the_votes_whether_voters_knew() -> None:
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")  # the teller receives all of it at once
     hall.until(hall.now + 11 * MINUTE)
-    assert ended(hall, ballot)
+    assert has_ended(hall, ballot)
 
 
 @pytest.mark.parametrize("older", [1, 2])
-def test_tellers_without_early_ends_lose_no_vote(older: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_tellers_without_early_close_support_lose_no_vote(older: int, monkeypatch: pytest.MonkeyPatch) -> None:
     hall = council("4", 4)
     keys = {teller.key for teller, _ in hall.tellers[:older]}
     for name in ("wish", "at"):
-        knows = getattr(EarlyCloseTasks, name)
+        original = getattr(EarlyCloseTasks, name)
         monkeypatch.setattr(
-            EarlyCloseTasks, name, lambda self, *more, _=knows: None if self.key in keys else _(self, *more)
+            EarlyCloseTasks, name, lambda self, *more, _=original: None if self.key in keys else _(self, *more)
         )
     _, ballot = adoption(hall)
-    early(hall, ADA, ballot)
+    request_early_close(hall, ADA, ballot)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 15 * MINUTE)
     # Three of four can count without the fourth; two cannot, and so do not begin.
-    assert ended(hall, ballot) == (older == 1)
+    assert has_ended(hall, ballot) == (older == 1)
     hall.until(hall.now + 2 * HOUR)
     assert certified(hall, casts=False).fields()["voted"] == 3
     assert again(hall.world).digest() == hall.world.council.digest()
@@ -126,32 +124,32 @@ def test_tellers_without_early_ends_lose_no_vote(older: int, monkeypatch: pytest
 def test_a_teller_without_contact_waits_for_the_others(tellers: int, monkeypatch: pytest.MonkeyPatch) -> None:
     hall = council(str(tellers), tellers)
     _, ballot = adoption(hall)
-    early(hall, ADA, ballot)
+    request_early_close(hall, ADA, ballot)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     with monkeypatch.context() as alone:
         alone.setattr(hall, "in_contact", lambda: 0)
         hall.until(hall.now + 15 * MINUTE)
-        assert ended(hall, ballot) == (tellers == 1)
+        assert has_ended(hall, ballot) == (tellers == 1)
     hall.until(hall.now + 2 * MINUTE)
-    assert ended(hall, ballot)
+    assert has_ended(hall, ballot)
 
 
 def test_a_member_with_a_lost_phone_is_waited_for() -> None:
     hall = council()
     _, ballot = adoption(hall)
-    early(hall, ADA, ballot)
+    request_early_close(hall, ADA, ballot)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     cyd = hall.world.council.head.persons()[CYD.key]
     grant = sign(CYD.seed, REVOCATION_DOMAIN, revocation_message(hall.world.council.id, cyd, CYD.device()))
     hall.world.say(ADA, "device.revoke", {"membership": cyd, "device": CYD.device(), "grant": grant})
     hall.until(hall.now + 15 * MINUTE)
-    assert not ended(hall, ballot)
+    assert not has_ended(hall, ballot)
 
 
 @pytest.mark.parametrize("more", [{"hidden": True}, {"question": {"rule": "sortition/1", "options": ["a", "b"]}}])
-def test_only_open_votes_end_so(more: dict[str, Any]) -> None:
+def test_hidden_ballots_and_lots_cannot_close_early(more: dict[str, Any]) -> None:
     hall = council()
     world = hall.world
     body = {
@@ -161,7 +159,7 @@ def test_only_open_votes_end_so(more: dict[str, Any]) -> None:
         "deadline": hall.now + HOUR,
     }
     ballot = world.say(ADA, "ballot.open", {**body, **more}, texts=("Who?",))
-    assert why(hall, early(hall, ADA, ballot)) == "early-ballot"
+    assert why(hall, request_early_close(hall, ADA, ballot)) == "early-ballot"
     assert why(hall, world.say(ADA, "ballot.early", {"ballot": ballot}, deps=(world.said[0].operation.id,))) == "ballot"
 
 
@@ -170,7 +168,7 @@ def test_the_vote_stays_open_ten_minutes_after_a_non_voter_leaves() -> None:
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
     _, ballot = adoption(hall)
-    early(hall, ADA, ballot)
+    request_early_close(hall, ADA, ballot)
     hall.until(hall.now + 1000)
     for who in (ADA, BEN):
         hall.cast(who, ballot, "yes")
@@ -179,9 +177,9 @@ def test_the_vote_stays_open_ten_minutes_after_a_non_voter_leaves() -> None:
     hall.note()
     left = hall.now
     hall.until(left + VOTE_CHANGE_PERIOD - 1000)
-    assert not ended(hall, ballot)
+    assert not has_ended(hall, ballot)
     hall.until(left + VOTE_CHANGE_PERIOD + MINUTE)
-    assert ended(hall, ballot)
+    assert has_ended(hall, ballot)
     assert certified(hall, casts=False).fields()["people"] == 2
 
 
@@ -192,13 +190,13 @@ def test_ballots_with_member_councils_stay_open_until_the_deadline() -> None:
     question = {"rule": "majority-simple/1"}
     body = {"epoch": valley.council.head.digest, "question": question, "title": 0, "deadline": valley.clock + HOUR}
     ballot = valley.say(valley.founder, "ballot.open", body, texts=("A ferry?",))
-    said = valley.say(valley.founder, "ballot.early", {"ballot": ballot}, (ballot,))
-    assert valley.council.without_effect[said].rule == "early-ballot"
+    request = valley.say(valley.founder, "ballot.early", {"ballot": ballot}, (ballot,))
+    assert valley.council.without_effect[request].rule == "early-ballot"
 
 
-def test_a_teller_promises_only_what_the_opener_wants() -> None:
+def test_a_tellers_early_close_needs_the_openers_request() -> None:
     hall = council()
     _, ballot = adoption(hall)
-    word = hall.world.draft(hall.tellers[0][0].seed, "teller.early", {"ballot": ballot}, (ballot,))
-    hall.world.insert(word)
-    assert why(hall, word.operation.id) == "early-opener"
+    promise = hall.world.draft(hall.tellers[0][0].seed, "teller.early", {"ballot": ballot}, (ballot,))
+    hall.world.insert(promise)
+    assert why(hall, promise.operation.id) == "early-opener"

@@ -63,15 +63,15 @@ def test_an_unfinished_ballot_does_not_keep_a_former_teller_for_ever(barn: Barn)
     council = barn.world.council
     barn.go_on(barn.opened + MAX_BALLOT_EPOCHS - council.head.number)
     assert barn.former == [HALL.key]
-    assert said(barn.world, HALL.seed) is None
+    assert try_writing(barn.world, HALL.seed) is None
     barn.go_on(1)
     assert council.head.number == barn.opened + MAX_BALLOT_EPOCHS + 1
     assert barn.former == []
     assert HALL.node not in council.head.entitled()
-    assert said(barn.world, HALL.seed) == "standing"
+    assert try_writing(barn.world, HALL.seed) == "standing"
 
 
-def said(world: World, author: bytes) -> str | None:
+def try_writing(world: World, author: bytes) -> str | None:
     """Write an operation with the seed `author`. Return the rule by which it is refused, or None if it is accepted."""
     outcome = world.insert(world.draft(author, "merge", {}))
     return outcome.refusal.rule if isinstance(outcome, RefusedOperation) else None

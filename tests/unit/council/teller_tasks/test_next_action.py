@@ -24,7 +24,7 @@ from tests.unit.council.voting.test_ballot_refusals import ada, by_teller, close
 SECOND = 1_000
 
 
-def four(**charter: Any) -> Hall:
+def found_with_four_tellers(**charter: Any) -> Hall:
     """Return a council of Ada, Ben and Cyd with four tellers. charter: terms of its charter."""
     hall = Hall("4", 4, **charter)
     hall.admit(BEN, ADA)
@@ -34,10 +34,10 @@ def four(**charter: Any) -> Hall:
 
 @pytest.fixture
 def hall() -> Hall:
-    return four()
+    return found_with_four_tellers()
 
 
-def polled(hall: Hall, number: int) -> TellerAction | None:
+def poll_teller(hall: Hall, number: int) -> TellerAction | None:
     """Return the next action of the teller with this number, if there is one."""
     return hall.tellers[number][1].poll(hall.now)
 
@@ -50,79 +50,80 @@ def number_of(hall: Hall, key: bytes) -> int:
 # --- accept or decline --------------------------------------------------------------------------
 
 
-def answer(hall: Hall, **more: Any) -> TellerAction:
-    """Open a ballot, and return the first teller's answer: it agrees or refuses to count the ballot. more: other fields
-    of the ballot.
+def open_and_poll(hall: Hall, **more: Any) -> TellerAction:
+    """Open a ballot, and return the first teller's answer: it agrees or refuses to count the ballot.
+
+    more: other fields of the ballot.
     """
     hall.now = max(hall.now, hall.world.clock)
     needs = (more["proposal"],) if "proposal" in more else ()
     ballot = hall.world.say(ADA, "ballot.open", opening(hall, **more), needs, texts=("A stove?",))
     assert ballot not in hall.world.council.without_effect
     hall.note()
-    deed = polled(hall, 0)
-    assert deed is not None
-    assert deed.body["ballot"] == ballot
-    return deed
+    action = poll_teller(hall, 0)
+    assert action is not None
+    assert action.body["ballot"] == ballot
+    return action
 
 
-def test_a_ballot_is_accepted_with_a_commitment_of_the_tellers_own(hall: Hall) -> None:
-    deed = answer(hall)
-    assert deed.kind == "teller.accept"
-    assert by_teller(hall, 0, deed.kind, deed.body, deed.needs) is None
-    other = polled(hall, 1)
+def test_each_teller_accepts_a_ballot_with_its_own_commitment(hall: Hall) -> None:
+    action = open_and_poll(hall)
+    assert action.kind == "teller.accept"
+    assert by_teller(hall, 0, action.kind, action.body, action.needs) is None
+    other = poll_teller(hall, 1)
     assert other is not None
-    assert (other.kind, other.body["ballot"]) == ("teller.accept", deed.body["ballot"])
-    assert other.body["commitment"] != deed.body["commitment"]
-    # Until enough have accepted it has nothing more to say, the deadline over or not.
+    assert (other.kind, other.body["ballot"]) == ("teller.accept", action.body["ballot"])
+    assert other.body["commitment"] != action.body["commitment"]
+    # Until enough tellers have accepted, it does nothing more, even after the deadline.
     hall.now += 2 * HOUR
-    assert polled(hall, 0) is None
+    assert poll_teller(hall, 0) is None
 
 
-def test_a_ballot_is_declined_that_gives_too_short_notice() -> None:
-    hall = four(durations={"notice": 3_600, "discussion": 0})
-    assert answer(hall, deadline=hall.world.clock + 10 * HOUR).kind == "teller.accept"
-    declined = answer(hall, deadline=hall.world.clock + HOUR - SECOND)
+def test_a_ballot_with_too_short_notice_is_declined() -> None:
+    hall = found_with_four_tellers(durations={"notice": 3_600, "discussion": 0})
+    assert open_and_poll(hall, deadline=hall.world.clock + 10 * HOUR).kind == "teller.accept"
+    declined = open_and_poll(hall, deadline=hall.world.clock + HOUR - SECOND)
     assert (declined.kind, declined.body["rule"]) == ("teller.decline", "notice")
     assert by_teller(hall, 0, declined.kind, declined.body, declined.needs) is None
-    deed = polled(hall, 0)  # it says so once
-    assert deed is not None
-    assert deed.kind == "teller.accept"
+    action = poll_teller(hall, 0)  # It declines only once.
+    assert action is not None
+    assert action.kind == "teller.accept"
 
 
 def test_a_ballot_about_a_deleted_text_is_declined() -> None:
     """The ballot was opened on a computer that had not received the deletion of the text."""
-    hall = four(durations={"notice": 0, "discussion": 0})
+    hall = found_with_four_tellers(durations={"notice": 0, "discussion": 0})
     proposal = hall.world.proposal(BEN)
     hall.world.say(BEN, "talk.erase", {"operation": proposal, "attachments": [1]}, (proposal,))
-    declined = answer(hall, proposal=proposal, pins=[proposal])
+    declined = open_and_poll(hall, proposal=proposal, pins=[proposal])
     assert (declined.kind, declined.body["rule"]) == ("teller.decline", "text")
 
 
 def test_a_ballot_whose_question_is_deleted_is_declined() -> None:
-    hall = four(durations={"notice": 0, "discussion": 0})
+    hall = found_with_four_tellers(durations={"notice": 0, "discussion": 0})
     hall.now = max(hall.now, hall.world.clock)
     ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
     hall.world.say(ADA, "talk.erase", {"operation": ballot, "attachments": [0]}, (ballot,))
     hall.note()
-    declined = polled(hall, 0)
+    declined = poll_teller(hall, 0)
     assert declined is not None
     assert (declined.kind, declined.body["rule"]) == ("teller.decline", "text")
 
 
 def test_a_ballot_is_declined_if_its_proposal_was_not_discussed_long_enough() -> None:
-    hall = four(durations={"notice": 0, "discussion": 3_600})
+    hall = found_with_four_tellers(durations={"notice": 0, "discussion": 3_600})
     proposal = hall.world.proposal(BEN)
     hall.note()
     begun = hall.seen[proposal]
     hall.now = begun + HOUR - SECOND
-    declined = answer(hall, proposal=proposal, deadline=begun + 10 * HOUR)
+    declined = open_and_poll(hall, proposal=proposal, deadline=begun + 10 * HOUR)
     assert (declined.kind, declined.body["rule"]) == ("teller.decline", "discussion")
     assert by_teller(hall, 0, declined.kind, declined.body, declined.needs) is None
     hall.now = begun + HOUR
-    assert answer(hall, proposal=proposal, deadline=begun + 20 * HOUR).kind == "teller.accept"
+    assert open_and_poll(hall, proposal=proposal, deadline=begun + 20 * HOUR).kind == "teller.accept"
 
 
-def test_a_ballot_is_declined_that_was_opened_on_an_earlier_epoch(hall: Hall) -> None:
+def test_a_ballot_opened_on_an_earlier_epoch_is_declined(hall: Hall) -> None:
     late = TellerTasks(hall.world.council, hall.tellers[3][0].seed, hall)
     tip = hall.world.council.branch.links[-1].operation
     body = opening(hall)
@@ -134,29 +135,29 @@ def test_a_ballot_is_declined_that_was_opened_on_an_earlier_epoch(hall: Hall) ->
     assert hall.world.council.head.number == before + 1
     ballot = hall.world.say(ADA, "ballot.open", {**body, "deadline": hall.now + HOUR}, deps=(tip,), texts=("Stove?",))
     assert ballot not in hall.world.council.without_effect
-    deed = late.poll(hall.now)
-    assert deed is not None
-    assert (deed.kind, deed.body) == ("teller.decline", {"ballot": ballot, "rule": "epoch"})
+    action = late.poll(hall.now)
+    assert action is not None
+    assert (action.kind, action.body) == ("teller.decline", {"ballot": ballot, "rule": "epoch"})
 
 
 def test_a_teller_with_a_wrong_clock_signs_nothing_that_depends_on_it(hall: Hall) -> None:
-    office = hall.tellers[0][1]
-    office.astray = True
+    tasks = hall.tellers[0][1]
+    tasks.astray = True
     ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
-    assert office.poll(hall.now) is None
-    office.astray = False
+    assert tasks.poll(hall.now) is None
+    tasks.astray = False
     hall.until(hall.now + SECOND)
     hall.cast(ADA, ballot, "yes")
-    office.astray = True
+    tasks.astray = True
     hall.now = hall.world.council.box.ballots[ballot].body.deadline - SECOND
-    assert office.poll(hall.now) is None
+    assert tasks.poll(hall.now) is None
     hall.now += 2 * SECOND
-    assert office.poll(hall.now) is None
-    # The others count without it, and in what does not depend on the time it takes part.
+    assert tasks.poll(hall.now) is None
+    # The others count without it. It still takes part in steps that do not depend on the time.
     hall.until(hall.now + HOUR)
-    held = hall.world.council.box.ballots[ballot]
-    assert held.certified[0].round == 0
-    assert {close.teller for close in held.instances[0].closes.values()} == {t.key for t, _ in hall.tellers[1:]}
+    stored = hall.world.council.box.ballots[ballot]
+    assert stored.certified[0].round == 0
+    assert {close.teller for close in stored.instances[0].closes.values()} == {t.key for t, _ in hall.tellers[1:]}
 
 
 def test_a_node_that_is_no_teller_of_a_ballot_signs_nothing_about_it(hall: Hall) -> None:
@@ -168,16 +169,16 @@ def test_a_node_that_is_no_teller_of_a_ballot_signs_nothing_about_it(hall: Hall)
 # --- which casts were on time -------------------------------------------------------------------
 
 
-def listed(hall: Hall, ballot: bytes, number: int = 0) -> set[bytes]:
+def get_listed_casts(hall: Hall, ballot: bytes, number: int = 0) -> set[bytes]:
     """Return the votes that the teller with this number lists when it closes the ballot at the deadline."""
     hall.now = hall.world.council.box.ballots[ballot].body.deadline
-    deed = polled(hall, number)
-    assert deed is not None
-    assert deed.kind == "teller.close"
-    return set(decode(deed.parts[0], MAX_PARTS))
+    action = poll_teller(hall, number)
+    assert action is not None
+    assert action.kind == "teller.close"
+    return set(decode(action.parts[0], MAX_PARTS))
 
 
-def test_casts_of_a_device_that_its_person_revoked_before_are_not_listed(hall: Hall) -> None:
+def test_casts_of_a_device_revoked_before_the_deadline_are_not_listed(hall: Hall) -> None:
     world, council = hall.world, hall.world.council.id
     ballot = opened(hall)
     for who in (ADA, BEN, CYD):
@@ -193,19 +194,19 @@ def test_casts_of_a_device_that_its_person_revoked_before_are_not_listed(hall: H
 
     bens, cyds = persons[BEN.key], persons[CYD.key]
     message = revocation_message(council, bens, BEN.device())
-    # Ada cannot end Ben's device, nor anyone that of a stranger.
+    # Ada cannot revoke Ben's device, and a revocation for an unknown membership has no effect.
     revoke(bens, BEN.device(), sign(ADA.seed, REVOCATION_DOMAIN, message))
     revoke(
         bytes(32), CYD.device(), sign(CYD.seed, REVOCATION_DOMAIN, revocation_message(council, bytes(32), CYD.device()))
     )
-    assert listed(hall, ballot) == set(casts)
+    assert get_listed_casts(hall, ballot) == set(casts)
     hall.now -= SECOND
     revoke(bens, BEN.device(), sign(BEN.seed, REVOCATION_DOMAIN, message))
     hall.now += 2 * SECOND
     late = revocation_message(council, cyds, CYD.device())
     revoke(cyds, CYD.device(), sign(CYD.seed, REVOCATION_DOMAIN, late))
-    assert listed(hall, ballot) == set(casts) - {by_device[BEN.device()]}
-    assert listed(hall, ballot, 1) == set(casts) - {by_device[BEN.device()]}
+    assert get_listed_casts(hall, ballot) == set(casts) - {by_device[BEN.device()]}
+    assert get_listed_casts(hall, ballot, 1) == set(casts) - {by_device[BEN.device()]}
 
 
 def test_a_revocation_is_judged_by_the_roll_of_each_ballot(hall: Hall) -> None:
@@ -224,23 +225,23 @@ def test_a_revocation_is_judged_by_the_roll_of_each_ballot(hall: Hall) -> None:
     body = {"membership": who, "device": dov.device(), "grant": sign(dov.seed, REVOCATION_DOMAIN, message)}
     hall.world.say(dov, "device.revoke", body)
     hall.note()
-    assert listed(hall, first) == set()
-    assert listed(hall, second) == set()
+    assert get_listed_casts(hall, first) == set()
+    assert get_listed_casts(hall, second) == set()
 
 
 def test_a_close_lists_no_more_of_a_voters_casts_than_her_share(hall: Hall) -> None:
     ballot = opened(hall)
-    held = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.box.ballots[ballot]
     casts = []
-    for n in range(held.share + 2):  # all of the first revision: a voter that lies
+    for n in range(stored.share + 2):  # A dishonest voter signs the first revision repeatedly.
         body = {"ballot": ballot, "revision": 0, "choice": "yes" if n % 2 else "no"}
         casts.append(hall.world.say(ADA, "ballot.cast", body, deps=(ballot,)))
         hall.now += 1
         hall.note()
     hall.cast(BEN, ballot, "yes")
-    found = listed(hall, ballot)
-    assert set(casts) & found == set(casts[: held.share])
-    assert len(found) == held.share + 1
+    listed_casts = get_listed_casts(hall, ballot)
+    assert set(casts) & listed_casts == set(casts[: stored.share])
+    assert len(listed_casts) == stored.share + 1
 
 
 def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: Hall) -> None:
@@ -258,8 +259,8 @@ def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: Hall) -> None:
     )
     deadline = hall.world.council.box.ballots[ballot].body.deadline
     hall.seen |= {first: deadline + SECOND, second: deadline + SECOND}
-    assert listed(hall, ballot) == {first}
-    assert listed(hall, ballot, 1) == set()
+    assert get_listed_casts(hall, ballot) == {first}
+    assert get_listed_casts(hall, ballot, 1) == set()
 
 
 # --- closing and agreeing -----------------------------------------------------------------------
@@ -269,9 +270,9 @@ def test_a_teller_that_missed_the_deadline_did_not_attend(hall: Hall) -> None:
     ballot = opened(hall)
     for late, attended in ((ATTENDANCE_PERIOD - 1, True), (ATTENDANCE_PERIOD, False)):
         hall.now = hall.world.council.box.ballots[ballot].body.deadline + late
-        deed = polled(hall, 0)
-        assert deed is not None
-        assert deed.body["attended"] is attended
+        action = poll_teller(hall, 0)
+        assert action is not None
+        assert action.body["attended"] is attended
 
 
 def test_with_too_few_closes_nothing_is_proposed(hall: Hall) -> None:
@@ -280,107 +281,107 @@ def test_with_too_few_closes_nothing_is_proposed(hall: Hall) -> None:
     for number in (0, 1):
         assert hall._act(*hall.tellers[number])
     hall.now += HOUR
-    assert polled(hall, 0) is None
-    assert polled(hall, 1) is None
+    assert poll_teller(hall, 0) is None
+    assert poll_teller(hall, 1) is None
     assert hall.tellers[0][1].wake is None
 
 
-def offered(hall: Hall, ballot: bytes, closes: list[bytes]) -> list[TellerAction]:
+def propose_closes(hall: Hall, ballot: bytes, closes: list[bytes]) -> list[TellerAction]:
     """Let a teller propose which closes of a ballot count, and return the other tellers' votes on the proposal.
 
     A close is a teller's signed list of the votes that it received in time.
     """
     instance = hall.world.council.box.ballots[ballot].instances[0]
-    maker = number_of(hall, instance.agreement.proposer(0))
+    proposer = number_of(hall, instance.agreement.proposer(0))
     body = {"of": ballot, "instance": 0, "round": 0, "valid_round": -1, "closes": sorted(closes)}
-    assert by_teller(hall, maker, "teller.propose", body, tuple(sorted(closes))) is None
-    deeds = [polled(hall, n) for n in range(4) if n != maker]
-    return [deed for deed in deeds if deed is not None and deed.kind == "teller.prevote"]
+    assert by_teller(hall, proposer, "teller.propose", body, tuple(sorted(closes))) is None
+    actions = [poll_teller(hall, n) for n in range(4) if n != proposer]
+    return [action for action in actions if action is not None and action.kind == "teller.prevote"]
 
 
-def test_a_proposal_that_leaves_out_a_close_known_for_long_gets_no_vote(hall: Hall) -> None:
+def test_a_proposal_that_omits_a_long_known_close_gets_no_vote(hall: Hall) -> None:
     ballot = closed(hall)
     grace = hall.world.council.charter.durations.grace * 1000
     hall.now += grace
     few = sorted(hall.world.council.box.ballots[ballot].instances[0].closes)[:3]
     hall.now += 1
-    said = offered(hall, ballot, few)
-    assert [deed.body["value"] for deed in said] == [NIL_VALUE] * 3
+    prevotes = propose_closes(hall, ballot, few)
+    assert [action.body["value"] for action in prevotes] == [NIL_VALUE] * 3
 
 
-def test_a_proposal_that_leaves_out_a_close_known_for_a_moment_is_voted_for(hall: Hall) -> None:
+def test_a_proposal_that_omits_a_recent_close_is_voted_for(hall: Hall) -> None:
     ballot = closed(hall)
     few = sorted(hall.world.council.box.ballots[ballot].instances[0].closes)[:3]
-    said = offered(hall, ballot, few)
-    assert NIL_VALUE not in [deed.body["value"] for deed in said]
-    assert len(said) == 3
+    prevotes = propose_closes(hall, ballot, few)
+    assert NIL_VALUE not in [action.body["value"] for action in prevotes]
+    assert len(prevotes) == 3
 
 
 def second_close(hall: Hall, ballot: bytes, number: int) -> bytes:
     """Let a dishonest teller close the ballot a second time, and claim that it was offline at the end.
 
-    number: that of the teller. Return the operation's id.
+    number: the teller's index. Return the operation's id.
     """
-    held = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.box.ballots[ballot]
     key = hall.tellers[number][0].key
-    own = next(id for id, (who, _) in held.accepts.items() if who == key)
-    before = set(held.instances[0].closes)
-    nonce = hall.tellers[number][1]._ballots._compute_nonce(held, 0)
+    own = next(id for id, (who, _) in stored.accepts.items() if who == key)
+    before = set(stored.instances[0].closes)
+    nonce = hall.tellers[number][1]._ballots._compute_nonce(stored, 0)
     body = {"ballot": ballot, "instance": 0, "casts": 0, "nonce": nonce, "at": hall.now, "attended": False}
     assert by_teller(hall, number, "teller.close", body, (own,), parts=(encode([]),)) is None
-    (close,) = held.instances[0].closes.keys() - before
+    (close,) = stored.instances[0].closes.keys() - before
     return close
 
 
-def test_a_proposal_that_extends_what_enough_tellers_attended_gets_no_vote(hall: Hall) -> None:
+def test_an_extension_gets_no_vote_if_enough_tellers_attended(hall: Hall) -> None:
     ballot = closed(hall)
     instance = hall.world.council.box.ballots[ballot].instances[0]
     liar = number_of(hall, instance.agreement.proposer(0))
     mine = {id for id, close in instance.closes.items() if close.teller == hall.tellers[liar][0].key}
     others = sorted(set(instance.closes) - mine)
-    said = offered(hall, ballot, [second_close(hall, ballot, liar), *others[:2]])
-    assert [deed.body["value"] for deed in said] == [NIL_VALUE] * 3
+    prevotes = propose_closes(hall, ballot, [second_close(hall, ballot, liar), *others[:2]])
+    assert [action.body["value"] for action in prevotes] == [NIL_VALUE] * 3
 
 
 def test_an_extension_waits_for_closes_that_may_still_come(hall: Hall) -> None:
     ballot = opened(hall)
-    held = hall.world.council.box.ballots[ballot]
-    instance = held.instances[0]
+    stored = hall.world.council.box.ballots[ballot]
+    instance = stored.instances[0]
     liar = number_of(hall, instance.agreement.proposer(0))
     away = next(n for n in range(4) if n != liar)
-    hall.now = held.body.deadline
+    hall.now = stored.body.deadline
     for number in range(4):
         if number not in (liar, away):
             assert hall._act(*hall.tellers[number])
     second_close(hall, ballot, liar)
-    said = [deed for deed in offered(hall, ballot, list(instance.closes)) if deed.body["value"]]
-    assert said == []
-    # A teller that looks only once no more closes can be expected agrees.
+    prevotes = [action for action in propose_closes(hall, ballot, list(instance.closes)) if action.body["value"]]
+    assert prevotes == []
+    # A teller agrees if it first polls when no more closes can be expected.
     other = next(n for n in range(4) if n not in (liar, away))
-    office = TellerTasks(hall.world.council, hall.tellers[other][0].seed, hall)
+    tasks = TellerTasks(hall.world.council, hall.tellers[other][0].seed, hall)
     hall.now += ATTENDANCE_PERIOD + hall.world.council.charter.durations.grace * 1000
-    deed = office.poll(hall.now)
-    assert deed is not None
-    assert (deed.kind, len(deed.body["value"])) == ("teller.prevote", 32)
+    action = tasks.poll(hall.now)
+    assert action is not None
+    assert (action.kind, len(action.body["value"])) == ("teller.prevote", 32)
 
 
 def test_tellers_publish_the_certificate_one_after_the_other(hall: Hall) -> None:
     ballot = closed(hall)
-    held = hall.world.council.box.ballots[ballot]
-    agreement = held.instances[0].agreement
+    stored = hall.world.council.box.ballots[ballot]
+    agreement = stored.instances[0].agreement
     while agreement.decided is None:
         hall.note()
         next(pair for pair in hall.tellers if hall._act(*pair))
     order = list(agreement.outlook.tellers)
     first = order.index(agreement.proposer(agreement.decided[0]))
     for rank in (2, 1):
-        office = hall.tellers[number_of(hall, order[(first + rank) % 4])][1]
-        assert office.poll(hall.now) is None
-        assert office.wake == hall.now + rank * 1_500
-        assert office.poll(hall.now + rank * 1_500 - 1) is None
-        deed = office.poll(hall.now + rank * 1_500)
-        assert deed is not None
-        assert deed.kind == "teller.certify"
+        tasks = hall.tellers[number_of(hall, order[(first + rank) % 4])][1]
+        assert tasks.poll(hall.now) is None
+        assert tasks.wake == hall.now + rank * 1_500
+        assert tasks.poll(hall.now + rank * 1_500 - 1) is None
+        action = tasks.poll(hall.now + rank * 1_500)
+        assert action is not None
+        assert action.kind == "teller.certify"
 
 
 def test_precommits_of_different_rounds_extend_nothing(hall: Hall) -> None:
@@ -395,8 +396,8 @@ def test_precommits_of_different_rounds_extend_nothing(hall: Hall) -> None:
 
 
 def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None:
-    def taking(lies: int) -> int:
-        hall = four()
+    def count_steps(lies: int) -> int:
+        hall = found_with_four_tellers()
         ballot = closed(hall)
         instance = hall.world.council.box.ballots[ballot].instances[0]
         liar = number_of(hall, instance.agreement.proposer(0))
@@ -406,14 +407,14 @@ def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None
             assert by_teller(hall, liar, "teller.propose", body, tuple(closes)) is None
         hall.until(hall.now + HOUR)
         assert len(instance.values) >= lies
-        (place, *_) = [n for n, said in enumerate(hall.world.said) if said.operation.kind == "teller.certify"]
-        council = again(hall.world, hall.world.said[:place])
+        (index, *_) = [n for n, envelope in enumerate(hall.world.said) if envelope.operation.kind == "teller.certify"]
+        council = again(hall.world, hall.world.said[:index])
         with effort() as taken:
-            assert isinstance(council.insert(hall.world.said[place], verified=True), InsertedOperation)
+            assert isinstance(council.insert(hall.world.said[index], verified=True), InsertedOperation)
         assert council.box.ballots[ballot].certificates
         return taken.steps
 
-    assert taking(4) < 1.2 * taking(0)
+    assert count_steps(4) < 1.2 * count_steps(0)
 
 
 # --- tellership ---------------------------------------------------------------------------------
@@ -421,14 +422,14 @@ def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None
 
 def test_a_teller_does_not_repeat_an_operation_without_effect(hall: Hall) -> None:
     ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
-    office = hall.tellers[0][1]
-    deed = office.poll(hall.now)
-    assert deed is not None
+    tasks = hall.tellers[0][1]
+    action = tasks.poll(hall.now)
+    assert action is not None
     link = hall.world.council.branch.links[-1].operation
-    assert by_teller(hall, 0, deed.kind, deed.body, (), deps=(link,)) == "ballot"
-    assert office.poll(hall.now) is None
-    assert office.stuck == {deed.place}
-    assert deed.place[1] == ballot
+    assert by_teller(hall, 0, action.kind, action.body, (), deps=(link,)) == "ballot"
+    assert tasks.poll(hall.now) is None
+    assert tasks.stuck == {action.place}
+    assert action.place[1] == ballot
 
 
 def test_many_heads_are_merged_before_anything_is_published(hall: Hall) -> None:
@@ -436,19 +437,19 @@ def test_many_heads_are_merged_before_anything_is_published(hall: Hall) -> None:
     for n in range(MAX_LOOSE_HEADS + 1):
         hall.world.say(BEN, "proposal.open", {"title": 0, "text": 1}, deps=(link,), texts=(f"Idea {n}", "Why not?"))
     hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",), deps=(link,))
-    deed = polled(hall, 0)
-    assert deed is not None
-    assert (deed.kind, deed.body) == ("merge", {})
-    assert by_teller(hall, 0, deed.kind, deed.body, ()) is None
-    deed = polled(hall, 0)
-    assert deed is not None
-    assert deed.kind == "teller.accept"
+    action = poll_teller(hall, 0)
+    assert action is not None
+    assert (action.kind, action.body) == ("merge", {})
+    assert by_teller(hall, 0, action.kind, action.body, ()) is None
+    action = poll_teller(hall, 0)
+    assert action is not None
+    assert action.kind == "teller.accept"
 
 
 # --- epochs -------------------------------------------------------------------------------------
 
 
-def due(hall: Hall) -> dict[str, Any]:
+def make_epoch_due(hall: Hall) -> dict[str, Any]:
     """Let Ada and Ben remove Cyd, so that the tellers have to agree on the council's next state.
 
     Return the fields with which their operations about it begin.
@@ -459,76 +460,78 @@ def due(hall: Hall) -> dict[str, Any]:
     return {"of": hall.world.council.head.digest, "instance": 0, "round": 0}
 
 
-def test_messages_about_an_epoch_keep_to_its_form(hall: Hall) -> None:
-    body = due(hall)
+def test_malformed_epoch_messages_are_refused(hall: Hall) -> None:
+    body = make_epoch_due(hall)
     agreement = hall.world.council.box.epoch(hall.world.council.head.number).agreement
-    maker = number_of(hall, agreement.proposer(0))
+    proposer = number_of(hall, agreement.proposer(0))
     record = hall.world.council.compose()
     assert record is not None
 
-    def said(number: int, kind: str, *parts: bytes, **more: Any) -> str | None:
+    def send(number: int, kind: str, *parts: bytes, **more: Any) -> str | None:
         return by_teller(hall, number, kind, {**body, **more}, (), parts=parts)
 
-    assert said(maker, "teller.prevote", value=NIL_VALUE, instance=1) == "epoch-instance"
-    assert said(maker, "teller.propose", valid_round=-1) == "propose-record"
-    assert said(maker, "teller.propose", record.data, valid_round=-1, record=0, closes=[bytes(32)]) == "propose-record"
-    assert said((maker + 1) % 4, "teller.propose", record.data, valid_round=-1, record=0) == "V2"
-    assert said(maker, "teller.precommit", value=record.digest, signature=bytes(64)) == "V4"
+    assert send(proposer, "teller.prevote", value=NIL_VALUE, instance=1) == "epoch-instance"
+    assert send(proposer, "teller.propose", valid_round=-1) == "propose-record"
+    assert (
+        send(proposer, "teller.propose", record.data, valid_round=-1, record=0, closes=[bytes(32)]) == "propose-record"
+    )
+    assert send((proposer + 1) % 4, "teller.propose", record.data, valid_round=-1, record=0) == "V2"
+    assert send(proposer, "teller.precommit", value=record.digest, signature=bytes(64)) == "V4"
     assert ada(hall, "teller.prevote", {**body, "value": NIL_VALUE}) == "teller"
-    assert said(maker, "teller.propose", record.data, valid_round=-1, record=0) is None
+    assert send(proposer, "teller.propose", record.data, valid_round=-1, record=0) is None
 
 
-def test_a_record_that_does_not_follow_gets_no_vote(hall: Hall) -> None:
-    body = due(hall)
+def test_an_invalid_record_gets_no_vote(hall: Hall) -> None:
+    body = make_epoch_due(hall)
     agreement = hall.world.council.box.epoch(hall.world.council.head.number).agreement
-    maker = number_of(hall, agreement.proposer(0))
+    proposer = number_of(hall, agreement.proposer(0))
     wrong = {**body, "valid_round": -1, "record": 0}
-    assert by_teller(hall, maker, "teller.propose", wrong, (), parts=(b"no record",)) is None
-    deed = polled(hall, (maker + 1) % 4)
-    assert deed is not None
-    assert (deed.kind, deed.body["value"]) == ("teller.prevote", NIL_VALUE)
+    assert by_teller(hall, proposer, "teller.propose", wrong, (), parts=(b"no record",)) is None
+    action = poll_teller(hall, (proposer + 1) % 4)
+    assert action is not None
+    assert (action.kind, action.body["value"]) == ("teller.prevote", NIL_VALUE)
 
 
-def test_a_record_that_leaves_out_what_was_due_for_long_gets_no_vote(hall: Hall) -> None:
-    body, council = due(hall), hall.world.council
-    maker = number_of(hall, council.box.epoch(council.head.number).agreement.proposer(0))
+def test_a_record_that_omits_a_long_due_decision_gets_no_vote(hall: Hall) -> None:
+    body, council = make_epoch_due(hall), hall.world.council
+    proposer = number_of(hall, council.box.epoch(council.head.number).agreement.proposer(0))
     record = council.compose()
     assert record is not None
     ada = council.head.persons()[ADA.key]
     later = hall.world.move(ADA, {"kind": "office", "office": "cook", "members": [ada]})
     hall.world.assent(BEN, later)
     hall.note()
-    other = (maker + 1) % 4
-    polled(hall, other)
+    other = (proposer + 1) % 4
+    poll_teller(hall, other)
     hall.now += council.charter.durations.grace * 1000 + 1
     first = {**body, "valid_round": -1, "record": 0}
-    assert by_teller(hall, maker, "teller.propose", first, (), parts=(record.data,)) is None
-    deed = polled(hall, other)
-    assert deed is not None
-    assert (deed.kind, deed.body["value"]) == ("teller.prevote", NIL_VALUE)
+    assert by_teller(hall, proposer, "teller.propose", first, (), parts=(record.data,)) is None
+    action = poll_teller(hall, other)
+    assert action is not None
+    assert (action.kind, action.body["value"]) == ("teller.prevote", NIL_VALUE)
 
 
 def test_a_record_that_had_a_quorum_of_prevotes_is_proposed_again_and_entered(hall: Hall) -> None:
-    body = due(hall)
+    body = make_epoch_due(hall)
     council = hall.world.council
     agreement = council.box.epoch(council.head.number).agreement
     record = council.compose()
     assert record is not None
-    maker = number_of(hall, agreement.proposer(0))
+    proposer = number_of(hall, agreement.proposer(0))
     first = {**body, "valid_round": -1, "record": 0}
-    assert by_teller(hall, maker, "teller.propose", first, (), parts=(record.data,)) is None
+    assert by_teller(hall, proposer, "teller.propose", first, (), parts=(record.data,)) is None
     (proposal,) = agreement.valid
-    next_maker = number_of(hall, agreement.proposer(1))
-    three = [next_maker, (next_maker + 1) % 4, (next_maker + 2) % 4]
+    next_proposer = number_of(hall, agreement.proposer(1))
+    three = [next_proposer, (next_proposer + 1) % 4, (next_proposer + 2) % 4]
     for number in three:
         vote = {**body, "value": record.digest}
         assert by_teller(hall, number, "teller.prevote", vote, (proposal,)) is None
     for number in three:
         assert by_teller(hall, number, "teller.precommit", {**body, "value": NIL_VALUE}, ()) is None
-    deed = polled(hall, next_maker)
-    assert deed is not None
-    assert (deed.kind, deed.body["round"], deed.body["valid_round"]) == ("teller.propose", 1, 0)
-    assert deed.parts == (record.data,)
+    action = poll_teller(hall, next_proposer)
+    assert action is not None
+    assert (action.kind, action.body["round"], action.body["valid_round"]) == ("teller.propose", 1, 0)
+    assert action.parts == (record.data,)
     number = council.head.number
     while agreement.decided is None:
         next(pair for pair in hall.tellers if hall._act(*pair))

@@ -1,6 +1,4 @@
-"""Tests of how a teller decrypts secret ballots, and of what it must never do, even where no honest ballot would show
-it.
-"""
+"""Tests of how a teller decrypts secret ballots, including rules that only matter if another teller is dishonest."""
 
 from dataclasses import replace
 from random import Random
@@ -24,7 +22,7 @@ DAY = 86_400
 ELSEWHERE = b"\7" * 32
 
 
-def voted(council: SecretCouncil, question: dict[str, Any] = PLAIN, keys: list[bytes] | None = None) -> Ballot:
+def open_and_vote(council: SecretCouncil, question: dict[str, Any] = PLAIN, keys: list[bytes] | None = None) -> Ballot:
     """Return a secret ballot in which everyone has voted yes, and which is still open.
 
     question: how it is counted. keys: the tellers' ballot keys to use.
@@ -44,7 +42,7 @@ def turns(ballot: Ballot) -> list[tuple[int, int]]:
     return [(turn.quorum, turn.place) for turn in ballot.votes.turns.values()]
 
 
-def place(council: SecretCouncil, key: bytes) -> int:
+def get_teller_index(council: SecretCouncil, key: bytes) -> int:
     return [teller.key for teller in council.world.tellers].index(key)
 
 
@@ -59,7 +57,7 @@ def lane() -> SecretCouncil:
 def test_keys_are_created_in_advance_and_deleted_after_the_ballot(lane: SecretCouncil) -> None:
     assert [len(keys.kept) for keys in lane.keys] == [SPARE_KEYS] * 3
     before = [set(keys.kept) for keys in lane.keys]
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     assert ballot.votes is not None
     lane.run(0)
     assert [len(keys.kept) for keys in lane.keys] == [SPARE_KEYS + 1] * 3
@@ -76,7 +74,7 @@ def test_keys_are_created_in_advance_and_deleted_after_the_ballot(lane: SecretCo
     assert not {key for keys in lane.keys for key in keys.kept} & set(ballot.votes.keys.values())
 
 
-def test_keys_follow_from_chance_and_from_nothing_else() -> None:
+def test_ballot_keys_depend_only_on_randomness() -> None:
     """The two councils differ only in their randomness, and so do the keys of their secret ballots.
 
     So a teller's stolen seed reveals no key of an old vote.
@@ -97,15 +95,15 @@ def test_a_teller_that_lost_its_keys_declines_and_publishes_others(lane: SecretC
     assert not lane.open(PLAIN).declines
 
 
-def test_a_node_that_keeps_no_keys_serves_no_secret_ballot(lane: SecretCouncil) -> None:
+def test_a_teller_without_a_key_store_declines_secret_ballots(lane: SecretCouncil) -> None:
     lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, OnTime())
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     assert ballot.declines == {lane.world.tellers[0].key: "key"}
     lane.run(900)
     assert ballot.certified
 
 
-def test_a_key_serves_no_ballot_more_once_one_that_it_serves_is_over(lane: SecretCouncil) -> None:
+def test_a_key_is_not_reused_after_one_of_its_ballots_has_ended(lane: SecretCouncil) -> None:
     named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
     first = lane.open(PLAIN, named)
     second = lane.open(PLAIN, named)
@@ -122,43 +120,43 @@ def test_a_key_serves_no_ballot_more_once_one_that_it_serves_is_over(lane: Secre
 
 @pytest.mark.parametrize("gone", [0, 1, 2])
 def test_a_teller_that_vanishes_after_the_close_is_skipped(lane: SecretCouncil, gone: int) -> None:
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     lane.run(900, until="teller.precommit")
     lane.run(60, *(number for number in range(3) if number != gone))
     assert lane.result(ballot)["result"]["elected"] == [0]
 
 
 def test_a_teller_that_vanishes_after_a_turn_is_skipped(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     lane.run(900, until="teller.unseal")
     assert ballot.votes is not None
     ((quorum, _),) = turns(ballot)
     _, second = ballot.votes.quorums[quorum]
-    lane.run(300, *(number for number in range(3) if number != place(lane, second)))
+    lane.run(300, *(number for number in range(3) if number != get_teller_index(lane, second)))
     assert len(turns(ballot)) == 3
     assert lane.result(ballot)["voted"] == 3
 
 
-def test_votes_stay_closed_if_a_required_teller_vanishes() -> None:
+def test_votes_stay_encrypted_while_a_required_teller_is_offline() -> None:
     lane = SecretCouncil("Ben", "Cyd", profile="3-liar")
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     lane.run(900, until="teller.unseal")
     assert ballot.votes is not None
     (first, second, third) = ballot.votes.quorums[0]
-    lane.run(3600, place(lane, first), place(lane, second))
+    lane.run(3600, get_teller_index(lane, first), get_teller_index(lane, second))
     assert turns(ballot) == [(0, 0), (0, 1)]
     assert not ballot.certified
-    lane.run(60)  # and when the third returns, it is opened
+    lane.run(60)  # The votes are decrypted once the third teller returns.
     assert ballot.certified
     assert third in ballot.votes.signed.popitem()[1]
 
 
-def test_a_turn_is_taken_for_one_value_of_a_ballot_only(lane: SecretCouncil) -> None:
+def test_a_teller_decrypts_only_one_list_of_votes_per_ballot(lane: SecretCouncil) -> None:
     """A teller shuffles and decrypts only one list of a ballot's votes. Its database records which one.
 
     This holds even if it follows another history of the council, whose log does not show the decryption.
     """
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     for keys in lane.keys:
         keys.pledged[ballot.id] = ELSEWHERE
     lane.run(900)
@@ -166,12 +164,12 @@ def test_a_turn_is_taken_for_one_value_of_a_ballot_only(lane: SecretCouncil) -> 
     lane.keys[0].pledged.clear()
     lane.run(900)
     assert turns(ballot)
-    assert {place for _, place in turns(ballot)} == {0}  # no one goes on where it left off
+    assert {place for _, place in turns(ballot)} == {0}  # No other teller takes the second turn.
 
 
-def test_a_teller_with_an_old_disk_reads_from_the_log_what_it_opened(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
-    first = first_to_speak(lane, ballot)
+def test_a_restored_teller_learns_from_the_log_what_it_has_decrypted(lane: SecretCouncil) -> None:
+    ballot = open_and_vote(lane)
+    first = run_until_first_turn(lane, ballot)
     one = lie(lane, first, lambda body, parts: (body, parts))
     assert ballot.votes is not None
     ballot.votes.turns[one] = replace(ballot.votes.turns[one], value=ELSEWHERE)
@@ -181,7 +179,7 @@ def test_a_teller_with_an_old_disk_reads_from_the_log_what_it_opened(lane: Secre
 
 
 def test_a_teller_in_contact_with_tellers_only_waits_for_another_node(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     for keys in lane.keys:
         keys.alone = True
     lane.run(900)
@@ -194,11 +192,11 @@ def test_a_teller_in_contact_with_tellers_only_waits_for_another_node(lane: Secr
     assert ballot.certified
 
 
-def test_a_turn_waits_until_what_counts_has_been_known_for_a_while(lane: SecretCouncil) -> None:
+def test_decryption_waits_until_the_agreed_list_has_been_known_for_a_while(lane: SecretCouncil) -> None:
     """Before a teller decrypts votes, it waits long enough to receive another list of votes, if dishonest tellers had
     one agreed elsewhere.
     """
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     lane.run(900, until="teller.precommit")
     lane.run(5)
     assert ballot.current.agreement.decided is not None
@@ -208,25 +206,26 @@ def test_a_turn_waits_until_what_counts_has_been_known_for_a_while(lane: SecretC
 
 
 def lie(council: SecretCouncil, number: int, change: Any, *, until: str = "teller.unseal") -> bytes:
-    """Change the next operation of this kind that a teller writes, and return the operation's id.
+    """Change the next operation of one kind that a teller writes, and return the operation's id.
 
-    number: that of the teller. change: gets the body and the attachments, and returns the changed ones. until: the
-    kind.
+    number: the teller's index.
+    change: gets the body and the attachments, and returns the changed ones.
+    until: the kind of operation to change.
     """
     teller = council.tellers[number]
     now = council.world.clock
     while True:
-        deed = teller.poll(now)
-        if deed is None:
+        action = teller.poll(now)
+        if action is None:
             assert teller.wake is not None
             now = teller.wake
-        elif deed.kind == until:
+        elif action.kind == until:
             break
         else:
-            council.world.insert(_write(council, teller, deed.kind, deed.body, deed.needs, deed.parts))
+            council.world.insert(_write(council, teller, action.kind, action.body, action.needs, action.parts))
     council.world.clock = max(council.world.clock, now)
-    body, parts = change(deed.body, deed.parts)
-    envelope = _write(council, teller, deed.kind, body, deed.needs, parts)
+    body, parts = change(action.body, action.parts)
+    envelope = _write(council, teller, action.kind, body, action.needs, parts)
     outcome = council.world.insert(envelope)
     assert isinstance(outcome, InsertedOperation)
     assert council.council.without_effect.get(envelope.operation.id) is None
@@ -237,24 +236,24 @@ def _write(council: SecretCouncil, teller: TellerTasks, kind: str, body: Any, ne
     return council.world.draft(teller.seed, kind, body, needs, contents=tuple(Content(b"", part) for part in parts))
 
 
-def first_to_speak(council: SecretCouncil, ballot: Ballot) -> int:
+def run_until_first_turn(council: SecretCouncil, ballot: Ballot) -> int:
     """Run until the tellers have agreed which votes count, and return the number of the one that decrypts first."""
     council.run(900, until="teller.precommit")
     council.run(1)
     assert ballot.votes is not None
-    return place(council, ballot.votes.quorums[0][0])
+    return get_teller_index(council, ballot.votes.quorums[0][0])
 
 
 def test_a_teller_with_an_invalid_turn_is_skipped_and_named(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
-    liar = first_to_speak(lane, ballot)
-    false = lie(lane, liar, lambda body, parts: (body, (parts[0][32:64] + parts[0][32:], parts[1])))
+    ballot = open_and_vote(lane)
+    liar = run_until_first_turn(lane, ballot)
+    false_turn = lie(lane, liar, lambda body, parts: (body, (parts[0][32:64] + parts[0][32:], parts[1])))
     lane.run(120, *(number for number in range(3) if number != liar))
     assert ballot.votes is not None
     assert lane.result(ballot)["voted"] == 3
-    assert ballot.votes.checked[false] is False
-    assert ballot.votes.turns[false].teller == lane.world.tellers[liar].key
-    assert all(turn.after != false for turn in ballot.votes.turns.values())
+    assert ballot.votes.checked[false_turn] is False
+    assert ballot.votes.turns[false_turn].teller == lane.world.tellers[liar].key
+    assert all(turn.after != false_turn for turn in ballot.votes.turns.values())
 
 
 def test_points_outside_the_group_in_a_turn_do_not_stop_tellers(lane: SecretCouncil) -> None:
@@ -262,13 +261,13 @@ def test_points_outside_the_group_in_a_turn_do_not_stop_tellers(lane: SecretCoun
 
     libsodium raises an error of its own for such points, which would stop every program that checks them.
     """
-    ballot = voted(lane)
-    liar = first_to_speak(lane, ballot)
+    ballot = open_and_vote(lane)
+    liar = run_until_first_turn(lane, ballot)
     half = (2**255 - 20).to_bytes(32, "little")  # of order 2
     bad = [NEUTRAL_POINT, half, add_points([multiply_base(5), half]), b"\xff" * 32, bytes(32)]
-    # A shuffled vote, a layer and a commitment, and in the first of them each sort of point.
+    # Corrupt a shuffled vote with each kind of bad point, then a layer and a commitment with one.
     places = [(0, 0, point) for point in bad] + [(0, -32, half), (1, 0, half)]
-    one = lie(lane, liar, lambda body, parts: (body, (_put(parts[0], 0, half), parts[1])))
+    one = lie(lane, liar, lambda body, parts: (body, (_replace_point(parts[0], 0, half), parts[1])))
     votes, casts = (
         ballot.votes,
         [cast.id for cast in ballot.counted(ballot.current, ballot.current.agreement.decided[1])],
@@ -276,7 +275,7 @@ def test_points_outside_the_group_in_a_turn_do_not_stop_tellers(lane: SecretCoun
     assert votes is not None
     for number, (part, at, point) in enumerate(places):
         parts = list(votes.turns[one].parts)
-        parts[part] = _put(parts[part], at, point)
+        parts[part] = _replace_point(parts[part], at, point)
         id = bytes([number]) * 32
         votes.turns[id] = replace(votes.turns[one], id=id, parts=tuple(parts))
         assert votes.after(id, casts) is None
@@ -285,7 +284,7 @@ def test_points_outside_the_group_in_a_turn_do_not_stop_tellers(lane: SecretCoun
     assert lane.result(ballot)["result"]["elected"] == [0]
 
 
-def _put(part: bytes, at: int, point: bytes) -> bytes:
+def _replace_point(part: bytes, at: int, point: bytes) -> bytes:
     at %= len(part)
     return part[:at] + point + part[at + 32 :]
 
@@ -295,59 +294,62 @@ def test_a_teller_builds_on_nothing_that_it_has_not_checked(lane: SecretCouncil)
 
     A teller that decrypted whatever it receives could be made to reveal votes of an attacker's choice.
     """
-    ballot = voted(lane)
-    liar = first_to_speak(lane, ballot)
+    ballot = open_and_vote(lane)
+    liar = run_until_first_turn(lane, ballot)
     lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
     assert ballot.votes is not None
-    second = place(lane, ballot.votes.quorums[0][1])
+    second = get_teller_index(lane, ballot.votes.quorums[0][1])
     lane.run(120, second)
     assert (0, 1) not in turns(ballot)
 
 
 def test_a_turn_based_on_a_false_one_is_refused_too(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
-    liar = first_to_speak(lane, ballot)
-    false = lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
+    ballot = open_and_vote(lane)
+    liar = run_until_first_turn(lane, ballot)
+    false_turn = lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
     assert ballot.votes is not None
-    said = ballot.votes.turns[false]
-    second, third = place(lane, ballot.votes.quorums[0][1]), place(lane, ballot.votes.quorums[1][1])
-    body = {"ballot": ballot.id, "value": said.value, "quorum": 0, "rows": 0, "proof": 1, "after": false}
-    lane.world.insert(_write(lane, lane.tellers[second], "teller.unseal", body, (false,), said.parts))
+    turn = ballot.votes.turns[false_turn]
+    second, third = (
+        get_teller_index(lane, ballot.votes.quorums[0][1]),
+        get_teller_index(lane, ballot.votes.quorums[1][1]),
+    )
+    body = {"ballot": ballot.id, "value": turn.value, "quorum": 0, "rows": 0, "proof": 1, "after": false_turn}
+    lane.world.insert(_write(lane, lane.tellers[second], "teller.unseal", body, (false_turn,), turn.parts))
     assert (0, 1) in turns(ballot)
     lane.run(300, third)
     assert not ballot.certified
-    assert len(turns(ballot)) == 2  # every quorum that is left has one of them
+    assert len(turns(ballot)) == 2  # Every remaining quorum includes one of the two liars.
 
 
 def test_one_liar_ends_the_opening_if_all_tellers_are_required() -> None:
     lane = SecretCouncil("Ben", "Cyd", profile="3-liar")
-    ballot = voted(lane)
-    liar = first_to_speak(lane, ballot)
+    ballot = open_and_vote(lane)
+    liar = run_until_first_turn(lane, ballot)
     lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
     lane.run(300, *(number for number in range(3) if number != liar))
     assert turns(ballot) == [(0, 0)]
 
 
-def test_two_turns_for_one_place_open_the_same_votes(lane: SecretCouncil) -> None:
+def test_duplicate_turns_decrypt_the_same_votes(lane: SecretCouncil) -> None:
     """A dishonest teller publishes its decryption step twice. The decrypted votes are the same, whichever of the two
     the next teller builds on.
     """
-    ballot = voted(lane)
-    liar = first_to_speak(lane, ballot)
+    ballot = open_and_vote(lane)
+    liar = run_until_first_turn(lane, ballot)
     one = lie(lane, liar, lambda body, parts: (body, parts))
     assert ballot.votes is not None
-    said = ballot.votes.turns[one]
-    body = {"ballot": ballot.id, "value": said.value, "quorum": 0, "rows": 0, "proof": 1}
-    needs = ballot.current.agreement.quorum_for(said.value)
-    bad = (said.parts[0], said.parts[1][32:64] + said.parts[1][32:])
-    for parts in (said.parts, bad):
+    turn = ballot.votes.turns[one]
+    body = {"ballot": ballot.id, "value": turn.value, "quorum": 0, "rows": 0, "proof": 1}
+    needs = ballot.current.agreement.quorum_for(turn.value)
+    bad = (turn.parts[0], turn.parts[1][32:64] + turn.parts[1][32:])
+    for parts in (turn.parts, bad):
         lane.world.insert(_write(lane, lane.tellers[liar], "teller.unseal", body, needs, parts))
     lane.run(120)
     assert lane.result(ballot)["voted"] == 3
 
 
-def test_a_signature_under_another_result_is_not_counted(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
+def test_a_signature_for_another_result_is_not_counted(lane: SecretCouncil) -> None:
+    ballot = open_and_vote(lane)
     lane.run(900, until="teller.count")
     assert ballot.votes is not None
     (value,) = ballot.votes.signed
@@ -365,19 +367,19 @@ def test_a_restarted_teller_shuffles_in_a_new_order(lane: SecretCouncil) -> None
 
     If the same votes were decrypted twice in one order, they could be linked to the voters.
     """
-    ballot = voted(lane)
-    number = first_to_speak(lane, ballot)
+    ballot = open_and_vote(lane)
+    number = run_until_first_turn(lane, ballot)
     now = lane.world.clock + 60_000
-    said = []
+    shuffles = []
     for _ in range(2):
         teller = lane.start(number)
         assert teller.poll(now) is None
         assert teller.wake is not None
-        deed = teller.poll(teller.wake)
-        assert deed is not None
-        assert deed.kind == "teller.unseal"
-        said.append(deed.parts[0])
-    ours, theirs = ({part[at : at + 32] for at in range(0, len(part), 32)} for part in said)
+        action = teller.poll(teller.wake)
+        assert action is not None
+        assert action.kind == "teller.unseal"
+        shuffles.append(action.parts[0])
+    ours, theirs = ({part[at : at + 32] for at in range(0, len(part), 32)} for part in shuffles)
     assert not ours & theirs
     assert ballot.votes is not None
 
@@ -386,9 +388,7 @@ def test_a_restarted_teller_shuffles_in_a_new_order(lane: SecretCouncil) -> None
 
 
 class Clocked(OnTime):
-    """A stand-in for the node of a simulated teller, which received these operations at these times, in ms, and all
-    others early.
-    """
+    """A stand-in for a teller's node that received some operations at given times in ms, and all others early."""
 
     def __init__(self, times: dict[bytes, int | None]) -> None:
         self.times = times
@@ -428,7 +428,7 @@ def test_a_revoked_devices_vote_is_dropped_though_a_teller_learns_of_it_late(lan
 
 
 def test_a_teller_that_missed_the_end_syncs_before_it_closes(lane: SecretCouncil) -> None:
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     lane.world.clock = ballot.current.deadline + 30_000
     lane.tellers[0] = lane.start(0)
     lane.run(9, 0)
@@ -436,7 +436,7 @@ def test_a_teller_that_missed_the_end_syncs_before_it_closes(lane: SecretCouncil
     lane.run(3, 0)
     (close,) = ballot.current.closes.values()
     assert close.attended
-    lane.run(60, 1, 2)  # they had looked at it before, and were away at its end
+    lane.run(60, 1, 2)  # They knew the ballot, but were offline at its deadline.
     assert len(ballot.current.closes) == 3
 
 
@@ -451,11 +451,11 @@ def test_a_copied_vote_is_confirmed_by_no_teller(lane: SecretCouncil) -> None:
     assert copied not in ballot.seen
 
 
-def test_two_values_are_not_opened(lane: SecretCouncil) -> None:
+def test_conflicting_lists_of_votes_are_not_decrypted(lane: SecretCouncil) -> None:
     """Dishonest tellers have also agreed on a second list of a ballot's votes. A teller that sees both lists decrypts
     neither.
     """
-    ballot = voted(lane)
+    ballot = open_and_vote(lane)
     lane.run(900, until="teller.unseal")
     agreement = ballot.current.agreement
     assert agreement.decided is not None
@@ -488,10 +488,10 @@ def test_a_teller_whose_keys_do_not_reach_the_log_creates_only_one(lane: SecretC
     assert len(keys.kept) == kept
 
 
-# --- who was off while people voted ---------------------------------------------------------------
+# --- tellers that were offline --------------------------------------------------------------------
 
 
-def without_the_third(council: SecretCouncil, question: dict[str, Any], **more: Any) -> Ballot:
+def open_without_third_teller(council: SecretCouncil, question: dict[str, Any], **more: Any) -> Ballot:
     """Open a secret ballot that two of three tellers agree to count, while the third is offline."""
     council.run = lambda *said, **known: None  # type: ignore[method-assign]  # no one answers at once
     ballot = council.open(question, **more)
@@ -504,7 +504,7 @@ def without_the_third(council: SecretCouncil, question: dict[str, Any], **more: 
 def test_a_teller_that_missed_a_secret_vote_helps_to_open_it() -> None:
     """Two tellers agreed to count the secret vote, and one of them never returns after the end."""
     council = SecretCouncil("Ben", "Cyd", "Dov", "Eve")
-    ballot = without_the_third(council, PLAIN)
+    ballot = open_without_third_teller(council, PLAIN)
     for who, choice in zip(council.people, ["yes", "yes", "no", "yes", "no"], strict=True):
         council.vote(ballot, who, choice)
     council.run(660, 0)
@@ -515,9 +515,9 @@ def test_a_teller_that_missed_a_secret_vote_helps_to_open_it() -> None:
 def test_a_returning_teller_first_joins_running_votes_with_the_same_key() -> None:
     council = SecretCouncil("Ben", "Cyd", "Dov", "Eve")
     named = council.council.box.keys.to_name([teller.key for teller in council.world.tellers])
-    first = without_the_third(council, PLAIN, keys=named)
+    first = open_without_third_teller(council, PLAIN, keys=named)
     council.run(300, 0, 1)
-    second = without_the_third(council, PLAIN, keys=named)
+    second = open_without_third_teller(council, PLAIN, keys=named)
     council.run(400, 0)
     third = council.tellers[2].key
     council.run(0, 2)
@@ -542,14 +542,14 @@ def test_a_teller_that_declined_still_has_its_key_when_it_joins() -> None:
     council.run(1, 0)  # the first receives both before it learns that the second joins
     decline = next(id for id, (teller, _) in ballot._declines.items() if teller == three.key)
     declined = ballot._declines.pop(decline)
-    deed = two.poll(world.clock)
-    while deed is not None and deed.kind == "teller.key":
-        world.insert(world.draft(two.seed, deed.kind, deed.body))
-        deed = two.poll(world.clock)
-    assert deed is not None
-    assert deed.kind == "teller.accept"
+    action = two.poll(world.clock)
+    while action is not None and action.kind == "teller.key":
+        world.insert(world.draft(two.seed, action.kind, action.body))
+        action = two.poll(world.clock)
+    assert action is not None
+    assert action.kind == "teller.accept"
     ballot._declines[decline] = declined
-    world.insert(world.draft(two.seed, deed.kind, deed.body, deps=(ballot.id, *heard)))
+    world.insert(world.draft(two.seed, action.kind, action.body, deps=(ballot.id, *heard)))
     assert ballot.accepted()
     for who, choice in zip(council.people, ["yes", "yes", "no", "yes", "no"], strict=True):
         council.vote(ballot, who, choice)
