@@ -33,18 +33,16 @@ if TYPE_CHECKING:
     from protocol.council.operations.ballots import OpenBallot
     from protocol.tellers.ballot_question import BallotQuestion
 
-_MOST_OPTIONS = 100
-_FEWEST = 3
+_MAX_OPTIONS = 100
+_MIN_SECRET_VOTERS = 3
 """The fewest people whom a secret ballot can ask. Of two, each would know how the other voted."""
 _MARGIN = 5_000  # ms that an opening may take to reach the tellers
-_SIGNING_MS = (
-    300_000  # ms added to the shortest time, for signing the opening and for differences to the tellers' clocks
-)
+# This is added to the shortest voting time, to allow for signing the opening and for the tellers' clock skew.
+_SIGNING_MS = 300_000
 _SETTLING_SECONDS = 20.0  # seconds for available tellers to put earlier decisions into effect
-_DAY = 86_400_000
-_MAX_DURATION = (
-    366 * _DAY
-)  # ms beyond the charter's notice; limited, since a ballot cannot be ended before its deadline
+_DAY_MS = 86_400_000
+# The time beyond the charter's notice period is limited, because a ballot cannot be ended before its deadline.
+_MAX_DURATION_MS = 366 * _DAY_MS
 
 
 def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, Any]) -> str:
@@ -81,7 +79,7 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
     proposal = find_proposal(signer, asked["proposal"])
     if proposal is not None:
         check_discussion(charter, proposal)
-    effect, named, pins = build_ballot_effect(signer, proposal, asked)
+    effect, needed_ids, pins = build_ballot_effect(signer, proposal, asked)
     if asked["elect"] is not None:
         if effect is not None:
             raise Refused("ballot-effect", "A vote can have only one effect. Start a second vote for the other.")
@@ -91,12 +89,12 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
             "ballot-effect",
             "Only a question without options can have an effect. Leave out the options, or the effect. To elect people, use --elect OFFICE.",
         )
-    rules, wanted = parse_charter(charter.charter), read_effect(effect)
-    notice = get_notice_period(wanted, rules)
+    rules, parsed_effect = parse_charter(charter.charter), read_effect(effect)
+    notice = get_notice_period(parsed_effect, rules)
     if asked.get("at") is None:
         deadline = _compute_deadline(asked, notice)
     check_notice(notice, deadline)
-    petition = get_petition_threshold(wanted, rules)
+    petition = get_petition_threshold(parsed_effect, rules)
     if committee is not None:
         supports = []
     elif petition is None:
@@ -111,7 +109,7 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
     attached = AttachmentList.empty()
     heading, body_text = attached.add(" ".join(title.split())), attached.add_optional(text)
 
-    def terms(epoch: bytes) -> "OpenBallot":
+    def build_opening(epoch: bytes) -> "OpenBallot":
         return OpenBallot(
             epoch=epoch,
             question=question,
@@ -129,7 +127,7 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
             secret=[parse_operation_id(key) for key in keys],
         )
 
-    _check_terms(signer, charter, terms(bytes(32)), None if committee is None else roll)
+    _check_terms(signer, charter, build_opening(bytes(32)), None if committee is None else roll)
 
     _wait_for_pending_changes(signer, None if committee is None else committee.committee)
     if committee is None:
@@ -142,11 +140,13 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
         if parse_duration(asked["within"]) < notice:
             click.echo(f"Voting has to last at least {format_duration(notice)} here, so this vote does too.", err=True)
 
-    def body(draft: Any) -> "OpenBallot":
-        return terms(bytes.fromhex(draft.epoch_digest))
+    def build_body(draft: Any) -> "OpenBallot":
+        return build_opening(bytes.fromhex(draft.epoch_digest))
 
-    about = [proposal.proposal] if proposal is not None else []
-    return signer.sign_body("ballot.open", body, attached, dict.fromkeys([*about, *pins, *supports, *named, *keys]))
+    proposal_ids = [proposal.proposal] if proposal is not None else []
+    return signer.sign_body(
+        "ballot.open", build_body, attached, dict.fromkeys([*proposal_ids, *pins, *supports, *needed_ids, *keys])
+    )
 
 
 def _wait_for_pending_changes(signer: Signer, committee: str | None) -> None:
@@ -157,16 +157,16 @@ def _wait_for_pending_changes(signer: Signer, committee: str | None) -> None:
     """
     from urllib.parse import quote
 
-    place = f"{signer.path}/settled" + ("" if committee is None else f"?committee={quote(committee, safe='')}")
+    path = f"{signer.path}/settled" + ("" if committee is None else f"?committee={quote(committee, safe='')}")
 
-    def look() -> bool | None:
-        return signer.client.get(place, SettledAnswer).settled or None
+    def poll() -> bool | None:
+        return signer.client.get(path, SettledAnswer).settled or None
 
-    if look():
+    if poll():
         return
     announce_wait(lambda: "A recent decision changes who can vote. It has to take effect first.")
     try:
-        signer.client.wait(signer.council.council, look, _SETTLING_SECONDS)
+        signer.client.wait(signer.council.council, poll, _SETTLING_SECONDS)
     except TimeoutError as fault:
         raise Refused(
             "ballot-epoch",
@@ -187,10 +187,10 @@ def _load_secret_keys(signer: Signer, people: int) -> list[str]:
             "secret-rules",
             "This council does not allow secret votes yet. To propose allowing them: moot motion charter --secret-votes",
         )
-    if people < _FEWEST:
+    if people < _MIN_SECRET_VOTERS:
         raise Refused(
             "secret-few",
-            f"A secret vote needs at least {_FEWEST} people: with two, each would know how the other voted. Leave out --secret.",
+            f"A secret vote needs at least {_MIN_SECRET_VOTERS} people: with two, each would know how the other voted. Leave out --secret.",
         )
     if not answer.ready:
         raise Refused(
@@ -214,22 +214,22 @@ def _compute_deadline(options: Mapping[str, Any], notice: int) -> int:
         )
     if options["deadline"] is not None:
         return parse_deadline(None, options["deadline"], now_ms(), hour=(EVENING, 0))
-    return parse_deadline(None, f"Sunday {EVENING}:00", now_ms() + max(notice * 1000, _DAY) + _SIGNING_MS)
+    return parse_deadline(None, f"Sunday {EVENING}:00", now_ms() + max(notice * 1000, _DAY_MS) + _SIGNING_MS)
 
 
-def _find_committee(signer: Signer, given: str | None) -> CommitteeAnswer | None:
-    """Return the committee that `given` names, or None if it is None.
+def _find_committee(signer: Signer, query: str | None) -> CommitteeAnswer | None:
+    """Return the committee that `query` names, or None if it is None.
 
     Raise `Refused` if the signer is not a member of the committee.
     """
 
-    if given is None:
+    if query is None:
         return None
-    committee = pick_committee(list_active_committees(signer), given)
+    committee = pick_committee(list_active_committees(signer), query)
     if all(member.membership != signer.me.membership for member in committee.members):
-        who = ", ".join(member.name for member in committee.members)
+        names = ", ".join(member.name for member in committee.members)
         raise Refused(
-            "ballot-committee", f"Only members of the committee '{committee.committee}' can start its votes: {who}."
+            "ballot-committee", f"Only members of the committee '{committee.committee}' can start its votes: {names}."
         )
     return committee
 
@@ -237,8 +237,8 @@ def _find_committee(signer: Signer, given: str | None) -> CommitteeAnswer | None
 def _list_voters(signer: Signer, committee: CommitteeAnswer | None) -> list[MemberAnswer]:
     """Return the members whom a ballot asks: those of the committee, or all if `committee` is None."""
 
-    asked = None if committee is None else {member.membership for member in committee.members}
-    return [member for member in signer.roll if asked is None or member.membership in asked]
+    memberships = None if committee is None else {member.membership for member in committee.members}
+    return [member for member in signer.roll if memberships is None or member.membership in memberships]
 
 
 def _list_members_as_options(roll: list[MemberAnswer]) -> list[str]:
@@ -252,9 +252,9 @@ def _list_members_as_options(roll: list[MemberAnswer]) -> list[str]:
             "ballot-options",
             "Two members have the same name. Give one of them another name with 'moot council petname', or name the options yourself.",
         )
-    if len(names) > _MOST_OPTIONS:
+    if len(names) > _MAX_OPTIONS:
         raise Refused(
-            "ballot-options", f"A vote can have at most {_MOST_OPTIONS} options, and there are more members than that."
+            "ballot-options", f"A vote can have at most {_MAX_OPTIONS} options, and there are more members than that."
         )
     return names
 
@@ -272,24 +272,24 @@ def _build_election_effect(signer: Signer, question: "BallotQuestion", office: s
             "ballot-election",
             "An election needs a rule that chooses between people, such as stv-scottish, schulze-winning, approval or sortition, and one option for each person: --elect OFFICE --rule RULE --option WHO --option WHO",
         )
-    held = [office.office for office in signer.client.get(signer.path, CouncilAnswer, digest="false").offices]
-    named = " ".join(office.split())
+    offices = [office.office for office in signer.client.get(signer.path, CouncilAnswer, digest="false").offices]
+    office_name = " ".join(office.split())
     # Two spellings of one name would make two offices.
-    named = next((office for office in held if office.casefold() == named.casefold()), named)
-    if not 0 < len(named) <= 80:
+    office_name = next((office for office in offices if office.casefold() == office_name.casefold()), office_name)
+    if not 0 < len(office_name) <= 80:
         raise Refused(
             "ballot-election", "The name of the office has to have 1 to 80 characters, such as --elect Treasurer."
         )
-    nobody = question.settings.get("status_quo")
+    status_quo_index = question.settings.get("status_quo")
     people: list[bytes | None] = []
-    for number, option in enumerate(question.options):
-        member = None if number == nobody else pick_member(signer.client, signer.council.council, option)
+    for index, option in enumerate(question.options):
+        member = None if index == status_quo_index else pick_member(signer.client, signer.council.council, option)
         people.append(None if member is None else parse_operation(member.membership))
     if len({person for person in people if person is not None}) != len(
         [person for person in people if person is not None]
     ):
         raise Refused("ballot-election", "Two of the options are the same member. Name each member once.")
-    return Elect(named, people).data()
+    return Elect(office_name, people).data()
 
 
 def _parse_class_options(signer: Signer, charter: CharterAnswer, options: dict[str, Any]) -> "Classes | None":
@@ -303,11 +303,11 @@ def _parse_class_options(signer: Signer, charter: CharterAnswer, options: dict[s
     from node.parsing.member_classes import parse_classes
     from protocol.council.member_classes import Classes
 
-    def member_of(who: str) -> str:
+    def find_membership(who: str) -> str:
         return pick_member(signer.client, signer.council.council, who).membership
 
-    found = parse_classes(options["classes"], options["shares"], member_of)
-    if found is None:
+    classes = parse_classes(options["classes"], options["shares"], find_membership)
+    if classes is None:
         if options["weights"] and charter.charter["ballots"].get("classes") is not None:
             raise Refused("ballot-weights", "Leave out --weight: the charter already divides the members into classes.")
         return None
@@ -315,7 +315,7 @@ def _parse_class_options(signer: Signer, charter: CharterAnswer, options: dict[s
         raise Refused("ballot-classes", "Leave out --class: the charter already divides the members into classes.")
     if options["weights"]:
         raise Refused("ballot-weights", "Use either --class or --weight, not both.")
-    return msgspec.convert(found, Classes)
+    return msgspec.convert(classes, Classes)
 
 
 def _check_opener(signer: Signer, charter: CharterAnswer) -> None:
@@ -324,15 +324,16 @@ def _check_opener(signer: Signer, charter: CharterAnswer) -> None:
     While no one holds that office, every member may open one.
     """
 
-    named = charter.charter["ballots"].get("openers")
-    if named is None:
+    opener_office = charter.charter["ballots"].get("openers")
+    if opener_office is None:
         return
     offices = signer.client.get(signer.path, CouncilAnswer, digest="false").offices
-    holders = next((office.members for office in offices if office.office == named), [])
+    holders = next((office.members for office in offices if office.office == opener_office), [])
     if holders and all(holder.membership != signer.me.membership for holder in holders):
-        who = ", ".join(holder.name for holder in holders)
+        names = ", ".join(holder.name for holder in holders)
         raise Refused(
-            "ballot-opener", f"Under the charter, only the holder of the office '{named}' can start votes: {who}."
+            "ballot-opener",
+            f"Under the charter, only the holder of the office '{opener_office}' can start votes: {names}.",
         )
 
 
@@ -384,26 +385,26 @@ def check_notice(notice: int, deadline: int) -> None:
     deadline: in ms since 1970.
     """
 
-    left = deadline - now_ms()
-    if left < 0 or (not notice and not left):
+    remaining_ms = deadline - now_ms()
+    if remaining_ms < 0 or (not notice and not remaining_ms):
         raise Refused("ballot-deadline", "That time has passed. Choose a later one.")
-    if left > notice * 1000 + _MAX_DURATION:
+    if remaining_ms > notice * 1000 + _MAX_DURATION_MS:
         raise Refused(
             "ballot-deadline",
-            f"That is in {format_duration(left / 1000)}, and a vote cannot be ended early. Choose a deadline within a year.",
+            f"That is in {format_duration(remaining_ms / 1000)}, and a vote cannot be ended early. Choose a deadline within a year.",
         )
-    if notice and left < notice * 1000 + _MARGIN:
+    if notice and remaining_ms < notice * 1000 + _MARGIN:
         raise Refused(
             "ballot-notice",
             f"Voting has to last at least {format_duration(notice)} here. Choose a later end, such as --in {-(-notice // 3600) + 1}h",
         )
 
 
-def _parse_weights(signer: Signer, given: Sequence[str]) -> list[tuple[bytes, int, int]]:
+def _parse_weights(signer: Signer, raw_weights: Sequence[str]) -> list[tuple[bytes, int, int]]:
     from protocol.ids import parse_operation_id as parse_operation
 
-    out: list[tuple[bytes, int, int]] = []
-    for text in given:
+    weights: list[tuple[bytes, int, int]] = []
+    for text in raw_weights:
         who, _, weight = text.rpartition("=")
         try:
             value = Fraction(weight)
@@ -414,5 +415,5 @@ def _parse_weights(signer: Signer, given: Sequence[str]) -> list[tuple[bytes, in
                 "ballot-weight", f"{text!r} is not a weight. Write it like this: --weight ben=2 or --weight ben=1/3"
             )
         member = pick_member(signer.client, signer.council.council, who)
-        out.append((parse_operation(member.membership), value.numerator, value.denominator))
-    return out
+        weights.append((parse_operation(member.membership), value.numerator, value.denominator))
+    return weights

@@ -15,28 +15,26 @@ from node.errors import Refused
 from node.parsing.durations import format_duration
 
 
-def find_proposal(signer: Signer, given: str | None) -> ProposalAnswer | None:
+def find_proposal(signer: Signer, query: str | None) -> ProposalAnswer | None:
 
-    if given is None:
+    if query is None:
         return None
-    picked = pick_operation(signer.client, given, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
+    picked = pick_operation(signer.client, query, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     return signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
 
 
 def check_discussion(charter: CharterAnswer, proposal: ProposalAnswer) -> None:
     """Raise `Refused` while the charter still requires the proposal to be discussed."""
     if (begins := describe_vote_start(proposal)) is not None:
-        span = format_duration(charter.charter["durations"]["discussion"])
-        words = (
-            f"Proposals here are discussed for {span} before a vote. You can open the vote on this one from {begins}."
-        )
-        raise Refused("ballot-discussion", words)
+        duration = format_duration(charter.charter["durations"]["discussion"])
+        message = f"Proposals here are discussed for {duration} before a vote. You can open the vote on this one from {begins}."
+        raise Refused("ballot-discussion", message)
 
 
 def build_ballot_effect(
-    signer: Signer, proposal: ProposalAnswer | None, asked: dict[str, Any]
+    signer: Signer, proposal: ProposalAnswer | None, params: dict[str, Any]
 ) -> tuple[dict[str, Any] | None, list[str], list[str]]:
-    """Return `(effect, needed ids, version ids)` for the ballot that the command's options (`asked`) describe.
+    """Return `(effect, needed ids, version ids)` for the ballot that the command's options (`params`) describe.
 
     The effect is the change that the ballot makes if it is adopted, or None if it only asks a question. The needed ids
     are those of the operations that the effect refers to, such as a request to join; the ballot has to depend on them
@@ -50,23 +48,23 @@ def build_ballot_effect(
     if proposal is not None:
         version = get_latest_version(proposal).version
         pins = [version]
-        if asked["adopt"]:
+        if params["adopt"]:
             adopted = None if proposal.adopted is None else proposal.adopted.version
             if adopted == version:
                 raise Refused("ballot-adopted", "The latest version of that proposal has already been adopted.")
             effects.append((build_adoption(proposal, version).data(), [proposal.proposal, version]))
-    elif asked["adopt"]:
+    elif params["adopt"]:
         raise Refused("ballot-adopt", "Name the proposal to adopt: --proposal PROPOSAL --adopt")
-    if asked["admit"] is not None:
-        request = pick_request(signer.client, signer.council.council, asked["admit"]).request
+    if params["admit"] is not None:
+        request = pick_request(signer.client, signer.council.council, params["admit"]).request
         effects.append((Admit(parse_operation_id(request)).data(), [request]))
-    if asked["remove"] is not None:
-        member = pick_member(signer.client, signer.council.council, asked["remove"])
+    if params["remove"] is not None:
+        member = pick_member(signer.client, signer.council.council, params["remove"])
         effects.append((Remove(parse_operation_id(member.membership)).data(), []))
-    if asked["motion"] is not None:
-        effects.append(_load_motion_effect(signer, asked["motion"]))
-    if asked.get("effect") is not None:
-        effects.append((asked["effect"], []))
+    if params["motion"] is not None:
+        effects.append(_load_motion_effect(signer, params["motion"]))
+    if params.get("effect") is not None:
+        effects.append((params["effect"], []))
     if len(effects) > 1:
         raise Refused("ballot-effect", "A vote can have only one effect. Start a second vote for the other.")
     if not effects:
@@ -74,30 +72,30 @@ def build_ballot_effect(
     return effects[0][0], effects[0][1], pins
 
 
-def _load_motion_effect(signer: Signer, given: str) -> tuple[dict[str, Any], list[str]]:
+def _load_motion_effect(signer: Signer, query: str) -> tuple[dict[str, Any], list[str]]:
     """Return `(effect, ids)` for a ballot that is to decide on the change (effect) that a motion proposes.
 
     The ids are those of the motion and of the operations that the change refers to, such as a request to join.
 
-    given: the motion's id or title, as typed.
+    query: the motion's id or title, as typed.
     """
     from protocol.council.operations.kinds import Adopt, Erase, Move, parse_body
     from protocol.ids import format_operation_id
     from protocol.log.operation import decode_envelope
 
-    motion = pick_operation(signer.client, given, signer.council.council, ("motion.move",)).id
+    motion = pick_operation(signer.client, query, signer.council.council, ("motion.move",)).id
     envelope = decode_envelope(b"".join(signer.client.read(f"{signer.path}/operations/{motion}/envelope")))
     body = parse_body(envelope.operation)
     assert isinstance(body, Move)
     effect = body.effect
-    named = [motion]
+    needed_ids = [motion]
     if isinstance(effect, Adopt):
-        named += [format_operation_id(effect.proposal), format_operation_id(effect.version)]
+        needed_ids += [format_operation_id(effect.proposal), format_operation_id(effect.version)]
     elif isinstance(effect, Erase):
-        named.append(format_operation_id(effect.operation))
-    elif (asked := getattr(effect, "request", getattr(effect, "application", None))) is not None:
-        named.append(format_operation_id(asked))
-    return effect.data(), named
+        needed_ids.append(format_operation_id(effect.operation))
+    elif (request := getattr(effect, "request", getattr(effect, "application", None))) is not None:
+        needed_ids.append(format_operation_id(request))
+    return effect.data(), needed_ids
 
 
 def list_supports(signer: Signer, charter: CharterAnswer, proposal: ProposalAnswer | None) -> list[str]:
@@ -115,8 +113,8 @@ def list_supports(signer: Signer, charter: CharterAnswer, proposal: ProposalAnsw
             "ballot-supporters",
             f"The charter requires {needed} supporters for a vote, and they can support only a vote on a proposal. Create a proposal with 'moot propose', and name it with --proposal.",
         )
-    given = signer.client.get(f"{signer.path}/proposals/{proposal.proposal}/supports", list[SupportAnswer])
-    others = [support.support for support in given if support.member.membership != signer.me.membership]
+    supports = signer.client.get(f"{signer.path}/proposals/{proposal.proposal}/supports", list[SupportAnswer])
+    others = [support.support for support in supports if support.member.membership != signer.me.membership]
     if len(others) + 1 < needed:
         raise Refused(
             "ballot-supporters",
@@ -136,13 +134,15 @@ def list_petition_assents(signer: Signer, effect: dict[str, Any], needed: int) -
     from node.api.messages.json_data import effect_data
 
     motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-    same = [motion for motion in motions if motion.state == "open" and motion.effect == effect_data(effect)]
-    given = {assent.member.membership: assent.assent for motion in same for assent in motion.assents if assent.counts}
-    given.pop(signer.me.membership, None)
-    if len(given) + 1 < needed:
-        how = f"moot assent {short_id(same[0].motion)}" if same else "moot mandate recall WHO"
+    matching = [motion for motion in motions if motion.state == "open" and motion.effect == effect_data(effect)]
+    assents = {
+        assent.member.membership: assent.assent for motion in matching for assent in motion.assents if assent.counts
+    }
+    assents.pop(signer.me.membership, None)
+    if len(assents) + 1 < needed:
+        command = f"moot assent {short_id(matching[0].motion)}" if matching else "moot mandate recall WHO"
         raise Refused(
             "ballot-petition",
-            f"The charter requires {needed} supporters for a vote on a recall. So far, there are {len(given) + 1}, including you. For others to support it: {how}",
+            f"The charter requires {needed} supporters for a vote on a recall. So far, there are {len(assents) + 1}, including you. For others to support it: {command}",
         )
-    return sorted(given.values())[: needed - 1]
+    return sorted(assents.values())[: needed - 1]

@@ -18,10 +18,10 @@ def withdraw_ballot(signer: Signer, answer: BallotAnswer) -> str:
     if answer.state not in ("waiting", "open"):
         raise Refused("ballot-over", f"The vote {title} has ended: {clean_text(answer.words)}.")
     if answer.drawn or answer.endorsement is not None:
-        what = "it draws lots at its deadline" if answer.drawn else "it asks councils to endorse a text"
-        raise Refused("ballot-withdraw", f"The vote {title} cannot be withdrawn: {what}.")
-    here = {vote.voter.membership for vote in answer.votes} | {answer.opener.membership}
-    if signer.me.membership not in here:
+        reason = "it draws lots at its deadline" if answer.drawn else "it asks councils to endorse a text"
+        raise Refused("ballot-withdraw", f"The vote {title} cannot be withdrawn: {reason}.")
+    allowed = {vote.voter.membership for vote in answer.votes} | {answer.opener.membership}
+    if signer.me.membership not in allowed:
         raise Refused(
             "ballot-withdraw", "Only the member who started a vote, and those who can take part in it, can withdraw it."
         )
@@ -33,15 +33,15 @@ def wait_for_withdrawal(signer: Signer, ballot: str, seconds: float | None) -> B
 
     The tellers certify the end, except for a secret ballot: its votes stay sealed, so no certificate is needed.
     """
-    place = f"{signer.path}/ballots/{ballot}"
+    path = f"{signer.path}/ballots/{ballot}"
 
-    def look() -> BallotAnswer | None:
-        answer = signer.client.get(place, BallotAnswer)
+    def poll() -> BallotAnswer | None:
+        answer = signer.client.get(path, BallotAnswer)
         if answer.state in ("certified", "declined") or answer.void == BALLOT_WITHDRAWN:
             return answer
         check_result_possible(answer)
         return None
 
     return wait_until(
-        signer.client, signer.council.council, look, seconds, "the counting computers have not ended the vote yet"
+        signer.client, signer.council.council, poll, seconds, "the counting computers have not ended the vote yet"
     )

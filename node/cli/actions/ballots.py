@@ -34,19 +34,19 @@ BALLOT_STAGES = ("accepted", "certified", "final")
 """The stages of a ballot that a command can wait for: enough tellers have agreed to count it, the result is certified,
 and the result is final.
 """
-_WIDEST = 30
-_SILENT_STATES = ("told", "mute", "voiceless")
+_COLUMN_WIDTH = 30
+_CANNOT_VOTE_STATES = ("told", "mute", "voiceless")
 """States in which someone cannot vote in an open ballot, so that the command to vote is not shown."""
 
 
-def format_vote_command(answer: BallotAnswer, called: str | None = None) -> str:
+def format_vote_command(answer: BallotAnswer, label: str | None = None) -> str:
     """Return the command with which a member votes.
 
     It leaves out a secret choice, which is asked for instead, so that the shell does not store it.
 
-    called: the name for the ballot in the command, by default a short id.
+    label: the name for the ballot in the command, by default a short id.
     """
-    return f"moot ballot cast {called or short_id(answer.ballot)}{'' if answer.secret else f' {answer.question.how}'}"
+    return f"moot ballot cast {label or short_id(answer.ballot)}{'' if answer.secret else f' {answer.question.how}'}"
 
 
 def find_ballot_url(client: Client, council: str, ballot: str) -> str | None:
@@ -65,25 +65,24 @@ def quoted_title(title: str | None) -> str:
 
 def list_running_ballots(client: Client, council: str) -> list[BallotLine]:
     """Return the ballots that have no result yet, the next deadline first."""
-    lines = client.get(
-        f"/v1/councils/{council}/ballots", list[BallotLine], since=now_ms()
-    )  # leaves out those that ended before now
+    # `since` leaves out the ballots that have already ended.
+    lines = client.get(f"/v1/councils/{council}/ballots", list[BallotLine], since=now_ms())
     return [line for line in lines if line.state in ("waiting", "open", "closed")]
 
 
-def pick_ballot(client: Client, council: str, given: str | None, *, prefer_open: bool = False) -> str:
-    """Return the id of the ballot that `given` names by title or id, or of the only running one if it is None.
+def pick_ballot(client: Client, council: str, query: str | None, *, prefer_open: bool = False) -> str:
+    """Return the id of the ballot that `query` names by title or id, or of the only running one if it is None.
 
     prefer_open: if several ballots have the same title, choose the only open one.
     """
 
-    if given is not None:
-        return pick_operation(client, given, council, ("ballot.open",), prefer_open=prefer_open).id
+    if query is not None:
+        return pick_operation(client, query, council, ("ballot.open",), prefer_open=prefer_open).id
     running = [line for line in list_running_ballots(client, council) if line.void is None]
     if len(running) != 1:
-        named = ", ".join(f"{quoted_title(line.title)} ({short_id(line.ballot)})" for line in running)
-        said = f"{len(running)} votes are open ({named})" if running else "No vote is open"
-        raise Refused("ballot-which", f"{said}. Name the one you mean. To see all: moot ballot list --all")
+        titles = ", ".join(f"{quoted_title(line.title)} ({short_id(line.ballot)})" for line in running)
+        summary = f"{len(running)} votes are open ({titles})" if running else "No vote is open"
+        raise Refused("ballot-which", f"{summary}. Name the one you mean. To see all: moot ballot list --all")
     return running[0].ballot
 
 
@@ -96,30 +95,32 @@ def wait_for_ballot(client: Client, path: str, ballot: str, until: str | None, s
     until: one of `BALLOT_STAGES`, such as `certified`, or None to return the ballot at once.
     """
 
-    def look() -> BallotAnswer | None:
+    def poll() -> BallotAnswer | None:
         answer = client.get(f"{path}/ballots/{ballot}", BallotAnswer)
-        come = {
+        reached = {
             "accepted": answer.state not in ("waiting", "declined"),
             "certified": answer.result is not None,
             "final": answer.result is not None and answer.result.beyond_recall,
         }
-        if come.get(until or "", True):
+        if reached.get(until or "", True):
             return answer
         check_result_possible(answer)
         return None
 
-    several = len(client.get(f"{path}/ballots/{ballot}", BallotAnswer).tellers) > 1
-    waits, lacking = {
+    has_many_tellers = len(client.get(f"{path}/ballots/{ballot}", BallotAnswer).tellers) > 1
+    notice, timeout_reason = {
         "accepted": (
             "It is on its way to the counting computers.",
             "too few of the counting computers have received it",
         )
-        if several
+        if has_many_tellers
         else ("It is on its way to the counting computer.", "the counting computer has not received it"),
         "certified": ("There is no result yet.", "there is no result yet"),
     }.get(until or "", ("The result is not final yet.", "the result is not final yet"))
     council = path.rpartition("/")[2]
-    return wait_until(client, council, look, seconds, lacking, tell=lambda: announce_wait(lambda: waits), counted=True)
+    return wait_until(
+        client, council, poll, seconds, timeout_reason, tell=lambda: announce_wait(lambda: notice), counted=True
+    )
 
 
 def check_result_possible(answer: BallotAnswer) -> None:
@@ -188,11 +189,11 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
         print_lines(
             f"  Until the end, only the counting {'computers' if len(answer.tellers) > 1 else 'computer'} can see the votes."
         )
-    opens = "Open: " if answer.state == "open" else ""
+    open_prefix = "Open: " if answer.state == "open" else ""
     print_lines(
-        f"  {opens}until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}); {_who(answer)}"
+        f"  {open_prefix}until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}); {_describe_voters(answer)}"
     )
-    if answer.early is True and opens:
+    if answer.early is True and open_prefix:
         print_lines("  If everyone has voted, it ends early, ten minutes after the last vote.")
     if details:
         _show_tellers(answer)
@@ -212,7 +213,7 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
         answer.state in ("waiting", "open")
         and not answer.drawn
         and answer.void is None
-        and state.name not in _SILENT_STATES
+        and state.name not in _CANNOT_VOTE_STATES
     ):
         print_lines(f"To vote: {format_vote_command(answer)}")
     print_lines("")
@@ -221,8 +222,8 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
     elif not answer.drawn:
         print_columns([_format_vote(vote, answer, details) for vote in answer.votes])
         for vote in answer.votes:
-            for more in [] if vote.seat is None else vote.seat.words[1:]:
-                print_lines(f"{clean_text(vote.voter.name)}: {clean_text(more)}.")
+            for remark in [] if vote.seat is None else vote.seat.words[1:]:
+                print_lines(f"{clean_text(vote.voter.name)}: {clean_text(remark)}.")
     for proof in answer.equivocations:
         print_lines(f"Warning: {clean_text(proof.words)} ({', '.join(short_id(id) for id in proof.operations)}).")
 
@@ -235,16 +236,20 @@ def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
     from node.api.messages.pledges import describe_needs
     from node.parsing.pledges import read_pledge_question
 
-    asked = read_pledge_question(answer.question)
-    return [] if asked is None else [clean_text(one) for one in describe_needs(asked, answer.people, reader.language)]
+    question = read_pledge_question(answer.question)
+    return (
+        []
+        if question is None
+        else [clean_text(line) for line in describe_needs(question, answer.people, reader.language)]
+    )
 
 
 def show_ballot_texts(answer: BallotAnswer) -> None:
     """Print the full text of each proposal that a ballot is about, since voters may not have read it yet."""
-    for one in answer.texts:
-        print_lines(f"  on “{one_line(one.title, 200)}”{':' if one.text else ''}")
-        if one.text:
-            print_lines(indent(one.text))
+    for proposal in answer.texts:
+        print_lines(f"  on “{one_line(proposal.title, 200)}”{':' if proposal.text else ''}")
+        if proposal.text:
+            print_lines(indent(proposal.text))
 
 
 def format_options(answer: BallotAnswer) -> list[str]:
@@ -253,30 +258,30 @@ def format_options(answer: BallotAnswer) -> list[str]:
     from protocol.counting.elections import BudgetElection
     from protocol.counting.rules import COUNTING_RULES
 
-    asked = answer.question
-    if giving(asked) is not None:
+    question = answer.question
+    if giving(question) is not None:
         return []  # the counting rule already names the answers
-    named = [one_line(option, 200) for option in asked.options]
-    if COUNTING_RULES[asked.rule].takes is not BudgetElection:
-        return named
-    return [f"{option}, costs {cost}" for option, cost in zip(named, asked.settings["costs"], strict=True)]
+    options = [one_line(option, 200) for option in question.options]
+    if COUNTING_RULES[question.rule].takes is not BudgetElection:
+        return options
+    return [f"{option}, costs {cost}" for option, cost in zip(options, question.settings["costs"], strict=True)]
 
 
 def describe_classes(answer: BallotAnswer) -> list[str]:
     """Return a line that lists the classes of voters in a ballot, such as workers and users. Empty if it has none."""
     if answer.by_class is None:
         return []
-    shares = answer.by_class == "shares"
-    named = [
+    by_shares = answer.by_class == "shares"
+    labels = [
         f"{clean_text(group.name)} ({group.people}"
-        + (f", share {group.share}, {group.weight} for each vote)" if shares else ")")
+        + (f", share {group.share}, {group.weight} for each vote)" if by_shares else ")")
         for group in answer.classes
     ]
-    how = "votes are weighted by the shares of the classes" if shares else "each class has to pass it too"
-    return [f"{how}: {', '.join(named)}"]
+    rule = "votes are weighted by the shares of the classes" if by_shares else "each class has to pass it too"
+    return [f"{rule}: {', '.join(labels)}"]
 
 
-def _who(answer: BallotAnswer) -> str:
+def _describe_voters(answer: BallotAnswer) -> str:
     if answer.endorsement is not None:
         asked = pluralize(answer.people, "council is", "councils are")
         return f"{asked} asked, and their answers are weighted by their number of people"
@@ -288,16 +293,18 @@ def _who(answer: BallotAnswer) -> str:
 
 
 def _show_tellers(answer: BallotAnswer) -> None:
-    n = len(answer.tellers)
-    if n == 1:
+    count = len(answer.tellers)
+    if count == 1:
         (only,) = answer.tellers
-        print_lines(f"  one counting computer, {_describe_teller_node(only)}: {only.answer}{_why(only.why)}")
+        print_lines(f"  one counting computer, {_describe_teller_node(only)}: {only.answer}{_format_reason(only.why)}")
         return
-    print_lines(f"  {n} counting computers, {answer.needed} of them have to agree:")
+    print_lines(f"  {count} counting computers, {answer.needed} of them have to agree:")
     for teller in answer.tellers:
-        signed = ", signed the result" if teller.signed else ", closed" if teller.closed else ""
-        double = ", CONTRADICTED ITSELF" if teller.two_faced else ""
-        print_lines(f"    {_describe_teller_node(teller)}: {teller.answer}{_why(teller.why)}{signed}{double}")
+        progress = ", signed the result" if teller.signed else ", closed" if teller.closed else ""
+        warning = ", CONTRADICTED ITSELF" if teller.two_faced else ""
+        print_lines(
+            f"    {_describe_teller_node(teller)}: {teller.answer}{_format_reason(teller.why)}{progress}{warning}"
+        )
 
 
 def _describe_teller_node(teller: BallotTeller) -> str:
@@ -309,7 +316,7 @@ def _describe_teller_node(teller: BallotTeller) -> str:
     return f"node {teller.peer}" if teller.peer else teller.key
 
 
-def _why(reason: str | None) -> str:
+def _format_reason(reason: str | None) -> str:
     return f" ({clean_text(reason)})" if reason else ""
 
 
@@ -327,23 +334,23 @@ def _format_vote(vote: VoterAnswer, answer: BallotAnswer, details: bool) -> list
     cast = vote.cast
     if cast is None:
         return [clean_text(vote.voter.name), weight, "-", ""]
-    unseen = "(secret)" if answer.secret else "(hidden)"
-    words = unseen if cast.words is None else one_line(cast.words, 40)
-    again = f" ({'revised' if cast.revision == 1 else f'revised {cast.revision} times'})" if cast.revision else ""
+    placeholder = "(secret)" if answer.secret else "(hidden)"
+    choice = placeholder if cast.words is None else one_line(cast.words, 40)
+    revised = f" ({'revised' if cast.revision == 1 else f'revised {cast.revision} times'})" if cast.revision else ""
     reason = f': "{one_line(cast.reason, 60)}"' if cast.reason else ""
-    stands = clean_text(cast.stands if details else status.describe_vote_status(answer, cast, terminal_language()))
+    vote_status = clean_text(cast.stands if details else status.describe_vote_status(answer, cast, terminal_language()))
     paper = "" if cast.paper is None else f", on paper with {clean_text(cast.paper.name)}"
-    return [clean_text(vote.voter.name), weight, words + again + paper, stands + reason]
+    return [clean_text(vote.voter.name), weight, choice + revised + paper, vote_status + reason]
 
 
 def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
     if not answer.drawn and result.outcome != "lapsed" and (answer.brief is None or answer.brief.withdrawn is None):
         print_lines(f"  {result.voted} of {result.people} voted.")
-    drawn = format_result_bars(answer)
-    for name, figure, bar in drawn:
+    bars = format_result_bars(answer)
+    for name, figure, bar in bars:
         click.echo(f"  {name}  {figure}  {bar}".rstrip())
     # The first sentence already gives the figures of the bars.
-    explanation = result.explanation[1:] if drawn else result.explanation
+    explanation = result.explanation[1:] if bars else result.explanation
     for line in [*explanation, *result.ties]:
         print_lines(f"  {clean_text(line)}")
     for group in result.classes:
@@ -379,9 +386,13 @@ def format_result_bars(answer: BallotAnswer) -> list[tuple[str, str, str]]:
     if result is None or result.result is None:
         return []
     rows = list_bars(restore_question(answer.question), result.result)
-    wide = max((measure_width(one_line(row.name, _WIDEST)) for row in rows), default=0)
-    high = max((len(row.figure) for row in rows), default=0)
+    name_width = max((measure_width(one_line(row.name, _COLUMN_WIDTH)) for row in rows), default=0)
+    figure_width = max((len(row.figure) for row in rows), default=0)
     return [
-        (pad_text(one_line(row.name, _WIDEST), wide), row.figure.rjust(high), "█" * round(row.share * _WIDEST))
+        (
+            pad_text(one_line(row.name, _COLUMN_WIDTH), name_width),
+            row.figure.rjust(figure_width),
+            "█" * round(row.share * _COLUMN_WIDTH),
+        )
         for row in rows
     ]

@@ -17,8 +17,8 @@ from node.cli.terminal.context import CommandContext
 from node.client import Client
 from node.errors import Refused
 
-_PATIENCE: Final = 60.0  # seconds
-_HERE: Final = ("localhost", "127.0.0.1")
+_TIMEOUT_SECONDS: Final = 60.0
+_LOCAL_HOSTS: Final = ("localhost", "127.0.0.1")
 
 
 def enrol_browser(caller: CommandContext, client: Client, browser: KnockAnswer, first: str | None = None) -> list[str]:
@@ -71,7 +71,7 @@ def parse_hall_origin(address: str) -> str:
             "hall-address",
             f"{address!r} is not the address of a hall. Type it as the phone shows it, starting with https://.",
         )
-    if parts.scheme == "http" and parts.hostname not in _HERE:
+    if parts.scheme == "http" and parts.hostname not in _LOCAL_HOSTS:
         raise Refused(
             "hall-address",
             "Type the address with https://. Without it, someone on the network could replace your phone with theirs.",
@@ -88,21 +88,21 @@ def post_to_hall(origin: str, path: str, body: dict[str, Any]) -> Any:
     path, body: those of the request.
     """
     parts = urlsplit(origin)
-    made = http.client.HTTPConnection if parts.scheme == "http" else _open_https_connection
+    connect = http.client.HTTPConnection if parts.scheme == "http" else _open_https_connection
     try:
-        with closing(made(parts.netloc, timeout=_PATIENCE)) as line:
+        with closing(connect(parts.netloc, timeout=_TIMEOUT_SECONDS)) as connection:
             headers = {"origin": origin, "content-type": "application/json"}
-            line.request("POST", path, json.dumps(body), headers)
-            answer = line.getresponse()
-            said = json.loads(answer.read())
+            connection.request("POST", path, json.dumps(body), headers)
+            response = connection.getresponse()
+            reply = json.loads(response.read())
     except (OSError, http.client.HTTPException, ValueError) as fault:
         raise Refused(
             "hall-away",
             f"{origin} does not respond like a hall ({fault}). Check whether it opens in a browser on this computer.",
         ) from fault
-    if answer.status != HTTPStatus.OK:
-        raise Refused(said.get("rule", "hall"), said.get("message", "The hall refused the request."))
-    return said
+    if response.status != HTTPStatus.OK:
+        raise Refused(reply.get("rule", "hall"), reply.get("message", "The hall refused the request."))
+    return reply
 
 
 def _open_https_connection(host: str, timeout: float) -> http.client.HTTPSConnection:

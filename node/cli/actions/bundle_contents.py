@@ -61,18 +61,20 @@ def read_bundle(caller: CommandContext, file: str) -> BundleContents:
     from protocol.log.bundle import BundleHeader, LargeAttachment
 
     council = b""
-    read: dict[bytes, tuple[Operation, dict[int, str | int]]] = {}
-    with open_bundle(file) as opened:
-        for item in read_bundle_items(opened):
+    entries: dict[bytes, tuple[Operation, dict[int, str | int]]] = {}
+    with open_bundle(file) as stream:
+        for item in read_bundle_items(stream):
             if isinstance(item, BundleHeader):
                 council = item.council
             elif isinstance(item, LargeAttachment):
-                read[item.operation][1][item.index] = _read_attachment(item.content, 0)
+                entries[item.operation][1][item.index] = _read_attachment(item.content, 0)
             else:
-                read[item.operation.id] = item.operation, _read_attachments(item)
-    name, people = _load_names(caller, format_operation_id(council))
-    said = [_describe_operation(operation, attached.values(), people) for operation, attached in read.values()]
-    return BundleContents(format_operation_id(council), name, said)
+                entries[item.operation.id] = item.operation, _read_attachments(item)
+    name, device_names = _load_names(caller, format_operation_id(council))
+    operations = [
+        _describe_operation(operation, attached.values(), device_names) for operation, attached in entries.values()
+    ]
+    return BundleContents(format_operation_id(council), name, operations)
 
 
 def _read_attachments(envelope: "Envelope") -> dict[int, str | int]:
@@ -82,11 +84,11 @@ def _read_attachments(envelope: "Envelope") -> dict[int, str | int]:
     """
     from protocol.log.operation import ATTACHMENT
 
-    described = enumerate(zip(envelope.operation.contents, envelope.contents, strict=True))
+    pairs = enumerate(zip(envelope.operation.contents, envelope.contents, strict=True))
     return {
-        place: _read_attachment(content, about.size)
-        for place, (about, content) in described
-        if about.sort == ATTACHMENT
+        index: _read_attachment(content, descriptor.size)
+        for index, (descriptor, content) in pairs
+        if descriptor.sort == ATTACHMENT
     }
 
 
@@ -125,39 +127,39 @@ def _load_names(caller: CommandContext, council: str) -> tuple[str | None, dict[
 
 
 def _describe_operation(
-    operation: "Operation", attached: Iterable[str | int], people: dict[str, str]
+    operation: "Operation", attached: Iterable[str | int], device_names: dict[str, str]
 ) -> BundledOperation:
     from protocol.ids import format_did_key
     from protocol.ids import format_operation_id as operation_text
 
-    seen = list(attached)
+    attachments = list(attached)
     device = format_did_key(operation.author)
     return BundledOperation(
         operation_text(operation.id),
         operation.time,
         device,
-        people.get(device),
+        device_names.get(device),
         operation.kind,
         operation.signed(),
-        [text for text in seen if isinstance(text, str)],
-        [size for size in seen if isinstance(size, int)],
+        [text for text in attachments if isinstance(text, str)],
+        [size for size in attachments if isinstance(size, int)],
     )
 
 
-def show_bundle(read: BundleContents, details: bool) -> None:
+def show_bundle(contents: BundleContents, details: bool) -> None:
     """Print the author, time and texts of each operation in a bundle (a file with operations).
 
-    read: the contents of the bundle.
+    contents: the contents of the bundle.
     details: whether to also print each operation's kind, and the device that signed it.
     """
 
     print_lines(
-        f"{pluralize(len(read.operations), 'entry', 'entries')} of {clean_text(read.name or short_id(read.council))}"
+        f"{pluralize(len(contents.operations), 'entry', 'entries')} of {clean_text(contents.name or short_id(contents.council))}"
     )
-    for operation in read.operations:
-        who = clean_text(operation.name) if operation.name else "someone"
+    for operation in contents.operations:
+        author = clean_text(operation.name) if operation.name else "someone"
         print_lines(
-            f"\n{format_time(operation.time)}  {who} {action_text(operation.kind)}"
+            f"\n{format_time(operation.time)}  {author} {action_text(operation.kind)}"
             + ("" if operation.signed else "  (The signature is WRONG.)")
         )
         if details:

@@ -23,10 +23,10 @@ if TYPE_CHECKING:
     from protocol.log.bundle import BundleHeader, LargeAttachment
     from protocol.log.operation import Envelope
 
-_PICTURES = (".svg", ".png")
+_PICTURE_SUFFIXES = (".svg", ".png")
 _PICTURE_SIGNATURES = (b"\x89PNG", b"<?xml", b"<svg")
 """The first bytes of the picture formats that are recognised."""
-_PIECE = 1 << 20
+_CHUNK_BYTES = 1 << 20
 _SIGNED_KEY = "folkmoot.offline.said"
 
 
@@ -66,25 +66,27 @@ def save_offline_copy(
         return
     from node.serialization.bundles import MAX_SLIP_BYTES, MAX_SLIP_FILE_BYTES
 
-    said: list[str] = ctx.meta.setdefault(_SIGNED_KEY, [])
-    said.append(operation)
-    place, named = f"/v1/councils/{council}/slip", ",".join(said)
-    bundle = b"".join(client.read(place, of=named, room=str(MAX_SLIP_BYTES if _is_text(file) else MAX_SLIP_FILE_BYTES)))
+    signed_ids: list[str] = ctx.meta.setdefault(_SIGNED_KEY, [])
+    signed_ids.append(operation)
+    path, id_list = f"/v1/councils/{council}/slip", ",".join(signed_ids)
+    bundle = b"".join(
+        client.read(path, of=id_list, room=str(MAX_SLIP_BYTES if _is_slip_file(file) else MAX_SLIP_FILE_BYTES))
+    )
     data = _encode_bundle(bundle, file)
     try:
         replace_file(file, data)
     except Refused as refused:
-        words = f"This was saved on this computer, but {refused.message} Do not repeat the command. Instead, save it to a file with: moot bundle write FILE"
-        raise Refused("offline", words) from refused
-    if Path(file).suffix.lower() in _PICTURES:
-        how = f"Scan the QR code with a phone, and type its text on {where}: moot submit TEXT"
+        message = f"This was saved on this computer, but {refused.message} Do not repeat the command. Instead, save it to a file with: moot bundle write FILE"
+        raise Refused("offline", message) from refused
+    if Path(file).suffix.lower() in _PICTURE_SUFFIXES:
+        hint = f"Scan the QR code with a phone, and type its text on {where}: moot submit TEXT"
     else:
-        how = f"On {where}, type: moot submit {shlex.quote(file)}"
-    click.echo(f"Also saved in {file}. {how}", err=True)
+        hint = f"On {where}, type: moot submit {shlex.quote(file)}"
+    click.echo(f"Also saved in {file}. {hint}", err=True)
 
 
-def _is_text(file: str) -> bool:
-    return Path(file).suffix.lower() in (*_PICTURES, ".txt")
+def _is_slip_file(file: str) -> bool:
+    return Path(file).suffix.lower() in (*_PICTURE_SUFFIXES, ".txt")
 
 
 def _encode_bundle(bundle: bytes, file: str) -> bytes:
@@ -93,21 +95,21 @@ def _encode_bundle(bundle: bytes, file: str) -> bytes:
     from node.serialization.bundles import MAX_SLIP_BYTES as MAX_SLIP
     from node.serialization.bundles import format_slip
 
-    if not _is_text(file):
+    if not _is_slip_file(file):
         return bundle
-    ending = Path(file).suffix.lower()
+    suffix = Path(file).suffix.lower()
     if len(bundle) > MAX_SLIP:
         raise Refused(
             "offline-size",
             f"This was saved on this computer, but with its attachments it is too large for a QR code or a text ({len(bundle)} bytes; the limit is {MAX_SLIP}). Instead, save it to a file with: moot bundle write FILE",
         )
     text = format_slip(bundle)
-    if ending == ".txt":
+    if suffix == ".txt":
         return f"{text}\n".encode()
     import segno
 
     out = io.BytesIO()
-    segno.make_qr(text, error="l", boost_error=True).save(out, kind=ending[1:], scale=4)
+    segno.make_qr(text, error="l", boost_error=True).save(out, kind=suffix[1:], scale=4)
     return out.getvalue()
 
 
@@ -126,68 +128,68 @@ def open_bundle(file: str) -> BinaryIO:
         raise Refused("slip-ticket", "This is an invitation. To join a council with it: moot join TICKET")
     try:
         if file == "-":
-            opened: BinaryIO = io.BytesIO(sys.stdin.buffer.read())
+            stream: BinaryIO = io.BytesIO(sys.stdin.buffer.read())
         else:
-            opened = Path(file).open("rb")  # noqa: SIM115  # the caller closes it
-        start = opened.read(64)
+            stream = Path(file).open("rb")  # noqa: SIM115  # the caller closes it
+        start = stream.read(64)
         if start.startswith(_PICTURE_SIGNATURES):
-            opened.close()
+            stream.close()
             raise Refused(
                 "slip-picture",
                 f"{file} is a picture. If it shows a QR code, scan it with a phone, and type its text here, which starts with {SLIP_PREFIX}.",
             )
         if not start.lstrip().startswith(SLIP_PREFIX.encode()):
-            opened.seek(0)
-            return opened
-        with opened:
-            return io.BytesIO(parse_slip((start + opened.read(_PIECE)).decode("ascii", "replace")))
+            stream.seek(0)
+            return stream
+        with stream:
+            return io.BytesIO(parse_slip((start + stream.read(_CHUNK_BYTES)).decode("ascii", "replace")))
     except OSError as fault:
         raise Refused("file", f"{file} cannot be read ({fault.strerror}).") from fault
 
 
-def submit_bundle(client: Client, opened: BinaryIO) -> BundleOutcome:
+def submit_bundle(client: Client, stream: BinaryIO) -> BundleOutcome:
     """Check a whole bundle (a file with operations), then submit it to the node on this computer.
 
-    opened: the bundle.
+    stream: the bundle.
     """
     from node.serialization.bundles import MAX_BATCH_BYTES
     from protocol.ids import format_operation_id
     from protocol.log.bundle import BundleHeader as BundleHead
     from protocol.log.bundle import LargeAttachment as Larger
 
-    head = _check_bundle(opened)
-    opened.seek(0)
-    done = BundleOutcome(format_operation_id(head.council), head.operations)
+    header = _check_bundle(stream)
+    stream.seek(0)
+    outcome = BundleOutcome(format_operation_id(header.council), header.operations)
     batch: list[bytes] = []
     size = 0
-    for item in read_bundle_items(opened):
+    for item in read_bundle_items(stream):
         if isinstance(item, BundleHead):
             continue
         if isinstance(item, Larger):
             # The node needs the operation before its attachment.
-            batch, size = _flush(client, done, batch), 0
-            done.attachments += _attach(client, done.council, item)
+            batch, size = _submit_batch(client, outcome, batch), 0
+            outcome.attachments += _submit_attachment(client, outcome.council, item)
             continue
         batch.append(item.encode())
         size += len(batch[-1])
         if size >= MAX_BATCH_BYTES:
-            batch, size = _flush(client, done, batch), 0
-    _flush(client, done, batch)
-    return done
+            batch, size = _submit_batch(client, outcome, batch), 0
+    _submit_batch(client, outcome, batch)
+    return outcome
 
 
-def _check_bundle(opened: BinaryIO) -> "BundleHeader":
+def _check_bundle(stream: BinaryIO) -> "BundleHeader":
     from protocol.log.bundle import BundleHeader as BundleHead
 
-    head = None
-    for item in read_bundle_items(opened):
+    header = None
+    for item in read_bundle_items(stream):
         if isinstance(item, BundleHead):
-            head = item
-    assert head is not None  # a bundle without a header was refused as cut off
-    return head
+            header = item
+    assert header is not None  # a bundle without a header was refused as cut off
+    return header
 
 
-def read_bundle_items(opened: BinaryIO) -> "Iterator[BundleHeader | Envelope | LargeAttachment]":
+def read_bundle_items(stream: BinaryIO) -> "Iterator[BundleHeader | Envelope | LargeAttachment]":
     """Yield the header, operations and large attachments in an open bundle file, in order.
 
     Raise `Malformed` if the file is damaged or cut off.
@@ -197,8 +199,8 @@ def read_bundle_items(opened: BinaryIO) -> "Iterator[BundleHeader | Envelope | L
 
     bundle = Bundle()
     try:
-        while piece := opened.read(_PIECE):
-            yield from bundle.feed(piece)
+        while chunk := stream.read(_CHUNK_BYTES):
+            yield from bundle.feed(chunk)
         bundle.finish()
     except Malformed as fault:
         if fault.rule.partition("-")[0] == "bundle":
@@ -207,20 +209,20 @@ def read_bundle_items(opened: BinaryIO) -> "Iterator[BundleHeader | Envelope | L
         raise Malformed("bundle-damaged", f"The file is damaged: {fault.message} Copy it again.") from fault
 
 
-def _flush(client: Client, done: BundleOutcome, batch: list[bytes]) -> list[bytes]:
+def _submit_batch(client: Client, outcome: BundleOutcome, batch: list[bytes]) -> list[bytes]:
     from protocol.codec import encode
 
     if batch:
-        taken = client.send(f"/v1/councils/{done.council}/operations", encode(batch), BundleTaken)
-        done.accepted += taken.accepted
-        done.known += taken.known
-        done.waiting += taken.waiting
-        done.refused += taken.refused
-        done.in_vain = taken.in_vain
+        reply = client.send(f"/v1/councils/{outcome.council}/operations", encode(batch), BundleTaken)
+        outcome.accepted += reply.accepted
+        outcome.known += reply.known
+        outcome.waiting += reply.waiting
+        outcome.refused += reply.refused
+        outcome.in_vain = reply.in_vain
     return []
 
 
-def _attach(client: Client, council: str, attachment: "LargeAttachment") -> bool:
+def _submit_attachment(client: Client, council: str, attachment: "LargeAttachment") -> bool:
     """Submit an attachment that is too large for its operation's envelope to the node.
 
     Return False if it has been erased, or if the node does not have its operation.
@@ -228,9 +230,9 @@ def _attach(client: Client, council: str, attachment: "LargeAttachment") -> bool
     from protocol.codec import encode
     from protocol.ids import format_operation_id as operation_text
 
-    place = f"/v1/councils/{council}/operations/{operation_text(attachment.operation)}/contents/{attachment.index}"
+    path = f"/v1/councils/{council}/operations/{operation_text(attachment.operation)}/contents/{attachment.index}"
     try:
-        client.send(place, encode([attachment.content.salt, attachment.content.data]), Accepted, method="PUT")
+        client.send(path, encode([attachment.content.salt, attachment.content.data]), Accepted, method="PUT")
     except Refused as refused:
         if refused.rule in ("erased", "unknown-operation"):
             return False

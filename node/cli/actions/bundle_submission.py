@@ -19,48 +19,48 @@ def submit_and_report(caller: CommandContext, file: str, *, signed: bool = False
     """
 
     client = connect_to_node(caller)
-    with open_bundle(file) as opened:
-        done = submit_bundle(client, opened)
-        if signed and done.waiting:
-            _store_bundle(caller, opened)
-    if done.refused and not done.accepted + done.known:
-        raise Refused(done.refused[0].rule or "refused", f"Nothing was imported: {done.refused[0].message}")
+    with open_bundle(file) as stream:
+        result = submit_bundle(client, stream)
+        if signed and result.waiting:
+            _store_bundle(caller, stream)
+    if result.refused and not result.accepted + result.known:
+        raise Refused(result.refused[0].rule or "refused", f"Nothing was imported: {result.refused[0].message}")
     if caller.as_json:
         return print_json(
             {
-                "council": done.council,
-                "operations": done.operations,
-                "accepted": done.accepted,
-                "known": done.known,
-                "waiting": done.waiting,
-                "attachments": done.attachments,
-                "refused": done.refused,
-                "in_vain": done.in_vain,
+                "council": result.council,
+                "operations": result.operations,
+                "accepted": result.accepted,
+                "known": result.known,
+                "waiting": result.waiting,
+                "attachments": result.attachments,
+                "refused": result.refused,
+                "in_vain": result.in_vain,
             }
         )
     lines = client.get("/v1/councils", list[CouncilLine])
-    name = next((clean_text(line.name) for line in lines if line.council == done.council), short_id(done.council))
-    if done.accepted:
-        attached = f" and {pluralize(done.attachments, 'large file')}" if done.attachments else ""
+    name = next((clean_text(line.name) for line in lines if line.council == result.council), short_id(result.council))
+    if result.accepted:
+        attached = f" and {pluralize(result.attachments, 'large file')}" if result.attachments else ""
         print_lines(
-            f"{name}: {pluralize(done.accepted, 'new entry', 'new entries')}{attached}, {done.known} already here."
+            f"{name}: {pluralize(result.accepted, 'new entry', 'new entries')}{attached}, {result.known} already here."
         )
-    elif not done.waiting:
+    elif not result.waiting:
         print_lines(f"{name}: nothing new, everything was already here.")
-    if done.waiting:
+    if result.waiting:
         print_lines(
-            f"{name}: {pluralize(done.waiting, 'entry is', 'entries are')} waiting for earlier ones that are missing here. Connect this computer to another member's, or ask for a file with the missing ones: 'moot bundle have' prints what to ask for."
+            f"{name}: {pluralize(result.waiting, 'entry is', 'entries are')} waiting for earlier ones that are missing here. Connect this computer to another member's, or ask for a file with the missing ones: 'moot bundle have' prints what to ask for."
         )
-        here = any(line.council == done.council for line in lines)
-        if here and client.get(f"/v1/councils/{done.council}/rivals", list[RivalAnswer]):
+        has_council = any(line.council == result.council for line in lines)
+        if has_council and client.get(f"/v1/councils/{result.council}/rivals", list[RivalAnswer]):
             print_lines(
                 "The council has split, and entries of the other branch are not imported. To see both branches: moot council branch"
             )
-    for refused in done.refused:
+    for refused in result.refused:
         print_lines(f"Not imported: {clean_text(refused.message or refused.rule or '')}")
     # Operations that were signed together usually fail for the same reason, so print each reason once.
-    for why in dict.fromkeys(outcome.without_effect or "" for outcome in done.in_vain) if signed else ():
-        print_lines(f"Without effect: {clean_text(why)}")
+    for reason in dict.fromkeys(outcome.without_effect or "" for outcome in result.in_vain) if signed else ():
+        print_lines(f"Without effect: {clean_text(reason)}")
     return None
 
 

@@ -15,10 +15,10 @@ if TYPE_CHECKING:
     from protocol.council.charter import Charter
 
 _F = TypeVar("_F", bound=Callable[..., Any])
-_BOUND: Final = re.compile(r"Expected `(?:int|(str))`(?: of length)? (<=|>=) (\d+) - at `\$\.([a-z._]+)`")
-_UNUSUAL: Final = re.compile(r"councils have (\d+) to (\d+) members; for (\d+) to (\d+) give a reason")
-_FIELDS: Final = {"size.min": "smallest size", "size.max": "largest size", "size.reason": "reason for its size"}
-_SPANS: Final = {
+_BOUND_ERROR: Final = re.compile(r"Expected `(?:int|(str))`(?: of length)? (<=|>=) (\d+) - at `\$\.([a-z._]+)`")
+_UNUSUAL_SIZE_ERROR: Final = re.compile(r"councils have (\d+) to (\d+) members; for (\d+) to (\d+) give a reason")
+_FIELD_LABELS: Final = {"size.min": "smallest size", "size.max": "largest size", "size.reason": "reason for its size"}
+_DURATION_HELP: Final = {
     "notice": "The minimum time, such as 1d, that a vote stays open. For no minimum, enter 0.",
     "discussion": "The minimum time, such as 3d, for discussing a proposal before the council can vote on it. For no minimum, enter 0.",
     "extension": "The length of each extension (see --extensions), such as 1d.",
@@ -47,7 +47,7 @@ _ENDORSEMENT: Final = (
         "The minimum time, such as 14d, that is allowed for approving or rejecting a common council's text.",
     ),
 )
-_REVIEW: Final = (
+_REVIEW_OPTIONS: Final = (
     (
         "reviewer",
         "COUNCIL",
@@ -69,7 +69,7 @@ _DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {
 
 A charter contains a council's own rules.
 """
-_UNREVIEWED: Final = "Texts can only be reviewed while they wait for the member councils' endorsement. Add --endorsement more_than:1/2, or another share. Or add --reviewer none."
+_REVIEW_NEEDS_ENDORSEMENT: Final = "Texts can only be reviewed while they wait for the member councils' endorsement. Add --endorsement more_than:1/2, or another share. Or add --reviewer none."
 
 
 def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
@@ -77,7 +77,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
 
     reason: the name of a further option, such as `--size-reason`, with which the user explains an unusual size.
     """
-    unless = " With --people, no reason is needed." if reason == "--reason" else ""
+    people_hint = " With --people, no reason is needed." if reason == "--reason" else ""
     options = (
         click.option(
             "--min",
@@ -91,7 +91,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
         ),
         click.option(
             reason,
-            help=f"A short reason why the council should be smaller or larger than the standard size of 25 to 50 members. You need a reason if you set --min below 25, or --max above 50.{unless}",
+            help=f"A short reason why the council should be smaller or larger than the standard size of 25 to 50 members. You need a reason if you set --min below 25, or --max above 50.{people_hint}",
         ),
         click.option(
             "--visibility",
@@ -106,7 +106,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
             help="Set how many members must agree to a given kind of decision. For example, with adoption=at_least:2/3, a text is adopted only if at least two thirds of the members agree. For more than half, write more_than:1/2. The kinds are 'admission' (admit a member), 'adoption' (adopt a text), 'charter' (change the rules), 'erasure' (delete someone's text), 'rekey' (replace a member's key), 'removal' (remove a member) and 'tellers' (replace the counting computers). You can use this option more than once.",
         ),
     )
-    return lambda function: reduce(lambda made, option: option(made), reversed(options), function)
+    return lambda function: reduce(lambda decorated, option: option(decorated), reversed(options), function)
 
 
 def ballot_terms_options(function: _F) -> _F:
@@ -115,8 +115,8 @@ def ballot_terms_options(function: _F) -> _F:
     They set the quorum, the number of supporters, durations, how long delegates may vote for the council, and which
     other councils have to confirm or may question a text that it adopts.
     """
-    for name, said in reversed(_SPANS.items()):
-        function = click.option(f"--{name}", metavar="SPAN", help=said)(function)
+    for name, help_text in reversed(_DURATION_HELP.items()):
+        function = click.option(f"--{name}", metavar="SPAN", help=help_text)(function)
     function = click.option(
         "--extensions",
         type=click.IntRange(0, 10),
@@ -134,8 +134,8 @@ def ballot_terms_options(function: _F) -> _F:
         metavar="OFFICE",
         help='The role (office) that a member needs in order to start a vote, such as Chair. To allow everyone, write --openers "".',
     )(function)
-    for name, metavar, said in reversed((*_MANDATES, *_ENDORSEMENT, *_REVIEW)):
-        function = click.option(f"--{name}", metavar=metavar, help=said)(function)
+    for name, metavar, help_text in reversed((*_MANDATES, *_ENDORSEMENT, *_REVIEW_OPTIONS)):
+        function = click.option(f"--{name}", metavar=metavar, help=help_text)(function)
     return click.option(
         "--quorum",
         metavar="SHARE",
@@ -161,29 +161,30 @@ def class_options(function: _F) -> _F:
     )(function)
 
 
-def parse_charter_terms(asked: dict[str, Any]) -> dict[str, dict[str, Any]]:
-    """Remove the options about ballots, delegates and reviews from `asked`, and return the charter sections that they
-    set.
+def parse_charter_terms(params: dict[str, Any]) -> dict[str, dict[str, Any]]:
+    """Pop the options on ballots, delegates and reviews, and return the charter sections that they set.
 
-    asked: the options of the command.
+    params: the options of the command.
     """
 
     ballots: dict[str, Any] = {}
-    if (quorum := asked.pop("quorum")) is not None:
+    if (quorum := params.pop("quorum")) is not None:
         ballots["quorum"] = _parse_share_option(quorum, "--quorum")
-    if (supporters := asked.pop("supporters")) is not None:
+    if (supporters := params.pop("supporters")) is not None:
         ballots["supporters"] = supporters
-    if (openers := asked.pop("openers")) is not None:
+    if (openers := params.pop("openers")) is not None:
         ballots["openers"] = " ".join(openers.split()) or None
-    durations: dict[str, Any] = {name: parse_duration(span) for name in _SPANS if (span := asked.pop(name)) is not None}
-    if (extensions := asked.pop("extensions")) is not None:
-        durations["extensions"] = extensions
-    more = {
-        "mandates": _parse_mandate_terms(asked),
-        "endorsement": _parse_endorsement_terms(asked),
-        "check": _parse_review_terms(asked),
+    durations: dict[str, Any] = {
+        name: parse_duration(span) for name in _DURATION_HELP if (span := params.pop(name)) is not None
     }
-    return {"ballots": ballots, "durations": durations, **{name: given for name, given in more.items() if given}}
+    if (extensions := params.pop("extensions")) is not None:
+        durations["extensions"] = extensions
+    optional = {
+        "mandates": _parse_mandate_terms(params),
+        "endorsement": _parse_endorsement_terms(params),
+        "check": _parse_review_terms(params),
+    }
+    return {"ballots": ballots, "durations": durations, **{name: values for name, values in optional.items() if values}}
 
 
 def parse_mandate_duration(text: str) -> int:
@@ -200,33 +201,33 @@ def parse_mandate_duration(text: str) -> int:
     return seconds
 
 
-def _parse_mandate_terms(asked: dict[str, Any]) -> dict[str, Any]:
+def _parse_mandate_terms(params: dict[str, Any]) -> dict[str, Any]:
 
-    given = {name: asked.pop(name.replace("-", "_")) for name, _, _ in _MANDATES}
-    out: dict[str, Any] = {}
-    if given["mandate-term"] is not None:
-        out["term"] = parse_mandate_duration(given["mandate-term"])
-    if (terms := given["mandate-terms"]) is not None:
+    raw_values = {name: params.pop(name.replace("-", "_")) for name, _, _ in _MANDATES}
+    section: dict[str, Any] = {}
+    if raw_values["mandate-term"] is not None:
+        section["term"] = parse_mandate_duration(raw_values["mandate-term"])
+    if (terms := raw_values["mandate-terms"]) is not None:
         if not (terms.isascii() and terms.isdecimal()):
             raise Refused("charter", f"{terms!r} is not a number of terms. Write it like this: --mandate-terms 2")
-        out["terms"] = int(terms)
-    if given["petition"] is not None:
-        out["petition"] = _parse_share_option(given["petition"], "--petition")
-    if given["recall-notice"] is not None:
-        out["notice"] = parse_duration(given["recall-notice"])
-    return out
+        section["terms"] = int(terms)
+    if raw_values["petition"] is not None:
+        section["petition"] = _parse_share_option(raw_values["petition"], "--petition")
+    if raw_values["recall-notice"] is not None:
+        section["notice"] = parse_duration(raw_values["recall-notice"])
+    return section
 
 
-def _parse_endorsement_terms(asked: dict[str, Any]) -> dict[str, Any]:
+def _parse_endorsement_terms(params: dict[str, Any]) -> dict[str, Any]:
 
-    threshold, notice = asked.pop("endorsement"), asked.pop("endorsement_notice")
-    out: dict[str, Any] = {}
+    threshold, notice = params.pop("endorsement"), params.pop("endorsement_notice")
+    section: dict[str, Any] = {}
     if threshold is not None:
-        none = threshold.strip().casefold() == "none"
-        out["threshold"] = None if none else _parse_share_option(threshold, "--endorsement")
+        is_disabled = threshold.strip().casefold() == "none"
+        section["threshold"] = None if is_disabled else _parse_share_option(threshold, "--endorsement")
     if notice is not None:
-        out["notice"] = parse_duration(notice)
-    return out
+        section["notice"] = parse_duration(notice)
+    return section
 
 
 def _parse_review_terms(options: dict[str, Any]) -> dict[str, Any]:
@@ -236,19 +237,19 @@ def _parse_review_terms(options: dict[str, Any]) -> dict[str, Any]:
     name that was typed. `resolve_reviewer` replaces it with an id.
     """
 
-    council, questions, time = (options.pop(name.replace("-", "_")) for name, _, _ in _REVIEW)
-    out: dict[str, Any] = {}
+    council, questions, time = (options.pop(name.replace("-", "_")) for name, _, _ in _REVIEW_OPTIONS)
+    section: dict[str, Any] = {}
     if council is not None:
-        out["council"] = None if council.strip().casefold() == "none" else council
+        section["council"] = None if council.strip().casefold() == "none" else council
     if questions is not None:
         if not (questions.isascii() and questions.isdecimal()):
             raise Refused(
                 "charter", f"{questions!r} is not a number of questions. Write it like this: --review-questions 3"
             )
-        out["questions"] = int(questions)
+        section["questions"] = int(questions)
     if time is not None:
-        out["stay"] = parse_duration(time)
-    return out
+        section["stay"] = parse_duration(time)
+    return section
 
 
 def merge_optional_parts(old: Mapping[str, Any], terms: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
@@ -260,14 +261,16 @@ def merge_optional_parts(old: Mapping[str, Any], terms: Mapping[str, Mapping[str
     old: the whole charter as plain data.
     terms: section -> the values to set in it, such as `{"mandates": {"terms": 3}}`.
     """
-    out: dict[str, Any] = {}
+    merged: dict[str, Any] = {}
     for name in _DEFAULT_PARTS.keys() & terms.keys():
-        given = terms[name]
-        gone = given.get("term") == 0 or given.get("threshold", "") is None or given.get("council", "") is None
-        out[name] = None if gone else {**_DEFAULT_PARTS[name], **(old.get(name) or {}), **given}
-    if "council" not in (out.get("check") or {"council": None}):
+        changes = terms[name]
+        is_removed = (
+            changes.get("term") == 0 or changes.get("threshold", "") is None or changes.get("council", "") is None
+        )
+        merged[name] = None if is_removed else {**_DEFAULT_PARTS[name], **(old.get(name) or {}), **changes}
+    if "council" not in (merged.get("check") or {"council": None}):
         raise Refused("charter-check", "Name the reviewing council with --reviewer COUNCIL.")
-    return out
+    return merged
 
 
 @contextmanager
@@ -282,23 +285,25 @@ def explain_charter_errors(option: str = "--reason") -> Iterator[None]:
         yield
     except Malformed as error:
         if error.rule == "charter-check":
-            raise Refused(error.rule, _UNREVIEWED) from error
-        if found := _UNUSUAL.search(error.message):
-            fewest, most, smallest, largest = found.groups()
-            begins = f"To start with {smallest}" if int(smallest) < int(fewest) else f"For up to {largest}"
-            words = f"Councils usually have {fewest} to {most} members. {begins}, give a reason: {option} TEXT"
-            raise Refused(error.rule, words) from error
-        found = _BOUND.search(error.message)
-        if found is None:
-            how = " Write it like this: --endorsement more_than:1/2" if error.rule == "charter-endorsement" else ""
-            raise Refused(error.rule, f"{error.message[:1].upper()}{error.message[1:]}{how}") from error
-        text, sign, bound, field = found.groups()
-        what = f"the charter's {_FIELDS.get(field, field)}"
-        if text:
-            words = f"{what} can have at most {bound} characters" if sign == "<=" else f"{what} is empty"
+            raise Refused(error.rule, _REVIEW_NEEDS_ENDORSEMENT) from error
+        if match := _UNUSUAL_SIZE_ERROR.search(error.message):
+            usual_min, usual_max, smallest, largest = match.groups()
+            prefix = f"To start with {smallest}" if int(smallest) < int(usual_min) else f"For up to {largest}"
+            message = (
+                f"Councils usually have {usual_min} to {usual_max} members. {prefix}, give a reason: {option} TEXT"
+            )
+            raise Refused(error.rule, message) from error
+        match = _BOUND_ERROR.search(error.message)
+        if match is None:
+            hint = " Write it like this: --endorsement more_than:1/2" if error.rule == "charter-endorsement" else ""
+            raise Refused(error.rule, f"{error.message[:1].upper()}{error.message[1:]}{hint}") from error
+        is_text, sign, bound, field = match.groups()
+        subject = f"the charter's {_FIELD_LABELS.get(field, field)}"
+        if is_text:
+            message = f"{subject} can have at most {bound} characters" if sign == "<=" else f"{subject} is empty"
         else:
-            words = f"{what} has to be at {'most' if sign == '<=' else 'least'} {bound}"
-        raise Refused("charter", f"{words[:1].upper()}{words[1:]}. Choose another value.") from error
+            message = f"{subject} has to be at {'most' if sign == '<=' else 'least'} {bound}"
+        raise Refused("charter", f"{message[:1].upper()}{message[1:]}. Choose another value.") from error
 
 
 def build_changed_charter(
@@ -328,8 +333,8 @@ def build_changed_charter(
     from protocol.council.charter import parse_charter
 
     new = dict(old)
-    flat = None if name is None else " ".join(name.split())
-    for field, value in (("name", flat), ("purpose", purpose), ("visibility", visibility)):
+    clean_name = None if name is None else " ".join(name.split())
+    for field, value in (("name", clean_name), ("purpose", purpose), ("visibility", visibility)):
         if value is not None:
             new[field] = value
     size = {"min": smallest, "max": largest, "reason": size_reason}
@@ -369,23 +374,23 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
     from node.parsing.ballot_question import format_threshold
     from node.parsing.member_classes import describe_classes
 
-    ballots, spans = charter["ballots"], charter["durations"]
+    ballots, durations = charter["ballots"], charter["durations"]
     members = "one member asks" if ballots["supporters"] == 1 else f"{ballots['supporters']} members ask"
     classes = ballots.get("classes")
-    divided = "" if classes is None else describe_classes(classes, name_of)
+    class_text = "" if classes is None else describe_classes(classes, name_of)
     return [
         f"{describe_absentee_rule(charter['rules'])}.",
         f"A vote can start once {members} for it, and {format_threshold(ballots['quorum'])} of the members have to vote.",
-        f"Minimum time for voting: {format_duration(spans['notice'])}. Minimum time to discuss a proposal before that: {format_duration(spans['discussion'])}.",
-        f"Counting computers wait {format_duration(spans['grace'])} for each other; a vote is extended by {format_duration(spans['extension'])}, "
-        f"at most {spans['extensions']} times.",
-        *(f"{said[:1].upper()}{said[1:]}." for said in describe_secret_votes(charter["rules"])),
-        *(f"{said[:1].upper()}{said[1:]}." for said in describe_assemblies(charter.get("assembly"))),
+        f"Minimum time for voting: {format_duration(durations['notice'])}. Minimum time to discuss a proposal before that: {format_duration(durations['discussion'])}.",
+        f"Counting computers wait {format_duration(durations['grace'])} for each other; a vote is extended by {format_duration(durations['extension'])}, "
+        f"at most {durations['extensions']} times.",
+        *(f"{line[:1].upper()}{line[1:]}." for line in describe_secret_votes(charter["rules"])),
+        *(f"{line[:1].upper()}{line[1:]}." for line in describe_assemblies(charter.get("assembly"))),
         *([f"Only the holder of the office '{ballots['openers']}' can start votes."] if "openers" in ballots else []),
-        *(f"{said[:1].upper()}{said[1:]}." for said in describe_mandate_limits(charter.get("mandates"))),
-        *(f"{said[:1].upper()}{said[1:]}." for said in describe_endorsement(charter.get("endorsement"))),
-        *(f"{said[:1].upper()}{said[1:]}." for said in describe_review(charter.get("check"), reviewer)),
-        *([f"{divided[:1].upper()}{divided[1:]}."] if divided else []),
+        *(f"{line[:1].upper()}{line[1:]}." for line in describe_mandate_limits(charter.get("mandates"))),
+        *(f"{line[:1].upper()}{line[1:]}." for line in describe_endorsement(charter.get("endorsement"))),
+        *(f"{line[:1].upper()}{line[1:]}." for line in describe_review(charter.get("check"), reviewer)),
+        *([f"{class_text[:1].upper()}{class_text[1:]}."] if class_text else []),
     ]
 
 
@@ -411,7 +416,7 @@ def _parse_share_option(text: str, option: str) -> list[str | int]:
 
 
 def _read_share(text: str) -> list[str | int] | None:
-    sort, _, share = text.partition(":")
-    above, _, below = share.partition("/")
-    known = sort in ("at_least", "more_than") and above.isdecimal() and below.isdecimal()
-    return [sort, int(above), int(below)] if known else None
+    kind, _, share = text.partition(":")
+    numerator, _, denominator = share.partition("/")
+    is_valid = kind in ("at_least", "more_than") and numerator.isdecimal() and denominator.isdecimal()
+    return [kind, int(numerator), int(denominator)] if is_valid else None

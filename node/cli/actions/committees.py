@@ -31,11 +31,11 @@ def list_active_committees(signer: Signer) -> list[CommitteeAnswer]:
     return [committee for committee in list_committees(signer.client, signer.path) if not committee.dissolved]
 
 
-def pick_committee(committees: Sequence[CommitteeAnswer], given: str) -> CommitteeAnswer:
+def pick_committee(committees: Sequence[CommitteeAnswer], query: str) -> CommitteeAnswer:
     """Return the committee with the given name."""
-    found = name_matching.find_by_name(committees, given, lambda committee: [committee.committee])
-    if len(found) != 1:
+    matches = name_matching.find_by_name(committees, query, lambda committee: [committee.committee])
+    if len(matches) != 1:
         listed = ", ".join(f"'{committee.committee}'" for committee in committees)
-        there = f"There are: {listed}" if committees else "There are no committees"
-        raise Refused("committee-unknown", f"No committee is called {given!r}. {there}.")
-    return found[0]
+        hint = f"There are: {listed}" if committees else "There are no committees"
+        raise Refused("committee-unknown", f"No committee is called {query!r}. {hint}.")
+    return matches[0]

@@ -19,19 +19,19 @@ _ADVICE: Final = {
 
 
 def confirm_consequences(
-    signer: Signer, act: Act, of: str, question: str, *, unless: str | None = None
+    signer: Signer, act: Act, target_id: str, question: str, *, unless: str | None = None
 ) -> list[ConsequenceAnswer]:
     """Print the node's warnings about what the signer is about to do, if any, and ask whether to continue.
 
     Return the warnings, such as that too few members would be left to decide. Raise `Refused` if the answer is no.
 
     act: what the signer is about to do, such as `leave`, `remove` or `erase`.
-    of: the id of the membership, proposal, text or invitation that it concerns.
+    target_id: the id of the membership, proposal, text or invitation that it concerns.
     question: the prompt.
     unless: the option with which a script confirms, such as `--yes`.
     """
-    found = signer.client.get(f"{signer.path}/consequences/{of}", list[ConsequenceAnswer], act=act)
-    return _show_consequences(signer, found, question, unless)
+    consequences = signer.client.get(f"{signer.path}/consequences/{target_id}", list[ConsequenceAnswer], act=act)
+    return _show_consequences(signer, consequences, question, unless)
 
 
 def warn_before_proposing(signer: Signer, effect: Mapping[str, Any] | None, *, by_vote: bool = False) -> None:
@@ -40,26 +40,26 @@ def warn_before_proposing(signer: Signer, effect: Mapping[str, Any] | None, *, b
     effect: what would be decided, as plain data.
     by_vote: whether a ballot decides it, and not members' signatures.
     """
-    asked = IntentAsked(effect=None if effect is None else dict(effect), by_vote=by_vote)
-    found = signer.client.post(f"{signer.path}/consequences", asked, list[ConsequenceAnswer])
-    _show_consequences(signer, found, None)
+    request = IntentAsked(effect=None if effect is None else dict(effect), by_vote=by_vote)
+    consequences = signer.client.post(f"{signer.path}/consequences", request, list[ConsequenceAnswer])
+    _show_consequences(signer, consequences, None)
 
 
 def _show_consequences(
-    signer: Signer, found: list[ConsequenceAnswer], question: str | None, unless: str | None = None
+    signer: Signer, consequences: list[ConsequenceAnswer], question: str | None, unless: str | None = None
 ) -> list[ConsequenceAnswer]:
-    told = []
-    for one in found:
-        told.append(clean_text(one.words))
-        if one.kind == "counts":
-            told.append(describe_teller_replacement(signer.client.get(signer.path, CouncilAnswer, digest="false")))
-        elif one.kind in _ADVICE:
-            told.append(_ADVICE[one.kind])
-    if told:
+    lines = []
+    for consequence in consequences:
+        lines.append(clean_text(consequence.words))
+        if consequence.kind == "counts":
+            lines.append(describe_teller_replacement(signer.client.get(signer.path, CouncilAnswer, digest="false")))
+        elif consequence.kind in _ADVICE:
+            lines.append(_ADVICE[consequence.kind])
+    if lines:
         # Ask only about consequences that others cannot repair. For the rest, a message is enough.
-        kinds = {one.kind for one in found}
-        confirm(told, question if kinds & {"counts", "vote"} else None, unless=unless if "vote" in kinds else None)
-    return found
+        kinds = {consequence.kind for consequence in consequences}
+        confirm(lines, question if kinds & {"counts", "vote"} else None, unless=unless if "vote" in kinds else None)
+    return consequences
 
 
 def confirm_removal(signer: Signer, effect: dict[str, Any]) -> None:
@@ -78,8 +78,8 @@ def confirm_removal(signer: Signer, effect: dict[str, Any]) -> None:
 def describe_stray_teller(signer: Signer) -> Sequence[str]:
     """Return a warning and advice if a teller runs on the computer of a person who has left, otherwise nothing."""
     council = signer.client.get(signer.path, CouncilAnswer, digest="false")
-    told = describe_abandoned_tellers(council.tellers)
-    return [] if told is None else [clean_text(told), describe_teller_replacement(council)]
+    warning = describe_abandoned_tellers(council.tellers)
+    return [] if warning is None else [clean_text(warning), describe_teller_replacement(council)]
 
 
 def describe_node_access(signer: Signer, peer: str) -> list[str]:

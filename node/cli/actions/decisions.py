@@ -5,8 +5,8 @@ from node.api.schemas.news import DecidedAnswer
 
 def is_in_force(decision: DecidedAnswer) -> bool:
     """Return whether a decision still applies: it passed or elected someone, and no later decision has ended it."""
-    came = decision.brief
-    return decision.ended is None and (came is None or came.adopted or bool(came.elected))
+    outcome = decision.brief
+    return decision.ended is None and (outcome is None or outcome.adopted or bool(outcome.elected))
 
 
 def is_open_task(decision: DecidedAnswer) -> bool:

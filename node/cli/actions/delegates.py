@@ -29,26 +29,26 @@ def find_delegation(client: Client, line: CouncilLine, name: str, person: str, s
     seat: the name or id of the council that she wants to represent.
     """
 
-    found = [
+    mandates = [
         voice
         for voice in client.get(f"/v1/councils/{line.council}/voices", list[VoiceAnswer])
         if voice.person == person
     ]
     if seat is not None:
-        found = find_by_name(found, seat, lambda voice: [voice.council_name], lambda voice: [voice.council])
-        if not found:
+        mandates = find_by_name(mandates, seat, lambda voice: [voice.council_name], lambda voice: [voice.council])
+        if not mandates:
             raise Refused(
                 "not-delegate", f"{name} does not represent a council called {seat!r} in {line.name}, and never has."
             )
-    speaking = [voice for voice in found if voice.state == "speaks"]
-    if len(speaking) > 1:
-        listed = " or ".join(f"--as {f'{name}@{voice.council_name}'!r}" for voice in speaking)
-        raise Refused("delegate-several", f"{name} represents several councils in {line.name}. Choose one: {listed}")
-    if not speaking:
+    active = [voice for voice in mandates if voice.state == "speaks"]
+    if len(active) > 1:
+        choices = " or ".join(f"--as {f'{name}@{voice.council_name}'!r}" for voice in active)
+        raise Refused("delegate-several", f"{name} represents several councils in {line.name}. Choose one: {choices}")
+    if not active:
         _check_mandate_received(client, line, name, person)
-    if found and not speaking:
-        raise Refused("no-mandate", _explain_ended_mandate(name, line.name, found[0]))
-    return speaking[0] if speaking else None
+    if mandates and not active:
+        raise Refused("no-mandate", _explain_ended_mandate(name, line.name, mandates[0]))
+    return active[0] if active else None
 
 
 def _check_mandate_received(client: Client, parent: CouncilLine, name: str, person: str) -> None:
@@ -87,21 +87,25 @@ def describe_ignored_vote(answer: BallotAnswer, seat: str) -> str | None:
     seat: the id of the membership of the council that the delegate represents.
     """
 
-    stands = next((vote.seat for vote in answer.votes if vote.voter.membership == seat), None)
-    if stands is None or stands.said == stands.says or (stands.verdict != "differs" and stands.says is None):
+    seat_vote = next((vote.seat for vote in answer.votes if vote.voter.membership == seat), None)
+    if (
+        seat_vote is None
+        or seat_vote.said == seat_vote.says
+        or (seat_vote.verdict != "differs" and seat_vote.says is None)
+    ):
         return None
-    told = (
-        f"only allows you to choose from {stands.may}"
-        if stands.may is not None
-        else f"has decided to vote {stands.says or stands.told}, and that is its vote"
+    instruction = (
+        f"only allows you to choose from {seat_vote.may}"
+        if seat_vote.may is not None
+        else f"has decided to vote {seat_vote.says or seat_vote.told}, and that is its vote"
     )
-    return f"That has no effect: your council {clean_text(told)}. Everyone there can see that you voted differently."
+    return f"That has no effect: your council {clean_text(instruction)}. Everyone there can see that you voted differently."
 
 
-def derive_delegate_secrets(opened: "Secrets", voice: VoiceAnswer, parent: str) -> "Secrets":
+def derive_delegate_secrets(secrets: "Secrets", voice: VoiceAnswer, parent: str) -> "Secrets":
     """Return a person's secret keys, with the device key that she uses as her council's delegate in a parent council.
 
-    opened: her usual keys.
+    secrets: her usual keys.
     voice: her mandate (her right to vote for the council).
     parent: the parent council's id.
     """
@@ -111,9 +115,9 @@ def derive_delegate_secrets(opened: "Secrets", voice: VoiceAnswer, parent: str) 
 
     child, device = parse_operation_id(voice.council), parse_did_key(voice.device)
     for number in range(MAX_DELEGATE_DEVICES):
-        seed = opened.delegate_seed(child, parse_operation_id(parent), number)
+        seed = secrets.delegate_seed(child, parse_operation_id(parent), number)
         if derive_public_key(seed) == device:
-            return Secrets(opened.person_seed, seed)
+            return Secrets(secrets.person_seed, seed)
     raise Refused(
         "delegate-device",
         f"{voice.name} represents {voice.council_name} with a key that was not created by this program, so it cannot be used here.",

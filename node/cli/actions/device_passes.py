@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from node.serialization.invitation_ticket import Ticket
     from node.serialization.key_offers import DeviceOffer, DevicePass
 
-_MOST_NODES = 8
+_MAX_NODES = 8
 
 
 def list_contact_nodes(client: Client, path: str) -> dict[str, tuple[str, ...]]:
@@ -35,12 +35,12 @@ def list_contact_nodes(client: Client, path: str) -> dict[str, tuple[str, ...]]:
     from node.serialization.invitation_ticket import select_addresses
     from protocol.ids import parse_node_key
 
-    here = client.get("/v1/node", NodeAnswer)
-    nodes = {here.peer: select_addresses(parse_node_key(here.peer), here.addresses)}
+    own_node = client.get("/v1/node", NodeAnswer)
+    nodes = {own_node.peer: select_addresses(parse_node_key(own_node.peer), own_node.addresses)}
     # Tellers' nodes are the most likely to be online when the ticket is used.
     for peer in client.get(f"{path}/nodes", list[ListedNode]):
         addresses = select_addresses(parse_node_key(peer.peer), peer.addresses)
-        if len(nodes) < _MOST_NODES and addresses:
+        if len(nodes) < _MAX_NODES and addresses:
             nodes.setdefault(peer.peer, addresses)
     return nodes
 
@@ -65,12 +65,12 @@ def create_device_pass(client: Client, council: str, offer: "DeviceOffer") -> st
             "The council does not list this device yet. Add it with 'moot device enrol OFFER', or with 'moot motion rekey OFFER' if the key is new. Once that has taken effect, create the pass.",
         )
     charter = client.get(f"{path}/charter", CharterAnswer).charter
-    most = charter["limits"]["nodes"]
-    listed = offer.node is not None and format_node_key(offer.node) in member.nodes
-    if len(member.nodes) >= most and not listed:
+    max_nodes = charter["limits"]["nodes"]
+    is_listed = offer.node is not None and format_node_key(offer.node) in member.nodes
+    if len(member.nodes) >= max_nodes and not is_listed:
         raise Refused(
             "pass-nodes",
-            f"{clean_text(member.name)} already has {most} nodes in this council, which is the most that its charter allows. One of them has to be removed first, with 'moot node revoke'. If {clean_text(member.name)} has no other computer any more, this one will do: restore the key here from the 24 recovery words ('moot key import NAME'), and add it as a device.",
+            f"{clean_text(member.name)} already has {max_nodes} nodes in this council, which is the most that its charter allows. One of them has to be removed first, with 'moot node revoke'. If {clean_text(member.name)} has no other computer any more, this one will do: restore the key here from the 24 recovery words ('moot key import NAME'), and add it as a device.",
         )
     latest = max(client.get(f"{path}/epochs", list[EpochAnswer]), key=lambda epoch: epoch.number)
     carrier = client.get(f"{path}/operations/{latest.operation or council}", OperationAnswer)
@@ -87,12 +87,12 @@ def create_device_pass(client: Client, council: str, offer: "DeviceOffer") -> st
     ).text()
 
 
-def redeem_device_pass(client: Client, caller: CommandContext, given: "DevicePass") -> JoinAnswer:
+def redeem_device_pass(client: Client, caller: CommandContext, device_pass: "DevicePass") -> JoinAnswer:
     """Add this node to the user's membership in a council, so that it receives the council's log.
 
     Raise `Refused` if the pass is not for the user's key on this computer.
 
-    given: the device pass, which a member created for the user's newly added device. It names the council, the
+    device_pass: the device pass, which a member created for the user's newly added device. It names the council, the
         membership and the nodes to contact.
     """
     from protocol.council.operations.kinds import EnrolNode
@@ -102,31 +102,31 @@ def redeem_device_pass(client: Client, caller: CommandContext, given: "DevicePas
     from protocol.log.operation import Draft
 
     keystore = caller.keystore()
-    own = keystore.person(keystore.pick_name(caller.name))
-    if parse_did_key(own.device) != given.device:
+    person = keystore.person(keystore.pick_name(caller.name))
+    if parse_did_key(person.device) != device_pass.device:
         raise Refused(
             "pass-device",
-            f"This pass to {clean_text(given.name)} is not for {own.name}'s key on this computer. Use it on the computer that made the offer, or choose another person here with 'moot --as NAME'.",
+            f"This pass to {clean_text(device_pass.name)} is not for {person.name}'s key on this computer. Use it on the computer that made the offer, or choose another person here with 'moot --as NAME'.",
         )
-    here = get_node_proofs(client, given.membership)
-    _, opened = unlock_keys(caller)
-    body = EnrolNode(bytes.fromhex(here.node), bytes.fromhex(here.node_possession), here.addresses)
+    proofs = get_node_proofs(client, device_pass.membership)
+    _, keys = unlock_keys(caller)
+    body = EnrolNode(bytes.fromhex(proofs.node), bytes.fromhex(proofs.node_possession), proofs.addresses)
     draft = Draft(
-        council=given.council,
-        author=given.device,
-        depth=given.depth + 1,
-        deps=(given.operation,),
+        council=device_pass.council,
+        author=device_pass.device,
+        depth=device_pass.depth + 1,
+        deps=(device_pass.operation,),
         time=now_ms(),
         kind="node.enrol",
         body=body.data(),
         contents=(),
     )
-    asked = JoinAsked(
-        council=operation_text(given.council),
-        nodes=[JoinNode(peer=peer_text(key), addresses=list(addresses)) for key, addresses in given.nodes],
-        envelope=draft.signed(opened.device_seed).encode(),
+    request = JoinAsked(
+        council=operation_text(device_pass.council),
+        nodes=[JoinNode(peer=peer_text(key), addresses=list(addresses)) for key, addresses in device_pass.nodes],
+        envelope=draft.signed(keys.device_seed).encode(),
     )
-    return client.post("/v1/joining", asked, JoinAnswer)
+    return client.post("/v1/joining", request, JoinAnswer)
 
 
 def create_ticket(signer: Signer, uses: int, expires: int | None) -> "tuple[str, Ticket]":
@@ -144,7 +144,7 @@ def create_ticket(signer: Signer, uses: int, expires: int | None) -> "tuple[str,
 
     seed = secrets.token_bytes(32)
     invitation = signer.sign("council.invite", key=derive_public_key(seed), uses=uses, expires=expires)
-    said = signer.client.get(f"{signer.path}/operations/{invitation}", OperationAnswer)
+    operation = signer.client.get(f"{signer.path}/operations/{invitation}", OperationAnswer)
     nodes = list_contact_nodes(signer.client, signer.path)
     charter = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter
     return invitation, Ticket(
@@ -152,8 +152,8 @@ def create_ticket(signer: Signer, uses: int, expires: int | None) -> "tuple[str,
         name=signer.council.name,
         invitation=parse_operation(invitation),
         seed=seed,
-        depth=said.depth,
-        epoch=said.epoch,
+        depth=operation.depth,
+        epoch=operation.epoch,
         nodes=tuple(TicketNode(parse_peer(peer), addresses) for peer, addresses in nodes.items()),
         version=TICKET_VERSION + count_newer_versions(charter),
     )

@@ -15,48 +15,50 @@ from node.cli.terminal.formatting import (
 )
 
 
-def show_endorsements(found: EndorsementsAnswer) -> None:
+def show_endorsements(endorsements: EndorsementsAnswer) -> None:
     """Print the texts that wait for endorsement by member councils, and the questions from parent councils.
 
     Each is followed by the command to run next.
     """
-    if not found.waits and not found.asked:
+    if not endorsements.waits and not endorsements.asked:
         print_lines("Nothing is waiting for endorsement.")
-    for asked in found.asked:
-        _show_question(asked)
+    for question in endorsements.asked:
+        _show_question(question)
     # Texts about which a parent council asks have been printed already.
-    told = {(row.endorsement.council, row.endorsement.subject) for row in found.asked}
-    for text in found.waits:
-        if (text.council, text.subject) not in told:
+    printed = {(row.endorsement.council, row.endorsement.subject) for row in endorsements.asked}
+    for text in endorsements.waits:
+        if (text.council, text.subject) not in printed:
             print_lines(f"{clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}.")
             _show_review(text)
             print_lines(f"  {_suggest_next_step(text)}")
 
 
-def select_actionable(found: EndorsementsAnswer) -> EndorsementsAnswer:
+def select_actionable(endorsements: EndorsementsAnswer) -> EndorsementsAnswer:
     """Return only those texts awaiting approval by member councils for which a member can do something now.
 
     For these texts, either the member councils still have to be asked, or this council still has to answer.
     """
 
-    waits = [text for text in found.waits if text.state in ("waits", "returned", "lapsed")]
-    return EndorsementsAnswer(waits, [row for row in found.asked if row.answer.state == "deciding"])
+    waiting = [text for text in endorsements.waits if text.state in ("waits", "returned", "lapsed")]
+    return EndorsementsAnswer(waiting, [row for row in endorsements.asked if row.answer.state == "deciding"])
 
 
 def _show_question(row: AskedAnswer) -> None:
-    one, answer = row.endorsement, row.answer
-    assert one.ballot is not None
-    assert one.deadline is not None
+    endorsement, answer = row.endorsement, row.answer
+    assert endorsement.ballot is not None
+    assert endorsement.deadline is not None
     print_lines(
-        f"{clean_text(one.council_name)} asks {clean_text(row.council_name)} to endorse {clean_text(one.title)} by {format_deadline(one.deadline)}."
+        f"{clean_text(endorsement.council_name)} asks {clean_text(row.council_name)} to endorse {clean_text(endorsement.title)} by {format_deadline(endorsement.deadline)}."
     )
-    _show_review(one)
-    words = clean_text(answer.words)  # may end with text that members of that council wrote
-    print_lines(f"  {clean_text(row.council_name)} {words}{'' if words.endswith(('.', '!', '?')) else '.'}")
+    _show_review(endorsement)
+    status = clean_text(answer.words)  # may end with text that members of that council wrote
+    print_lines(f"  {clean_text(row.council_name)} {status}{'' if status.endswith(('.', '!', '?')) else '.'}")
     if not row.passes:
-        print_lines(f"  {describe_answer_command(one)}")
+        print_lines(f"  {describe_answer_command(endorsement)}")
     elif not answer.councils:
-        print_lines(f"  To ask its member councils: moot endorse ask {short_id(one.ballot)} -c {short_id(row.council)}")
+        print_lines(
+            f"  To ask its member councils: moot endorse ask {short_id(endorsement.ballot)} -c {short_id(row.council)}"
+        )
 
 
 def _show_review(endorsement: EndorsementAnswer) -> None:
@@ -69,60 +71,60 @@ def _show_review(endorsement: EndorsementAnswer) -> None:
 
 
 def _suggest_next_step(endorsement: EndorsementAnswer) -> str:
-    """Return a line with the command that a member can run next for a text that waits for endorsement by member
-    councils.
-    """
+    """Return a line with the next command to run for a text that waits for endorsement by member councils."""
     if endorsement.ballot is not None and endorsement.state in ("asked", "endorsed"):
         return f"To see their answers: moot endorse {short_id(endorsement.ballot)}"
     again = " again" if endorsement.state in ("returned", "lapsed") else ""
     return f"To ask the member councils{again}: moot endorse ask {short_id(endorsement.subject)}"
 
 
-def show_endorsement(one: EndorsementAnswer) -> None:
-    """Print the text `one`, whether enough member councils have endorsed it, and the tree of all councils that are
-    asked.
-    """
+def show_endorsement(endorsement: EndorsementAnswer) -> None:
+    """Print a text, whether enough member councils have endorsed it, and the tree of all councils that are asked."""
 
     print_lines(
-        f"{clean_text(one.title)[:1].upper()}{clean_text(one.title)[1:]}, of {clean_text(one.above or one.council_name)}"
+        f"{clean_text(endorsement.title)[:1].upper()}{clean_text(endorsement.title)[1:]}, of {clean_text(endorsement.above or endorsement.council_name)}"
     )
-    if one.text:
-        print_lines(indent(one.text))
-    print_lines(f"  It {clean_text(one.words)}.")
-    if one.state == "asked" and one.deadline is not None:
-        print_lines(f"  The councils have until {format_deadline(one.deadline)} ({format_time_left(one.deadline)}).")
-    if one.since is not None:
-        print_lines(f"  It came into force on {format_time(one.since)}.")
-    if one.before is not None:
-        print_lines(f"  In force until then: {clean_text(one.before)}.")
-    if one.matter is not None:
+    if endorsement.text:
+        print_lines(indent(endorsement.text))
+    print_lines(f"  It {clean_text(endorsement.words)}.")
+    if endorsement.state == "asked" and endorsement.deadline is not None:
         print_lines(
-            f"  It is about '{clean_text(one.matter)}', so it only concerns the councils that have handed up this matter."
+            f"  The councils have until {format_deadline(endorsement.deadline)} ({format_time_left(endorsement.deadline)})."
         )
-    _show_review(one)
+    if endorsement.since is not None:
+        print_lines(f"  It came into force on {format_time(endorsement.since)}.")
+    if endorsement.before is not None:
+        print_lines(f"  In force until then: {clean_text(endorsement.before)}.")
+    if endorsement.matter is not None:
+        print_lines(
+            f"  It is about '{clean_text(endorsement.matter)}', so it only concerns the councils that have handed up this matter."
+        )
+    _show_review(endorsement)
     print_lines("")
-    print_lines(clean_text(one.council_name))
-    show_endorsing_councils(one)
-    if one.state not in ("in force", "answered"):
+    print_lines(clean_text(endorsement.council_name))
+    show_endorsing_councils(endorsement)
+    if endorsement.state not in ("in force", "answered"):
         print_lines("")
         print_lines(
-            _suggest_next_step(one)
-            if one.state != "asked"
-            else f"To answer for your council: moot endorse {short_id(one.ballot or '')} yes | no | abstain"
+            _suggest_next_step(endorsement)
+            if endorsement.state != "asked"
+            else f"To answer for your council: moot endorse {short_id(endorsement.ballot or '')} yes | no | abstain"
         )
 
 
-def describe_answer_command(one: EndorsementAnswer) -> str:
-    """Return a line with the command by which a council answers whether it endorses its parent council's text `one`."""
-    assert one.ballot is not None
-    return f"To answer, in a council that is asked: moot endorse {short_id(one.ballot)} yes | no | abstain"
+def describe_answer_command(endorsement: EndorsementAnswer) -> str:
+    """Return a line with the command by which a council answers whether it endorses its parent council's text."""
+    assert endorsement.ballot is not None
+    return f"To answer, in a council that is asked: moot endorse {short_id(endorsement.ballot)} yes | no | abstain"
 
 
-def show_endorsing_councils(one: EndorsementAnswer) -> None:
-    """Print a tree of the councils that are asked to endorse the text `one`, with the councils that each asks in turn."""
-    print_tree(one.councils, describe_endorser, lambda below: below.councils)
+def show_endorsing_councils(endorsement: EndorsementAnswer) -> None:
+    """Print a tree of the councils that are asked to endorse a text, with the councils that each asks in turn."""
+    print_tree(endorsement.councils, describe_endorser, lambda child: child.councils)
 
 
-def describe_endorser(one: EndorserAnswer) -> str:
+def describe_endorser(endorser: EndorserAnswer) -> str:
     """Describe whether a council endorses a text of its parent council, such as `Mill, 30 people: endorses it`."""
-    return f"{clean_text(one.name)}, {pluralize(one.people, 'person', 'people')}: {clean_text(one.words)}"
+    return (
+        f"{clean_text(endorser.name)}, {pluralize(endorser.people, 'person', 'people')}: {clean_text(endorser.words)}"
+    )

@@ -35,9 +35,9 @@ from node.errors import Refused
 from node.name_matching import find_by_name, is_copied_id
 from node.parsing.durations import EVENING, format_duration, parse_deadline
 
-_MARGIN = 300
+_MARGIN_SECONDS = 300
 """Seconds added to the shortest notice for councils, to allow for slow connections and differences between clocks."""
-_ASKABLE = ("waits", "returned", "lapsed")
+_ASKABLE_STATES = ("waits", "returned", "lapsed")
 
 
 # --- choosing a text -----------------------------------------------------------------------------------
@@ -50,174 +50,176 @@ def list_endorsements(client: Client, council: str | None) -> EndorsementsAnswer
     """
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
-    found = [client.get(f"/v1/councils/{line.council}/endorsements", EndorsementsAnswer) for line in lines]
+    answers = [client.get(f"/v1/councils/{line.council}/endorsements", EndorsementsAnswer) for line in lines]
     return EndorsementsAnswer(
-        [text for part in found for text in part.waits], [text for part in found for text in part.asked]
+        [text for part in answers for text in part.waits], [text for part in answers for text in part.asked]
     )
 
 
-def _match_texts(texts: Sequence[EndorsementAnswer], given: str) -> list[EndorsementAnswer]:
-    """Return the adopted texts that match the search term `given`: words of a title, or the start of an id."""
+def _match_texts(texts: Sequence[EndorsementAnswer], query: str) -> list[EndorsementAnswer]:
+    """Return the adopted texts that match the search term `query`: words of a title, or the start of an id."""
     return find_by_name(
         texts,
-        given if is_copied_id(given) else _bare(given),
+        query if is_copied_id(query) else _bare(query),
         lambda text: [_bare(text.title)],
         lambda text: [id for id in (text.subject, text.proposal, text.ballot) if id],
     )
 
 
-def _match_questions(rows: Sequence[AskedAnswer], given: str) -> list[AskedAnswer]:
-    meant = _match_texts([row.endorsement for row in rows], given)
-    return [row for row in rows if any(row.endorsement is text for text in meant)]
+def _match_questions(rows: Sequence[AskedAnswer], query: str) -> list[AskedAnswer]:
+    matches = _match_texts([row.endorsement for row in rows], query)
+    return [row for row in rows if any(row.endorsement is text for text in matches)]
 
 
 def _bare(title: str) -> str:
     return " ".join(title.replace("'", " ").split())
 
 
-def _get_only_text(found: Sequence[EndorsementAnswer], given: str) -> EndorsementAnswer:
-    """Return the first search result in `found`. Raise `Refused` if the results are different texts.
+def _get_only_text(matches: Sequence[EndorsementAnswer], query: str) -> EndorsementAnswer:
+    """Return the first search result in `matches`. Raise `Refused` if the results are different texts.
 
-    found: the adopted texts that match the search.
-    given: the search term that the user typed, for the error message.
+    matches: the adopted texts that match the search.
+    query: the search term that the user typed, for the error message.
     """
-    titles = {text.subject: text.title for text in found}
+    titles = {text.subject: text.title for text in matches}
     if len(titles) > 1:
         listed = "; ".join(f"{title} ({short_id(id)})" for id, title in titles.items())
-        raise Refused("ambiguous", f"{given!r} matches several: {listed}. Enter more of the title, or the id.")
-    return found[0]
+        raise Refused("ambiguous", f"{query!r} matches several: {listed}. Enter more of the title, or the id.")
+    return matches[0]
 
 
-def pick_endorsement(client: Client, council: str | None, given: str) -> EndorsementAnswer:
+def pick_endorsement(client: Client, council: str | None, query: str) -> EndorsementAnswer:
     """Find the adopted text that the user names, and return it with the state of its endorsement by member councils.
 
     The text may still need their consent, or be in force already.
 
-    given: words of the text's title, or the beginning of its id.
+    query: words of the text's title, or the beginning of its id.
     """
 
-    there = list_endorsements(client, council)
-    found = _match_texts([*there.waits, *(row.endorsement for row in there.asked)], given)
-    if found:
-        one = _get_only_text(found, given)
-        where, what = one.council, one.ballot or one.subject
+    pending = list_endorsements(client, council)
+    matches = _match_texts([*pending.waits, *(row.endorsement for row in pending.asked)], query)
+    if matches:
+        endorsement = _get_only_text(matches, query)
+        council_id, subject_id = endorsement.council, endorsement.ballot or endorsement.subject
     else:
         picked = pick_operation(
-            client, given, None if council is None else pick_council(client, council).council, PROPOSAL_KINDS
+            client, query, None if council is None else pick_council(client, council).council, PROPOSAL_KINDS
         )
-        where, what = picked.council, picked.id
+        council_id, subject_id = picked.council, picked.id
     try:
-        return client.get(f"/v1/councils/{where}/endorsements/{what}", EndorsementAnswer)
+        return client.get(f"/v1/councils/{council_id}/endorsements/{subject_id}", EndorsementAnswer)
     except Refused as refused:
         if refused.rule != "unknown-endorsement":
             raise
-        raise Refused(refused.rule, f"{given!r} does not need an endorsement. To see its state: moot show") from refused
+        raise Refused(refused.rule, f"{query!r} does not need an endorsement. To see its state: moot show") from refused
 
 
-def pick_text_to_ask(client: Client, council: str | None, given: str) -> EndorsementAnswer | AskedAnswer:
+def pick_text_to_ask(client: Client, council: str | None, query: str) -> EndorsementAnswer | AskedAnswer:
     """Find the adopted text that the user wants the member councils to endorse. Raise `Refused` if there is none.
 
     Return an `EndorsementAnswer` for a text of the user's own council, or an `AskedAnswer` for one from a parent
     council. A text is also returned if the teller has already opened the ballot on it automatically.
 
-    given: words of the text's title, or the beginning of its id.
+    query: words of the text's title, or the beginning of its id.
     """
 
-    there = list_endorsements(client, council)
-    passed = _match_questions([row for row in there.asked if row.passes], given)
-    own = _match_texts([text for text in there.waits if text.above is None], given)
-    fresh = [text for text in own if text.state in _ASKABLE]
-    if fresh:
-        return _get_only_text(fresh, given)
-    if passed:
-        one = _get_only_text([row.endorsement for row in passed], given)
-        return next(row for row in passed if row.endorsement is one)
+    pending = list_endorsements(client, council)
+    forwarded = _match_questions([row for row in pending.asked if row.passes], query)
+    own = _match_texts([text for text in pending.waits if text.above is None], query)
+    askable = [text for text in own if text.state in _ASKABLE_STATES]
+    if askable:
+        return _get_only_text(askable, query)
+    if forwarded:
+        endorsement = _get_only_text([row.endorsement for row in forwarded], query)
+        return next(row for row in forwarded if row.endorsement is endorsement)
     if own and own[0].deadline is not None:
-        one = _get_only_text(own, given)
-        ballot = client.get(f"/v1/councils/{one.council}/ballots/{one.ballot}", BallotAnswer)
+        endorsement = _get_only_text(own, query)
+        ballot = client.get(f"/v1/councils/{endorsement.council}/ballots/{endorsement.ballot}", BallotAnswer)
         if ballot.opener.membership is None:
-            return one  # the teller has already asked them
+            return endorsement  # the teller has already asked them
         raise Refused(
             "endorsement-asked",
             f"The member councils have already been asked about {own[0].title}. They can answer until {format_deadline(own[0].deadline)}.",
         )
     raise Refused(
-        "endorsement-none", f"Nothing called {given!r} is waiting for endorsement. To see what is: moot endorse"
+        "endorsement-none", f"Nothing called {query!r} is waiting for endorsement. To see what is: moot endorse"
     )
 
 
-def pick_text_to_answer(client: Client, caller: CommandContext, council: str | None, given: str) -> AskedAnswer:
+def pick_text_to_answer(client: Client, caller: CommandContext, council: str | None, query: str) -> AskedAnswer:
     """Return a parent council's request that the user's own council approve a text. Raise `Refused` if there is none.
 
     council: the name or id of the user's council, or None to find it automatically.
-    given: words from the text's title, or the start of its id.
+    query: words from the text's title, or the start of its id.
     """
 
-    found = _match_questions(list_endorsements(client, find_own_council(client, caller, council)).asked, given)
-    if not found:
+    matches = _match_questions(list_endorsements(client, find_own_council(client, caller, council)).asked, query)
+    if not matches:
         raise Refused(
             "endorsement-none",
-            f"No common council is asking yours about {given!r} now. To see what is waiting: moot endorse",
+            f"No common council is asking yours about {query!r} now. To see what is waiting: moot endorse",
         )
-    _get_only_text([row.endorsement for row in found], given)
-    if len(found) > 1:
-        names = ", ".join(row.council_name for row in found)
+    _get_only_text([row.endorsement for row in matches], query)
+    if len(matches) > 1:
+        names = ", ".join(row.council_name for row in matches)
         raise Refused("council-several", f"Several councils here are asked about that: {names}. Name one with -c NAME.")
-    return found[0]
+    return matches[0]
 
 
 # --- asking the member councils --------------------------------------------------------------------------
 
 
 def open_endorsement_ballot(
-    caller: CommandContext, row: EndorsementAnswer | AskedAnswer, asked: dict[str, Any]
+    caller: CommandContext, row: EndorsementAnswer | AskedAnswer, params: dict[str, Any]
 ) -> None:
     """Open the ballot in which the member councils say whether they endorse a text.
 
     row: the text, or a parent council's question about it.
-    asked: the values of the options `reason`, `within`, `deadline`, `wait` and `seconds`.
+    params: the values of the options `reason`, `within`, `deadline`, `wait` and `seconds`.
     """
 
-    above = row if isinstance(row, AskedAnswer) else None
-    if above is not None and above.answer.councils:
+    parent_question = row if isinstance(row, AskedAnswer) else None
+    if parent_question is not None and parent_question.answer.councils:
         raise Refused(
             "endorsement-asked",
-            f"{above.council_name} lets its member councils decide on the answer. It {above.answer.words}.",
+            f"{parent_question.council_name} lets its member councils decide on the answer. It {parent_question.answer.words}.",
         )
     if isinstance(row, EndorsementAnswer) and row.state == "asked" and row.ballot is not None:
         client, ballot = connect_to_node(caller), row.ballot
-        _warn_about_unused_options(asked)
+        _warn_about_unused_options(params)
     else:
         signer = unlock_signer(caller, row.council)
         client, ballot = (
             signer.client,
-            _sign_ballot(signer, row.endorsement if isinstance(row, AskedAnswer) else row, above, asked),
+            _sign_ballot(signer, row.endorsement if isinstance(row, AskedAnswer) else row, parent_question, params),
         )
     path = f"/v1/councils/{row.council}"
-    answer = wait_for_ballot(client, path, ballot, "accepted" if asked["wait"] else None, asked["seconds"])
+    answer = wait_for_ballot(client, path, ballot, "accepted" if params["wait"] else None, params["seconds"])
     if caller.as_json:
         return print_json(answer)
-    stands = client.get(f"{path}/endorsements/{ballot}", EndorsementAnswer)
-    who = f"{pluralize(len(stands.councils), 'council')} in {clean_text(row.council_name)}"
-    print_lines(f"{who} can answer until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):")
+    endorsement = client.get(f"{path}/endorsements/{ballot}", EndorsementAnswer)
+    councils = f"{pluralize(len(endorsement.councils), 'council')} in {clean_text(row.council_name)}"
+    print_lines(
+        f"{councils} can answer until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
+    )
     print_lines(f"  {clean_text(answer.title or '')}")
     print_lines(
-        f"At least {stands.needed} of them have to endorse it, representing at least {stands.people_needed} of {stands.people} people."
+        f"At least {endorsement.needed} of them have to endorse it, representing at least {endorsement.people_needed} of {endorsement.people} people."
     )
-    print_lines(describe_answer_command(stands))
+    print_lines(describe_answer_command(endorsement))
     return None
 
 
-def _warn_about_unused_options(given: dict[str, Any]) -> None:
+def _warn_about_unused_options(params: dict[str, Any]) -> None:
     """Warn on stderr that `--in`, `--deadline` and `--reason`, if given, have no effect on a ballot that is open.
 
     The teller has already opened the ballot that asks the member councils to endorse the text. This is not an error: a
     script cannot know whether the teller will be faster.
 
-    given: the options of the command.
+    params: the options of the command.
     """
     options = {"within": "--in", "deadline": "--deadline", "reason": "--reason"}
-    if unused := [option for name, option in options.items() if given[name] is not None]:
+    if unused := [option for name, option in options.items() if params[name] is not None]:
         click.echo(
             f"moot: {' and '.join(unused)} had no effect, because the counting computer has already asked the member councils.",
             err=True,
@@ -237,48 +239,48 @@ def _sign_ballot(
     from protocol.council.voting.endorsement import build_endorsement_question
     from protocol.ids import parse_operation_id
 
-    ruled = parse_charter(signer.client.get(f"{signer.path}/charter", CharterAnswer).charter).endorsement
-    if ruled is None:
+    terms = parse_charter(signer.client.get(f"{signer.path}/charter", CharterAnswer).charter).endorsement
+    if terms is None:
         raise Refused(
             "endorsement",
             "The charter no longer requires endorsement. Adopt the text again, and it comes into force at once.",
         )
-    question, effect, text, latest = build_endorsement_question(ruled), None, options["reason"], None
+    question, effect, text, parent_deadline = build_endorsement_question(terms), None, options["reason"], None
     title, notice = f"Do we endorse {endorsement.title}?", endorsement.notice
     if parent_question is not None:
         assert endorsement.ballot is not None
         effect = Instruct(parse_operation_id(endorsement.council), parse_operation_id(endorsement.ballot)).data()
-        whole = signer.client.get(
+        original = signer.client.get(
             f"/v1/councils/{endorsement.council}/endorsements/{endorsement.ballot}", EndorsementAnswer
         )
         # The member councils may not have the parent council's log, so send the text with the question.
-        text = "\n\n".join(part for part in (text, whole.text) if part)
-        title, notice, latest = (
+        text = "\n\n".join(part for part in (text, original.text) if part)
+        title, notice, parent_deadline = (
             f"{endorsement.council_name} asks: do we endorse {endorsement.title}?",
-            ruled.notice,
+            terms.notice,
             endorsement.deadline,
         )
-    deadline = _compute_deadline(options, notice, latest, endorsement.council_name)
+    deadline = _compute_deadline(options, notice, parent_deadline, endorsement.council_name)
     pins = [] if endorsement.proposal is None or parent_question is not None else [endorsement.subject]
     attached = AttachmentList.empty()
-    heading, more = attached.add(title), attached.add_optional(text)
+    heading, body_text = attached.add(title), attached.add_optional(text)
     subject = (
         bytes.fromhex(endorsement.subject) if endorsement.proposal is None else parse_operation_id(endorsement.subject)
     )
 
-    def body(draft: Any) -> OpenBallot:
+    def build_body(draft: Any) -> OpenBallot:
         return OpenBallot(
             epoch=bytes.fromhex(draft.epoch_digest),
             question=question,
             title=heading,
             deadline=deadline,
-            text=more,
+            text=body_text,
             pins=[parse_operation_id(pin) for pin in pins],
             effect=effect,
             endorses=subject,
         )
 
-    return signer.sign_body("ballot.open", body, attached, pins)
+    return signer.sign_body("ballot.open", build_body, attached, pins)
 
 
 def _compute_deadline(options: dict[str, Any], notice: int, parent_deadline: int | None, parent_name: str) -> int:
@@ -294,16 +296,18 @@ def _compute_deadline(options: dict[str, Any], notice: int, parent_deadline: int
         end = parse_deadline(options["within"], options["deadline"], start, hour=(EVENING, 0))
     elif parent_deadline is not None:
         # Leave time for the answers to reach this council, and for its own answer to reach the next one.
-        end = max(start + (parent_deadline - start) * 2 // 3, start + (notice + _MARGIN) * 1000 if notice else 0)
+        end = max(
+            start + (parent_deadline - start) * 2 // 3, start + (notice + _MARGIN_SECONDS) * 1000 if notice else 0
+        )
     elif notice:
-        end = start + (notice + _MARGIN) * 1000
+        end = start + (notice + _MARGIN_SECONDS) * 1000
     else:
         raise Refused("endorsement-deadline", "Say how long the councils have: --in SPAN, such as 7d.")
     if parent_deadline is not None and end >= parent_deadline:
-        least = f"; your charter gives them at least {format_duration(notice)}" if notice else ""
+        notice_hint = f"; your charter gives them at least {format_duration(notice)}" if notice else ""
         raise Refused(
             "endorsement-deadline",
-            f"{parent_name} counts the answers at {format_deadline(parent_deadline)}, which leaves your member councils too little time{least}.",
+            f"{parent_name} counts the answers at {format_deadline(parent_deadline)}, which leaves your member councils too little time{notice_hint}.",
         )
     check_notice(notice, end)
     return end
@@ -312,36 +316,40 @@ def _compute_deadline(options: dict[str, Any], notice: int, parent_deadline: int
 # --- answering for one's own council --------------------------------------------------------------------
 
 
-def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str, asked: dict[str, Any]) -> None:
+def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str, params: dict[str, Any]) -> None:
     """Propose to the members of one's own council how it answers a question of its parent council.
 
     row: the question.
     answer: `yes`, `no` or `abstain`.
-    asked: the values of the options `why`, `within`, `deadline`, `wait` and `seconds`.
+    params: the values of the options `reason`, `within`, `deadline`, `wait` and `seconds`.
     """
     from protocol.council.operations.seats import Instruct
     from protocol.ids import parse_operation_id as parse_operation
     from protocol.light_client.instruction import MAX_REASON_LENGTH
 
-    one, why = row.endorsement, " ".join((asked["why"] or "").split())
-    assert one.ballot is not None
-    assert one.deadline is not None
-    if len(why) > MAX_REASON_LENGTH:
+    endorsement, reason = row.endorsement, " ".join((params["why"] or "").split())
+    assert endorsement.ballot is not None
+    assert endorsement.deadline is not None
+    if len(reason) > MAX_REASON_LENGTH:
         raise Refused(
             "endorsement-why",
-            f"The reason is too long: it has {len(why)} characters, and the limit is {MAX_REASON_LENGTH}.",
+            f"The reason is too long: it has {len(reason)} characters, and the limit is {MAX_REASON_LENGTH}.",
         )
     signer = unlock_signer(caller, row.council)
-    effect = Instruct(parse_operation(one.council), parse_operation(one.ballot), [(1, 1, answer)], why=why)
+    effect = Instruct(
+        parse_operation(endorsement.council), parse_operation(endorsement.ballot), [(1, 1, answer)], why=reason
+    )
     if not caller.as_json:
         print_lines(
-            f"{clean_text(one.council_name)} asks until {format_deadline(one.deadline)}: should {clean_text(one.title)} come into force?"
+            f"{clean_text(endorsement.council_name)} asks until {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
         )
-    asked = {**asked, "reason": why or None}
-    if asked["within"] is not None or asked["deadline"] is not None:
-        because = f", because: {why}" if why else ""
-        title = f"{one.council_name} asks whether we endorse {one.title}: shall we say {answer}{because}?"
-        return put_to_ballot(signer, title, effect.data(), asked)
+    params = {**params, "reason": reason or None}
+    if params["within"] is not None or params["deadline"] is not None:
+        because = f", because: {reason}" if reason else ""
+        title = (
+            f"{endorsement.council_name} asks whether we endorse {endorsement.title}: shall we say {answer}{because}?"
+        )
+        return put_to_ballot(signer, title, effect.data(), params)
     return instruct_seat(
-        signer, effect, answer, asked, f"The answer is sent to {clean_text(one.council_name)} automatically."
+        signer, effect, answer, params, f"The answer is sent to {clean_text(endorsement.council_name)} automatically."
     )

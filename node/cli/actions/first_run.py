@@ -1,4 +1,4 @@
-"""Create a key and start a node for a person who runs her first command, and tell her about it."""
+"""Create a key and start a node when a user runs their first command, and report both steps."""
 
 import os
 from collections.abc import Sequence
@@ -29,17 +29,17 @@ def prepare_first_run(caller: CommandContext, *, sure: bool = False, passphrase:
     name = caller.name
     if name is None and not names:
         name = _ask_name()
-    new = name is not None and name.casefold() not in {name.casefold() for name in names}
-    if new and names and not sure and (caller.passphrase_fd is not None or not _has_terminal()):
+    is_new = name is not None and name.casefold() not in {name.casefold() for name in names}
+    if is_new and names and not sure and (caller.passphrase_fd is not None or not _has_terminal()):
         keystore.pick_name(name)  # raises an error that lists the existing keys
-    if new:
+    if is_new:
         assert name is not None
         create_key(caller, name, passphrase)
-        words = f"This computer can now sign for {name}. Write down your 24 recovery words, in case you lose it: moot key export {name}"
-        click.echo(words, err=True)
-    speaker = replace(caller, name=keystore.pick_name(name))
-    unlock_keys(speaker, passphrase)
-    return speaker
+        message = f"This computer can now sign for {name}. Write down your 24 recovery words, in case you lose it: moot key export {name}"
+        click.echo(message, err=True)
+    context = replace(caller, name=keystore.pick_name(name))
+    unlock_keys(context, passphrase)
+    return context
 
 
 def prepare_founders(caller: CommandContext, people: Sequence[str]) -> list[CommandContext]:
@@ -53,16 +53,16 @@ def prepare_founders(caller: CommandContext, people: Sequence[str]) -> list[Comm
         names = [caller.name, *(name for name in people if name.casefold() != caller.name.casefold())]
     if len({name.casefold() for name in names}) != len(names):
         raise Refused("founding-group", "You named someone twice. Name each person once.")
-    there = {name.casefold() for name in keystore.names()}
+    existing = {name.casefold() for name in keystore.names()}
     for name in names:
-        if name.casefold() not in there:
+        if name.casefold() not in existing:
             keystore.check_new(name)  # check all names before asking for passphrases
     if caller.passphrase_fd is None:
         return [prepare_first_run(replace(caller, name=name), sure=True) for name in names]
     passphrases = read_passphrases(caller.passphrase_fd, names)
     return [
-        prepare_first_run(replace(caller, name=name), sure=True, passphrase=one)
-        for name, one in zip(names, passphrases, strict=True)
+        prepare_first_run(replace(caller, name=name), sure=True, passphrase=passphrase)
+        for name, passphrase in zip(names, passphrases, strict=True)
     ]
 
 

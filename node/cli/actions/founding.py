@@ -52,8 +52,8 @@ def build_charter(
         **merge_optional_parts({}, terms),
     }
     size = {"min": smallest, "max": largest, "reason": reason}
-    if given := {key: value for key, value in size.items() if value is not None}:
-        changes["size"] = given
+    if size_values := {key: value for key, value in size.items() if value is not None}:
+        changes["size"] = size_values
     if visibility is not None:
         changes["visibility"] = visibility
     shares = dict(parse_threshold(text) for text in thresholds)
@@ -155,39 +155,39 @@ def found_with_charter(
     from protocol.keys import ENROLMENT_DOMAIN, derive_public_key, sign
     from protocol.log.operation import Draft
 
-    context = _nonce(nonce, tellers)
+    context = _parse_or_create_nonce(nonce, tellers)
     offers = _tellers(tellers, context)
     charter = charter_for(choose_teller_profile(len(offers) or 1, may_be_off))
     founders = prepare_founders(caller, people) if people else [prepare_first_run(caller)]
     client = connect_or_start_node(caller.config())
-    here = get_node_proofs(client, context)
+    proofs = get_node_proofs(client, context)
     if not offers:
         offers = [
             TellerKeys(
-                bytes.fromhex(here.teller),
-                bytes.fromhex(here.node),
-                bytes.fromhex(here.teller_possession),
-                here.addresses,
+                bytes.fromhex(proofs.teller),
+                bytes.fromhex(proofs.node),
+                bytes.fromhex(proofs.teller_possession),
+                proofs.addresses,
             )
         ]
-    own, opened = unlock_keys(founders[0])
-    person, device = derive_public_key(opened.person_seed), derive_public_key(opened.device_seed)
+    key_name, keys = unlock_keys(founders[0])
+    person, device = derive_public_key(keys.person_seed), derive_public_key(keys.device_seed)
     attached = AttachmentList.empty()
     body = Found(
         nonce=context,
         charter=charter.data(),
         person=person,
-        grant=sign(opened.person_seed, ENROLMENT_DOMAIN, enrolment_message(context, person, device)),
+        grant=sign(keys.person_seed, ENROLMENT_DOMAIN, enrolment_message(context, person, device)),
         tellers=offers,
-        node=None if no_node else bytes.fromhex(here.node),
-        node_possession=None if no_node else bytes.fromhex(here.node_possession),
-        addresses=None if no_node else here.addresses,
-        name=attached.add(as_name or own),
+        node=None if no_node else bytes.fromhex(proofs.node),
+        node_possession=None if no_node else bytes.fromhex(proofs.node_possession),
+        addresses=None if no_node else proofs.addresses,
+        name=attached.add(as_name or key_name),
     )
     contents = tuple(attached.contents)
     draft = Draft(b"", device, 0, (), now_ms(), "council.found", body.data(), contents)
-    council = submit_operation(client, draft.signed(opened.device_seed), contents)
-    return FoundedCouncil(client, council, own, opened, founders)
+    council = submit_operation(client, draft.signed(keys.device_seed), contents)
+    return FoundedCouncil(client, council, key_name, keys, founders)
 
 
 def choose_teller_profile(count: int, may_be_off: int | None = None, before: str | None = None) -> str:
@@ -200,24 +200,24 @@ def choose_teller_profile(count: int, may_be_off: int | None = None, before: str
 
     if may_be_off is None and before is not None and TELLER_PROFILES[before].n == count:
         return before
-    found = {profile.n - profile.q: key for key, profile in TELLER_PROFILES.items() if profile.n == count}
-    if not found:
+    profiles = {profile.n - profile.q: key for key, profile in TELLER_PROFILES.items() if profile.n == count}
+    if not profiles:
         counts = sorted({profile.n for profile in TELLER_PROFILES.values()})
         raise Refused(
             "tellers",
             f"A council cannot have {pluralize(count, 'counting computer')}. Possible numbers are: {', '.join(map(str, counts))}.",
         )
     if may_be_off is None:
-        return found[min(found)]
-    if may_be_off not in found:
-        number = " or ".join(map(str, sorted(found)))
+        return profiles[min(profiles)]
+    if may_be_off not in profiles:
+        allowed = " or ".join(map(str, sorted(profiles)))
         raise Refused(
-            "tellers-off", f"With {pluralize(count, 'counting computer')}, {number} may be off, not {may_be_off}."
+            "tellers-off", f"With {pluralize(count, 'counting computer')}, {allowed} may be off, not {may_be_off}."
         )
-    return found[may_be_off]
+    return profiles[may_be_off]
 
 
-def _nonce(nonce: str | None, tellers: Sequence[str]) -> bytes:
+def _parse_or_create_nonce(nonce: str | None, tellers: Sequence[str]) -> bytes:
     if nonce is None:
         if tellers:
             raise Refused(
@@ -237,7 +237,7 @@ def _nonce(nonce: str | None, tellers: Sequence[str]) -> bytes:
 def _tellers(texts: Sequence[str], context: bytes) -> "list[TellerKeys]":
     from node.serialization.key_offers import TellerOffer
 
-    out = []
+    keys = []
     for text in texts:
         offer = TellerOffer.parse(text)
         if offer.context != context:
@@ -245,5 +245,5 @@ def _tellers(texts: Sequence[str], context: bytes) -> "list[TellerKeys]":
                 "teller-context",
                 "One of the offers was made for another nonce. On that computer, type 'moot node teller NONCE' with this nonce.",
             )
-        out.append(offer.teller)
-    return out
+        keys.append(offer.teller)
+    return keys

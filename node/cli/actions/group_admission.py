@@ -18,12 +18,14 @@ def admit_applicants(signer: Signer, requests: Sequence[RequestAnswer]) -> list[
     from protocol.council.operations.kinds import Admit
     from protocol.ids import parse_operation_id
 
-    fresh = [request for request in requests if not request.motions]
-    made = propose_motions(
-        signer, [(Admit(parse_operation_id(request.request)), [request.request]) for request in fresh]
+    without_motion = [request for request in requests if not request.motions]
+    motion_ids = propose_motions(
+        signer, [(Admit(parse_operation_id(request.request)), [request.request]) for request in without_motion]
     )
-    moved = {one.request: motion for one, motion in zip(fresh, made, strict=True)}
-    return [moved.get(request.request) or assent_to_motions(signer, request.motions) for request in requests]
+    motion_by_request = {request.request: motion for request, motion in zip(without_motion, motion_ids, strict=True)}
+    return [
+        motion_by_request.get(request.request) or assent_to_motions(signer, request.motions) for request in requests
+    ]
 
 
 def admit_founders(founded: FoundedCouncil, *, wait: bool) -> None:
@@ -37,9 +39,9 @@ def admit_founders(founded: FoundedCouncil, *, wait: bool) -> None:
     (me,) = client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])
     signer = Signer(client, line, me, founded.name, lambda: founded.secrets)
     _, ticket = create_ticket(signer, len(others), None)
-    asked = {submit_join_request(client, other, ticket, None, None, False).request for other in others}
+    request_ids = {submit_join_request(client, other, ticket, None, None, False).request for other in others}
     requests = client.get(f"{signer.path}/requests", list[RequestAnswer])
-    for motion in admit_applicants(signer, [request for request in requests if request.request in asked]):
+    for motion in admit_applicants(signer, [request for request in requests if request.request in request_ids]):
         if wait:
             wait_for_motion(client, signer.path, motion, None)
     if not wait:

@@ -13,31 +13,31 @@ from node.errors import Refused
 __all__ = ["MAX_MEMBERS", "ask_group_size", "compute_minimum_size", "set_size_defaults", "suggest_refounding"]
 
 
-def set_size_defaults(asked: dict[str, Any], people: int) -> None:
+def set_size_defaults(params: dict[str, Any], people: int) -> None:
     """Fill in the unset options `smallest`, `largest` and `reason` for founding a council of this many `people`.
 
     Raise `Refused` if that is more than the largest allowed size.
 
-    asked: the command's options, which are changed in place.
+    params: the command's options, which are changed in place.
     """
-    if asked["largest"] and people > asked["largest"]:
-        raise Refused("people", f"You expect {people} people, but --max allows only {asked['largest']}. Raise --max.")
-    if not asked["largest"] and people > MAX_MEMBERS:
+    if params["largest"] and people > params["largest"]:
+        raise Refused("people", f"You expect {people} people, but --max allows only {params['largest']}. Raise --max.")
+    if not params["largest"] and people > MAX_MEMBERS:
         raise Refused(
             "people",
             f"A council can have up to {MAX_MEMBERS} people. Form several councils of people who know each other, and then a common council: moot council found --template federation",
         )
-    asked["smallest"] = asked["smallest"] or compute_minimum_size(people)
-    asked["largest"] = asked["largest"] or MAX_MEMBERS
-    asked["reason"] = asked["reason"] or f"{pluralize(people, 'person', 'people')} expected"
+    params["smallest"] = params["smallest"] or compute_minimum_size(people)
+    params["largest"] = params["largest"] or MAX_MEMBERS
+    params["reason"] = params["reason"] or f"{pluralize(people, 'person', 'people')} expected"
 
 
 def ask_group_size() -> int | None:
     """Ask at the terminal how many people there will be. Return None if there is no terminal."""
     if not (sys.stdin.isatty() and sys.stderr.isatty()):
         return None
-    told: int = click.prompt("About how many people will join", value_proc=_parse_group_size, err=True)
-    return told
+    size: int = click.prompt("About how many people will join", value_proc=_parse_group_size, err=True)
+    return size
 
 
 def _parse_group_size(text: str) -> int:

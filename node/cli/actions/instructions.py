@@ -23,16 +23,16 @@ from node.errors import Refused
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
 
-_MOST = 1_000_000
+_MAX_DENOMINATOR = 1_000_000
 
 
-def pick_parent_ballot(client: Client, mandate: MandateAnswer, given: str) -> BallotAnswer:
-    """Return the parent council's ballot that `given` names. Raise `Refused` if it no longer accepts votes."""
+def pick_parent_ballot(client: Client, mandate: MandateAnswer, query: str) -> BallotAnswer:
+    """Return the parent council's ballot that `query` names. Raise `Refused` if it no longer accepts votes."""
 
     parent = mandate.parent_name
     if not mandate.here:
         raise Refused("parent-log", f"The log of {parent} is not on this computer, so its votes cannot be shown here.")
-    picked = pick_operation(client, given, mandate.parent, ("ballot.open",))
+    picked = pick_operation(client, query, mandate.parent, ("ballot.open",))
     answer = client.get(f"/v1/councils/{mandate.parent}/ballots/{picked.id}", BallotAnswer)
     if answer.state not in ("waiting", "open"):
         raise Refused(
@@ -72,75 +72,86 @@ def build_instruction(
     from protocol.ids import parse_operation_id
     from protocol.light_client.instruction import Instruction, check_instruction
 
-    asked = ballot.question
-    question = restore_question(asked)
-    if shares and asked.round:
+    raw_question = ballot.question
+    question = restore_question(raw_question)
+    if shares and raw_question.round:
         raise Refused(
             "instruction", "This vote adds up amounts, so your council's answer cannot be split. Give one answer."
         )
     parts = [("100", choice)] if choice is not None else list(shares)
-    split = [(_parse_share(text), parse_choice(question, said)) for text, said in parts]
-    free = [parse_choice(question, said) for said in allowed]
+    split = [(_parse_share(text), parse_choice(question, answer)) for text, answer in parts]
+    allowed_choices = [parse_choice(question, answer) for answer in allowed]
     if sum((share for share, _ in split), Fraction(0)) > 1:
         raise Refused("instruction", "The shares add up to more than 100.")
     effect = Instruct(
         parse_operation_id(mandate.parent),
         parse_operation_id(ballot.ballot),
-        [(share.numerator, share.denominator, said) for share, said in split],
-        free,
+        [(share.numerator, share.denominator, answer) for share, answer in split],
+        allowed_choices,
     )
     fault = check_instruction(effect.split, effect.allowed)
     if fault is not None:
         raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}")
-    return effect, describe_instruction(question, Instruction(0, tuple(split), tuple(free)))
+    return effect, describe_instruction(question, Instruction(0, tuple(split), tuple(allowed_choices)))
 
 
-def instruct_seat(signer: Signer, effect: "Instruct", words: str, asked: Mapping[str, Any], then: str = "") -> None:
+def instruct_seat(
+    signer: Signer, effect: "Instruct", description: str, params: Mapping[str, Any], next_step: str = ""
+) -> None:
     """Propose how the council's delegate has to vote (an instruction), or agree if others have proposed the same.
 
     The signer's support for other instructions for the same ballot is withdrawn. If the council has already decided the
     same, nothing is proposed.
 
     effect: the instruction.
-    words: its description for messages.
-    asked: the options of the command.
-    then: a sentence about the next step, which is printed at the end.
+    description: its description for messages.
+    params: the options of the command.
+    next_step: a sentence about the next step, which is printed at the end.
     """
     from protocol.ids import format_operation_id
 
-    wanted = to_json_value(effect.data())
-    every = [
+    effect_json = to_json_value(effect.data())
+    motions = [
         motion
         for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-        if motion.kind == "instruct" and all(motion.effect[name] == wanted[name] for name in ("parent", "ballot"))
+        if motion.kind == "instruct" and all(motion.effect[name] == effect_json[name] for name in ("parent", "ballot"))
     ]
-    for motion in every:
-        other = motion.state == "open" and not is_same_effect(motion.effect, wanted)
-        for given in motion.assents if other else ():
-            if given.counts and given.member.membership == signer.me.membership:
-                signer.sign("motion.withdraw", assent=given.assent)
+    for motion in motions:
+        is_rival = motion.state == "open" and not is_same_effect(motion.effect, effect_json)
+        for assent in motion.assents if is_rival else ():
+            if assent.counts and assent.member.membership == signer.me.membership:
+                signer.sign("motion.withdraw", assent=assent.assent)
     ballot = format_operation_id(effect.ballot)
-    stands = [
-        one for one in signer.client.get(f"{signer.path}/stands", list[StandAnswer]) if one.ballot.ballot == ballot
+    positions = [
+        position
+        for position in signer.client.get(f"{signer.path}/stands", list[StandAnswer])
+        if position.ballot.ballot == ballot
     ]
-    if any((one.seat.later or one.seat.told) == words for one in stands if one.council == signer.council.council):
-        done = [motion for motion in every if motion.state == "effective" and is_same_effect(motion.effect, wanted)]
-        if not done:
+    if any(
+        (position.seat.later or position.seat.told) == description
+        for position in positions
+        if position.council == signer.council.council
+    ):
+        decided = [
+            motion for motion in motions if motion.state == "effective" and is_same_effect(motion.effect, effect_json)
+        ]
+        if not decided:
             raise Refused(
-                "instructed", f"{clean_text(signer.council.name)} has already decided in a vote to say {words} there."
+                "instructed",
+                f"{clean_text(signer.council.name)} has already decided in a vote to say {description} there.",
             )
-        return show_motion_status(signer, max(done, key=lambda motion: motion.epoch or 0).motion, asked, then)
-    return propose_or_assent(signer, effect, (), asked, then)
+        return show_motion_status(signer, max(decided, key=lambda motion: motion.epoch or 0).motion, params, next_step)
+    return propose_or_assent(signer, effect, (), params, next_step)
 
 
 def _parse_share(text: str) -> Fraction:
     """Parse a share of the whole: `70`, `70%` or `1/3`."""
-    flat = text.strip().removesuffix("%").strip()
+    number = text.strip().removesuffix("%").strip()
     try:
-        share = Fraction(flat) if "/" in flat else Fraction(flat) / 100
+        share = Fraction(number) if "/" in number else Fraction(number) / 100
     except (ValueError, ZeroDivisionError):
         share = Fraction(0)
-    if share <= 0 or share.denominator > _MOST:
+    if share <= 0 or share.denominator > _MAX_DENOMINATOR:
         raise Refused(
             "instruction", f"{text!r} is not a share of a vote. Write it like this: --share 70 yes, or --share 1/3 yes"
         )

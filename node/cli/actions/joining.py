@@ -34,21 +34,23 @@ def submit_join_request(
     from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
     from protocol.log.operation import Draft
 
-    here = get_node_proofs(client, ticket.invitation)
-    own, opened = unlock_keys(caller)
-    person, device = derive_public_key(opened.person_seed), derive_public_key(opened.device_seed)
+    proofs = get_node_proofs(client, ticket.invitation)
+    key_name, keys = unlock_keys(caller)
+    person, device = derive_public_key(keys.person_seed), derive_public_key(keys.device_seed)
     message = enrolment_message(ticket.invitation, person, device)
-    called = choose_distinct_name(client, format_operation_id(ticket.council), as_name or own, format_did_key(person))
+    full_name = choose_distinct_name(
+        client, format_operation_id(ticket.council), as_name or key_name, format_did_key(person)
+    )
     attached = AttachmentList.empty()
     body = Request(
         person=person,
         device=device,
-        grant=sign(opened.person_seed, ENROLMENT_DOMAIN, message),
-        possession=sign(opened.device_seed, POSSESSION_DOMAIN, message),
-        node=None if no_node else bytes.fromhex(here.node),
-        node_possession=None if no_node else bytes.fromhex(here.node_possession),
-        addresses=None if no_node else here.addresses,
-        name=attached.add(called),
+        grant=sign(keys.person_seed, ENROLMENT_DOMAIN, message),
+        possession=sign(keys.device_seed, POSSESSION_DOMAIN, message),
+        node=None if no_node else bytes.fromhex(proofs.node),
+        node_possession=None if no_node else bytes.fromhex(proofs.node_possession),
+        addresses=None if no_node else proofs.addresses,
+        name=attached.add(full_name),
         letter=attached.add_optional(letter),
     )
     draft = Draft(
@@ -62,10 +64,10 @@ def submit_join_request(
         contents=tuple(attached.contents),
     )
     nodes = [JoinNode(peer=format_node_key(node.key), addresses=list(node.addresses)) for node in ticket.nodes]
-    asked = JoinAsked(
+    request = JoinAsked(
         council=format_operation_id(ticket.council), nodes=nodes, envelope=draft.signed(ticket.seed).encode()
     )
-    return client.post("/v1/joining", asked, JoinAnswer)
+    return client.post("/v1/joining", request, JoinAnswer)
 
 
 def choose_distinct_name(client: Client, council: str, name: str, person: str) -> str:
@@ -79,11 +81,11 @@ def choose_distinct_name(client: Client, council: str, name: str, person: str) -
     except Refused as refused:
         if refused.rule != "unknown-council":
             raise
-        return name  # the council's log arrives only after she has joined, so names cannot be compared yet
+        return name  # the council's log arrives only after joining, so names cannot be compared yet
     while answer.asks:
         if not (sys.stdin.isatty() and sys.stderr.isatty()):
             click.echo(f"{answer.asks} Add it with --as-name, {answer.such}", err=True)
             return name
-        apart = click.prompt(" ".join(filter(None, [answer.asks, answer.such])), err=True)
-        answer = client.get(path, NameAnswer, name=name, apart=apart, person=person)
+        qualifier = click.prompt(" ".join(filter(None, [answer.asks, answer.such])), err=True)
+        answer = client.get(path, NameAnswer, name=name, apart=qualifier, person=person)
     return answer.name

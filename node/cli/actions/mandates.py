@@ -38,25 +38,25 @@ if TYPE_CHECKING:
     from protocol.council.operations.seats import Mandated
 
 
-def find_own_council(client: Client, caller: CommandContext, given: str | None) -> str | None:
+def find_own_council(client: Client, caller: CommandContext, query: str | None) -> str | None:
     """Return the user's own council, for a command that concerns the parent council to which it belongs.
 
-    That is `given` if it is set. Otherwise it is the only council on this node that has both the user as a member and a
+    That is `query` if it is set. Otherwise it is the only council on this node that has both the user as a member and a
     parent council. Return None if there is no such council, or several.
     """
 
-    if given is not None:
-        return given
+    if query is not None:
+        return query
     keystore = caller.keystore()
     person = keystore.person(keystore.pick_name(caller.name)).person
-    own = sorted(
+    councils = sorted(
         {
             mandate.council
             for mandate in list_mandates(client, None)
             if any(m.person == person for m in client.get(f"/v1/councils/{mandate.council}/roll", list[MemberAnswer]))
         }
     )
-    return own[0] if len(own) == 1 else None
+    return councils[0] if len(councils) == 1 else None
 
 
 def pick_mandate(signer: Signer, parent: str | None) -> MandateAnswer:
@@ -65,36 +65,40 @@ def pick_mandate(signer: Signer, parent: str | None) -> MandateAnswer:
     A mandate is the right to vote for one council in another.
     """
 
-    every = signer.client.get(f"{signer.path}/mandates", list[MandateAnswer])
+    mandates = signer.client.get(f"{signer.path}/mandates", list[MandateAnswer])
     name = signer.council.name
-    if not every:
+    if not mandates:
         raise Refused("parent-none", f"{name} does not belong to a common council, so it has no delegate.")
-    found = every
+    matches = mandates
     if parent is not None:
-        found = find_by_name(every, parent, lambda mandate: [mandate.parent_name], lambda mandate: [mandate.parent])
-    listed = ", ".join(mandate.parent_name for mandate in every)
-    if not found:
+        matches = find_by_name(
+            mandates, parent, lambda mandate: [mandate.parent_name], lambda mandate: [mandate.parent]
+        )
+    listed = ", ".join(mandate.parent_name for mandate in mandates)
+    if not matches:
         raise Refused(
             "parent-unknown", f"{name} does not belong to a council called {parent!r}. It belongs to: {listed}."
         )
-    if len(found) > 1:
+    if len(matches) > 1:
         raise Refused(
             "parent-several", f"{name} belongs to several common councils: {listed}. Choose one with --parent."
         )
-    return found[0]
+    return matches[0]
 
 
-def pick_delegate(mandate: MandateAnswer, given: str) -> DelegateAnswer:
-    """Return the delegate that `given` names, by name or the first characters of a key."""
-    found = find_by_name(mandate.delegates, given, lambda delegate: [delegate.name], lambda delegate: [delegate.person])
-    if len(found) != 1:
+def pick_delegate(mandate: MandateAnswer, query: str) -> DelegateAnswer:
+    """Return the delegate that `query` names, by name or the first characters of a key."""
+    matches = find_by_name(
+        mandate.delegates, query, lambda delegate: [delegate.name], lambda delegate: [delegate.person]
+    )
+    if len(matches) != 1:
         listed = ", ".join(delegate.name for delegate in mandate.delegates) or "no one"
-        where = f"{mandate.council_name} in {mandate.parent_name}"
+        seat_label = f"{mandate.council_name} in {mandate.parent_name}"
         raise Refused(
             "delegate-unknown",
-            f"{given!r} does not represent {where}, and would not take over. The delegates are: {listed}.",
+            f"{query!r} does not represent {seat_label}, and would not take over. The delegates are: {listed}.",
         )
-    return found[0]
+    return matches[0]
 
 
 # --- standing as a delegate -----------------------------------------------------------------------------
@@ -115,20 +119,22 @@ def create_delegate_offer(signer: Signer, mandate: MandateAnswer) -> "DelegateOf
         if format_did_key(device) not in mandate.spent:
             message = delegate_message(child, parent, person, device)
             grant = sign(signer.secrets.person_seed, ENROLMENT_DOMAIN, message)
-            one = Delegate(person, device, grant, sign(seed, POSSESSION_DOMAIN, message))
-            return DelegateOffer(child, parent, one, signer.name)
+            delegate = Delegate(person, device, grant, sign(seed, POSSESSION_DOMAIN, message))
+            return DelegateOffer(child, parent, delegate, signer.name)
     raise Refused(
         "delegate-devices",
         f"{signer.name} has been a delegate in {mandate.parent_name} too many times. Choose someone else.",
     )
 
 
-def parse_candidates(signer: Signer, mandate: MandateAnswer, given: Sequence[str]) -> "list[tuple[str, DelegateOffer]]":
+def parse_candidates(
+    signer: Signer, mandate: MandateAnswer, raw_offers: Sequence[str]
+) -> "list[tuple[str, DelegateOffer]]":
     """Parse the candidates for the role of delegate into `(name in the council, signed offer to serve)` pairs.
 
     Raise `Refused` for people who cannot be chosen.
 
-    given: each candidate's offer as text, or `me` for the signer.
+    raw_offers: each candidate's offer as text, or `me` for the signer.
     """
     from node.serialization.key_offers import DelegateOffer
     from protocol.ids import format_did_key as person_text
@@ -137,12 +143,12 @@ def parse_candidates(signer: Signer, mandate: MandateAnswer, given: Sequence[str
     voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
     names = {voice.person: voice.name for voice in voices if voice.state == "speaks"}
     names |= {member.person: member.name for member in signer.roll}
-    out: list[tuple[str, DelegateOffer]] = []
-    for text in given:
+    candidates: list[tuple[str, DelegateOffer]] = []
+    for text in raw_offers:
         offer = create_delegate_offer(signer, mandate) if text.casefold() == "me" else DelegateOffer.parse(text)
         person = person_text(offer.delegate.person)
-        where = (format_operation_id(offer.child), format_operation_id(offer.parent))
-        if where != (mandate.council, mandate.parent):
+        offered_for = (format_operation_id(offer.child), format_operation_id(offer.parent))
+        if offered_for != (mandate.council, mandate.parent):
             raise Refused(
                 "delegate-elsewhere",
                 f"{offer.name} did not offer to represent {mandate.council_name} in {mandate.parent_name}, but another council, or in another one.",
@@ -154,57 +160,57 @@ def parse_candidates(signer: Signer, mandate: MandateAnswer, given: Sequence[str
                 "delegate-terms",
                 f"{names[person]} has been the delegate in {mandate.parent_name} for as many terms in a row as the charter allows. Choose someone else.",
             )
-        if any(person_text(other.delegate.person) == person for _, other in out):
+        if any(person_text(other.delegate.person) == person for _, other in candidates):
             raise Refused("delegate-twice", f"You named {names[person]} twice. Name each person once.")
-        out.append((names[person], offer))
-    return out
+        candidates.append((names[person], offer))
+    return candidates
 
 
-def compute_mandate_end(mandate: MandateAnswer, since: int, lasts: str | None, until: str | None) -> int:
+def compute_mandate_end(mandate: MandateAnswer, since: int, duration: str | None, until: str | None) -> int:
     """Return when a delegate's mandate that starts at `since` ends, in ms.
 
-    That is after the duration `lasts`, at the time `until`, or as late as the charter allows.
+    That is after the duration `duration`, at the time `until`, or as late as the charter allows.
     """
 
-    longest = None if mandate.limits is None else int(mandate.limits["term"])
-    if lasts is None and until is None:
-        if longest is None:
+    max_seconds = None if mandate.limits is None else int(mandate.limits["term"])
+    if duration is None and until is None:
+        if max_seconds is None:
             raise Refused("mandate-term", "Say how long the mandate lasts: --for SPAN, such as 180d, or --until TIME.")
-        return since + longest * 1000
-    end = parse_deadline(None, until, since) if lasts is None else since + parse_mandate_duration(lasts) * 1000
+        return since + max_seconds * 1000
+    end = parse_deadline(None, until, since) if duration is None else since + parse_mandate_duration(duration) * 1000
     if end <= since:
         raise Refused("mandate-term", "The mandate would end before it starts. Choose a later end.")
-    if longest is not None and end - since > longest * 1000:
-        raise Refused("mandate-term", f"Under the charter, a mandate can last at most {format_duration(longest)}.")
+    if max_seconds is not None and end - since > max_seconds * 1000:
+        raise Refused("mandate-term", f"Under the charter, a mandate can last at most {format_duration(max_seconds)}.")
     return end
 
 
 def limit_to_own_mandates(
-    signer: Signer, standing: "Sequence[tuple[str, DelegateOffer]]", since: int, until: int
+    signer: Signer, candidates: "Sequence[tuple[str, DelegateOffer]]", since: int, until: int
 ) -> int:
     """Return the end of a new delegate's mandate: `until`, or earlier if a candidate's own mandate here ends sooner.
 
     A candidate who is not a member, but the delegate of a member council, cannot represent this council for longer than
     she represents her own.
 
-    standing: the candidates' names and offers.
+    candidates: the candidates' names and offers.
     since, until: when the new mandate begins and ends, in ms.
     """
     from protocol.ids import format_did_key as person_text
 
     people = {member.person for member in signer.roll}
     voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
-    # She may have had earlier mandates here, or represent several councils: use the latest end of her current ones.
-    speaking = sorted((voice for voice in voices if voice.state == "speaks"), key=lambda voice: voice.until)
-    own = {voice.person: voice for voice in speaking}
-    for name, offer in standing:
+    # A candidate may have had earlier mandates or represent several councils, so use the current one that ends last.
+    active = sorted((voice for voice in voices if voice.state == "speaks"), key=lambda voice: voice.until)
+    mandate_by_person = {voice.person: voice for voice in active}
+    for name, offer in candidates:
         person = person_text(offer.delegate.person)
         if person not in people:
-            until = min(until, own[person].until)
+            until = min(until, mandate_by_person[person].until)
             if until <= since:
                 raise Refused(
                     "mandate-term",
-                    f"{name} only represents {own[person].council_name} here until {format_deadline(own[person].until)}, which is before this mandate would start.",
+                    f"{name} only represents {mandate_by_person[person].council_name} here until {format_deadline(mandate_by_person[person].until)}, which is before this mandate would start.",
                 )
     return until
 
@@ -218,46 +224,46 @@ def build_mandate_matcher(mandate: MandateAnswer, effect: "Mandated") -> Callabl
     """
     from node.api.messages.json_data import to_json_value
 
-    wanted = to_json_value(effect.data())
-    lasts = effect.until - effect.since
+    effect_json = to_json_value(effect.data())
+    duration_ms = effect.until - effect.since
 
-    def same(one: MotionAnswer) -> bool:
-        if one.kind != "mandate" or any(one.effect[key] != wanted[key] for key in ("parent", "delegates")):
+    def is_same(motion: MotionAnswer) -> bool:
+        if motion.kind != "mandate" or any(motion.effect[key] != effect_json[key] for key in ("parent", "delegates")):
             return False
-        since, until = int(one.effect["since"]), int(one.effect["until"])
-        if effect.until != until and lasts != until - since:
+        since, until = int(motion.effect["since"]), int(motion.effect["until"])
+        if effect.until != until and duration_ms != until - since:
             return False
-        stands = one.state == "effective" and (since, until) == (mandate.since, mandate.until)
-        return one.state == "open" or (stands and effect.until - until <= lasts // 100)
+        is_current = motion.state == "effective" and (since, until) == (mandate.since, mandate.until)
+        return motion.state == "open" or (is_current and effect.until - until <= duration_ms // 100)
 
-    return same
+    return is_same
 
 
 # --- deciding -----------------------------------------------------------------------------------------
 
 
-def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], asked: dict[str, Any], **terms: Any) -> None:
+def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], params: dict[str, Any], **terms: Any) -> None:
     """Open a ballot among all members on a change (`effect`), such as a new delegate, and print how to vote.
 
-    asked: the options of the command.
+    params: the options of the command.
     terms: further options for `open_ballot`.
     """
 
-    named = {
+    values = {
         "options": (),
         "rule": None,
         "seats": 1,
         "at": None,
         **terms,
-        "within": asked["within"],
-        "deadline": asked["deadline"],
+        "within": params["within"],
+        "deadline": params["deadline"],
     }
-    nothing = dict.fromkeys(("proposal", "admit", "remove", "motion", "elect", "committee"))
+    unset = dict.fromkeys(("proposal", "admit", "remove", "motion", "elect", "committee"))
     empty: dict[str, Any] = {"settings": (), "weights": (), "classes": (), "shares": (), "need": ()}
     flags = dict.fromkeys(("everybody", "adopt", "hidden"), False)
-    ballot = open_ballot(signer, title, asked["reason"], {**named, **nothing, **empty, **flags, "effect": effect})
+    ballot = open_ballot(signer, title, params["reason"], {**values, **unset, **empty, **flags, "effect": effect})
     answer = wait_for_ballot(
-        signer.client, signer.path, ballot, "accepted" if asked["wait"] else None, asked["seconds"]
+        signer.client, signer.path, ballot, "accepted" if params["wait"] else None, params["seconds"]
     )
     if signer.caller.as_json:
         return print_json(answer)
@@ -268,12 +274,12 @@ def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], asked: dic
     print_lines(f"  moot ballot cast {short_id(ballot)} {answer.question.how}")
 
 
-def describe_petition(signer: Signer, mandate: MandateAnswer, who: str, effect: dict[str, Any]) -> str | None:
+def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str, effect: dict[str, Any]) -> str | None:
     """Return a sentence that says whether enough members support a delegate's recall to force a ballot on it.
 
     Return None if the charter does not provide for this, or if the recall is already decided.
 
-    who: the delegate's name, for the suggested command.
+    delegate_name: the delegate's name, for the suggested command.
     effect: the recall, as plain data.
     """
     import msgspec
@@ -282,49 +288,51 @@ def describe_petition(signer: Signer, mandate: MandateAnswer, who: str, effect: 
     from protocol.council.charter import Threshold
 
     motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-    same = [
+    matching = [
         motion for motion in motions if motion.state == "open" and not motion.met and motion.effect == plain(effect)
     ]
-    if mandate.limits is None or not same:
+    if mandate.limits is None or not matching:
         return None
     needed = msgspec.convert(mandate.limits["petition"], Threshold).needed(signer.council.members)
-    given = len({assent.member.membership for motion in same for assent in motion.assents if assent.counts})
-    if given < needed:
-        return f"As a petition for a vote, this has {given} of the {needed} supporters needed."
-    return f"This has enough supporters for a vote. To start it: moot mandate recall {who} --in 1d"
+    supporters = len({assent.member.membership for motion in matching for assent in motion.assents if assent.counts})
+    if supporters < needed:
+        return f"As a petition for a vote, this has {supporters} of the {needed} supporters needed."
+    return f"This has enough supporters for a vote. To start it: moot mandate recall {delegate_name} --in 1d"
 
 
 # --- showing ------------------------------------------------------------------------------------------
 
 
-def show_mandate(one: MandateAnswer) -> None:
+def show_mandate(mandate: MandateAnswer) -> None:
     """Print who represents a council in another one, until when, and the substitutes."""
-    child, parent = clean_text(one.council_name), clean_text(one.parent_name)
-    if one.state == "none" or one.since is None or one.until is None:
+    child, parent = clean_text(mandate.council_name), clean_text(mandate.parent_name)
+    if mandate.state == "none" or mandate.since is None or mandate.until is None:
         print_lines(f"No one represents {child} in {parent}.")
         print_lines(
             "  To offer to do it: moot mandate stand. The council then decides with 'moot mandate give' or 'moot mandate elect'."
         )
         return
-    first, *others = [clean_text(delegate.name) for delegate in one.delegates]
-    if one.state == "over":
-        print_lines(f"No one represents {child} in {parent}: {first}'s mandate ended on {format_deadline(one.until)}.")
+    first, *others = [clean_text(delegate.name) for delegate in mandate.delegates]
+    if mandate.state == "over":
+        print_lines(
+            f"No one represents {child} in {parent}: {first}'s mandate ended on {format_deadline(mandate.until)}."
+        )
         return
-    if one.void:
+    if mandate.void:
         print_lines(
             f"No one represents {child} in {parent}: {first} was chosen with a key that had been used there before."
         )
         print_lines(f"  To be chosen again, {first} has to offer it again: moot mandate stand")
         return
     print_lines(
-        f"{first} represents {child} in {parent}, from {format_time(one.since)} until {format_deadline(one.until)}."
+        f"{first} represents {child} in {parent}, from {format_time(mandate.since)} until {format_deadline(mandate.until)}."
     )
     if others:
         print_lines(f"  If needed, the next to take over: {', then '.join(others)}.")
-    if one.limits is not None:
-        number, most = one.delegates[0].terms, one.limits["terms"]
-        print_lines(f"  It is term {number} in a row; the charter allows {most}.")
-    if one.heard is False:
+    if mandate.limits is not None:
+        term, max_terms = mandate.delegates[0].terms, mandate.limits["terms"]
+        print_lines(f"  It is term {term} in a row; the charter allows {max_terms}.")
+    if mandate.heard is False:
         print_lines(f"  {parent} has not received this yet.")
 
 
@@ -335,11 +343,11 @@ def list_delegate_votes(client: Client, council: str | None, everything: bool) -
     """
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
-    every = [stand for line in lines for stand in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])]
+    votes = [vote for line in lines for vote in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])]
     # Several member councils may lead to the same ballot; list it once.
-    once = {(stand.council, stand.ballot.ballot): stand for stand in every}
+    unique = {(vote.council, vote.ballot.ballot): vote for vote in votes}
     oldest = now_ms() - 31 * 86_400_000
-    return [stand for stand in once.values() if everything or stand.ballot.deadline > oldest]
+    return [vote for vote in unique.values() if everything or vote.ballot.deadline > oldest]
 
 
 def show_delegate_votes(lines: Sequence[StandAnswer]) -> None:
@@ -347,12 +355,12 @@ def show_delegate_votes(lines: Sequence[StandAnswer]) -> None:
 
     The ballots are grouped under headings such as `Mill in Valley:`.
     """
-    for here in separate_groups(lines, lambda line: (line.council, line.parent)):
-        print_lines(f"{clean_text(here[0].council_name)} in {clean_text(here[0].parent_name)}:")
-        for line in here:
+    for group in separate_groups(lines, lambda line: (line.council, line.parent)):
+        print_lines(f"{clean_text(group[0].council_name)} in {clean_text(group[0].parent_name)}:")
+        for line in group:
             running = line.ballot.state in ("waiting", "open")
             print_lines(
                 f"  {one_line(line.ballot.title or '(no title)')}, {'until ' + format_deadline(line.ballot.deadline) if running else 'over'}"
             )
-            for words in line.seat.words:
-                print_lines(f"    {clean_text(words)}")
+            for remark in line.seat.words:
+                print_lines(f"    {clean_text(remark)}")

@@ -7,7 +7,7 @@ from node.client import Client
 from node.errors import Refused
 from node.name_matching import normalized_name
 
-_LONGEST = 80
+_MAX_NAME_LENGTH = 80
 
 
 def get_matters(client: Client, council: str) -> MattersAnswer:
@@ -19,35 +19,37 @@ def get_matters(client: Client, council: str) -> MattersAnswer:
     return client.get(f"/v1/councils/{council}/matters", MattersAnswer)
 
 
-def normalize_matter(given: str, known: list[str]) -> str:
+def normalize_matter(raw_name: str, known: list[str]) -> str:
     """Return the name of a matter on one line, in the spelling that others have used, if any.
 
     Two councils mean the same matter only if they spell it in the same way. A matter is a subject on which member
     councils let their parent council decide.
 
     known: the names in use.
-    given: the name as typed.
+    raw_name: the name as typed.
     """
-    flat = " ".join(given.split())
-    if not 0 < len(flat) <= _LONGEST:
-        raise Refused("matter", f"The name of the matter has to have 1 to {_LONGEST} characters, such as 'roads'.")
-    return next((matter for matter in known if normalized_name(matter) == normalized_name(flat)), flat)
+    name = " ".join(raw_name.split())
+    if not 0 < len(name) <= _MAX_NAME_LENGTH:
+        raise Refused(
+            "matter", f"The name of the matter has to have 1 to {_MAX_NAME_LENGTH} characters, such as 'roads'."
+        )
+    return next((matter for matter in known if normalized_name(matter) == normalized_name(name)), name)
 
 
-def pick_matter(signer: Signer, given: str) -> str:
-    """Return the matter that the user typed as `given`: a subject that member councils have delegated to this one.
+def pick_matter(signer: Signer, query: str) -> str:
+    """Return the matter that the user typed as `query`: a subject that member councils have delegated to this one.
 
     Raise `Refused` if no council has delegated it, since a text about it would bind no council.
     """
-    here = [row.matter for row in get_matters(signer.client, signer.council.council).here]
-    found = normalize_matter(given, here)
-    if found not in here:
-        listed = f"They have handed up: {', '.join(here)}" if here else "They have not handed up anything"
+    delegated = [row.matter for row in get_matters(signer.client, signer.council.council).here]
+    matter = normalize_matter(query, delegated)
+    if matter not in delegated:
+        listed = f"They have handed up: {', '.join(delegated)}" if delegated else "They have not handed up anything"
         raise Refused(
             "matter-unknown",
-            f"No member council of {signer.council.name} has handed up {found!r}, so the text would not apply to anyone. {listed}.",
+            f"No member council of {signer.council.name} has handed up {matter!r}, so the text would not apply to anyone. {listed}.",
         )
-    return found
+    return matter
 
 
 def show_matters(name: str, answer: MattersAnswer) -> None:
@@ -56,9 +58,11 @@ def show_matters(name: str, answer: MattersAnswer) -> None:
     name: the council's name. Its members are councils too.
     """
 
-    for up in answer.handed:
-        late = "" if up.heard is not False else ", which has not received this yet"
-        print_lines(f"{clean_text(name)} has handed up to {clean_text(up.parent_name)}{late}: {one_line(up.matter)}")
+    for handed in answer.handed:
+        pending_note = "" if handed.heard is not False else ", which has not received this yet"
+        print_lines(
+            f"{clean_text(name)} has handed up to {clean_text(handed.parent_name)}{pending_note}: {one_line(handed.matter)}"
+        )
     for row in answer.here:
         print_lines(
             f"Handed up to {clean_text(name)}: {one_line(row.matter)}, by {', '.join(map(clean_text, row.councils))}"

@@ -27,10 +27,10 @@ def propose_motion(signer: Signer, effect: "Effect", needs: Iterable[str], reaso
 
     needs: the ids of operations on which the change depends.
     """
-    wanted = to_json_value(effect.data())
-    check_not_alone(signer, wanted)
-    warn_before_proposing(signer, wanted)
-    confirm_removal(signer, wanted)
+    effect_json = to_json_value(effect.data())
+    check_not_alone(signer, effect_json)
+    warn_before_proposing(signer, effect_json)
+    confirm_removal(signer, effect_json)
     return signer.sign("motion.move", effect=effect, reason=reason, needs=needs)
 
 
@@ -80,17 +80,17 @@ def assent_to_motions(
         assert effect is not None, "something to move"
         return propose_motion(signer, effect, needs)
 
-    def ask() -> list[MotionAnswer]:
+    def fetch_motions() -> list[MotionAnswer]:
         return [signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer) for motion in motions]
 
-    for answer in ask():
+    for answer in fetch_motions():
         if answer.state == "open" and (repeat or answer.idle or not _list_own_assents(signer, answer)):
             if not answer.yes:
                 check_not_alone(signer, answer.effect)
             confirm_removal(signer, answer.effect)
             _check_council_joined(signer, answer)
             signer.sign("motion.assent", motion=answer.motion)
-    return max(ask(), key=lambda answer: (answer.state == "effective", answer.yes)).motion
+    return max(fetch_motions(), key=lambda answer: (answer.state == "effective", answer.yes)).motion
 
 
 def _check_council_joined(signer: Signer, answer: MotionAnswer) -> None:
@@ -100,15 +100,17 @@ def _check_council_joined(signer: Signer, answer: MotionAnswer) -> None:
     The choice would have no effect.
     """
     if answer.effect["kind"] == "mandate" and answer.yes + 1 >= answer.needed:
-        belonging = identical_motions(signer, {"kind": "join", "parent": answer.effect["parent"]})
-        if belonging and all(one.yes < one.needed for one in belonging):
-            told = "Your council does not belong to that common council yet, so it cannot choose a delegate there. Agree to joining it first, and then to this."
-            raise Refused("mandate-early", told)
+        join_motions = identical_motions(signer, {"kind": "join", "parent": answer.effect["parent"]})
+        if join_motions and all(motion.yes < motion.needed for motion in join_motions):
+            message = "Your council does not belong to that common council yet, so it cannot choose a delegate there. Agree to joining it first, and then to this."
+            raise Refused("mandate-early", message)
 
 
 def _list_own_assents(signer: Signer, answer: MotionAnswer) -> list[str]:
     """Return the ids of the signer's assents (signatures in favour) to a motion, without those that no longer count."""
-    return [yes.assent for yes in answer.assents if yes.counts and yes.member.membership == signer.me.membership]
+    return [
+        assent.assent for assent in answer.assents if assent.counts and assent.member.membership == signer.me.membership
+    ]
 
 
 def wait_for_decision(signer: Signer, motion: str, seconds: float | None) -> MotionAnswer:
@@ -119,93 +121,101 @@ def wait_for_decision(signer: Signer, motion: str, seconds: float | None) -> Mot
     """
     before = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
 
-    def meet() -> None:
+    def assent_to_twins() -> None:
         others = [
             twin.motion for twin in identical_motions(signer, before.effect) if not _list_own_assents(signer, twin)
         ]
         if others:
             assent_to_motions(signer, others)
 
-    answer = before if before.state != "open" else wait_for_motion(signer.client, signer.path, motion, seconds, meet)
+    answer = (
+        before
+        if before.state != "open"
+        else wait_for_motion(signer.client, signer.path, motion, seconds, assent_to_twins)
+    )
     if answer.state == "effective" or answer.epoch is not None:
         return answer
     # A motion can lapse just before the identical one, to which the signer assented while waiting, takes effect.
-    if instead := [twin.motion for twin in identical_motions(signer, answer.effect) if _list_own_assents(signer, twin)]:
-        return wait_for_decision(signer, instead[0], seconds)
+    if replacements := [
+        twin.motion for twin in identical_motions(signer, answer.effect) if _list_own_assents(signer, twin)
+    ]:
+        return wait_for_decision(signer, replacements[0], seconds)
     motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-    done = [
+    effective = [
         motion for motion in motions if motion.state == "effective" and is_same_effect(motion.effect, answer.effect)
     ]
-    return max(done, key=lambda motion: motion.epoch or 0, default=answer)
+    return max(effective, key=lambda motion: motion.epoch or 0, default=answer)
 
 
 def propose_or_assent(
     signer: Signer,
     effect: "Effect",
     needs: Iterable[str],
-    asked: Mapping[str, Any],
-    then: str = "",
+    params: Mapping[str, Any],
+    next_step: str = "",
     same: Callable[[MotionAnswer], bool] | None = None,
 ) -> None:
     """Propose a change (`effect`), or sign in favour if someone has proposed the same. Then print the motion's state.
 
     needs: the ids of operations on which the change depends.
-    asked: options of the command: reason, wait, seconds, as_json.
-    then: a sentence about the next step, which is printed at the end.
+    params: options of the command: reason, wait, seconds, as_json.
+    next_step: a sentence about the next step, which is printed at the end.
     same: recognises motions that count as the same; by default, open ones with an identical effect.
     """
     from node.api.messages.json_data import to_json_value as plain
 
-    wanted = plain(effect.data())
+    effect_json = plain(effect.data())
     if same is None:
-        there = identical_motions(signer, wanted)
+        existing = identical_motions(signer, effect_json)
     else:
-        there = [motion for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]) if same(motion)]
-    if there:
-        motion = assent_to_motions(signer, [motion.motion for motion in there])
-        _add_reason(signer, there, asked["reason"])
+        existing = [
+            motion for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]) if same(motion)
+        ]
+    if existing:
+        motion = assent_to_motions(signer, [motion.motion for motion in existing])
+        _add_reason(signer, existing, params["reason"])
     else:
-        motion = propose_motion(signer, effect, needs, asked["reason"])
-    show_motion_status(signer, motion, asked, then)
+        motion = propose_motion(signer, effect, needs, params["reason"])
+    show_motion_status(signer, motion, params, next_step)
 
 
-def show_earlier_decision(signer: Signer, effect: "Effect", asked: Mapping[str, Any], why: str) -> None:
+def show_earlier_decision(signer: Signer, effect: "Effect", params: Mapping[str, Any], message: str) -> None:
     """Print the motion by which the council already decided this change (`effect`).
 
-    Raise `Refused` with the message `why` if there was no such motion.
+    Raise `Refused` with the message `message` if there was no such motion.
 
-    asked: the options of the command.
+    params: the options of the command.
     """
     from node.api.messages.json_data import to_json_value as plain
 
-    wanted = {**plain(effect.data()), "replaces": None}
+    effect_json = {**plain(effect.data()), "replaces": None}
     motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-    same = [
+    matching = [
         motion
         for motion in motions
-        if motion.state == "effective" and is_same_effect({**motion.effect, "replaces": None}, wanted)
+        if motion.state == "effective" and is_same_effect({**motion.effect, "replaces": None}, effect_json)
     ]
-    if not same:
-        raise Refused("decided-before", why)
-    show_motion_status(signer, max(same, key=lambda motion: motion.epoch or 0).motion, asked)
+    if not matching:
+        raise Refused("decided-before", message)
+    show_motion_status(signer, max(matching, key=lambda motion: motion.epoch or 0).motion, params)
 
 
 def _add_reason(signer: Signer, motions: Sequence[MotionAnswer], reason: str | None) -> None:
-    """Add the signer's reason as a comment when she supports motions that others have already proposed."""
-    still = [motion.motion for motion in motions if motion.state == "open"]
-    if reason is None or not reason.strip() or not still or any(motion.reason == reason for motion in motions):
+    """Add the signer's reason as a comment when they support motions that others have already proposed."""
+    open_ids = [motion.motion for motion in motions if motion.state == "open"]
+    if reason is None or not reason.strip() or not open_ids or any(motion.reason == reason for motion in motions):
         return
-    signer.sign("comment.write", on=still[0], text=reason)
+    signer.sign("comment.write", on=open_ids[0], text=reason)
 
 
-def show_motion_status(signer: Signer, motion: str, asked: Mapping[str, Any], then: str = "") -> None:
+def show_motion_status(signer: Signer, motion: str, params: Mapping[str, Any], next_step: str = "") -> None:
     """Print the state of a motion that the signer has just signed. With `--wait`, first wait until it is decided.
 
-    asked: the options of the command.
-    then: a sentence about the next step.
+    params: the options of the command.
+    next_step: a sentence about the next step.
     """
-    if asked["wait"]:
-        answer = wait_for_decision(signer, motion, asked["seconds"])
+    if params["wait"]:
+        answer = wait_for_decision(signer, motion, params["seconds"])
     else:
         answer = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
     withdraw_duplicate_assents(signer, answer)
@@ -213,8 +223,12 @@ def show_motion_status(signer: Signer, motion: str, asked: Mapping[str, Any], th
         print_json(answer)
     else:
         print_lines(describe_motion_status(answer))
-        if then:
-            print_lines(then if answer.state == "effective" else f"When it is decided: {then[:1].lower()}{then[1:]}")
+        if next_step:
+            print_lines(
+                next_step
+                if answer.state == "effective"
+                else f"When it is decided: {next_step[:1].lower()}{next_step[1:]}"
+            )
         if answer.kind == "remove" and answer.state == "effective":
             print_lines(describe_stray_teller(signer))
 
@@ -228,8 +242,8 @@ def withdraw_duplicate_assents(signer: Signer, answer: MotionAnswer) -> None:
         return
     for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]):
         if motion.state == "lapsed" and motion.epoch is None and is_same_effect(motion.effect, answer.effect):
-            for given in _list_own_assents(signer, motion):
-                signer.sign("motion.withdraw", assent=given)
+            for assent in _list_own_assents(signer, motion):
+                signer.sign("motion.withdraw", assent=assent)
 
 
 def withdraw_assents(signer: Signer, motions: Sequence[str]) -> str:
@@ -238,12 +252,12 @@ def withdraw_assents(signer: Signer, motions: Sequence[str]) -> str:
     Return the id of the first such motion. Raise `Refused` if there is nothing to withdraw.
     """
     answers = [signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer) for motion in motions]
-    still = [answer for answer in answers if answer.epoch is None and not answer.final]
-    if not still:
+    undecided = [answer for answer in answers if answer.epoch is None and not answer.final]
+    if not undecided:
         raise Refused("motion-settled", "That has been decided, so you can no longer withdraw your agreement.")
-    mine = [(answer.motion, given) for answer in still for given in _list_own_assents(signer, answer)]
-    if not mine:
+    own_assents = [(answer.motion, assent) for answer in undecided for assent in _list_own_assents(signer, answer)]
+    if not own_assents:
         raise Refused("no-assent", "You have not agreed to that, or you have already withdrawn your agreement.")
-    for _, given in mine:
-        signer.sign("motion.withdraw", assent=given)
-    return mine[0][0]
+    for _, assent in own_assents:
+        signer.sign("motion.withdraw", assent=assent)
+    return own_assents[0][0]

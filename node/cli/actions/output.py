@@ -28,8 +28,8 @@ from node.cli.terminal.formatting import (
 from node.cli.terminal.reader_language import terminal_reader
 from node.client import Client
 
-_DEEPEST = 8
-_MISSING = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}
+_MAX_COMMENT_DEPTH = 8
+_FILE_STATE_NOTES = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}
 """The note for a file that cannot be read, by its state."""
 
 
@@ -60,8 +60,8 @@ def get_voter_reader(caller: CommandContext, client: Client, answer: BallotAnswe
 def _list_home_people(caller: CommandContext) -> set[str]:
     """Return the people who have keys in the node's data folder, or the one whom `--as` names."""
     keystore = caller.keystore()
-    here = [keystore.person(caller.name)] if caller.name is not None else keystore.people()
-    return {person.person for person in here}
+    people = [keystore.person(caller.name)] if caller.name is not None else keystore.people()
+    return {person.person for person in people}
 
 
 def get_member_reader(caller: CommandContext, client: Client, path: str) -> Reader:
@@ -72,7 +72,7 @@ def get_member_reader(caller: CommandContext, client: Client, path: str) -> Read
     return get_reader(caller, client.get(f"{path}/roll", list[MemberAnswer]))
 
 
-_ENDED: Final = {
+_VOID_ASSENT_LABELS: Final = {
     None: "agreed (does not count)",
     "decided": "agreed before something else was decided (does not count)",
     "voted": "agreed, and voted against it (does not count)",
@@ -94,9 +94,9 @@ def show_motion(answer: MotionAnswer, reader: Reader, details: bool = False) -> 
     print_lines(f"  {clean_text(str(status.describe_motion_status(answer, reader)))}")
     if details:
         print_lines(f"  {describe_motion_details(answer)}")
-    for given in answer.assents:
-        counts = "agrees" if given.counts else _ENDED[given.ended]
-        print_lines(f"  {clean_text(given.member.name)} {counts}, {format_time(given.time)}")
+    for assent in answer.assents:
+        verb = "agrees" if assent.counts else _VOID_ASSENT_LABELS[assent.ended]
+        print_lines(f"  {clean_text(assent.member.name)} {verb}, {format_time(assent.time)}")
     for comment in answer.comments:
         _show_comment(comment)
 
@@ -111,31 +111,31 @@ def describe_motion_details(motion: MotionAnswer) -> str:
     if motion.state == "lapsed":
         when_settled = "Lapsed" if motion.epoch is None else f"Lapsed in epoch {motion.epoch}"
         return f"{when_settled}: {clean_text(describe_failure(motion.why))}."
-    more = (
+    detail = (
         f"enough; {motion.waits or 'the next epoch puts it into effect'}"
         if motion.met
         else f"{motion.needed} are needed ({motion.threshold})"
     )
-    return f"{motion.yes} of {motion.of} members agree; {more}."
+    return f"{motion.yes} of {motion.of} members agree; {detail}."
 
 
 def show_proposal(
     answer: ProposalAnswer,
     reader: Reader,
-    every: bool,
-    named: str | None = None,
+    all_versions: bool,
+    requested_id: str | None = None,
     details: bool = False,
-    called: str | None = None,
+    label: str | None = None,
 ) -> None:
     """Print a proposal: its adopted and proposed texts, versions, motions and comments.
 
-    every: whether to print the texts of earlier versions too.
-    named: the id that was asked for; if it is a later version, its text is printed too.
+    all_versions: whether to print the texts of earlier versions too.
+    requested_id: the id that was asked for; if it is a later version, its text is printed too.
     details: whether to print technical facts too.
-    called: the name for the proposal in suggested commands.
+    label: the name for the proposal in suggested commands.
     """
-    called = called or short_id(answer.proposal)
-    moved = {motion.motion for motion in answer.motions if motion.state == "open"}
+    label = label or short_id(answer.proposal)
+    open_ids = {motion.motion for motion in answer.motions if motion.state == "open"}
     print_lines(f"{one_line(answer.title or '(title missing)', 200)}")
     if details:
         print_lines(f"  {answer.proposal}")
@@ -159,32 +159,34 @@ def show_proposal(
     for version in answer.versions:
         adopted = answer.adopted is not None and version.version == answer.adopted.version
         print_lines("")
-        by = f"by {clean_text(version.author.name)}, {format_time(version.time)}"
+        byline = f"by {clean_text(version.author.name)}, {format_time(version.time)}"
         if len(answer.versions) > 1 or details:
-            by = f"version {version.number} {by}{', adopted' if adopted else ''}  {short_id(version.version)}"
-        print_lines(capitalize(by))
+            byline = f"version {version.number} {byline}{', adopted' if adopted else ''}  {short_id(version.version)}"
+        print_lines(capitalize(byline))
         if version.note:
             print_lines(f"  Note: {one_line(version.note, 200)}")
-        wanted = version.version == named != answer.proposal or not moved.isdisjoint(version.motions)
-        if every or adopted or version.latest or wanted or version.text is None:
-            said = version.text
-            gone = "(deleted)" if version.erased else "(not received yet)"
-            print_lines(indent(gone if said is None else said))
+        is_relevant = version.version == requested_id != answer.proposal or not open_ids.isdisjoint(version.motions)
+        if all_versions or adopted or version.latest or is_relevant or version.text is None:
+            text = version.text
+            placeholder = "(deleted)" if version.erased else "(not received yet)"
+            print_lines(indent(placeholder if text is None else text))
         else:
-            print_lines(indent(f"(an earlier version; to read it: moot show {called} --all)"))
+            print_lines(indent(f"(an earlier version; to read it: moot show {label} --all)"))
         for file in version.files:
             name = f"'{one_line(file.name)}', " if file.name else ""
-            print_lines(f"    attached file {file.index}: {name}{format_size(file.size)}{_MISSING[file.state]}")
+            print_lines(
+                f"    attached file {file.index}: {name}{format_size(file.size)}{_FILE_STATE_NOTES[file.state]}"
+            )
     for summary in answer.summaries[-1:]:
         print_lines("")
         print_lines(
             f"For and against, summed up by {clean_text(summary.author.name)}, {format_time(summary.time)}  {short_id(summary.summary)}"
         )
         print_lines(indent(summary.text or "(text missing)"))
-    show_strongly_affected(answer.touched, reader, called if answer.state == "open" else None)
-    still = [motion for motion in answer.motions if motion.state == "open"]
+    show_strongly_affected(answer.touched, reader, label if answer.state == "open" else None)
+    open_motions = [motion for motion in answer.motions if motion.state == "open"]
     # The state of a single open motion is that of the proposal, which has been printed already.
-    for motion in answer.motions if details else still if len(still) > 1 else ():
+    for motion in answer.motions if details else open_motions if len(open_motions) > 1 else ():
         print_lines("")
         print_lines(f"To {clean_text(motion.words)}  {short_id(motion.motion)}")
         print_lines(f"  {clean_text(str(status.describe_motion_status(motion, reader)))}")
@@ -197,14 +199,14 @@ def show_proposal(
         _show_comment(comment)
 
 
-def show_changes(answer: ProposalAnswer, named: str) -> None:
+def show_changes(answer: ProposalAnswer, version_id: str) -> None:
     """Print word by word how a version of a proposal differs from the version that it replaces.
 
-    named: the id of the version, or the proposal's own id for its latest version.
+    version_id: the id of the version, or the proposal's own id for its latest version.
     """
     by_id = {version.version: version for version in answer.versions}
     latest = [version for version in answer.versions if version.latest][-1]
-    after = latest if named == answer.proposal else by_id[named]
+    after = latest if version_id == answer.proposal else by_id[version_id]
     before = None if after.replaces is None else by_id.get(after.replaces)
     if before is None:
         return print_lines(
@@ -218,28 +220,32 @@ def show_changes(answer: ProposalAnswer, named: str) -> None:
     print_lines("  [-gone-] {+new+}")
     print_lines("")
     marks = {"same": ("", ""), "gone": ("[-", "-]"), "new": ("{+", "+}")}
-    told = ""
-    for kind, words in diff_texts(before.text, after.text):
-        bare = words.strip()
-        start, end = marks[kind] if bare else ("", "")
+    marked = ""
+    for kind, segment in diff_texts(before.text, after.text):
+        stripped = segment.strip()
+        start, end = marks[kind] if stripped else ("", "")
         # Keep spaces outside the marks.
-        told += words.replace(bare, f"{start}{bare}{end}", 1) if bare else words
-    return print_lines(indent(told.replace("-]{+", "-] {+")))
+        marked += segment.replace(stripped, f"{start}{stripped}{end}", 1) if stripped else segment
+    return print_lines(indent(marked.replace("-]{+", "-] {+")))
 
 
 def _show_comment(comment: CommentAnswer) -> None:
-    by = 2 + 2 * min(comment.level, _DEEPEST)
+    margin = 2 + 2 * min(comment.level, _MAX_COMMENT_DEPTH)
     print_lines(
-        " " * by
+        " " * margin
         + f"{clean_text(comment.author.name)}, {format_time(comment.time)}  {short_id(comment.comment)}"
         + (f"  (edited {format_time(comment.edited)})" if comment.edited is not None else "")
         + ("  (before the edit)" if comment.to_earlier else "")
     )
     if comment.folding is not None and comment.folding.folded:
-        reasons = "; ".join(one_line(word.reason or "", 80) for word in comment.folding.words if word.hidden)
-        return print_lines(indent(f"(hidden: {reasons}. To read it: moot show {short_id(comment.comment)})", by + 2))
-    gone = "(deleted)" if comment.erased else "(not received yet)"
-    print_lines(indent(gone if comment.text is None else comment.text, by + 2))
+        reasons = "; ".join(
+            one_line(annotation.reason or "", 80) for annotation in comment.folding.words if annotation.hidden
+        )
+        return print_lines(
+            indent(f"(hidden: {reasons}. To read it: moot show {short_id(comment.comment)})", margin + 2)
+        )
+    placeholder = "(deleted)" if comment.erased else "(not received yet)"
+    print_lines(indent(placeholder if comment.text is None else comment.text, margin + 2))
 
 
 def show_operation(answer: OperationAnswer) -> None:
@@ -252,14 +258,14 @@ def show_operation(answer: OperationAnswer) -> None:
     if answer.without_effect:
         print_lines(f"  Without effect: {clean_text(answer.without_effect)}")
     for key, value in answer.body.items():
-        print_lines(f"  {clean_text(key)}: {one_line(_plain(value), 200)}")
+        print_lines(f"  {clean_text(key)}: {one_line(_format_value(value), 200)}")
     for content in answer.contents:
         print_lines(f"  {content.sort} {content.index}: {content.size} bytes, {content.state}")
         if content.text is not None:
             print_lines(indent(content.text, 6))
 
 
-def _plain(value: Any) -> str:
+def _format_value(value: Any) -> str:
     import json
 
     return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)

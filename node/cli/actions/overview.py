@@ -32,34 +32,34 @@ if TYPE_CHECKING:
 _MAX_PENDING: Final = 5
 _MAX_NEWS: Final = 5
 """The number of lines per section; other commands list the rest."""
-_HOUR: Final = 3_600_000
-_WEEK: Final = 7 * 24 * _HOUR
+_HOUR_MS: Final = 3_600_000
+_WEEK_MS: Final = 7 * 24 * _HOUR_MS
 
 
 def show_overview(caller: CommandContext, people: "Sequence[Person]") -> None:
     """Print the pending items and news for `people`, who all have keys in this node's data folder."""
     client, config = Client(caller.config()), caller.config()
     councils = list(list_relevant_councils(client, people))
-    since, before = _update_last_seen(config)
+    since, has_visited = _update_last_seen(config)
     language = terminal_language()
-    for line, _, where in councils:
+    for line, _, council_option in councils:
         if line.forming or line.stray:
             _show_council_problem(
-                client.get(f"/v1/councils/{line.council}", CouncilAnswer, digest="false"), where, language
+                client.get(f"/v1/councils/{line.council}", CouncilAnswer, digest="false"), council_option, language
             )
     _show_absent_people(client, councils)
-    for place, person in enumerate(people):
-        if place:
+    for index, person in enumerate(people):
+        if index:
             print_lines("")
-        waits = _list_pending_items(client, councils, person.name, since)
-        print_lines(clean_text(status.format_inbox_headline(person.name, len(waits), language)))
-        for turn, where in waits[:_MAX_PENDING]:
-            _show_pending_item(client, turn, where, several=len(councils) > 1)
-        if len(waits) > _MAX_PENDING:
-            print_lines(f"And {len(waits) - _MAX_PENDING} more: moot remind")
-    for line, _, where in councils:
-        _show_uncounted_ballots(client, line, where)
-    _show_news(client, councils, since, _since(since if before else None, language))
+        pending = _list_pending_items(client, councils, person.name, since)
+        print_lines(clean_text(status.format_inbox_headline(person.name, len(pending), language)))
+        for turn, council_option in pending[:_MAX_PENDING]:
+            _show_pending_item(client, turn, council_option, show_council=len(councils) > 1)
+        if len(pending) > _MAX_PENDING:
+            print_lines(f"And {len(pending) - _MAX_PENDING} more: moot remind")
+    for line, _, council_option in councils:
+        _show_uncounted_ballots(client, line, council_option)
+    _show_news(client, councils, since, _format_news_heading(since if has_visited else None, language))
 
 
 def _show_absent_people(client: Client, councils: list[tuple[CouncilLine, dict[str, str], str]]) -> None:
@@ -69,88 +69,92 @@ def _show_absent_people(client: Client, councils: list[tuple[CouncilLine, dict[s
 
     councils: `(council, local members' names by membership id, option that selects the council in a command)`.
     """
-    for line, speaks, where in councils:
+    for line, local_members, council_option in councils:
         for member in client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]):
-            if member.absent and not member.sits and member.membership in speaks:
-                name = speaks[member.membership]
+            if member.absent and not member.sits and member.membership in local_members:
+                name = local_members[member.membership]
                 print_lines(
                     f"{one_line(line.name)} lists {name} as away, and decides without {name}. If that is wrong:"
                 )
-                print_lines(f"  moot --as {name} absent --back{where}")
+                print_lines(f"  moot --as {name} absent --back{council_option}")
                 print_lines("")
 
 
-def _since(at: int | None, language: Language) -> str:
+def _format_news_heading(at: int | None, language: Language) -> str:
     if at is None:
         return language.gettext("Recently:")
     return language.gettext("Since your last visit %(when)s", when=language.day(at, now_ms())) + ":"
 
 
-def _show_council_problem(answer: CouncilAnswer, where: str, language: Language) -> None:
+def _show_council_problem(answer: CouncilAnswer, council_option: str, language: Language) -> None:
     """Print that a council is too small to decide, or that a teller runs on the computer of a former member.
 
-    where: the option that names the council in a command.
+    council_option: the option that names the council in a command.
     """
     if (state := status.describe_council_status(answer, language)) is not None:
         print_lines(f"{one_line(answer.name)}: {clean_text(state.words)}")
         if state.name == "forming":
-            print_lines(f"  moot invite --uses {max(1, answer.smallest - answer.members)}{where}")
-            if (again := suggest_refounding(answer)) is not None:
-                print_lines(f"  If you will never be that many: {again}")
+            print_lines(f"  moot invite --uses {max(1, answer.smallest - answer.members)}{council_option}")
+            if (command := suggest_refounding(answer)) is not None:
+                print_lines(f"  If you will never be that many: {command}")
         else:
             print_lines("  moot doctor")
         print_lines("")
 
 
-def _show_uncounted_ballots(client: Client, line: CouncilLine, where: str) -> None:
+def _show_uncounted_ballots(client: Client, line: CouncilLine, council_option: str) -> None:
     """Print the ballots that have ended but wait for tellers that are off.
 
-    where: the option that names the council in a command.
+    council_option: the option that names the council in a command.
     """
     path = f"/v1/councils/{line.council}"
-    over = [one for one in list_running_ballots(client, line.council) if one.state == "closed" and not one.void]
-    if not over or not is_counting_stopped(client, path):
+    closed = [
+        ballot for ballot in list_running_ballots(client, line.council) if ballot.state == "closed" and not ballot.void
+    ]
+    if not closed or not is_counting_stopped(client, path):
         return
-    for ballot in over:
+    for ballot in closed:
         print_lines("")
         print_lines(
             f"“{one_line(ballot.title or '')}”: {clean_text(status.describe_ballot_status(ballot, terminal_reader(), off=True).words)}"
         )
         print_lines(
-            f"  moot ballot show {command_argument(client, line.council, ballot.ballot, ballot.title, 'ballot')}{where}"
+            f"  moot ballot show {command_argument(client, line.council, ballot.ballot, ballot.title, 'ballot')}{council_option}"
         )
 
 
 def _list_pending_items(
     client: Client, councils: list[tuple[CouncilLine, dict[str, str], str]], name: str, since: int
 ) -> list[tuple[TurnAnswer, str]]:
-    """Return what waits for one person in all her councils, the most urgent first, as `(item, council option)`.
+    """Return what waits for one person in all their councils, the most urgent first, as `(item, council option)`.
 
     The council option, such as ` -c 1a2b3c`, selects the item's council in a command.
 
     councils: `(council, local members' names by membership id, council option)`.
     name: the person's name.
-    since: when she last looked, in ms.
+    since: the time from which items count as new, in ms.
     """
-    found = [
-        (turn, where)
-        for line, speaks, where in councils
-        for membership, whose in speaks.items()
-        if whose == name
+    items = [
+        (turn, council_option)
+        for line, local_members, council_option in councils
+        for membership, member_name in local_members.items()
+        if member_name == name
         for turn in client.get(
             f"/v1/councils/{line.council}/turns", list[TurnAnswer], membership=membership, seen=since
         )
     ]
-    return sorted(found, key=lambda waits: (waits[0].urgency, waits[0].until or waits[0].time))
+    return sorted(items, key=lambda item: (item[0].urgency, item[0].until or item[0].time))
 
 
-def _show_pending_item(client: Client, turn: TurnAnswer, where: str, several: bool) -> None:
-    words = clean_text(status.describe_pending_item(turn, terminal_reader()).words)
-    called = "" if turn.title is None else f"“{one_line(turn.title)}”: "
-    place = f"{one_line(turn.council_name, 30)}. " if several else ""
+def _show_pending_item(client: Client, turn: TurnAnswer, council_option: str, show_council: bool) -> None:
+    description = clean_text(status.describe_pending_item(turn, terminal_reader()).words)
+    title = "" if turn.title is None else f"“{one_line(turn.title)}”: "
+    prefix = f"{one_line(turn.council_name, 30)}. " if show_council else ""
     print_lines("")
-    print_lines(f"{place}{called}{words}")
-    print_lines(f"  {suggest_command(turn, command_argument(client, turn.council, turn.id, turn.title))}{where}")
+    print_lines(f"{prefix}{title}{description}")
+    print_lines(
+        f"  {suggest_command(turn, command_argument(client, turn.council, turn.id, turn.title))}{council_option}"
+    )
 
 
 def _show_news(client: Client, councils: list[tuple[CouncilLine, dict[str, str], str]], since: int, title: str) -> None:
@@ -161,27 +165,27 @@ def _show_news(client: Client, councils: list[tuple[CouncilLine, dict[str, str],
     councils: `(council, local members' names by membership id, option that selects the council in a command)`.
     """
     reader = terminal_reader()
-    told: dict[str, str] = {}
-    own = {" ".join(line.name.split()) for line, speaks, _ in councils if speaks}
-    for line, speaks, where in councils:
-        for membership in speaks:
+    commands: dict[str, str] = {}
+    own_councils = {" ".join(line.name.split()) for line, local_members, _ in councils if local_members}
+    for line, local_members, council_option in councils:
+        for membership in local_members:
             for news in client.get(
                 f"/v1/councils/{line.council}/news", list[NewsAnswer], membership=membership, since=since
             ):
-                if news.decided is None or news.decided.by not in own:
-                    told.setdefault(
+                if news.decided is None or news.decided.by not in own_councils:
+                    commands.setdefault(
                         clean_text(status.describe_news(news, reader)),
-                        f"{_suggest_news_command(client, line.council, news)}{where}",
+                        f"{_suggest_news_command(client, line.council, news)}{council_option}",
                     )
-    if not told:
+    if not commands:
         return
     print_lines("")
     print_lines(title)
-    for words, command in list(told.items())[:_MAX_NEWS]:
-        print_lines(f"  {words}")
+    for text, command in list(commands.items())[:_MAX_NEWS]:
+        print_lines(f"  {text}")
         print_lines(f"    {command}")
-    if len(told) > _MAX_NEWS:
-        print_lines(f"  And {len(told) - _MAX_NEWS} more: moot council epochs")
+    if len(commands) > _MAX_NEWS:
+        print_lines(f"  And {len(commands) - _MAX_NEWS} more: moot council epochs")
 
 
 def _suggest_news_command(client: Client, council: str, news: NewsAnswer) -> str:
@@ -222,8 +226,8 @@ def _update_last_seen(config: "Config") -> tuple[int, bool]:
     """
     try:
         last = msgspec.json.decode(config.seen_path.read_bytes(), type=_LastSeen)
-        since, before = (last.since, last.before) if now_ms() - last.at < _HOUR else (last.at, True)
+        since, before = (last.since, last.before) if now_ms() - last.at < _HOUR_MS else (last.at, True)
     except (OSError, msgspec.DecodeError):
-        since, before = now_ms() - _WEEK, False  # never opened, or the file is not readable
+        since, before = now_ms() - _WEEK_MS, False  # never opened, or the file is not readable
     private_files.write(config.seen_path, msgspec.json.encode(_LastSeen(now_ms(), since, before)))
     return since, before

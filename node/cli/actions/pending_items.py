@@ -1,7 +1,7 @@
 """List the requests, motions, ballots and questions that wait for members, each with the command that deals with it.
 
-The arguments `council_option` and `where` hold the option that selects the council in a command, such as ` -c 1a2b3c`,
-or are empty if none is needed.
+Arguments named `council_option` hold the option that selects the council in a command, such as ` -c 1a2b3c`, or are
+empty if none is needed.
 """
 
 from collections import defaultdict
@@ -60,8 +60,8 @@ def list_pending_items(client: Client, caller: CommandContext) -> Iterator[Findi
 
     If no one has a key on this computer, yield those that wait for any member.
     """
-    for line, here, where in list_relevant_councils(client, caller.keystore().people()):
-        yield from _list_council_findings(client, line, here, where)
+    for line, local_members, council_option in list_relevant_councils(client, caller.keystore().people()):
+        yield from _list_council_findings(client, line, local_members, council_option)
 
 
 def list_due_assents(client: Client, people: "Sequence[Person]", councils: Container[str]) -> Iterator[Finding]:
@@ -71,9 +71,11 @@ def list_due_assents(client: Client, people: "Sequence[Person]", councils: Conta
 
     councils: the ids of the councils to include.
     """
-    for line, here, where in list_relevant_councils(client, people):
+    for line, local_members, council_option in list_relevant_councils(client, people):
         if line.council in councils:
-            yield from _assents(client, line, where, _turns(client, line, here))
+            yield from _list_assent_findings(
+                client, line, council_option, _load_pending_items(client, line, local_members)
+            )
 
 
 def list_relevant_councils(
@@ -85,13 +87,13 @@ def list_relevant_councils(
     no one has a key here, yield all councils except parent councils that this computer only reads.
     """
 
-    named = {person.person: person.name for person in people}
+    names = {person.person: person.name for person in people}
     lines = [line for line in client.get("/v1/councils", list[CouncilLine]) if line.current]
-    several = sum(not line.reads and line.members > 0 for line in lines) > 1
+    is_ambiguous = sum(not line.reads and line.members > 0 for line in lines) > 1
     for line in lines:
-        here = list_local_signers(client, line, named)
-        if here or not (named or line.reads):
-            yield line, here, f" -c {short_id(line.council)}" if several or line.reads else ""
+        local_members = list_local_signers(client, line, names)
+        if local_members or not (names or line.reads):
+            yield line, local_members, f" -c {short_id(line.council)}" if is_ambiguous or line.reads else ""
 
 
 def list_local_signers(
@@ -113,25 +115,28 @@ def list_local_signers(
     }
 
 
-def _list_council_findings(client: Client, line: CouncilLine, here: dict[str, str], where: str) -> Iterator[Finding]:
+def _list_council_findings(
+    client: Client, line: CouncilLine, local_members: dict[str, str], council_option: str
+) -> Iterator[Finding]:
 
-    turns = _turns(client, line, here)
-    yield from _assents(client, line, where, turns)
-    yield from _limit_findings(_ballots(turns, where), f"moot remind{where}")
-    yield from _limit_findings(_endorsements(turns), "moot endorse")
+    items = _load_pending_items(client, line, local_members)
+    yield from _list_assent_findings(client, line, council_option, items)
+    yield from _limit_findings(_ballots(items, council_option), f"moot remind{council_option}")
+    yield from _limit_findings(_list_endorsement_findings(items), "moot endorse")
     yield from _limit_findings(
-        _questions(list_unanswered_reviews(client, line.council), where), f"moot review list{where}"
+        _list_question_findings(list_unanswered_reviews(client, line.council), council_option),
+        f"moot review list{council_option}",
     )
-    yield from _limit_findings(_list_reminders(turns, where), "moot")
+    yield from _limit_findings(_list_reminders(items, council_option), "moot")
 
 
-def _turns(client: Client, line: CouncilLine, here: dict[str, str]) -> _PendingItems:
-    waits = defaultdict[tuple[str, str], list[tuple[TurnAnswer, str]]](list)
+def _load_pending_items(client: Client, line: CouncilLine, local_members: dict[str, str]) -> _PendingItems:
+    groups = defaultdict[tuple[str, str], list[tuple[TurnAnswer, str]]](list)
     path = f"/v1/councils/{line.council}/turns"
-    for membership, name in here.items() or [(None, "")]:
+    for membership, name in local_members.items() or [(None, "")]:
         for turn in client.get(path, list[TurnAnswer], membership=membership):
-            waits[turn.kind, turn.id].append((turn, name))
-    return [(same[0][0], ", ".join(name for _, name in same)) for same in waits.values()]
+            groups[turn.kind, turn.id].append((turn, name))
+    return [(group[0][0], ", ".join(name for _, name in group)) for group in groups.values()]
 
 
 def _list_reminders(items: _PendingItems, council_option: str) -> Iterator[Finding]:
@@ -152,16 +157,22 @@ def _list_reminders(items: _PendingItems, council_option: str) -> Iterator[Findi
         )
 
 
-def _assents(client: Client, line: CouncilLine, where: str, items: _PendingItems) -> Iterator[Finding]:
+def _list_assent_findings(
+    client: Client, line: CouncilLine, council_option: str, items: _PendingItems
+) -> Iterator[Finding]:
 
-    every = client.get(f"/v1/councils/{line.council}/motions", list[MotionAnswer])
-    motions = [motion for motion in every if motion.state == "open"]
-    joined = client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer)
-    yield from _limit_findings(_requests(line, joined, motions, items, where), f"moot admit{where}")
-    yield from _limit_findings(_motions(line, motions, items, where), f"moot motion list{where}")
-    yield from _limit_findings(_list_missing_delegates(client, line, joined, items, where), "moot mandate show")
+    all_motions = client.get(f"/v1/councils/{line.council}/motions", list[MotionAnswer])
+    motions = [motion for motion in all_motions if motion.state == "open"]
+    seats = client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer)
     yield from _limit_findings(
-        _list_ballots_without_delegate(client, line, joined, motions, where), "moot mandate check"
+        _list_request_findings(line, seats, motions, items, council_option), f"moot admit{council_option}"
+    )
+    yield from _limit_findings(
+        _list_motion_findings(line, motions, items, council_option), f"moot motion list{council_option}"
+    )
+    yield from _limit_findings(_list_missing_delegates(client, line, seats, items, council_option), "moot mandate show")
+    yield from _limit_findings(
+        _list_ballots_without_delegate(client, line, seats, motions, council_option), "moot mandate check"
     )
 
 
@@ -172,11 +183,11 @@ def _limit_findings(findings: Iterator[Finding], command: str) -> Iterator[Findi
 
     command: the `moot` command that shows all of them.
     """
-    every = list(findings)
-    yield from every[:_MAX_FINDINGS]
-    if len(every) > _MAX_FINDINGS:
-        more = pluralize(len(every) - _MAX_FINDINGS, "more is waiting", "more are waiting")
-        yield Finding(check=every[0].check, state="note", message=f"{more}.", advice=command)
+    items = list(findings)
+    yield from items[:_MAX_FINDINGS]
+    if len(items) > _MAX_FINDINGS:
+        more = pluralize(len(items) - _MAX_FINDINGS, "more is waiting", "more are waiting")
+        yield Finding(check=items[0].check, state="note", message=f"{more}.", advice=command)
 
 
 def _get_subject_id(motion: MotionAnswer) -> str:
@@ -189,28 +200,28 @@ def _get_subject_id(motion: MotionAnswer) -> str:
     return format_operation_id(bytes.fromhex(motion.effect["proposal"])) if motion.kind == "adopt" else motion.motion
 
 
-def _requests(
-    line: CouncilLine, joined: SeatsAnswer, motions: list[MotionAnswer], items: _PendingItems, where: str
+def _list_request_findings(
+    line: CouncilLine, seats: SeatsAnswer, motions: list[MotionAnswer], items: _PendingItems, council_option: str
 ) -> Iterator[Finding]:
     from protocol.ids import parse_operation_id
 
-    # These have findings of their own.
-    believing = {motion.effect["seat"] for motion in motions if motion.kind == "believe"}
-    for seat in joined.seats:
-        if seat.replaced and parse_operation_id(seat.seat).hex() not in believing:
+    # Skip the seats for which a motion is already open, since motions are reported separately.
+    proposed_seats = {motion.effect["seat"] for motion in motions if motion.kind == "believe"}
+    for seat in seats.seats:
+        if seat.replaced and parse_operation_id(seat.seat).hex() not in proposed_seats:
             yield Finding(
                 check="requests",
                 state="note",
                 message=f"The members of {clean_text(seat.name)} have replaced its counting computers. What it has decided since then does not count in {clean_text(line.name)} until {clean_text(line.name)} accepts this.",
-                advice=f"If its members confirm this, agree to accept it: moot seat believe {short_id(seat.council)}{where}",
+                advice=f"If its members confirm this, agree to accept it: moot seat believe {short_id(seat.council)}{council_option}",
             )
-    for applicant in joined.applications:
-        if applicant.belongs and not applicant.motions:  # an application with a motion is listed there
+    for applicant in seats.applications:
+        if applicant.belongs and not applicant.motions:  # one with a motion is listed among the motions
             yield Finding(
                 check="requests",
                 state="note",
                 message=f"{clean_text(applicant.name)} asked {clean_text(line.name)} for a seat on {format_time(applicant.time)}. No one has agreed yet.",
-                advice=f"To agree: moot seat grant {short_id(applicant.council)}{where}",
+                advice=f"To agree: moot seat grant {short_id(applicant.council)}{council_option}",
             )
     for turn, _ in items:
         if turn.kind == "seat":
@@ -218,11 +229,11 @@ def _requests(
                 check="requests",
                 state="note",
                 message=f"{clean_text(turn.words)} asked {clean_text(line.name)} for a seat on {format_time(turn.time)}.",
-                advice=f"To agree: {suggest_command(turn)}{where}",
+                advice=f"To agree: {suggest_command(turn)}{council_option}",
             )
         if turn.kind != "join" or turn.who is None:
             continue
-        stands = (
+        progress = (
             "No one has agreed yet"
             if turn.agree is None
             else f"{turn.agree} of the {turn.needed} members needed {'agrees' if turn.agree == 1 else 'agree'}"
@@ -230,8 +241,8 @@ def _requests(
         yield Finding(
             check="requests",
             state="note",
-            message=f"{one_line(turn.who.name)} asked to join {clean_text(line.name)} on {format_time(turn.time)}. {stands}.",
-            advice=f"To agree: {suggest_command(turn)}{where}",
+            message=f"{one_line(turn.who.name)} asked to join {clean_text(line.name)} on {format_time(turn.time)}. {progress}.",
+            advice=f"To agree: {suggest_command(turn)}{council_option}",
         )
 
 
@@ -240,36 +251,40 @@ def _remove_duplicates(motions: list[MotionAnswer]) -> list[MotionAnswer]:
 
     The command that agrees to that motion agrees to its duplicates too.
     """
-    found: list[MotionAnswer] = []
+    unique: list[MotionAnswer] = []
     for motion in sorted(motions, key=lambda motion: (-motion.yes, motion.motion)):
-        if not any(is_same_effect(motion.effect, one.effect) for one in found):
-            found.append(motion)
-    return [motion for motion in motions if motion in found]
+        if not any(is_same_effect(motion.effect, kept.effect) for kept in unique):
+            unique.append(motion)
+    return [motion for motion in motions if motion in unique]
 
 
-def _motions(line: CouncilLine, motions: list[MotionAnswer], items: _PendingItems, where: str) -> Iterator[Finding]:
-    asked = {turn.id: names for turn, names in items if turn.kind in ("motion", "keys", "proposal", "changed")}
+def _list_motion_findings(
+    line: CouncilLine, motions: list[MotionAnswer], items: _PendingItems, council_option: str
+) -> Iterator[Finding]:
+    names_by_id = {turn.id: names for turn, names in items if turn.kind in ("motion", "keys", "proposal", "changed")}
     concerned = {turn.id: names for turn, names in items if turn.kind == "mine"}
-    # List motions about people of this home first, since only the first few findings are shown.
+    # List motions about people with a key here first, since only the first few findings are shown.
     for motion in sorted(_remove_duplicates(motions), key=lambda motion: motion.motion not in concerned):
         if name := concerned.get(motion.motion):
-            theft = (
+            theft_warning = (
                 f"If {name} did not ask for this, someone else may be trying to act as {name}. Tell the others at once."
             )
             yield Finding(
                 check="motions",
                 state="note",
                 message=f"{clean_text(line.name)}: {clean_text(motion.mover.name)} proposes to {clean_text(motion.words)} ({motion.yes} of {motion.needed} agree). {name} has no say in this.",
-                advice=theft if motion.kind == "rekey" else f"To answer: moot comment {short_id(motion.motion)}{where}",
+                advice=theft_warning
+                if motion.kind == "rekey"
+                else f"To answer: moot comment {short_id(motion.motion)}{council_option}",
             )
-        left = asked.get(_get_subject_id(motion))
-        if not left or motion.kind == "admit" or "ballot" in motion.effect:
+        names = names_by_id.get(_get_subject_id(motion))
+        if not names or motion.kind == "admit" or "ballot" in motion.effect:
             continue  # requests and endorsements have findings of their own
         yield Finding(
             check="motions",
             state="note",
-            message=f"{clean_text(line.name)}: {left} can agree to {clean_text(motion.words)} ({motion.yes} of {motion.needed} have).",
-            advice=f"To agree: moot assent {short_id(motion.motion)}{where}",
+            message=f"{clean_text(line.name)}: {names} can agree to {clean_text(motion.words)} ({motion.yes} of {motion.needed} have).",
+            advice=f"To agree: moot assent {short_id(motion.motion)}{council_option}",
         )
 
 
@@ -292,18 +307,18 @@ def _list_missing_delegates(
     items: its pending items.
     """
 
-    silent = {turn.id for turn, _ in items if turn.kind == "speaker"}
-    heard = [above for above in seats.parents if above.here and above.seat and not above.suspended]
-    seated = {above.council for above in heard if not above.reviews}
+    flagged = {turn.id for turn, _ in items if turn.kind == "speaker"}
+    parents = [parent for parent in seats.parents if parent.here and parent.seat and not parent.suspended]
+    seated = {parent.council for parent in parents if not parent.reviews}
     for mandate in client.get(f"/v1/councils/{line.council}/mandates", list[MandateAnswer]):
-        if mandate.parent not in seated or mandate.parent not in silent:
+        if mandate.parent not in seated or mandate.parent not in flagged:
             continue
-        place, until = f"{clean_text(line.name)} in {clean_text(mandate.parent_name)}", mandate.until
+        seat_label, until = f"{clean_text(line.name)} in {clean_text(mandate.parent_name)}", mandate.until
         if mandate.state == "none" or until is None or mandate.void:
-            message = f"No one represents {place}."
+            message = f"No one represents {seat_label}."
         else:
             who, ends = clean_text(mandate.delegates[0].name), "ended" if mandate.state == "over" else "ends"
-            message = f"{who}'s mandate to represent {place} {ends} on {format_deadline(until)}."
+            message = f"{who}'s mandate to represent {seat_label} {ends} on {format_deadline(until)}."
         advice = f"To offer to do it: moot mandate stand{council_option}"
         yield Finding(check="mandates", state="note", message=message, advice=advice)
 
@@ -320,22 +335,22 @@ def _list_ballots_without_delegate(
     """
     from protocol.ids import parse_operation_id as parse_operation
 
-    # These have findings of their own.
-    moved = {motion.effect["ballot"] for motion in motions if motion.kind == "instruct"}
-    for above in seats.parents:
-        for answer in _list_open_ballots(client, above.council) if above.here and not above.suspended else []:
-            mute = [
+    # Skip the ballots for which an instruction is already proposed, since motions are reported separately.
+    instructed = {motion.effect["ballot"] for motion in motions if motion.kind == "instruct"}
+    for parent in seats.parents:
+        for answer in _list_open_ballots(client, parent.council) if parent.here and not parent.suspended else []:
+            undelegated = [
                 vote.seat
                 for vote in list_missing_voters(answer)
-                if vote.voter.membership == above.seat and not can_vote(vote)
+                if vote.voter.membership == parent.seat and not can_vote(vote)
             ]
-            if answer.endorsement is not None or answer.hidden or parse_operation(answer.ballot).hex() in moved:
+            if answer.endorsement is not None or answer.hidden or parse_operation(answer.ballot).hex() in instructed:
                 continue  # instructions do not count in hidden ballots
-            if any(seat is not None and seat.later is None for seat in mute):
+            if any(seat is not None and seat.later is None for seat in undelegated):
                 yield Finding(
                     check="ballots",
                     state="note",
-                    message=f"{clean_text(line.name)} has no delegate in {clean_text(above.name)} who could vote on {quoted_title(answer.title)}. Until {format_deadline(answer.deadline)}, its members can decide how it votes.",
+                    message=f"{clean_text(line.name)} has no delegate in {clean_text(parent.name)} who could vote on {quoted_title(answer.title)}. Until {format_deadline(answer.deadline)}, its members can decide how it votes.",
                     advice=f"moot mandate instruct {short_id(answer.ballot)} {answer.question.how}{council_option}",
                 )
 
@@ -347,18 +362,18 @@ def _list_open_ballots(client: Client, council: str) -> Iterator[BallotAnswer]:
             yield client.get(f"/v1/councils/{council}/ballots/{ballot.ballot}", BallotAnswer)
 
 
-def _ballots(items: _PendingItems, where: str) -> Iterator[Finding]:
+def _ballots(items: _PendingItems, council_option: str) -> Iterator[Finding]:
     for turn, names in items:
         if turn.kind in ("vote", "vote-again") and names and turn.until is not None:
             yield Finding(
                 check="ballots",
                 state="note",
                 message=f"{clean_text(turn.council_name)}: {names} can vote on {quoted_title(turn.title)} until {format_deadline(turn.until)}.",
-                advice=f"{suggest_command(turn)}{where}",
+                advice=f"{suggest_command(turn)}{council_option}",
             )
 
 
-def _endorsements(items: _PendingItems) -> Iterator[Finding]:
+def _list_endorsement_findings(items: _PendingItems) -> Iterator[Finding]:
     for turn, _ in items:
         if turn.kind == "ask":
             yield Finding(
@@ -379,15 +394,15 @@ def _endorsements(items: _PendingItems) -> Iterator[Finding]:
 def list_unanswered_reviews(client: Client, council: str) -> list[ReviewAnswer]:
     """Return the reviews of a council's texts in which the reviewing council has asked a question that is still open."""
 
-    every = client.get(f"/v1/councils/{council}/reviews", list[ReviewAnswer])
+    reviews = client.get(f"/v1/councils/{council}/reviews", list[ReviewAnswer])
     return [
         review
-        for review in every
+        for review in reviews
         if review.council == council and any(question.state == "open" for question in review.questions)
     ]
 
 
-def _questions(reviews: list[ReviewAnswer], where: str) -> Iterator[Finding]:
+def _list_question_findings(reviews: list[ReviewAnswer], council_option: str) -> Iterator[Finding]:
     for review in reviews:
         for question in review.questions:
             if question.state == "open":
@@ -395,13 +410,13 @@ def _questions(reviews: list[ReviewAnswer], where: str) -> Iterator[Finding]:
                     check="questions",
                     state="note",
                     message=f"{clean_text(review.reviewer_name)} asks {clean_text(review.council_name)} about {clean_text(review.words)}, which cannot come into force without an answer: {clean_text(question.text)}",
-                    advice=f"moot review answer {question.question[:12]} ANSWER{where}",
+                    advice=f"moot review answer {question.question[:12]} ANSWER{council_option}",
                 )
 
 
-def suggest_command(turn: TurnAnswer, called: str | None = None) -> str:
+def suggest_command(turn: TurnAnswer, label: str | None = None) -> str:
     """Return the `moot` command with which a member deals with a pending item, such as `moot ballot cast ...`.
 
-    called: the title to use for the item in that command, instead of its short id.
+    label: the title to use for the item in that command, instead of its short id.
     """
-    return turn.command.replace(turn.id, called or short_id(turn.id))
+    return turn.command.replace(turn.id, label or short_id(turn.id))

@@ -33,7 +33,7 @@ def read_key_file(file: str | os.PathLike[str]) -> ProgramKeyFile:
     try:
         return msgspec.json.decode(Path(file).read_bytes(), type=ProgramKeyFile)
     except OSError as fault:
-        words = f"{file} cannot be read ({fault.strerror}). To make a key for a program: moot device program"
-        raise Refused("program-key", words) from fault
+        message = f"{file} cannot be read ({fault.strerror}). To make a key for a program: moot device program"
+        raise Refused("program-key", message) from fault
     except (msgspec.DecodeError, ValueError) as fault:
         raise Refused("program-key", f"{file} is not the key of a program. Make one: moot device program") from fault

@@ -12,7 +12,7 @@ from node.errors import Refused
 if TYPE_CHECKING:
     from protocol.council.operations.kinds import Adopt
 
-_MINUTE = 60_000  # ms
+_MINUTE_MS = 60_000
 
 
 def check_not_withdrawn(proposal: ProposalAnswer) -> None:
@@ -27,12 +27,12 @@ def check_not_withdrawn(proposal: ProposalAnswer) -> None:
 
 def describe_vote_start(proposal: ProposalAnswer) -> str | None:
     """Return when a ballot on a proposal can be opened, in words, or None if it can be opened now."""
-    ripe = proposal.ripe
-    if ripe is None or now_ms() >= ripe.at:
+    earliest = proposal.ripe
+    if earliest is None or now_ms() >= earliest.at:
         return None
-    later = "" if ripe.sure else ", or later if it took days to reach the counting computer"
+    caveat = "" if earliest.sure else ", or later if it took days to reach the counting computer"
     # Round up, so that the ballot can be opened in the minute that is shown.
-    return format_deadline(-(-ripe.at // _MINUTE) * _MINUTE) + later
+    return format_deadline(-(-earliest.at // _MINUTE_MS) * _MINUTE_MS) + caveat
 
 
 def get_latest_version(proposal: ProposalAnswer) -> VersionAnswer:
@@ -65,9 +65,9 @@ def build_adoption(proposal: ProposalAnswer, version: str, matter: str | None = 
     adopted = proposal.adopted
     replaces = None if adopted is None else parse_operation_id(adopted.version)
     # Another matter, or none, would bind other councils.
-    kept = get_version(proposal, version).matter or (adopted.matter if adopted is not None else None)
-    about = (kept or "") if matter is None else matter
-    return Adopt(parse_operation_id(proposal.proposal), parse_operation_id(version), replaces, about)
+    old_matter = get_version(proposal, version).matter or (adopted.matter if adopted is not None else None)
+    new_matter = (old_matter or "") if matter is None else matter
+    return Adopt(parse_operation_id(proposal.proposal), parse_operation_id(version), replaces, new_matter)
 
 
 def file_name(path: str) -> str:

@@ -1,6 +1,4 @@
-"""Found a council again after it split beyond repair: with its charter, and an invitation ticket for each of its
-members.
-"""
+"""Found a council again after it split beyond repair, with its old charter and an invitation for each member."""
 
 from collections.abc import Mapping
 from pathlib import Path
@@ -25,70 +23,70 @@ if TYPE_CHECKING:
 
 
 def refound_council(
-    caller: CommandContext, old: str, folder: str | None, terms: Mapping[str, Mapping[str, Any]], asked: dict[str, Any]
+    caller: CommandContext, old: str, folder: str | None, terms: Mapping[str, Mapping[str, Any]], params: dict[str, Any]
 ) -> None:
-    """Found the council `old` again with the changes in `asked` and `terms`, and report the result.
+    """Found the council `old` again with the changes in `params` and `terms`, and report the result.
 
     folder: where to save the members' tickets (invitations to join councils), or None to only print them.
     terms: the optional parts of the council's rules that options set.
-    asked: the values of the other options.
+    params: the values of the other options.
     """
     from protocol.ids import format_did_key
     from protocol.keys import derive_public_key
 
-    if asked["template"] is not None:
+    if params["template"] is not None:
         raise click.UsageError("Leave out --template: --from uses the old council's charter.")
     client = connect_to_node(caller)
     line = pick_council(client, old)
     path = f"/v1/councils/{line.council}"
-    before = client.get(path, CouncilAnswer, digest="false")
+    old_council = client.get(path, CouncilAnswer, digest="false")
     rules = dict(client.get(f"{path}/charter", CharterAnswer).charter)
     roll = client.get(f"{path}/roll", list[MemberAnswer])
     # Classes list memberships of the old council, which do not exist in the new one.
-    divided = "classes" in rules["ballots"]
+    had_classes = "classes" in rules["ballots"]
     rules["ballots"] = {name: value for name, value in rules["ballots"].items() if name != "classes"}
 
     def charter(profile: str) -> "Charter":
         rules["tellers"] = profile
         return build_changed_charter(
             rules,
-            name=asked["name"],
-            purpose=asked["purpose"],
-            smallest=asked["smallest"],
-            largest=asked["largest"],
-            size_reason=asked["reason"],
-            visibility=asked["visibility"],
-            thresholds=asked["thresholds"],
+            name=params["name"],
+            purpose=params["purpose"],
+            smallest=params["smallest"],
+            largest=params["largest"],
+            size_reason=params["reason"],
+            visibility=params["visibility"],
+            thresholds=params["thresholds"],
             motion_epochs=None,
             terms=terms,
-            rules=with_version(rules["rules"], asked["rules"] or NEWEST_RULES),
+            rules=with_version(rules["rules"], params["rules"] or NEWEST_RULES),
         )
 
     if folder is not None:
         _prepare(Path(folder))
-    who = ("nonce", "tellers", "may_be_off", "as_name", "no_node")
-    founded = found_with_charter(caller, charter, **{name: asked[name] for name in who})
+    founder_options = ("nonce", "tellers", "may_be_off", "as_name", "no_node")
+    founded = found_with_charter(caller, charter, **{name: params[name] for name in founder_options})
     lines = client.get("/v1/councils", list[CouncilLine])
     new = next(line for line in lines if line.council == founded.council)
     (me,) = client.get(f"/v1/councils/{new.council}/roll", list[MemberAnswer])
     signer = Signer(client, new, me, founded.name, lambda: founded.secrets, caller=caller)
     text = (
-        f"This council founds {line.name} ({line.council}) again, as its node here had it at epoch {before.epoch} "
-        f"({before.epoch_digest}), with the charter of that epoch."
+        f"This council founds {line.name} ({line.council}) again, as its node here had it at epoch {old_council.epoch} "
+        f"({old_council.epoch_digest}), with the charter of that epoch."
     )
     signer.sign("comment.write", on=new.council, text=text)
     person = format_did_key(derive_public_key(founded.secrets.person_seed))
-    tickets = [(member, _ticket(signer)) for member in roll if member.person != person]
+    tickets = [(member, _create_single_use_ticket(signer)) for member in roll if member.person != person]
     names = [] if folder is None else _write_tickets(Path(folder), tickets)
     answer = client.get(f"/v1/councils/{new.council}", CouncilAnswer, digest="false")
     if caller.as_json:
-        given = [{"name": m.name, "person": m.person, "ticket": ticket} for m, ticket in tickets]
-        return print_json({**summarize_council(answer), "tickets": given})
+        entries = [{"name": m.name, "person": m.person, "ticket": ticket} for m, ticket in tickets]
+        return print_json({**summarize_council(answer), "tickets": entries})
     print_lines(f"You founded '{clean_text(answer.name)}' again: {answer.council}")
     print_lines(f"The old one has not changed: {line.council}")
     if answer.name == line.name:
         print_lines(f"Both have the same name. To use the new one, add: -c {short_id(answer.council)}")
-    if divided:
+    if had_classes:
         print_lines("The old one divides its members into classes. To do the same in the new one: moot motion charter")
     if not tickets:
         print_lines("The old one had no other members. To invite people: moot invite")
@@ -104,7 +102,7 @@ def refound_council(
     return None
 
 
-def _ticket(signer: Signer) -> str:
+def _create_single_use_ticket(signer: Signer) -> str:
     from node.serialization import invitation_ticket as tickets
 
     return tickets.format_ticket(create_ticket(signer, 1, None)[1])
@@ -123,11 +121,11 @@ def _write_tickets(folder: Path, tickets: list[tuple[MemberAnswer, str]]) -> lis
     """Write each ticket (an invitation to join a council) to a file of its own, and return the files' names."""
     names: list[str] = []
     for member, ticket in tickets:
-        plain = "-".join(split_words(member.name))[:40] or "member"
-        name = f"{plain}.ticket"
+        stem = "-".join(split_words(member.name))[:40] or "member"
+        name = f"{stem}.ticket"
         number = 2
         while name in names:
-            name, number = f"{plain}-{number}.ticket", number + 1
+            name, number = f"{stem}-{number}.ticket", number + 1
         try:
             (folder / name).write_text(f"{ticket}\n")
         except OSError as fault:

@@ -22,7 +22,7 @@ from node.name_matching import find_by_name, normalized_name
 from node.parsing.durations import format_duration
 
 _LONGEST = 280
-_NAME = 8
+_MIN_ID_DIGITS = 8
 """The number of hex digits that is enough to name a question."""
 
 
@@ -36,36 +36,36 @@ def list_reviews(
     seconds: the longest time to wait.
     """
 
-    def look() -> list[ReviewAnswer] | None:
-        every = _reviews(client, council)
-        asked = sum(1 for review in every for question in review.questions if question.state == "open")
-        return every if asked >= open_questions else None
+    def poll() -> list[ReviewAnswer] | None:
+        reviews = _fetch_reviews(client, council)
+        count = sum(1 for review in reviews for question in review.questions if question.state == "open")
+        return reviews if count >= open_questions else None
 
-    return wait_until(client, None, look, seconds, f"fewer than {open_questions} questions are open")
+    return wait_until(client, None, poll, seconds, f"fewer than {open_questions} questions are open")
 
 
-def _reviews(client: Client, council: str | None) -> list[ReviewAnswer]:
+def _fetch_reviews(client: Client, council: str | None) -> list[ReviewAnswer]:
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
-    every = [
+    reviews = [
         review for line in lines for review in client.get(f"/v1/councils/{line.council}/reviews", list[ReviewAnswer])
     ]
-    return list({(review.council, review.subject): review for review in every}.values())
+    return list({(review.council, review.subject): review for review in reviews}.values())
 
 
-def parse_review_text(text: str, what: str) -> str:
+def parse_review_text(text: str, label: str) -> str:
     """Collapse the whitespace in a question, answer or reason typed for one council's review of another's text.
 
     Return it on one line, as it is stored. Raise `Refused` if it is empty or too long.
 
-    what: the type of text, for the error message, such as `the question`.
+    label: the type of text, for the error message, such as `the question`.
     """
-    flat = " ".join(text.split())
-    if not 0 < len(flat) <= _LONGEST:
+    collapsed = " ".join(text.split())
+    if not 0 < len(collapsed) <= _LONGEST:
         raise Refused(
-            "review-words", f"Write {what} in 1 to {_LONGEST} characters. It stays in the logs of both councils."
+            "review-words", f"Write {label} in 1 to {_LONGEST} characters. It stays in the logs of both councils."
         )
-    return flat
+    return collapsed
 
 
 def resolve_reviewer(
@@ -79,162 +79,165 @@ def resolve_reviewer(
     from protocol.errors import Malformed
     from protocol.ids import format_operation_id, parse_operation_id
 
-    given = terms.get("check", {}).get("council")
-    if given is None:
+    query = terms.get("check", {}).get("council")
+    if query is None:
         return terms
     known = {line.council: line.name for line in client.get("/v1/councils", list[CouncilLine])}
     if council is not None:
         known |= {seat.council: seat.name for seat in get_seats(client, council).seats}
         del known[council]
-    found = find_by_name(list(known), given, lambda id: [known[id]], lambda id: [id])
+    matches = find_by_name(list(known), query, lambda id: [known[id]], lambda id: [id])
     try:
-        found = found or [format_operation_id(parse_operation_id(given))]
+        matches = matches or [format_operation_id(parse_operation_id(query))]
     except Malformed as fault:
         raise Refused(
             "council-unknown",
-            f"No council called {given!r} is known here. Enter its id, which 'moot council show --details' prints on a computer of that council.",
+            f"No council called {query!r} is known here. Enter its id, which 'moot council show --details' prints on a computer of that council.",
         ) from fault
-    if len(found) > 1:
-        several = "; ".join(f"{known[id]} ({id})" for id in found)
-        raise Refused("ambiguous", f"{given!r} matches several: {several}. Enter its id.")
-    return {**terms, "check": {**terms["check"], "council": found[0]}}
+    if len(matches) > 1:
+        choices = "; ".join(f"{known[id]} ({id})" for id in matches)
+        raise Refused("ambiguous", f"{query!r} matches several: {choices}. Enter its id.")
+    return {**terms, "check": {**terms["check"], "council": matches[0]}}
 
 
-def find_reviewing_council(client: Client, caller: CommandContext, given: str | None) -> str | None:
+def find_reviewing_council(client: Client, caller: CommandContext, query: str | None) -> str | None:
     """Return the user's own council, for a command with which it reviews another council's texts.
 
-    That is `given` if it is set. Otherwise it is the user's only council that reviews another one. Return None if there
+    That is `query` if it is set. Otherwise it is the user's only council that reviews another one. Return None if there
     is no such council, or several.
     """
 
-    if given is not None:
-        return given
+    if query is not None:
+        return query
     keystore = caller.keystore()
     person = keystore.person(keystore.pick_name(caller.name)).person
-    own = [
+    councils = [
         line.council
         for line in client.get("/v1/councils", list[CouncilLine])
         if any(parent.reviews for parent in get_seats(client, line.council).parents)
         and any(m.person == person for m in client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]))
     ]
-    return own[0] if len(own) == 1 else None
+    return councils[0] if len(councils) == 1 else None
 
 
-def pick_reviewed_council(signer: Signer, given: str | None) -> ParentAnswer:
+def pick_reviewed_council(signer: Signer, query: str | None) -> ParentAnswer:
     """Return the parent council whose texts the signer's council reviews.
 
-    given: its name or id. None selects the only such council, and raises `Refused` if there are none or several.
+    query: its name or id. None selects the only such council, and raises `Refused` if there are none or several.
     """
 
     answer = get_seats(signer.client, signer.council.council)
-    every = [parent for parent in answer.parents if parent.reviews]
+    reviewed = [parent for parent in answer.parents if parent.reviews]
     name = signer.council.name
-    if given is not None:
-        parent = pick_parent(answer, given)
+    if query is not None:
+        parent = pick_parent(answer, query)
         if not parent.reviews:
             raise Refused("review-none", f"The charter of {parent.name} does not name {name} to review what it adopts.")
         return parent
-    away = [parent.name for parent in answer.parents if not parent.here]
-    if not every and away:
+    unavailable = [parent.name for parent in answer.parents if not parent.here]
+    if not reviewed and unavailable:
         raise Refused(
-            "parent-log", f"The log of {away[0]} is not on this computer yet, so its texts are not known here."
+            "parent-log", f"The log of {unavailable[0]} is not on this computer yet, so its texts are not known here."
         )
-    if not every:
+    if not reviewed:
         raise Refused(
             "review-none",
             f"{name} does not review another council. A common council can choose it as its reviewer with 'moot motion charter --reviewer COUNCIL'.",
         )
-    if len(every) > 1:
-        listed = ", ".join(parent.name for parent in every)
+    if len(reviewed) > 1:
+        listed = ", ".join(parent.name for parent in reviewed)
         raise Refused("review-several", f"{name} reviews several councils: {listed}. Choose one with --parent.")
-    return every[0]
+    return reviewed[0]
 
 
-def find_subject(signer: Signer, parent: ParentAnswer, given: str) -> tuple[bytes, ReviewAnswer | None]:
+def find_subject(signer: Signer, parent: ParentAnswer, query: str) -> tuple[bytes, ReviewAnswer | None]:
     """Find the parent council's text that the user wants to review, and return `(its id, its review so far)`.
 
     The review is None if no question has been asked yet. Raise `Refused` if the text is already in force.
 
-    given: a proposal's title, the id of a proposal or version, or `charter` for the parent council's pending new
+    query: a proposal's title, the id of a proposal or version, or `charter` for the parent council's pending new
         charter.
     """
     from protocol.ids import parse_operation_id as parse_operation
 
-    every = signer.client.get(f"{signer.path}/reviews", list[ReviewAnswer])
-    there = [review for review in every if review.council == parent.council]
-    if normalized_name(given) == "charter":
-        charters = [review for review in there if review.proposal is None and review.state != "in force"]
+    reviews = signer.client.get(f"{signer.path}/reviews", list[ReviewAnswer])
+    parent_reviews = [review for review in reviews if review.council == parent.council]
+    if normalized_name(query) == "charter":
+        charters = [review for review in parent_reviews if review.proposal is None and review.state != "in force"]
         if not charters:
             raise Refused("review-subject", f"No new charter is waiting in {parent.name}.")
         return bytes.fromhex(charters[0].subject), charters[0]
-    picked = pick_operation(signer.client, given, parent.council, PROPOSAL_KINDS)
+    picked = pick_operation(signer.client, query, parent.council, PROPOSAL_KINDS)
     version = picked.id
     proposal = signer.client.get(f"/v1/councils/{parent.council}/proposals/{version}", ProposalAnswer)
     if version == proposal.proposal:
         version = get_latest_version(proposal).version if proposal.adopted is None else proposal.adopted.version
-    found = next((review for review in there if review.subject == version), None)
-    if found is not None and found.state == "in force":
+    match = next((review for review in parent_reviews if review.subject == version), None)
+    if match is not None and match.state == "in force":
         raise Refused(
             "review-late",
-            f"{_start(found.words)} is already in force in {parent.name}, so it can no longer be reviewed.",
+            f"{_capitalize(match.words)} is already in force in {parent.name}, so it can no longer be reviewed.",
         )
-    return parse_operation(version), found
+    return parse_operation(version), match
 
 
 def find_question(
-    every: Sequence[ReviewAnswer], given: str, about: str | None = None
+    reviews: Sequence[ReviewAnswer], query: str, about: str | None = None
 ) -> tuple[ReviewAnswer, ReviewQuestion]:
     """Return `(review, question)` for the unanswered question about a reviewed text that the user means.
 
     If several questions about the same text have the same wording, the first one is returned.
 
-    every: the reviews to search.
-    given: a part of the question as it is shown, or the beginning of its id in hex.
+    reviews: the reviews to search.
+    query: a part of the question as it is shown, or the beginning of its id in hex.
     about: words from the description of the reviewed text, to narrow the search.
     """
 
-    wanted, where = normalized_name(given), normalized_name(about or "")
-    asked = [
+    needle, subject = normalized_name(query), normalized_name(about or "")
+    candidates = [
         (review, question)
-        for review in every
-        if where in normalized_name(review.words)
+        for review in reviews
+        if subject in normalized_name(review.words)
         for question in review.questions
         if question.state == "open"
     ]
-    if not asked:
+    if not candidates:
         raise Refused("review-question", "There are no open questions here. To see what was asked: moot review list")
-    found = [pair for pair in asked if normalized_name(pair[1].text) == wanted]
-    found = found or [pair for pair in asked if normalized_name(pair[1].text).startswith(wanted)]
-    found = found or [pair for pair in asked if wanted in normalized_name(pair[1].text)]
-    found = found or [pair for pair in asked if len(wanted) >= _NAME and pair[1].question.startswith(wanted)]
-    if len({(one.subject, normalized_name(question.text)) for one, question in found}) != 1:
+    matches = [pair for pair in candidates if normalized_name(pair[1].text) == needle]
+    matches = matches or [pair for pair in candidates if normalized_name(pair[1].text).startswith(needle)]
+    matches = matches or [pair for pair in candidates if needle in normalized_name(pair[1].text)]
+    matches = matches or [
+        pair for pair in candidates if len(needle) >= _MIN_ID_DIGITS and pair[1].question.startswith(needle)
+    ]
+    if len({(review.subject, normalized_name(question.text)) for review, question in matches}) != 1:
         listed = "; ".join(
-            f"'{clean_text(question.text)}' about {clean_text(one.words)}" for one, question in (found or asked)[:5]
+            f"'{clean_text(question.text)}' about {clean_text(review.words)}"
+            for review, question in (matches or candidates)[:5]
         )
-        why = "matches several questions" if found else "is not an open question"
+        problem = "matches several questions" if matches else "is not an open question"
         raise Refused(
             "review-question",
-            f"{given!r} {why}. Enter the beginning of the question, and name the text with --about. The open questions are: {listed}.",
+            f"{query!r} {problem}. Enter the beginning of the question, and name the text with --about. The open questions are: {listed}.",
         )
-    return found[0]
+    return matches[0]
 
 
 # --- showing ------------------------------------------------------------------------------------------
 
 
-def show_reviews(every: Sequence[ReviewAnswer]) -> None:
+def show_reviews(reviews: Sequence[ReviewAnswer]) -> None:
     """Print the questions that councils have asked about each other's texts, grouped by council.
 
-    every: the reviews to print, one for each text.
+    reviews: the reviews to print, one for each text.
     """
 
-    for here in separate_groups(every, lambda review: (review.council, review.reviewer)):
-        print_lines(f"{clean_text(here[0].reviewer_name)} reviews what {clean_text(here[0].council_name)} adopts:")
-        for review in here:
-            print_lines(f"  {_start(clean_text(review.words))}: {_standing(review)}")
+    for group in separate_groups(reviews, lambda review: (review.council, review.reviewer)):
+        print_lines(f"{clean_text(group[0].reviewer_name)} reviews what {clean_text(group[0].council_name)} adopts:")
+        for review in group:
+            print_lines(f"  {_capitalize(clean_text(review.words))}: {_describe_state(review)}")
             for line in describe_review(review):
                 print_lines(f"    {line}")
-        _suggest_commands(here)
+        _suggest_commands(group)
 
 
 def _suggest_commands(reviews: Sequence[ReviewAnswer]) -> None:
@@ -251,52 +254,56 @@ def _suggest_commands(reviews: Sequence[ReviewAnswer]) -> None:
         print_lines("  To ask for a second reading of a text, once: moot review reread TEXT --why REASON")
 
 
-def _start(words: str) -> str:
-    return words[:1].upper() + words[1:]
+def _capitalize(text: str) -> str:
+    return text[:1].upper() + text[1:]
 
 
-def _standing(one: ReviewAnswer) -> str:
+def _describe_state(review: ReviewAnswer) -> str:
     return {
         "proposed": "not adopted yet",
         "waiting": "adopted, and waiting for the member councils to endorse it",
         "returned": "not endorsed by the member councils",
         "endorsed": "endorsed, and waiting for answers to the questions",
         "in force": "in force",
-    }[one.state]
+    }[review.state]
 
 
-def describe_review(one: ReviewAnswer | None) -> list[str]:
+def describe_review(review: ReviewAnswer | None) -> list[str]:
     """Return lines with the questions that the reviewing council asked about a text, and the answers.
 
     They also say whether it asked for a second reading. The list is empty if there is no review.
     """
 
-    if one is None:
+    if review is None:
         return []
-    said = {
-        "open": f"{clean_text(one.council_name)} has not answered yet",
+    state_labels = {
+        "open": f"{clean_text(review.council_name)} has not answered yet",
         "coming": "is on its way there",
         "void": "came too late, or was one too many, so it does not count",
     }
-    out = []
-    for asked in one.questions:
-        out.append(f"{clean_text(one.reviewer_name)} asked: {clean_text(asked.text)}")
-        out.append(f"  answered: {clean_text(asked.answer)}" if asked.answer is not None else f"  {said[asked.state]}")
-    if one.again is not None:
-        out += _second_reading(one, one.again)
-    return out
+    lines = []
+    for question in review.questions:
+        lines.append(f"{clean_text(review.reviewer_name)} asked: {clean_text(question.text)}")
+        lines.append(
+            f"  answered: {clean_text(question.answer)}"
+            if question.answer is not None
+            else f"  {state_labels[question.state]}"
+        )
+    if review.again is not None:
+        lines += _describe_second_reading(review, review.again)
+    return lines
 
 
-def _second_reading(one: ReviewAnswer, again: SecondReading) -> list[str]:
+def _describe_second_reading(review: ReviewAnswer, reading: SecondReading) -> list[str]:
 
-    reason = f"{clean_text(one.reviewer_name)} asked for a second reading" + (
-        f": {clean_text(again.why)}" if again.why else ""
+    reason = f"{clean_text(review.reviewer_name)} asked for a second reading" + (
+        f": {clean_text(reading.why)}" if reading.why else ""
     )
-    if again.epoch is None:
+    if reading.epoch is None:
         return [reason, "  this is on its way there"]
-    if one.state == "in force":
+    if review.state == "in force":
         return [reason]
-    if again.until is None:
-        time = f", and then have at least {format_duration(one.time)}" if one.time else ""
+    if reading.until is None:
+        time = f", and then have at least {format_duration(review.time)}" if review.time else ""
         return [reason, f"  the member councils have to be asked again{time}"]
-    return [reason, f"  the second reading ends on {format_deadline(again.until)}"]
+    return [reason, f"  the second reading ends on {format_deadline(reading.until)}"]

@@ -39,64 +39,66 @@ def list_votes_by_device(signer: Signer, device: str) -> list[RevokedVote]:
 
     device: its `did:key`.
     """
-    out = []
+    votes = []
     for line in list_running_ballots(signer.client, signer.council.council):
         if line.state in ("waiting", "open") and not line.drawn:
             answer = signer.client.get(f"{signer.path}/ballots/{line.ballot}", BallotAnswer)
             vote = next((vote for vote in answer.votes if vote.voter.membership == signer.me.membership), None)
             if vote is not None and vote.cast is not None and vote.cast.device == device:
-                out.append(_build_revoked_vote(signer, answer))
+                votes.append(_build_revoked_vote(signer, answer))
     for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]):
-        mine = [yes for yes in motion.assents if yes.counts and yes.member.membership == signer.me.membership]
-        if motion.state == "open" and mine and all(yes.device == device for yes in mine):
-            out.append(_build_revoked_assent(signer, motion, mine[0].time))
-    return out
+        own_assents = [
+            assent for assent in motion.assents if assent.counts and assent.member.membership == signer.me.membership
+        ]
+        if motion.state == "open" and own_assents and all(assent.device == device for assent in own_assents):
+            votes.append(_build_revoked_assent(signer, motion, own_assents[0].time))
+    return votes
 
 
 def _build_revoked_vote(signer: Signer, answer: BallotAnswer) -> RevokedVote:
     cast = next(vote.cast for vote in answer.votes if vote.voter.membership == signer.me.membership)
     assert cast is not None
     hidden = cast.words is None
-    what = (
+    description = (
         f"a {'secret' if answer.secret else 'hidden'} vote" if hidden else f"your vote '{one_line(cast.words or '')}'"
     )
     choice = answer.question.how if hidden else shlex.quote(cast.words or "")
     command = f"moot ballot cast {short_id(answer.ballot)}{'' if answer.secret else f' {choice}'}"
 
-    def again() -> None:
-        place = f"{signer.path}/ballots/{answer.ballot}/draft"
-        draft = signer.client.post(place, CastAsked(membership=signer.me.membership), CastDraft)
+    def repeat() -> None:
+        path = f"{signer.path}/ballots/{answer.ballot}/draft"
+        draft = signer.client.post(path, CastAsked(membership=signer.me.membership), CastDraft)
         cast_vote(signer, answer.ballot, draft, cast.choice, cast.reason)
 
     return RevokedVote(
         answer.ballot,
-        f"{what} in {quoted_title(answer.title)}, {format_time(cast.time)}",
+        f"{description} in {quoted_title(answer.title)}, {format_time(cast.time)}",
         clean_text(command),
-        None if hidden else again,
+        None if hidden else repeat,
     )
 
 
 def _build_revoked_assent(signer: Signer, motion: MotionAnswer, time: int) -> RevokedVote:
-    def again() -> None:
+    def repeat() -> None:
         # The old assent counts until the device is revoked, so this one is a second one.
         assent_to_motions(signer, [motion.motion], repeat=True)
 
-    words = f"your agreement to {one_line(motion.words)}, {format_time(time)}"
-    return RevokedVote(motion.motion, words, f"moot assent {short_id(motion.motion)}", again)
+    description = f"your agreement to {one_line(motion.words)}, {format_time(time)}"
+    return RevokedVote(motion.motion, description, f"moot assent {short_id(motion.motion)}", repeat)
 
 
-def repeat_votes(words: Sequence[RevokedVote]) -> list[tuple[RevokedVote, str | None]]:
-    """Sign again the votes and assents (`words`) that were lost because their device was revoked.
+def repeat_votes(votes: Sequence[RevokedVote]) -> list[tuple[RevokedVote, str | None]]:
+    """Sign again the votes and assents that were lost because their device was revoked.
 
     Return those that could not be signed, each with the reason.
     """
-    left: list[tuple[RevokedVote, str | None]] = []
-    for word in words:
-        if word.repeat is None:
-            left.append((word, "only you know how you voted"))
+    failed: list[tuple[RevokedVote, str | None]] = []
+    for vote in votes:
+        if vote.repeat is None:
+            failed.append((vote, "only you know how you voted"))
             continue
         try:
-            word.repeat()
+            vote.repeat()
         except Refused as refusal:
-            left.append((word, refusal.message))
-    return left
+            failed.append((vote, refusal.message))
+    return failed

@@ -13,17 +13,17 @@ from node.errors import Refused
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _VERSIONS: Final = ("folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5")
-_SECRET: Final = "folkmoot/secret/1"
+_SECRET_VOTES_RULE: Final = "folkmoot/secret/1"
 NEWEST_RULES: Final = _VERSIONS[-1]
 """The version of the rules that new councils get."""
 
 
-def rules_option(said: str) -> Callable[[_F], _F]:
+def rules_option(help_text: str) -> Callable[[_F], _F]:
     """Add `--rules` to a command.
 
-    said: the help text.
+    help_text: the help text.
     """
-    return click.option("--rules", type=click.Choice(_VERSIONS), help=said)
+    return click.option("--rules", type=click.Choice(_VERSIONS), help=help_text)
 
 
 def with_version(rules: Sequence[str], version: str) -> list[str]:
@@ -43,13 +43,13 @@ def secret_votes_option(function: _F) -> _F:
     )(function)
 
 
-def with_secret_votes(rules: Sequence[str], wanted: bool | None) -> list[str]:
+def with_secret_votes(rules: Sequence[str], allowed: bool | None) -> list[str]:
     """Return a charter's list of rule names with or without secret ballots.
 
-    wanted: whether secret ballots are allowed. None changes nothing.
+    allowed: whether secret ballots are allowed. None changes nothing.
     """
-    others = [rule for rule in rules if rule != _SECRET]
-    return list(rules) if wanted is None else [*others, *([_SECRET] if wanted else [])]
+    others = [rule for rule in rules if rule != _SECRET_VOTES_RULE]
+    return list(rules) if allowed is None else [*others, *([_SECRET_VOTES_RULE] if allowed else [])]
 
 
 def count_newer_versions(charter: Mapping[str, Any]) -> int:
@@ -72,10 +72,10 @@ def check_rules_support(signer: Signer, rules: Sequence[str]) -> str | None:
     nodes = signer.client.get(f"{signer.path}/nodes", list[ListedNode])
     tellers = [node for node in nodes if node.teller]
     chosen = ", ".join(rules)
-    if old := list_outdated_nodes(tellers, rules):
+    if outdated := list_outdated_nodes(tellers, rules):
         raise Refused(
             "rules-teller",
-            f"The Folkmoot on {clean_text(describe_node_owners(old))} is too old for the rules {chosen}. Without this counting computer, nothing could be decided any more. Install the latest version there, then type this again.",
+            f"The Folkmoot on {clean_text(describe_node_owners(outdated))} is too old for the rules {chosen}. Without this counting computer, nothing could be decided any more. Install the latest version there, then type this again.",
         )
     quorum = signer.client.get(signer.path, CouncilAnswer, digest="false").quorum
     if len(tellers) - len(list_unknown_nodes(tellers)) < quorum:
@@ -83,13 +83,13 @@ def check_rules_support(signer: Signer, rules: Sequence[str]) -> str | None:
             "rules-teller",
             f"Your node has not been connected to {clean_text(describe_node_owners(list_unknown_nodes(tellers)))} since it started, so it cannot tell whether the Folkmoot there is new enough for the rules {chosen}. Type this again once there is a connection. To check: moot council show",
         )
-    told = []
-    if old := list_outdated_nodes(nodes, rules):
-        told.append(
-            f"{clean_text(describe_node_owners(old))} will receive nothing new from this council until the latest version of Folkmoot is installed there"
+    warnings = []
+    if outdated := list_outdated_nodes(nodes, rules):
+        warnings.append(
+            f"{clean_text(describe_node_owners(outdated))} will receive nothing new from this council until the latest version of Folkmoot is installed there"
         )
-    if away := list_unknown_nodes(nodes):
-        told.append(
-            f"{clean_text(describe_node_owners(away))} has not been connected since your node started, and may need the latest version too"
+    if unknown := list_unknown_nodes(nodes):
+        warnings.append(
+            f"{clean_text(describe_node_owners(unknown))} has not been connected since your node started, and may need the latest version too"
         )
-    return f"{'; '.join(told)}." if told else None
+    return f"{'; '.join(warnings)}." if warnings else None

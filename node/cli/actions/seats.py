@@ -20,18 +20,18 @@ from node.client import Client
 from node.errors import Refused
 from node.name_matching import find_by_name
 
-_FORGED = "seat-signatures"
+_FORGERY_RULE = "seat-signatures"
 _T = TypeVar("_T", "ApplicationAnswer", "ParentAnswer", "SeatAnswer")
 
 
-def describe_outdated_council(one: ApplicationAnswer | ArrivedAnswer) -> str:
+def describe_outdated_council(application: ApplicationAnswer | ArrivedAnswer) -> str:
     """Return a warning that a council which applies to join this one runs a program too old for the rules here.
 
     It names the missing rules, and advises installing the latest version there.
 
-    one: that council's application.
+    application: that council's application.
     """
-    return f"The Folkmoot of {clean_text(one.name)} is too old for the rules here ({', '.join(one.lacks or [])}). With a seat, it could not follow what is decided, and would hold up all others. Install the latest version there first."
+    return f"The Folkmoot of {clean_text(application.name)} is too old for the rules here ({', '.join(application.lacks or [])}). With a seat, it could not follow what is decided, and would hold up all others. Install the latest version there first."
 
 
 def get_seats(client: Client, council: str) -> SeatsAnswer:
@@ -43,45 +43,47 @@ def get_seats(client: Client, council: str) -> SeatsAnswer:
     return client.get(f"/v1/councils/{council}/seats", SeatsAnswer)
 
 
-def pick_seat(answer: SeatsAnswer, given: str) -> SeatAnswer:
-    """Return the member council that `given` names, with its seat (a council's place in another council).
+def pick_seat(answer: SeatsAnswer, query: str) -> SeatAnswer:
+    """Return the member council that `query` names, with its seat (a council's place in another council).
 
     answer: the seats of a council.
     """
-    return _pick(answer.seats, given, "No council called {} has a seat here. To see those that do: moot seat list")
-
-
-def pick_application(answer: SeatsAnswer, given: str) -> ApplicationAnswer:
-    """Return the application to become a member council that `given` names, by the applicant's name or id.
-
-    answer: all member councils and applications of one council.
-    """
-    if _named(answer.seats, given):
-        raise Refused("seat-there", f"{pick_seat(answer, given).name} already has a seat here.")
-    return _pick(
-        answer.applications, given, "No council called {} has asked for a seat. To see those that have: moot seat list"
+    return _pick_council(
+        answer.seats, query, "No council called {} has a seat here. To see those that do: moot seat list"
     )
 
 
-def pick_child(answer: SeatsAnswer, given: str) -> tuple[str, SeatAnswer | ApplicationAnswer]:
-    """Return the member council or applicant whose name or id is `given`, as `(id, details)`.
+def pick_application(answer: SeatsAnswer, query: str) -> ApplicationAnswer:
+    """Return the application to become a member council that `query` names, by the applicant's name or id.
+
+    answer: all member councils and applications of one council.
+    """
+    if _named(answer.seats, query):
+        raise Refused("seat-there", f"{pick_seat(answer, query).name} already has a seat here.")
+    return _pick_council(
+        answer.applications, query, "No council called {} has asked for a seat. To see those that have: moot seat list"
+    )
+
+
+def pick_child(answer: SeatsAnswer, query: str) -> tuple[str, SeatAnswer | ApplicationAnswer]:
+    """Return the member council or applicant whose name or id is `query`, as `(id, details)`.
 
     The id is that of its seat (its membership in this council), or of its application if it has no seat yet.
 
     answer: all member councils and applications of one council.
     """
-    if _named(answer.seats, given) or not _named(answer.applications, given):
-        seat = pick_seat(answer, given)
+    if _named(answer.seats, query) or not _named(answer.applications, query):
+        seat = pick_seat(answer, query)
         return seat.seat, seat
-    asking = pick_application(answer, given)
-    return asking.application, asking
+    application = pick_application(answer, query)
+    return application.application, application
 
 
-def pick_parent(answer: SeatsAnswer, given: str | None) -> ParentAnswer:
-    """Return the parent council that `given` names, or the only one if it is None."""
-    if given is None and len(answer.parents) == 1:
+def pick_parent(answer: SeatsAnswer, query: str | None) -> ParentAnswer:
+    """Return the parent council that `query` names, or the only one if it is None."""
+    if query is None and len(answer.parents) == 1:
         return answer.parents[0]
-    if given is None:
+    if query is None:
         raise Refused(
             "parent",
             "This council belongs to several common councils. Name one."
@@ -89,26 +91,26 @@ def pick_parent(answer: SeatsAnswer, given: str | None) -> ParentAnswer:
             else "This council does not belong to a common council.",
         )
 
-    return _pick(
+    return _pick_council(
         answer.parents,
-        given,
+        query,
         "This council does not belong to one called {}. To see those to which it does: moot seat list",
     )
 
 
-def _named(all: Sequence[_T], given: str) -> list[_T]:
-    return find_by_name(all, given, lambda one: [one.name], lambda one: [one.council])
+def _named(councils: Sequence[_T], query: str) -> list[_T]:
+    return find_by_name(councils, query, lambda entry: [entry.name], lambda entry: [entry.council])
 
 
-def _pick(all: Sequence[_T], given: str, none: str) -> _T:
+def _pick_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
 
-    found = _named(all, given)
-    if not found:
-        raise Refused("seat-unknown", none.format(repr(given)))
-    if len(found) > 1:
-        several = "; ".join(f"{one.name} ({one.council})" for one in found[:5])
-        raise Refused("ambiguous", f"{given!r} matches several: {several}. Enter the first characters of its id.")
-    return found[0]
+    matches = _named(councils, query)
+    if not matches:
+        raise Refused("seat-unknown", not_found.format(repr(query)))
+    if len(matches) > 1:
+        choices = "; ".join(f"{entry.name} ({entry.council})" for entry in matches[:5])
+        raise Refused("ambiguous", f"{query!r} matches several: {choices}. Enter the first characters of its id.")
+    return matches[0]
 
 
 def show_seats(name: str, answer: SeatsAnswer) -> None:
@@ -147,8 +149,12 @@ def _show_seat(seat: SeatAnswer) -> None:
     elif seat.suspended:
         print_lines("    suspended: it has no vote here until the council ends that")
     elif seat.speaks and seat.until is not None:
-        then = f" (next to take over: {', '.join(map(clean_text, seat.delegates[1:]))})" if seat.delegates[1:] else ""
-        print_lines(f"    represented by {clean_text(seat.delegates[0])} until {format_deadline(seat.until)}{then}")
+        substitutes = (
+            f" (next to take over: {', '.join(map(clean_text, seat.delegates[1:]))})" if seat.delegates[1:] else ""
+        )
+        print_lines(
+            f"    represented by {clean_text(seat.delegates[0])} until {format_deadline(seat.until)}{substitutes}"
+        )
     else:
         print_lines("    no one represents it here now")
     if seat.sole:
@@ -159,11 +165,11 @@ def _show_seat(seat: SeatAnswer) -> None:
             if seat.behind > 1
             else "    one epoch of it has not arrived here yet"
         )
-    forged = sum(1 for refusal in seat.refused if refusal.rule == _FORGED)
+    forged = sum(1 for refusal in seat.refused if refusal.rule == _FORGERY_RULE)
     if forged:
-        often = "once" if forged == 1 else f"{forged} times"
+        times = "once" if forged == 1 else f"{forged} times"
         print_lines(
-            f"    WARNING: someone has submitted decisions in its name that its counting computers did not sign, {often}. To see them: moot seat show {short_id(seat.council)}"
+            f"    WARNING: someone has submitted decisions in its name that its counting computers did not sign, {times}. To see them: moot seat show {short_id(seat.council)}"
         )
     for rival in seat.rivals:
         print_lines(
@@ -192,33 +198,37 @@ def show_seat(seat: SeatAnswer) -> None:
         print_lines(indent(refusal.why, 8))
 
 
-def _show_application(one: ApplicationAnswer) -> None:
+def _show_application(application: ApplicationAnswer) -> None:
 
-    people = "" if one.people is None else f", {pluralize(one.people, 'person', 'people')} by its own count"
-    print_lines(f"{clean_text(one.name)} asks for a seat  {short_id(one.council)}{people}")
-    if one.letter:
-        print_lines(indent(one.letter))
-    if one.replaced:
+    people = (
+        "" if application.people is None else f", {pluralize(application.people, 'person', 'people')} by its own count"
+    )
+    print_lines(f"{clean_text(application.name)} asks for a seat  {short_id(application.council)}{people}")
+    if application.letter:
+        print_lines(indent(application.letter))
+    if application.replaced:
         print_lines(
-            f"  Its members have replaced its counting computers. What it has decided since then only counts here once this is accepted. If its members confirm it: moot seat believe {short_id(one.council)}"
+            f"  Its members have replaced its counting computers. What it has decided since then only counts here once this is accepted. If its members confirm it: moot seat believe {short_id(application.council)}"
         )
-    if one.lacks:
-        print_lines(f"  {describe_outdated_council(one)}")
-    if not one.belongs:
+    if application.lacks:
+        print_lines(f"  {describe_outdated_council(application)}")
+    if not application.belongs:
         print_lines("  It has not decided to join this council yet, and cannot get a seat before that.")
     else:
-        done = "To agree to that" if one.motions else "To propose that"
-        print_lines(f"  {done}: moot seat grant {short_id(one.council)}")
+        action = "To agree to that" if application.motions else "To propose that"
+        print_lines(f"  {action}: moot seat grant {short_id(application.council)}")
 
 
-def _show_arrived(one: ArrivedAnswer) -> None:
+def _show_arrived(application: ArrivedAnswer) -> None:
 
-    people = "" if one.people is None else f", {pluralize(one.people, 'person', 'people')} by its own count"
-    print_lines(f"{clean_text(one.name)} has applied for a seat  {short_id(one.council)}{people}")
+    people = (
+        "" if application.people is None else f", {pluralize(application.people, 'person', 'people')} by its own count"
+    )
+    print_lines(f"{clean_text(application.name)} has applied for a seat  {short_id(application.council)}{people}")
     print_lines(
-        f"  {describe_outdated_council(one)}"
-        if one.lacks
-        else f"  To let it in: moot seat grant {short_id(one.council)}"
+        f"  {describe_outdated_council(application)}"
+        if application.lacks
+        else f"  To let it in: moot seat grant {short_id(application.council)}"
     )
 
 

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 ID_TYPES: Final = (bytes, bytes | None, list[bytes], list[bytes] | None)
 """The types of fields that name other operations."""
-_OPENED = "folkmoot.opened"
+_UNLOCKED_KEY = "folkmoot.opened"
 """The key in click's context for the keys that this command has unlocked, by name."""
 
 
@@ -53,38 +53,38 @@ def connect_to_node(caller: CommandContext) -> Client:
     return Client(caller.config())
 
 
-def unlock_keys(caller: CommandContext, given: bytes | None = None) -> tuple[str, "Secrets"]:
+def unlock_keys(caller: CommandContext, known_passphrase: bytes | None = None) -> tuple[str, "Secrets"]:
     """Return the signer's name and keys. The passphrase is asked for once per command.
 
-    given: the passphrase, if it was already read.
+    known_passphrase: the passphrase, if it was already read.
     """
 
     keystore = caller.keystore()
     name = keystore.pick_name(caller.name)
     ctx = click.get_current_context(silent=True)
-    opened: dict[str, Secrets] = {} if ctx is None else ctx.meta.setdefault(_OPENED, {})
-    if name not in opened:
-        kept = keystore.find_unlocked(name) if caller.passphrase_fd is None else None
-        opened[name] = kept or keystore.unlock(
-            name, given or passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd)
+    unlocked: dict[str, Secrets] = {} if ctx is None else ctx.meta.setdefault(_UNLOCKED_KEY, {})
+    if name not in unlocked:
+        cached = keystore.find_unlocked(name) if caller.passphrase_fd is None else None
+        unlocked[name] = cached or keystore.unlock(
+            name, known_passphrase or passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd)
         )
-    return name, opened[name]
+    return name, unlocked[name]
 
 
-def create_key(caller: CommandContext, name: str, given: bytes | None = None) -> None:
+def create_key(caller: CommandContext, name: str, known_passphrase: bytes | None = None) -> None:
     """Create a key for a new person, and keep it unlocked for the rest of this command.
 
-    given: the passphrase, if it was already read.
+    known_passphrase: the passphrase, if it was already read.
     """
 
     keystore = caller.keystore()
     keystore.check_new(name)
-    made = keystore.create(
+    keys = keystore.create(
         name,
-        given
+        known_passphrase
         or passphrase.choose_passphrase(f"{name} is new here. Choose a passphrase for {name}: ", caller.passphrase_fd),
     )
-    click.get_current_context().meta.setdefault(_OPENED, {})[name] = made
+    click.get_current_context().meta.setdefault(_UNLOCKED_KEY, {})[name] = keys
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +140,12 @@ def build_body(kind: str, fields: Mapping[str, Any]) -> "tuple[Body, AttachmentL
     from protocol.log.operation import ATTACHMENT, PART
 
     body = OPERATION_KINDS[kind]
-    types, contents, attached, named = get_type_hints(body), CONTENT_FIELDS[body], AttachmentList.empty(), list[str]()
+    types, contents, attached, referenced_ids = (
+        get_type_hints(body),
+        CONTENT_FIELDS[body],
+        AttachmentList.empty(),
+        list[str](),
+    )
 
     def convert(name: str, value: Any) -> Any:
         if isinstance(value, list | tuple) and (name in contents or types[name] in ID_TYPES):
@@ -150,11 +155,11 @@ def build_body(kind: str, fields: Mapping[str, Any]) -> "tuple[Body, AttachmentL
         if contents.get(name) == ATTACHMENT and isinstance(value, str | bytes):
             return attached.add_optional(value) if types[name] == int | None else attached.add(value)
         if isinstance(value, str) and types[name] in ID_TYPES:
-            named.append(value)
+            referenced_ids.append(value)
             return parse_operation_id(value)
         return value
 
-    return body(**{name: convert(name, value) for name, value in fields.items()}), attached, named
+    return body(**{name: convert(name, value) for name, value in fields.items()}), attached, referenced_ids
 
 
 def get_node_proofs(client: Client, context: bytes) -> OfferAnswer:
@@ -186,14 +191,14 @@ def submit_operation(client: Client, envelope: "Envelope", contents: "Sequence[C
     council = format_operation_id(envelope.operation.council or envelope.operation.id)
     for index, content in enumerate(contents):
         if inline[index] is None:
-            place = f"/v1/councils/{council}/operations/{id_text}/contents/{index}"
-            client.send(place, encode([content.salt, content.data]), Accepted, method="PUT")
+            path = f"/v1/councils/{council}/operations/{id_text}/contents/{index}"
+            client.send(path, encode([content.salt, content.data]), Accepted, method="PUT")
     if outcome.without_effect:
         raise Refused("without-effect", f"This was recorded, but has no effect: {outcome.without_effect}")
     return id_text
 
 
-_NOBODY = CommandContext()
+_DEFAULT_CONTEXT = CommandContext()
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,10 +212,10 @@ class Signer:
     get_secrets: "Callable[[], Secrets]"
     """Returns the signer's keys. The first call asks for the passphrase, so check what was typed before that."""
     seat: VoiceAnswer | None = None
-    """The council that she represents here as its delegate, or None if she signs for herself."""
+    """The council that the signer represents here as its delegate, or None for an ordinary member."""
     cached_roll: Sequence[MemberAnswer] = ()
     """The roll (the list of members and their nodes), if it was read before this signer was created."""
-    caller: CommandContext = _NOBODY
+    caller: CommandContext = _DEFAULT_CONTEXT
 
     @property
     def secrets(self) -> "Secrets":
@@ -247,8 +252,8 @@ class Signer:
         fields: its content, in the form that `build_body` takes.
         needs: ids of further operations that have to come before it, in addition to those that the fields name.
         """
-        body, attached, named = build_body(kind, fields)
-        return self.sign_body(kind, body, attached, dict.fromkeys([*needs, *named]))
+        body, attached, referenced_ids = build_body(kind, fields)
+        return self.sign_body(kind, body, attached, dict.fromkeys([*needs, *referenced_ids]))
 
     def sign_body(
         self,
@@ -270,24 +275,26 @@ class Signer:
         save_offline_copy(self.client, self.council.council, operation)
         return operation
 
-    def sign_bodies(self, kind: str, said: "Sequence[tuple[Body, Sequence[str]]]") -> list[str]:
+    def sign_bodies(self, kind: str, bodies: "Sequence[tuple[Body, Sequence[str]]]") -> list[str]:
         """Sign and submit several operations of one kind at once, before anyone can react to the first.
 
         Return their ids.
 
-        said: the body of each operation, with the ids of the operations on which it depends.
+        bodies: the body of each operation, with the ids of the operations on which it depends.
         """
         from protocol.codec import encode
         from protocol.ids import format_operation_id as operation_text
 
-        envelopes = [self._signed(kind, body, (), needs) for body, needs in said]
-        ordered = sorted(envelopes, key=lambda one: (one.operation.depth, one.operation.id))
-        taken = self.client.send(f"{self.path}/operations", encode([one.encode() for one in ordered]), BundleTaken)
-        for one in taken.refused:
-            raise Refused(one.rule or "refused", one.message or "The node did not accept this.")
-        for one in taken.in_vain:
-            raise Refused("without-effect", f"This was recorded, but has no effect: {one.without_effect}")
-        operations = [operation_text(one.operation.id) for one in envelopes]
+        envelopes = [self._signed(kind, body, (), needs) for body, needs in bodies]
+        ordered = sorted(envelopes, key=lambda outcome: (outcome.operation.depth, outcome.operation.id))
+        reply = self.client.send(
+            f"{self.path}/operations", encode([envelope.encode() for envelope in ordered]), BundleTaken
+        )
+        for envelope in reply.refused:
+            raise Refused(envelope.rule or "refused", envelope.message or "The node did not accept this.")
+        for envelope in reply.in_vain:
+            raise Refused("without-effect", f"This was recorded, but has no effect: {envelope.without_effect}")
+        operations = [operation_text(envelope.operation.id) for envelope in envelopes]
         for operation in operations:
             save_offline_copy(self.client, self.council.council, operation)
         return operations
@@ -308,16 +315,17 @@ class Signer:
         from protocol.keys import derive_public_key
         from protocol.log.operation import Draft
 
-        seed = self.secrets.device_seed  # first, since typing a passphrase takes a while
-        asked = self.client.post(f"{self.path}/draft", DraftAsked(needs=list(needs)), DraftAnswer)
+        # Unlock the key before fetching the draft, which could go stale while the user types a passphrase.
+        seed = self.secrets.device_seed
+        header = self.client.post(f"{self.path}/draft", DraftAsked(needs=list(needs)), DraftAnswer)
         draft = Draft(
             council=self.council_id,
             author=derive_public_key(seed),
-            depth=asked.depth,
-            deps=tuple(parse_operation(dep) for dep in asked.deps),
+            depth=header.depth,
+            deps=tuple(parse_operation(dep) for dep in header.deps),
             time=now_ms(),
             kind=kind,
-            body=(body(asked) if callable(body) else body).data(),
+            body=(body(header) if callable(body) else body).data(),
             contents=contents,
         )
         return draft.signed(seed)
@@ -326,10 +334,10 @@ class Signer:
 def unlock_signer(
     caller: CommandContext, council: str | None = None, *, members_only: bool = False, about: str | None = None
 ) -> Signer:
-    """Return the `Signer` for the person who runs the command, in `council` or in the council that she named.
+    """Return the `Signer` for the person who runs the command, in `council` or in the council named by `-c`.
 
-    The passphrase is asked for when something is signed. If she is not a member but the delegate of a member council,
-    she signs as that delegate.
+    The passphrase is asked for when something is signed. A person who is not a member, but the delegate of a member
+    council, signs as that delegate.
 
     members_only: whether to refuse delegates, for what only a member can do.
     about: an operation that identifies the council if none is named.
@@ -338,26 +346,26 @@ def unlock_signer(
     client = connect_to_node(caller)
     keystore = caller.keystore()
     name = keystore.pick_name(caller.name)
-    own = keystore.person(name)
-    line = pick_council(client, council or caller.council, about, own.person)
+    identity = keystore.person(name)
+    line = pick_council(client, council or caller.council, about, identity.person)
     roll = client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer])
     if members_only and caller.seat is not None:
         raise Refused(
             "herself",
             "A delegate cannot do this for a council. To do it as a member, leave out @COUNCIL after --as NAME.",
         )
-    if not members_only and (caller.seat is not None or all(member.person != own.person for member in roll)):
-        seat = find_delegation(client, line, name, own.person, caller.seat)
+    if not members_only and (caller.seat is not None or all(member.person != identity.person for member in roll)):
+        seat = find_delegation(client, line, name, identity.person, caller.seat)
         if seat is not None:
             me = next(member for member in roll if member.membership == seat.seat)
 
             @cache
-            def speaking() -> "Secrets":
+            def get_delegate_secrets() -> "Secrets":
                 return derive_delegate_secrets(unlock_keys(caller)[1], seat, line.council)
 
-            return Signer(client, line, me, name, speaking, seat, roll, caller)
+            return Signer(client, line, me, name, get_delegate_secrets, seat, roll, caller)
     me = own_membership(client, caller, line, roll)
-    if own.device not in me.devices:
+    if identity.device not in me.devices:
         raise Refused(
             "not-enrolled",
             f"{line.name} does not list this device of {name} yet. Type 'moot device offer {me.membership}' here, and enter what it prints on your other device, or on another member's: moot device enrol OFFER",

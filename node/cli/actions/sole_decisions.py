@@ -26,7 +26,7 @@ _PAIR_REFUSALS = {
 """The refusals for decisions that two members can never make, because one of them is concerned and does not count."""
 
 
-def _note_alone(ctx: click.Context, _: click.Parameter, alone: bool) -> None:
+def _store_alone_flag(ctx: click.Context, _: click.Parameter, alone: bool) -> None:
     ctx.meta[_ALONE_KEY] = alone
 
 
@@ -36,7 +36,7 @@ def alone_option(function: _F) -> _F:
         "--alone",
         is_flag=True,
         expose_value=False,
-        callback=_note_alone,
+        callback=_store_alone_flag,
         help="Confirm that you want to make this decision by yourself, without the other members. Use this option only if the command asks for it. The command asks only in councils that use the oldest version of the Folkmoot protocol.",
     )(function)
 
@@ -46,9 +46,9 @@ def moves_or_decides_alone(function: Callable[..., Any]) -> Callable[..., Any]:
 
     These are `--council`, `--wait`, `--reason`, `--alone`, the signing options and `--json`.
     """
-    decided = wait_options("the council has decided")
+    add_wait_options = wait_options("the council has decided")
     return reason_option(
-        council_option(decided(alone_option(signing_options(json_option(pass_command_context(function))))))
+        council_option(add_wait_options(alone_option(signing_options(json_option(pass_command_context(function))))))
     )
 
 
@@ -66,13 +66,13 @@ def check_not_alone(signer: Signer, effect: Mapping[str, Any]) -> None:
     from protocol.council.epoch.motions import FLOORED_MATTERS, MATTERS_BY_EFFECT
 
     matters = {
-        str(sort.__struct_config__.tag): matter
-        for sort, matter in MATTERS_BY_EFFECT.items()
-        if issubclass(sort, msgspec.Struct)
+        str(effect_type.__struct_config__.tag): matter
+        for effect_type, matter in MATTERS_BY_EFFECT.items()
+        if issubclass(effect_type, msgspec.Struct)
     }
     matter = matters[effect["kind"]]
     ctx = click.get_current_context(silent=True)
-    # Taking back a matter has no more weight than adopting a text.
+    # Reclaiming a matter from a parent council needs no more protection than adopting a text.
     if matter not in FLOORED_MATTERS or effect.get("handed") is False or (ctx is not None and ctx.meta.get(_ALONE_KEY)):
         return
     charter = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter
@@ -84,18 +84,18 @@ def check_not_alone(signer: Signer, effect: Mapping[str, Any]) -> None:
         if len(others) == 1 and others[0].membership == concerned:
             raise Refused("pair", _PAIR_REFUSALS[effect["kind"]])
         return
-    asked = [member for member in others if not member.absent and member.membership != concerned]
-    everybody = len(others) + 1
-    if threshold.needed(len(asked) + 1) > 1 or min(threshold.needed(everybody), everybody // 2 + 1) <= 1:
+    eligible = [member for member in others if not member.absent and member.membership != concerned]
+    member_count = len(others) + 1
+    if threshold.needed(len(eligible) + 1) > 1 or min(threshold.needed(member_count), member_count // 2 + 1) <= 1:
         return
     away = [clean_text(member.name) for member in others if member.absent]
     if away:
-        why = f"{join_english_names(away)} {'is' if len(away) == 1 else 'are'} away"
+        reason = f"{join_english_names(away)} {'is' if len(away) == 1 else 'are'} away"
     else:
-        why = f"{join_english_names([clean_text(member.name) for member in others])} has no say in it"
+        reason = f"{join_english_names([clean_text(member.name) for member in others])} has no say in it"
     raise Refused(
         "alone",
-        f"You would decide this alone, because {why}. Ask them first: members who are away can agree from where they are. "
+        f"You would decide this alone, because {reason}. Ask them first: members who are away can agree from where they are. "
         "To decide it alone anyway, add --alone.",
     )
 

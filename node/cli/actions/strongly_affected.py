@@ -10,25 +10,25 @@ from node.api.schemas.ballots import BallotAnswer
 from node.cli.terminal.formatting import clean_text, indent, print_lines, short_id
 
 
-def show_strongly_affected(said: Sequence[TouchAnswer], reader: Reader, ask: str | None) -> None:
-    """Print the statements (`said`) of members who say that a text affects them strongly.
+def show_strongly_affected(statements: Sequence[TouchAnswer], reader: Reader, label: str | None) -> None:
+    """Print the statements of members who say that a text affects them strongly.
 
     Then suggest the command with which the reader can say so too.
 
-    ask: the text's name in that command, or None to leave it out because an answer would no longer change anything.
+    label: the text's name in that command, or None to leave it out because an answer would no longer change anything.
     """
-    if said:
+    if statements:
         print_lines("")
-        print_lines(clean_text(describe_affected(said, reader)))
-    for touch in said:
-        if touch.text is not None and not (touch.folding is not None and touch.folding.folded):
-            earlier = ", about an earlier version" if touch.earlier else ""
-            print_lines(f"  {clean_text(touch.member.name)}{earlier}:")
-            print_lines(indent(touch.text))
-    if ask is not None and all(touch.member.membership != reader.me for touch in said):
+        print_lines(clean_text(describe_affected(statements, reader)))
+    for statement in statements:
+        if statement.text is not None and not (statement.folding is not None and statement.folding.folded):
+            earlier = ", about an earlier version" if statement.earlier else ""
+            print_lines(f"  {clean_text(statement.member.name)}{earlier}:")
+            print_lines(indent(statement.text))
+    if label is not None and all(statement.member.membership != reader.me for statement in statements):
         print_lines("")
         print_lines(clean_text(reader.language.gettext(QUESTION)))
-        print_lines(f"  moot touched {ask} --text TEXT")
+        print_lines(f"  moot touched {label} --text TEXT")
 
 
 def show_affected_by_ballot(answer: BallotAnswer, reader: Reader) -> None:
@@ -37,8 +37,8 @@ def show_affected_by_ballot(answer: BallotAnswer, reader: Reader) -> None:
     Once there is a result, print a sentence about these members' votes instead, and who carries out the decision.
     """
     if answer.result is not None:
-        if words := describe_affected_votes(answer, reader):
-            print_lines(clean_text(words))
+        if summary := describe_affected_votes(answer, reader):
+            print_lines(clean_text(summary))
         if answer.deed is not None:
             print_lines(clean_text(describe_assignment(answer.deed, reader)))
     elif answer.asks_touch:

@@ -17,9 +17,12 @@ def cast_vote(signer: Signer, ballot: str, draft: CastDraft, choice: Any, reason
     from protocol.ids import parse_operation_id
 
     attached = AttachmentList.empty()
-    why = attached.add_optional(reason)
+    reason_index = attached.add_optional(reason)
     return signer.sign_body(
-        "ballot.cast", _build_vote(draft, parse_operation_id(ballot), choice, attached, why), attached, draft.needs
+        "ballot.cast",
+        _build_vote(draft, parse_operation_id(ballot), choice, attached, reason_index),
+        attached,
+        draft.needs,
     )
 
 

@@ -19,22 +19,24 @@ from node.errors import Refused
 _T = TypeVar("_T")
 
 
-def announce_wait(what: Callable[[], str]) -> None:
-    """Tell a person at a terminal what the command waits for, and that she can stop waiting.
+def announce_wait(get_message: Callable[[], str]) -> None:
+    """Tell the user what the command is waiting for, and how to stop waiting.
 
-    what: returns the message. It is only called if there is a terminal.
+    get_message: returns the message. It is only called if there is a terminal.
     """
     if sys.stderr.isatty():
-        click.echo(f"{what().rstrip()} Waiting for it. To stop waiting, press Ctrl+C: nothing is lost.", err=True)
+        click.echo(
+            f"{get_message().rstrip()} Waiting for it. To stop waiting, press Ctrl+C: nothing is lost.", err=True
+        )
 
 
-def make_timeout_refusal(what: str, whom: str = "") -> Refused:
+def make_timeout_refusal(missing: str, hint: str = "") -> Refused:
     """Return the `Refused` error for a wait that exceeded `--seconds`.
 
-    what: a clause that says what is still missing.
-    whom: a hint about tellers that are offline, if any.
+    missing: a clause that says what is still missing.
+    hint: a hint about tellers that are offline, if any.
     """
-    return Refused("time", f"The time is up: {what}. Nothing is lost. Check again later.{whom and f' {whom}'}")
+    return Refused("time", f"The time is up: {missing}. Nothing is lost. Check again later.{hint and f' {hint}'}")
 
 
 def describe_offline_tellers(client: Client, path: str) -> str:
@@ -58,33 +60,33 @@ def is_counting_stopped(client: Client, path: str) -> bool:
 def wait_until(
     client: Client,
     council: str | None,
-    look: Callable[[], _T | None],
+    poll: Callable[[], _T | None],
     seconds: float | None,
-    lacking: str,
+    timeout_reason: str,
     *,
     tell: Callable[[], None] | None = None,
     counted: bool = False,
 ) -> _T:
-    """Call `look` after each event until it returns something other than None, and return that value.
+    """Call `poll` after each event until it returns something other than None, and return that value.
 
     Raise `Refused` if `seconds` pass first.
 
     council: the id of the council whose events trigger another call, or None for all councils.
-    lacking: a clause for the error message, such as `the motion is still open`.
-    tell: prints what the command is waiting for. By default, `lacking` is printed at a terminal.
+    timeout_reason: a clause for the error message, such as `the motion is still open`.
+    tell: prints what the command is waiting for. By default, `timeout_reason` is printed at a terminal.
     counted: whether the wait depends on the tellers, so that the error names those that are offline.
     """
-    if (at_once := look()) is not None:
-        return at_once
+    if (result := poll()) is not None:
+        return result
     if tell is None:
-        announce_wait(lambda: f"{lacking[:1].upper()}{lacking[1:]}.")
+        announce_wait(lambda: f"{timeout_reason[:1].upper()}{timeout_reason[1:]}.")
     else:
         tell()
     try:
-        return client.wait(council, look, seconds)
+        return client.wait(council, poll, seconds)
     except TimeoutError as fault:
         raise make_timeout_refusal(
-            lacking, describe_offline_tellers(client, f"/v1/councils/{council}") if counted else ""
+            timeout_reason, describe_offline_tellers(client, f"/v1/councils/{council}") if counted else ""
         ) from fault
 
 
@@ -96,43 +98,43 @@ def wait_for_motion(
     meanwhile: called after each event while the motion is still open.
     """
 
-    def ask() -> MotionAnswer:
+    def fetch_motion() -> MotionAnswer:
         return client.get(f"{path}/motions/{motion}", MotionAnswer)
 
-    def look() -> MotionAnswer | None:
-        answer = ask()
+    def poll() -> MotionAnswer | None:
+        answer = fetch_motion()
         if answer.state != "open":
             return answer
         meanwhile()
         return None
 
-    def tell() -> None:
-        announce_wait(lambda: f"{describe_motion_status(ask())} {describe_offline_tellers(client, path)}")
+    def announce() -> None:
+        announce_wait(lambda: f"{describe_motion_status(fetch_motion())} {describe_offline_tellers(client, path)}")
 
     council = path.rpartition("/")[2]
-    return wait_until(client, council, look, seconds, "the motion is still open", tell=tell, counted=True)
+    return wait_until(client, council, poll, seconds, "the motion is still open", tell=announce, counted=True)
 
 
-def wait_for_effect(client: Client, path: str, reason: str, seconds: float | None) -> EffectAnswer:
+def wait_for_effect(client: Client, path: str, operation: str, seconds: float | None) -> EffectAnswer:
     """Wait until an operation has taken effect in a signed state (epoch) of the council, and return the effect.
 
     Raise `Refused` if it can no longer have one.
 
-    reason: the operation's id.
+    operation: the operation's id.
     """
 
-    def look() -> EffectAnswer | None:
+    def poll() -> EffectAnswer | None:
         for epoch in reversed(client.get(f"{path}/epochs", list[EpochAnswer])):
             for effect in epoch.effects:
-                if effect.reason == reason:
+                if effect.reason == operation:
                     return effect
         # Someone else may have done the same just before.
-        vain = client.get(f"{path}/operations/{reason}", OperationAnswer).without_effect
-        if vain is not None:
-            raise Refused("without-effect", f"This was recorded, but has no effect: {vain}")
+        failure = client.get(f"{path}/operations/{operation}", OperationAnswer).without_effect
+        if failure is not None:
+            raise Refused("without-effect", f"This was recorded, but has no effect: {failure}")
         return None
 
-    def tell() -> None:
+    def announce() -> None:
         announce_wait(
             lambda: (
                 f"It takes effect as soon as the counting computer has recorded it. {describe_offline_tellers(client, path)}"
@@ -140,7 +142,7 @@ def wait_for_effect(client: Client, path: str, reason: str, seconds: float | Non
         )
 
     council = path.rpartition("/")[2]
-    return wait_until(client, council, look, seconds, "it has not taken effect yet", tell=tell, counted=True)
+    return wait_until(client, council, poll, seconds, "it has not taken effect yet", tell=announce, counted=True)
 
 
 def describe_motion_status(answer: MotionAnswer) -> str:
@@ -149,22 +151,22 @@ def describe_motion_status(answer: MotionAnswer) -> str:
     If not, it says how many more members have to agree, what the motion waits for, or why it has lapsed.
     """
 
-    what = clean_text(answer.words)
-    done = clean_text(answer.done or answer.words)
+    proposed = clean_text(answer.words)
+    decided = clean_text(answer.done or answer.words)
     if answer.kind == "charter":  # its motion lists the changes
-        done = what.replace("change our rules", "our rules were changed", 1)
+        decided = proposed.replace("change our rules", "our rules were changed", 1)
     if answer.endorses is not None:
-        return f"Decided: {done}. If no one has asked them yet: moot endorse ask {short_id(answer.endorses)}"
+        return f"Decided: {decided}. If no one has asked them yet: moot endorse ask {short_id(answer.endorses)}"
     if answer.state == "effective":
-        return f"Decided: {done}."
+        return f"Decided: {decided}."
     if answer.state == "lapsed" and answer.epoch is None:
-        return f"This no longer has to be decided: {what}. The reason: {describe_failure(answer.why)}."
+        return f"This no longer has to be decided: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.state == "lapsed":
-        return f"This was not decided: {what}. The reason: {describe_failure(answer.why)}."
+        return f"This was not decided: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.met and answer.waits:
-        return f"Enough members agree: {what}. It has to wait: {answer.waits}."
+        return f"Enough members agree: {proposed}. It has to wait: {answer.waits}."
     if answer.met:
-        return f"Enough members agree: {what}. It is decided as soon as the counting computer has recorded it."
-    more = answer.needed - answer.yes
-    agree = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
-    return f"You agree to this: {what}. {agree}; {more} more {'is' if more == 1 else 'are'} needed."
+        return f"Enough members agree: {proposed}. It is decided as soon as the counting computer has recorded it."
+    missing = answer.needed - answer.yes
+    tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
+    return f"You agree to this: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed."

@@ -1,6 +1,4 @@
-"""The common parts of `moot hours`, `moot money` and `moot till`: amounts that people type, and confirming or disputing
-accounting entries.
-"""
+"""Shared parts of `moot hours`, `moot money` and `moot till`: parsing amounts, and confirming or disputing entries."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -15,7 +13,7 @@ from node.cli.terminal.formatting import clean_text, print_json
 from node.cli.terminal.reader_language import terminal_reader
 from node.errors import Refused
 
-_OF = click.option(
+_OF_OPTION = click.option(
     "--of",
     metavar="MEMBER",
     help="Apply the command to all of MEMBER's entries that are waiting for you. With this option, leave out ENTRY.",
@@ -31,14 +29,14 @@ def parse_typed_amount(signer: Signer, typed: str, unit: str | None, *, nought: 
     """
     from node.accounting.amounts import UnclearAmount, parse_amount
 
-    found = parse_amount(typed, unit)
-    if isinstance(found, UnclearAmount):
+    parsed = parse_amount(typed, unit)
+    if isinstance(parsed, UnclearAmount):
         raise Refused(
-            "money-amount", clean_text(describe_amount_error(found, terminal_reader(signer.me.membership).language))
+            "money-amount", clean_text(describe_amount_error(parsed, terminal_reader(signer.me.membership).language))
         )
-    if not (found.amount or nought):
+    if not (parsed.amount or nought):
         raise Refused("money-amount", "Enter an amount above zero.")
-    return found
+    return parsed
 
 
 def sign_entries(signer: Signer, entries: Sequence[str], no: bool) -> str:
@@ -79,11 +77,11 @@ def add_answer_commands(group: click.Group, answers: AnswerCommands) -> None:
 
     answers: the help texts and functions of the two subcommands.
     """
-    group.add_command(_answering("yes", answers.yes, answers, no=False))
-    group.add_command(_answering("no", answers.no, answers, no=True))
+    group.add_command(_build_answer_command("yes", answers.yes, answers, no=False))
+    group.add_command(_build_answer_command("no", answers.no, answers, no=True))
 
 
-def _answering(name: str, words: str, answers: AnswerCommands, *, no: bool) -> click.Command:
+def _build_answer_command(name: str, help_text: str, answers: AnswerCommands, *, no: bool) -> click.Command:
     @signs_in_council
     def answer(caller: CommandContext, entry: str | None, of: str | None = None) -> None:
         if (entry is None) == (of is None):
@@ -94,12 +92,12 @@ def _answering(name: str, words: str, answers: AnswerCommands, *, no: bool) -> c
         entries = answers.pick_entries(signer, entry, of)
         if answers.show_before_signing is not None and len(entries) > 1 and not caller.as_json:
             answers.show_before_signing(signer, entries)
-        said = answers.sign_answer(signer, entries, no)
+        operation = answers.sign_answer(signer, entries, no)
         if caller.as_json:
             return print_json(
-                {**({"entry": entries[0]} if answers.single else {"entries": entries}), "operation": said}
+                {**({"entry": entries[0]} if answers.single else {"entries": entries}), "operation": operation}
             )
         return answers.show_status(signer, entries)
 
-    named = click.argument("entry", required=not answers.hours)
-    return click.command(name, help=words)(named(_OF(answer) if answers.hours else answer))
+    entry_argument = click.argument("entry", required=not answers.hours)
+    return click.command(name, help=help_text)(entry_argument(_OF_OPTION(answer) if answers.hours else answer))

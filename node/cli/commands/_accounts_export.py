@@ -30,35 +30,35 @@ JSON:
 """
 
 
-def add_file_commands(group: click.Group, sort: Literal["hours", "money"]) -> None:
+def add_file_commands(group: click.Group, kind: Literal["hours", "money"]) -> None:
     """Add the subcommands `bring` (import) and `export` to `moot hours` or `moot money`.
 
-    sort: whether the group deals with hours or with money.
+    kind: whether the group deals with hours or with money.
     """
-    group.add_command(build_import_command(sort))
-    group.add_command(build_export_command(sort))
+    group.add_command(build_import_command(kind))
+    group.add_command(build_export_command(kind))
 
 
-def build_export_command(sort: Literal["hours", "money"]) -> click.Command:
-    """Build `moot hours export` or `moot money export`, depending on `sort`."""
+def build_export_command(kind: Literal["hours", "money"]) -> click.Command:
+    """Build `moot hours export` or `moot money export`, depending on `kind`."""
 
     @click.command(
-        "export", help=_HELP.format(sort=sort), short_help="Save the entries in a spreadsheet or an accounting file."
+        "export", help=_HELP.format(sort=kind), short_help="Save the entries in a spreadsheet or an accounting file."
     )
     @click.argument("file", type=click.Path(dir_okay=False))
     @force_option
     @in_council
     def export(caller: CommandContext, file: str) -> None:
-        form = get_export_format(PurePath(file).name)
+        suffix = get_export_format(PurePath(file).name)
         client = connect_to_node(caller)
         line = pick_council(client, caller.council)
         check_new_file(file)
         size = write_file(
-            file, client.read(f"/v1/councils/{line.council}/book/{sort}{form}?reads={terminal_language().code}")
+            file, client.read(f"/v1/councils/{line.council}/book/{kind}{suffix}?reads={terminal_language().code}")
         )
         return caller.print_answer(
             {"council": line.council, "file": file, "bytes": size},
-            f"Saved the {sort} entries of {clean_text(line.name)} in {clean_text(file)}, without those that are not confirmed yet.",
+            f"Saved the {kind} entries of {clean_text(line.name)} in {clean_text(file)}, without those that are not confirmed yet.",
         )
 
     return export

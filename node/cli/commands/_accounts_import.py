@@ -44,19 +44,19 @@ JSON:
 """
 
 
-def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
-    """Build `moot hours bring` or `moot money bring`, depending on `sort`. Both import existing debts from a file."""
-    did = "helped whom, and for how long" if sort == "hours" else "paid how much, and optionally for whom"
+def build_import_command(kind: Literal["hours", "money"]) -> click.Command:
+    """Build `moot hours bring` or `moot money bring`, depending on `kind`. Both import existing debts from a file."""
+    action = "helped whom, and for how long" if kind == "hours" else "paid how much, and optionally for whom"
 
     @click.command(
-        "bring", help=_HELP.format(sort=sort, did=did), short_help="Import debts from a spreadsheet or another app."
+        "bring", help=_HELP.format(sort=kind, did=action), short_help="Import debts from a spreadsheet or another app."
     )
     @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
     @click.option(
         "--unit",
         metavar="CURRENCY",
         help="The currency, as a three-letter code such as EUR. You need this option only if the file does not name the currency.",
-        hidden=sort == "hours",
+        hidden=kind == "hours",
     )
     @click.option(
         "--who",
@@ -90,27 +90,28 @@ def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
         write: bool,
     ) -> None:
         signer = unlock_signer(caller, members_only=True)
-        known = {one.name: one.membership for one in signer.roll if not one.sits}
-        brought = read_expense_file(
-            file.read_bytes(), MINUTES if sort == "hours" else unit and unit.upper(), others, known, list_all_headings()
+        known = {member.name: member.membership for member in signer.roll if not member.sits}
+        imported = read_expense_file(
+            file.read_bytes(), MINUTES if kind == "hours" else unit and unit.upper(), others, known, list_all_headings()
         )
-        names = {name for some in brought.balances.values() for name in some}
-        people = _people(signer, known, names, who, gone)
-        there = signer.client.get(f"{signer.path}/book", MarksAnswer)
-        found = list_opening_debts(brought, people, {bytes.fromhex(mark) for mark in there.marks})
-        entries = [_entry(signer, one, file.name) for one in found if one.who and one.whom] if write else []
+        names = {name for balances in imported.balances.values() for name in balances}
+        people = _match_members(signer, known, names, who, gone)
+        book = signer.client.get(f"{signer.path}/book", MarksAnswer)
+        debts = list_opening_debts(imported, people, {bytes.fromhex(mark) for mark in book.marks})
+        entries = [_sign_debt(signer, debt, file.name) for debt in debts if debt.who and debt.whom] if write else []
         if caller.as_json:
             owed = [
-                {"who": one.names[0], "whom": one.names[1], "amount": one.amount, "unit": one.unit} for one in found
+                {"who": debt.names[0], "whom": debt.names[1], "amount": debt.amount, "unit": debt.unit}
+                for debt in debts
             ]
-            return print_json({"owed": owed, "everybody": list(brought.everybody), "entries": entries})
-        _show(found, brought.everybody, there.before, write)
+            return print_json({"owed": owed, "everybody": list(imported.everybody), "entries": entries})
+        _show_debts(debts, imported.everybody, book.before, write)
         return None
 
     return bring
 
 
-def _people(
+def _match_members(
     signer: Signer, known: dict[str, str], names: set[str], who: Sequence[str], gone: Sequence[str]
 ) -> dict[str, str]:
     """Map the names in an imported file to membership ids, for the people who are members.
@@ -122,64 +123,68 @@ def _people(
     who: the values of `--who`, such as `Annie=ana`.
     gone: the values of `--gone`, the names of people who are not members.
     """
-    said = dict(one.partition("=")[::2] for one in who)
-    away = {name.casefold() for name in gone}
-    wrong = sorted(({*said} | {*gone}) - names, key=str.casefold)
-    if wrong:
+    overrides = dict(pair.partition("=")[::2] for pair in who)
+    non_members = {name.casefold() for name in gone}
+    missing = sorted(({*overrides} | {*gone}) - names, key=str.casefold)
+    if missing:
         raise Refused(
             "book-name",
-            f"No one in the file is called {clean_text(wrong[0])}. The names in it are: {clean_text(', '.join(sorted(names)))}.",
+            f"No one in the file is called {clean_text(missing[0])}. The names in it are: {clean_text(', '.join(sorted(names)))}.",
         )
-    found = {name: pick_member(signer.client, signer.council.council, one).membership for name, one in said.items()}
-    found |= {
-        name: one
-        for name in names - found.keys()
-        if name.casefold() not in away and (one := find_member_by_name(name, known)) is not None
+    memberships = {
+        name: pick_member(signer.client, signer.council.council, query).membership for name, query in overrides.items()
     }
-    unknown = sorted(name for name in names - found.keys() if name.casefold() not in away)
+    memberships |= {
+        name: membership
+        for name in names - memberships.keys()
+        if name.casefold() not in non_members and (membership := find_member_by_name(name, known)) is not None
+    }
+    unknown = sorted(name for name in names - memberships.keys() if name.casefold() not in non_members)
     if unknown:
         first = clean_text(unknown[0])
         raise Refused(
             "book-name",
             f"No member is called {clean_text(', '.join(unknown))}. If this is a member with another name, add --who '{first}=NAME'. If not, add --gone '{first}'.",
         )
-    return found
+    return memberships
 
 
-def _entry(signer: Signer, one: OpeningDebt, file: str) -> str:
+def _sign_debt(signer: Signer, debt: OpeningDebt, file: str) -> str:
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT
     from protocol.council.operations.accounts import EntryLine
     from protocol.ids import parse_operation_id
 
-    assert one.who is not None
-    assert one.whom is not None
+    assert debt.who is not None
+    assert debt.whom is not None
     lines: list[EntryLine] = [
-        (MEMBER_ACCOUNT, parse_operation_id(one.whom), one.amount),
-        (MEMBER_ACCOUNT, parse_operation_id(one.who), -one.amount),
+        (MEMBER_ACCOUNT, parse_operation_id(debt.whom), debt.amount),
+        (MEMBER_ACCOUNT, parse_operation_id(debt.who), -debt.amount),
     ]
     return signer.sign(
         "book.entry",
         day=today(now_ms()).isoformat(),
-        unit=one.unit,
+        unit=debt.unit,
         lines=sorted(lines),
         text=f"imported from {file}"[:200],
         heading=OPENING_DEBT_HEADING,
-        mark=one.mark,
+        mark=debt.mark,
     )
 
 
-def _show(found: Sequence[OpeningDebt], everybody: Sequence[str], before: str | None, write: bool) -> None:
-    speaks = terminal_language()
+def _show_debts(
+    debts: Sequence[OpeningDebt], everybody: Sequence[str], previous_import: str | None, write: bool
+) -> None:
+    language = terminal_language()
     if everybody:
         print_lines(
-            f"{clean_text(words.describe_participants(everybody, speaks))} If others shared the costs too, add --with NAME."
+            f"{clean_text(words.describe_participants(everybody, language))} If others shared the costs too, add --with NAME."
         )
-    print_lines(clean_text(words.describe_debt(one, speaks)) for one in found)
-    if not any(one.who and one.whom for one in found):
-        print_lines(words.describe_no_debts(speaks))
+    print_lines(clean_text(words.describe_debt(debt, language)) for debt in debts)
+    if not any(debt.who and debt.whom for debt in debts):
+        print_lines(words.describe_no_debts(language))
     elif write:
         print_lines("Recorded. Everyone who owes something will be asked to confirm it.")
     else:
-        if before is not None:
-            print_lines(words.describe_repeated_import(before, speaks))
+        if previous_import is not None:
+            print_lines(words.describe_repeated_import(previous_import, language))
         print_lines("Nothing has been recorded yet. If this is correct, add --write.")

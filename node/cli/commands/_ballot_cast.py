@@ -30,7 +30,7 @@ from node.cli.terminal.selection import council_option, wait_options
 from node.client import Client
 from node.errors import Refused
 
-_YOURS: Final = "Your vote"
+_PROMPT: Final = "Your vote"
 
 
 @click.command("cast", short_help="Cast your vote, or change it.")
@@ -74,24 +74,24 @@ def cast(
 
     signer = unlock_signer(caller, about=ballot)
     id_text = pick_ballot(signer.client, signer.council.council, ballot, prefer_open=True)
-    place = f"{signer.path}/ballots/{id_text}"
+    path = f"{signer.path}/ballots/{id_text}"
     # The node decides whether a vote can count. The choice itself stays in this process if votes are hidden.
-    who_votes = CastAsked(membership=signer.me.membership)
-    draft = signer.client.post(f"{place}/draft", who_votes, CastDraft)
-    answer = signer.client.get(place, BallotAnswer)
-    asked = answer.question
-    question = restore_question(asked)
+    request = CastAsked(membership=signer.me.membership)
+    draft = signer.client.post(f"{path}/draft", request, CastDraft)
+    answer = signer.client.get(path, BallotAnswer)
+    raw_question = answer.question
+    question = restore_question(raw_question)
     if choice is None:
-        for words in [*map(clean_text, answer.secrecy), *describe_pledge_needs(answer, terminal_reader())]:
-            click.echo(words, err=True)
-        words = f"{one_line(answer.title or 'Your vote')}  {clean_text(asked.how)}\n{_YOURS}"
+        for text in [*map(clean_text, answer.secrecy), *describe_pledge_needs(answer, terminal_reader())]:
+            click.echo(text, err=True)
+        text = f"{one_line(answer.title or 'Your vote')}  {clean_text(raw_question.how)}\n{_PROMPT}"
         if is_passphrase_piped(caller.passphrase_fd):
-            click.echo(f"{words}:", err=True)
+            click.echo(f"{text}:", err=True)
             choice = read_line(0).decode(errors="replace")
         else:
-            choice = click.prompt(words, err=True)
+            choice = click.prompt(text, err=True)
         if answer.secret:
-            erase_line(f"{_YOURS}: {choice}")
+            erase_line(f"{_PROMPT}: {choice}")
     elif answer.secret:
         click.echo(
             "Your shell may have stored your vote. Next time, leave out the choice: you are then asked for it.",
@@ -107,24 +107,25 @@ def cast(
             "cast-reason",
             "Votes are hidden until the end, but everyone could already read your reason. Leave out --reason.",
         )
-    _ = signer.secrets  # choosing and typing take a while, and the same person may have voted on a phone meanwhile
-    draft = signer.client.post(f"{place}/draft", who_votes, CastDraft)
-    said = cast_vote(signer, id_text, draft, chosen, reason)
-    stands, answer = _wait_for_vote_state(signer, place, said, answer.needed if wait else 0, seconds)
+    # Unlock the key, then fetch the draft again: the user may have voted on a phone while the prompts were open.
+    _ = signer.secrets
+    draft = signer.client.post(f"{path}/draft", request, CastDraft)
+    cast_id = cast_vote(signer, id_text, draft, chosen, reason)
+    vote_state, answer = _wait_for_vote_state(signer, path, cast_id, answer.needed if wait else 0, seconds)
     if caller.as_json:
         return print_json(
             {
                 "ballot": id_text,
-                "cast": said,
+                "cast": cast_id,
                 "revision": draft.revision,
                 "choice": None if answer.secret else chosen,
-                "stands": stands,
+                "stands": vote_state,
             }
         )
-    again = "You changed your vote" if draft.revision else "You voted"
-    whose = "" if signer.seat is None else f" for {clean_text(signer.seat.council_name)}"
-    what = "" if answer.secret else f": {clean_text(format_choice(question, chosen))}"
-    print_lines(f"{again}{whose} in {quoted_title(answer.title)}{what or '.'}")
+    verb = "You changed your vote" if draft.revision else "You voted"
+    on_behalf = "" if signer.seat is None else f" for {clean_text(signer.seat.council_name)}"
+    choice_text = "" if answer.secret else f": {clean_text(format_choice(question, chosen))}"
+    print_lines(f"{verb}{on_behalf} in {quoted_title(answer.title)}{choice_text or '.'}")
     if signer.seat is not None and (warning := describe_ignored_vote(answer, signer.me.membership)):
         return print_lines(warning)
     if draft.hidden:
@@ -149,27 +150,27 @@ def _is_offline(client: Client, ballot: BallotAnswer) -> bool:
 
 
 def _wait_for_vote_state(
-    signer: Signer, place: str, cast: str, tellers: int, seconds: float | None
+    signer: Signer, path: str, cast: str, tellers: int, seconds: float | None
 ) -> tuple[str, BallotAnswer]:
     """Wait until enough tellers have received a vote, or the ballot is over. Return the vote's state and the ballot.
 
-    place: the ballot's path in the API.
+    path: the ballot's path in the API.
     cast: the id of the vote.
     tellers: how many tellers (the nodes that count votes) have to receive it. With 0, do not wait.
     """
 
-    def look() -> tuple[str, BallotAnswer] | None:
-        answer = signer.client.get(place, BallotAnswer)
-        mine = next((v.cast for v in answer.votes if v.cast is not None and v.cast.cast == cast), None)
-        if mine is None:
+    def poll() -> tuple[str, BallotAnswer] | None:
+        answer = signer.client.get(path, BallotAnswer)
+        own_cast = next((v.cast for v in answer.votes if v.cast is not None and v.cast.cast == cast), None)
+        if own_cast is None:
             return ("cast", answer) if not tellers else None
-        over = answer.state in ("certified", "declined") or answer.void is not None
-        return (mine.stands, answer) if mine.seen >= tellers or over else None
+        has_ended = answer.state in ("certified", "declined") or answer.void is not None
+        return (own_cast.stands, answer) if own_cast.seen >= tellers or has_ended else None
 
-    def tell() -> None:
+    def announce() -> None:
         announce_wait(
             lambda: f"Your vote is signed and on its way. {describe_offline_tellers(signer.client, signer.path)}"
         )
 
-    lacking = "too few counting computers have confirmed your vote"
-    return wait_until(signer.client, signer.council.council, look, seconds, lacking, tell=tell, counted=True)
+    timeout_reason = "too few counting computers have confirmed your vote"
+    return wait_until(signer.client, signer.council.council, poll, seconds, timeout_reason, tell=announce, counted=True)

@@ -118,7 +118,7 @@ from node.errors import Refused
 @json_option
 @pass_command_context
 def open_(
-    caller: CommandContext, /, title: str, text: str | None, wait: bool, seconds: float | None, **asked: Any
+    caller: CommandContext, /, title: str, text: str | None, wait: bool, seconds: float | None, **params: Any
 ) -> None:
     """Start a vote.
 
@@ -147,25 +147,25 @@ def open_(
     JSON: the BallotAnswer.
     """
 
-    if asked["within"] is not None and asked["deadline"] is not None:
+    if params["within"] is not None and params["deadline"] is not None:
         raise click.UsageError("Give the deadline with --in SPAN or with --deadline TIME, not both.")
-    if asked["secret"] and asked["hidden"]:
+    if params["secret"] and params["hidden"]:
         raise click.UsageError(
             "Use either --hidden, which hides votes until the end, or --secret, which hides them for good."
         )
-    if asked["early"] and (asked["secret"] or asked["hidden"]):
+    if params["early"] and (params["secret"] or params["hidden"]):
         raise click.UsageError("Leave out --early: it does not work with --hidden or --secret.")
-    check_options(asked)
+    check_options(params)
     if not title.strip():
         raise Refused("title", "A vote needs a title. Enter the question.")
-    signer = unlock_signer(caller, about=asked["proposal"] or asked["motion"])
-    ballot = open_ballot(signer, title, text, asked)
-    if asked["early"]:
+    signer = unlock_signer(caller, about=params["proposal"] or params["motion"])
+    ballot = open_ballot(signer, title, text, params)
+    if params["early"]:
         signer.sign("ballot.early", ballot=ballot)  # at once, since it has no effect after another member's vote
     answer = wait_for_ballot(signer.client, signer.path, ballot, "accepted" if wait else None, seconds)
     if caller.as_json:
         return print_json(answer)
-    called = command_argument(signer.client, signer.council.council, ballot, answer.title, "ballot")
+    label = command_argument(signer.client, signer.council.council, ballot, answer.title, "ballot")
     print_lines(f"Vote opened: {quoted_title(answer.title)}")
     if answer.drawn:
         print_lines(f"Lots are drawn at {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}).")
@@ -174,14 +174,14 @@ def open_(
         print_lines(
             f"{members if answer.committee is None else f'{members} of the committee {quoted_title(answer.committee)}'} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
         )
-        print_lines(f"  {format_vote_command(answer, called)}")
-    for words in answer.secrecy:
-        print_lines(clean_text(words))
+        print_lines(f"  {format_vote_command(answer, label)}")
+    for note in answer.secrecy:
+        print_lines(clean_text(note))
     if answer.secret and needs_all_tellers(answer.profile):
         print_lines(
             f"For secret votes, it is better to have three counting computers, one of which may be off: {REPLACE_TELLERS_COMMAND}"
         )
-    if asked["rule"] is None and answer.question.options and not answer.drawn and not answer.question.round:
+    if params["rule"] is None and answer.question.options and not answer.drawn and not answer.question.round:
         print_lines(
             "Members name all options that suit them. To let them rank the options instead, use --rule schulze-winning."
         )
@@ -193,18 +193,20 @@ def open_(
         print_lines(
             f"{'Effect if it passes' if answer.question.answers else 'Effect of the result'}: {clean_text(answer.effect_words)}."
         )
-    print_lines(_describe_voting_start(answer, called))
+    print_lines(_describe_voting_start(answer, label))
 
 
-def _describe_voting_start(answer: BallotAnswer, called: str) -> str:
+def _describe_voting_start(answer: BallotAnswer, label: str) -> str:
     """Return a sentence that says whether members can already vote in a new ballot, or what they are waiting for.
 
-    called: the title or short id that names the ballot in the suggested command.
+    label: the title or short id that names the ballot in the suggested command.
     """
     if answer.state == "waiting":
-        several = answer.counting > 1
-        who = (
-            "enough of the counting computers have received it" if several else "the counting computer has received it"
+        has_many_tellers = answer.counting > 1
+        condition = (
+            "enough of the counting computers have received it"
+            if has_many_tellers
+            else "the counting computer has received it"
         )
-        return f"Voting starts once {who}. To check: moot ballot show {called}"
+        return f"Voting starts once {condition}. To check: moot ballot show {label}"
     return "The counting computer has received this." if answer.drawn else "You can vote now."

@@ -37,8 +37,8 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
     from node.elections.export import FORMATS, format_votes
     from protocol.tellers.ballot_question import BallotQuestion
 
-    form = Path(file).suffix.casefold()
-    if form not in FORMATS:
+    suffix = Path(file).suffix.casefold()
+    if suffix not in FORMATS:
         raise Refused(
             "votes-form", f"The file's name decides its format: choose a name that ends in {' or '.join(FORMATS)}."
         )
@@ -56,14 +56,14 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
             "votes-weighed",
             "Such a file can only contain members' votes of equal weight. Save the certificate instead: moot certificate get BALLOT",
         )
-    chosen = answer.result.votes
-    if chosen is None:
-        chosen = [vote.cast.choice for vote in answer.votes if vote.cast is not None and vote.cast.counted]
-    asked = answer.question
-    question = BallotQuestion(asked.rule, asked.options, asked.seats, asked.settings)
+    choices = answer.result.votes
+    if choices is None:
+        choices = [vote.cast.choice for vote in answer.votes if vote.cast is not None and vote.cast.counted]
+    raw_question = answer.question
+    question = BallotQuestion(raw_question.rule, raw_question.options, raw_question.seats, raw_question.settings)
     check_new_file(file)
-    write_file(file, [format_votes(form, answer.title or "", question, chosen).encode()])
+    write_file(file, [format_votes(suffix, answer.title or "", question, choices).encode()])
     return caller.print_answer(
-        {"ballot": answer.ballot, "file": file, "votes": len(chosen)},
-        f"Saved {pluralize(len(chosen), 'vote')} in {file}, without names.",
+        {"ballot": answer.ballot, "file": file, "votes": len(choices)},
+        f"Saved {pluralize(len(choices), 'vote')} in {file}, without names.",
     )

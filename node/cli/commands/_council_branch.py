@@ -60,11 +60,11 @@ def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool)
     if stay:
         client.post(f"{path}/branch", BranchAsked(digest=None), Accepted)
     if choose is not None:
-        _choose(client, path, choose)
+        _choose_branch(client, path, choose)
         if not caller.as_json:
             print_lines("Saved. To switch branches now, type 'moot node stop', then 'moot node start'.")
     if rejoin:
-        _rejoin(client, path, quiet=caller.as_json)
+        _rejoin_majority(client, path, quiet=caller.as_json)
         if not caller.as_json:
             return None
     answer = client.get(path, CouncilAnswer, digest="false")
@@ -80,19 +80,19 @@ def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool)
         print_lines("If this is the right branch, or everyone follows it again: moot council branch --stay")
 
 
-def _choose(client: Client, path: str, digest: str) -> None:
+def _choose_branch(client: Client, path: str, digest: str) -> None:
 
     rivals = client.get(f"{path}/rivals", list[RivalAnswer])
-    found = [rival for rival in rivals if rival.digest.startswith(digest.casefold())]
-    if len(found) != 1:
+    matches = [rival for rival in rivals if rival.digest.startswith(digest.casefold())]
+    if len(matches) != 1:
         raise Refused(
             "unknown-branch",
-            f"{len(found) or 'None'} of the other branches seen here start with {digest!r}. To list them: moot council branch",
+            f"{len(matches) or 'None'} of the other branches seen here start with {digest!r}. To list them: moot council branch",
         )
-    client.post(f"{path}/branch", BranchAsked(digest=found[0].digest), Accepted)
+    client.post(f"{path}/branch", BranchAsked(digest=matches[0].digest), Accepted)
 
 
-def _rejoin(client: Client, path: str, *, quiet: bool) -> None:
+def _rejoin_majority(client: Client, path: str, *, quiet: bool) -> None:
     """Switch this node to the branch (one of a council's conflicting histories) that most other nodes follow.
 
     path: the council's path in the API.
@@ -106,7 +106,7 @@ def _rejoin(client: Client, path: str, *, quiet: bool) -> None:
         )
     if not quiet:
         for side in split.sides:
-            print_lines(_side(side))
+            print_lines(_describe_branch(side))
     if split.best is None:
         raise Refused(
             "right-branch",
@@ -137,8 +137,8 @@ def _rejoin(client: Client, path: str, *, quiet: bool) -> None:
     print_lines(f"To undo this: moot council branch --choose {split.sides[0].digest[:16]}")
 
 
-def _side(side: SideAnswer) -> str:
+def _describe_branch(side: SideAnswer) -> str:
     since = "" if side.since is None else f" since {format_time(side.since)}"
     nodes = ["this computer"] if side.here else []
-    whose = clean_text(", ".join([*nodes, *side.nodes]))
-    return f"{'This branch' if side.here else 'The other branch'}: signed {pluralize(side.latest - side.first + 1, 'time')}{since}; followed by {whose}."
+    followers = clean_text(", ".join([*nodes, *side.nodes]))
+    return f"{'This branch' if side.here else 'The other branch'}: signed {pluralize(side.latest - side.first + 1, 'time')}{since}; followed by {followers}."

@@ -20,9 +20,9 @@ from node.cli.terminal.common_options import may_be_off_option
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines
 
-_PAIR = 2
+_PAIR_SIZE = 2
 """The size of a council that can neither remove a member nor give one a new key."""
-_TABLE = 24
+_MAX_WORKING_GROUP_SIZE = 24
 """The number of people who fit around one table. A larger group is a commune."""
 _TEMPLATES = ("commune", "working-group", "federation")
 
@@ -93,7 +93,7 @@ def found(
     old: str | None,
     folder: str | None,
     people: int | None,
-    **asked: Any,
+    **params: Any,
 ) -> None:
     """Start a new council.
 
@@ -136,63 +136,63 @@ def found(
             --from.
     """
 
-    if old is None and asked["name"] is None:
+    if old is None and params["name"] is None:
         raise click.UsageError("Missing option '--name'.")
     if old is None and folder is not None:
         raise click.UsageError("Leave out --tickets: it only works with --from.")
     if old is not None and who:
         raise click.UsageError("Leave out WHO: --from invites the members of the old council.")
-    if people is not None and asked["template"] not in (None, "commune"):
+    if people is not None and params["template"] not in (None, "commune"):
         raise click.UsageError(
             "--people only works with the template commune. For other templates, use --min and --max."
         )
-    terms = parse_charter_terms(asked)
+    terms = parse_charter_terms(params)
     if "check" in terms:
         terms = resolve_reviewer(connect_to_node(caller), terms)
     if old is not None:
         if people is not None:
-            set_size_defaults(asked, people)
-        return refound_council(caller, old, folder, terms, asked)
-    here = len({name.casefold() for name in (*who, *([caller.name] if caller.name else []))})
-    if people is None and all(asked[name] is None for name in ("template", "smallest", "largest")):
-        if 1 < here <= _TABLE:
-            asked["template"], asked["smallest"] = "working-group", min(3, here)
+            set_size_defaults(params, people)
+        return refound_council(caller, old, folder, terms, params)
+    present = len({name.casefold() for name in (*who, *([caller.name] if caller.name else []))})
+    if people is None and all(params[name] is None for name in ("template", "smallest", "largest")):
+        if 1 < present <= _MAX_WORKING_GROUP_SIZE:
+            params["template"], params["smallest"] = "working-group", min(3, present)
         elif not caller.as_json:
             people = ask_group_size()
     if people is not None:
-        people = max(people, here)
-        set_size_defaults(asked, people)
-    asked["template"], asked["purpose"] = asked["template"] or "commune", asked["purpose"] or ""
-    founded = do_found(caller, terms=terms, people=who, **asked)
+        people = max(people, present)
+        set_size_defaults(params, people)
+    params["template"], params["purpose"] = params["template"] or "commune", params["purpose"] or ""
+    founded = do_found(caller, terms=terms, people=who, **params)
     client, others = founded.client, founded.people[1:]
     if others:
-        admit_founders(founded, wait=not asked["tellers"])
+        admit_founders(founded, wait=not params["tellers"])
     answer = client.get(f"/v1/councils/{founded.council}", CouncilAnswer, digest="false")
     if caller.as_json:
         return print_json(summarize_council(answer))
     print_lines(f"You founded {clean_text(answer.name)}.")
-    if (several := describe_teller_quorum(answer.profile)) is not None:
-        print_lines(f"{len(answer.tellers)} computers do the counting. {several}")
+    if (quorum_note := describe_teller_quorum(answer.profile)) is not None:
+        print_lines(f"{len(answer.tellers)} computers do the counting. {quorum_note}")
         if needs_all_tellers(answer.profile):
             print_lines(f"For secret votes, it is better if one of them may be off: {REPLACE_TELLERS_COMMAND}")
     if others:
         print_lines(f"Its members: {join_english_names([clean_text(person.name or '') for person in founded.people])}.")
     if answer.forming:
-        more = answer.smallest - answer.members
-        if asked["template"] == "federation":  # councils sit there, and the founder admits them
-            sit = pluralize(more, "more council has", "more councils have")
-            print_lines(f"It can decide once {sit} a seat there. To invite them: moot seat invite")
+        missing = answer.smallest - answer.members
+        if params["template"] == "federation":  # its members are councils, not people
+            councils = pluralize(missing, "more council has", "more councils have")
+            print_lines(f"It can decide once {councils} a seat there. To invite them: moot seat invite")
         else:
-            joined = pluralize(more, "more person has", "more people have")
-            uses = more if people is None else people - answer.members
+            joined = pluralize(missing, "more person has", "more people have")
+            uses = missing if people is None else people - answer.members
             print_lines(
                 f"It can decide once {joined} joined. To invite them: moot invite --uses {min(uses, MAX_MEMBERS)}"
             )
-            if (again := suggest_refounding(answer)) is not None:
-                print_lines(f"If you will never be that many, found it again for fewer people: {again}")
+            if (command := suggest_refounding(answer)) is not None:
+                print_lines(f"If you will never be that many, found it again for fewer people: {command}")
     else:
         print_lines("It can start deciding now. To invite others: moot invite")
-    if answer.smallest <= _PAIR and asked["rules"] != "folkmoot/1" and asked["template"] != "federation":
+    if answer.smallest <= _PAIR_SIZE and params["rules"] != "folkmoot/1" and params["template"] != "federation":
         print_lines(
             "With only two members, no one can replace a lost key. Write down your 24 recovery words: moot key export"
         )
@@ -218,5 +218,5 @@ def nonce(caller: CommandContext) -> None:
     """
     import secrets
 
-    made = secrets.token_hex(32)
-    return caller.print_answer({"nonce": made}, made)
+    value = secrets.token_hex(32)
+    return caller.print_answer({"nonce": value}, value)

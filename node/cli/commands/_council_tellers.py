@@ -47,24 +47,24 @@ def tellers(
     path = f"/v1/councils/{pick_council(client, caller.council).council}"
     answer = client.get(path, CouncilAnswer, digest="false")
 
-    def look() -> list[ReplacementAnswer] | None:
-        offered = client.get(f"{path}/replacements", list[ReplacementAnswer])
-        return offered if sum(offer.state == "open" for offer in offered) >= (wait_for or 0) else None
+    def poll() -> list[ReplacementAnswer] | None:
+        offers = client.get(f"{path}/replacements", list[ReplacementAnswer])
+        return offers if sum(offer.state == "open" for offer in offers) >= (wait_for or 0) else None
 
-    offered = wait_until(client, answer.council, look, seconds, f"fewer than {wait_for} offers are open")
+    offers = wait_until(client, answer.council, poll, seconds, f"fewer than {wait_for} offers are open")
     if caller.as_json:
-        print_json({"tellers": answer.tellers, "replacements": offered})
+        print_json({"tellers": answer.tellers, "replacements": offers})
         return
     for teller in answer.tellers:
         print_lines(clean_text(describe_teller(teller, only=len(answer.tellers) == 1)))
         if details:
             print_lines([f"  key {teller.key}", f"  node {teller.peer}"])
-    if (who := describe_teller_quorum(answer.profile)) is not None:
-        print_lines(who)
-    for offer in offered:
-        who = f"{short_id(offer.offer)} by {clean_text(offer.by.name)}"
+    if (text := describe_teller_quorum(answer.profile)) is not None:
+        print_lines(text)
+    for offer in offers:
+        text = f"{short_id(offer.offer)} by {clean_text(offer.by.name)}"
         if offer.state == "open":
-            print_lines(f"Offered: {who}. It has {offer.signed} of the {offer.needed} signatures needed.")
+            print_lines(f"Offered: {text}. It has {offer.signed} of the {offer.needed} signatures needed.")
             if details:
                 print_lines(f"  {', '.join(offer.tellers)}")
             if offer.signed >= offer.needed:
@@ -72,7 +72,7 @@ def tellers(
                     f"  That is enough. To put it into effect here: moot council tellers sign {short_id(offer.offer)}"
                 )
         else:
-            print_lines(f"{offer.state.capitalize()}: {who}")
+            print_lines(f"{offer.state.capitalize()}: {text}")
 
 
 @tellers.command("replace", short_help="Propose new counting computers when the old ones are gone for good.")
@@ -104,7 +104,7 @@ def replace(caller: CommandContext, offers: tuple[str, ...], may_be_off: int | N
             "teller-context",
             f"One of the offers is for another council. On that computer, type: moot node teller {signer.council.council}",
         )
-    named = [
+    new_tellers = [
         TellerNamed(
             key=offer.teller.key.hex(),
             node=offer.teller.node.hex(),
@@ -116,9 +116,11 @@ def replace(caller: CommandContext, offers: tuple[str, ...], may_be_off: int | N
     profile = choose_teller_profile(
         len(parsed), may_be_off, signer.client.get(signer.path, CouncilAnswer, digest="false").profile
     )
-    made = signer.client.post(f"{signer.path}/replacements", RecordAsked(profile=profile, tellers=named), RecordAnswer)
-    offer = signer.sign("replacement.offer", record=made.record)
-    _signed(signer, offer, False, None, caller.as_json)
+    reply = signer.client.post(
+        f"{signer.path}/replacements", RecordAsked(profile=profile, tellers=new_tellers), RecordAnswer
+    )
+    offer = signer.sign("replacement.offer", record=reply.record)
+    _sign_and_report(signer, offer, False, None, caller.as_json)
 
 
 @tellers.command("sign", short_help="Agree to a proposal to replace lost counting computers.")
@@ -141,34 +143,34 @@ def sign(caller: CommandContext, offer: str, wait: bool, seconds: float | None) 
 
     signer = unlock_signer(caller, about=offer)
     picked = pick_operation(signer.client, offer, signer.council.council, ("replacement.offer",))
-    _signed(signer, picked.id, wait, seconds, caller.as_json)
+    _sign_and_report(signer, picked.id, wait, seconds, caller.as_json)
 
 
-def _signed(signer: Signer, offer: str, wait: bool, seconds: float | None, as_json: bool) -> None:
+def _sign_and_report(signer: Signer, offer: str, wait: bool, seconds: float | None, as_json: bool) -> None:
     from protocol.council.epoch.signatures import sign_replacement
 
-    answer = _look(signer, offer)
+    answer = _fetch_replacement(signer, offer)
     if answer.state == "open" and all(
         signature.member.membership != signer.me.membership for signature in answer.signatures
     ):
         signature = sign_replacement(signer.secrets.device_seed, bytes.fromhex(answer.digest))
         signer.sign("replacement.sign", offer=offer, signature=signature)
 
-    def look() -> ReplacementAnswer:
-        now = _look(signer, offer)
-        if now.state == "open" and now.signed >= now.needed:
-            _carry(signer, now)
-            now = _look(signer, offer)
-        return now
+    def refresh() -> ReplacementAnswer:
+        current = _fetch_replacement(signer, offer)
+        if current.state == "open" and current.signed >= current.needed:
+            _apply_replacement(signer, current)
+            current = _fetch_replacement(signer, offer)
+        return current
 
-    def done() -> ReplacementAnswer | None:
-        now = look()
-        return None if now.state == "open" else now
+    def poll() -> ReplacementAnswer | None:
+        current = refresh()
+        return None if current.state == "open" else current
 
-    answer = look()
+    answer = refresh()
     if wait and answer.state == "open":
-        lacking = "fewer than two thirds of the members have signed"
-        answer = wait_until(signer.client, signer.council.council, done, seconds, lacking)
+        timeout_reason = "fewer than two thirds of the members have signed"
+        answer = wait_until(signer.client, signer.council.council, poll, seconds, timeout_reason)
     if as_json:
         print_json(answer)
     elif answer.state == "effective":
@@ -184,16 +186,16 @@ def _signed(signer: Signer, offer: str, wait: bool, seconds: float | None, as_js
         )
 
 
-def _look(signer: Signer, offer: str) -> ReplacementAnswer:
+def _fetch_replacement(signer: Signer, offer: str) -> ReplacementAnswer:
 
-    offered = signer.client.get(f"{signer.path}/replacements", list[ReplacementAnswer])
-    found = [replacement for replacement in offered if replacement.offer == offer]
-    if not found:
+    offers = signer.client.get(f"{signer.path}/replacements", list[ReplacementAnswer])
+    matches = [replacement for replacement in offers if replacement.offer == offer]
+    if not matches:
         raise Refused("unknown-offer", "That offer of new counting computers is not valid. Ask for another one.")
-    return found[0]
+    return matches[0]
 
 
-def _carry(signer: Signer, answer: ReplacementAnswer) -> None:
+def _apply_replacement(signer: Signer, answer: ReplacementAnswer) -> None:
     """Put a replacement of lost tellers into effect, once enough members have signed it.
 
     This submits a new epoch (a numbered state of the council) that has the members' signatures in place of the

@@ -50,27 +50,27 @@ def add(caller: CommandContext, address: str, digits: tuple[str, ...]) -> None:
     def claim() -> ClaimAnswer:
         challenge = post_to_hall(origin, "/challenge", {})["challenge"]
         signature = sign(secrets.person_seed, SESSION_DOMAIN, encode([origin, bytes.fromhex(challenge)])).hex()
-        asked = ClaimAsked(person=person, digits=typed, challenge=challenge, signature=signature)
+        request = ClaimAsked(person=person, digits=typed, challenge=challenge, signature=signature)
         try:
-            return msgspec.convert(post_to_hall(origin, "/waiting/claim", msgspec.to_builtins(asked)), ClaimAnswer)
+            return msgspec.convert(post_to_hall(origin, "/waiting/claim", msgspec.to_builtins(request)), ClaimAnswer)
         except Refused as refusal:
             if refusal.rule != "stranger":
                 raise
-            why = f"No phone with these digits is waiting at {origin}. Press the button on the phone again, and type the new digits."
-            raise Refused("phone-digits", why) from refusal
+            message = f"No phone with these digits is waiting at {origin}. Press the button on the phone again, and type the new digits."
+            raise Refused("phone-digits", message) from refusal
 
-    found = claim()
-    if format_phone_code(parse_did_key(found.device)) != typed:
+    phone = claim()
+    if format_phone_code(parse_did_key(phone.device)) != typed:
         raise Refused(
             "phone-digits",
             "The hall answered for a different phone than the one with these digits. Do not continue, and tell the administrator.",
         )
     click.echo("Phone found. Now confirm on the phone that it is you.", err=True)
-    while not found.proofs:
-        found = claim()
-    councils = enrol_browser(caller, client, KnockAnswer(device=found.device, proofs=found.proofs))
+    while not phone.proofs:
+        phone = claim()
+    councils = enrol_browser(caller, client, KnockAnswer(device=phone.device, proofs=phone.proofs))
     if caller.as_json:
-        return print_json({"device": found.device, "councils": councils})
-    where = ", ".join(map(clean_text, councils)) or "every council on this computer, as before"
-    print_lines(f"The phone can now sign for you in {where}.")
+        return print_json({"device": phone.device, "councils": councils})
+    council_names = ", ".join(map(clean_text, councils)) or "every council on this computer, as before"
+    print_lines(f"The phone can now sign for you in {council_names}.")
     return None

@@ -68,12 +68,12 @@ def program(
     from protocol.ids import format_did_key
     from protocol.keys import derive_public_key
 
-    kinds = None if EVERYTHING in work else sorted({kind for one in work for kind in _list_kinds(one)})
+    kinds = None if EVERYTHING in work else sorted({kind for action in work for kind in _list_kinds(action)})
     file = path or Path(f"{name.replace('/', '-')}.key")
     signer = unlock_signer(caller, members_only=True)
     seed = secrets.token_bytes(32)
     key = derive_public_key(seed)
-    held = {
+    contents = {
         "format": "folkmoot program key",
         "version": 1,
         "name": name,
@@ -83,11 +83,11 @@ def program(
     }
     # The file comes first: a key that the council lists, but whose file could not be written, would be of no use.
     try:
-        private_files.create(file, json.dumps(held, indent=2).encode() + b"\n")
+        private_files.create(file, json.dumps(contents, indent=2).encode() + b"\n")
     except FileExistsError as fault:
         raise Refused("key-file", f"{file} exists already. Choose another file with --key, or another name.") from fault
     try:
-        operation, everywhere = _enrol(signer, seed, key, kinds)
+        operation, is_enforced = _enrol_program(signer, seed, key, kinds)
     except BaseException:  # also after Ctrl+C, so that the same command can be repeated
         file.unlink(missing_ok=True)
         raise
@@ -98,7 +98,7 @@ def program(
     ]
     if kinds is None:
         lines.append("It can do everything that you can do in this council, also vote and handle money.")
-    elif not everywhere:
+    elif not is_enforced:
         lines.append(
             "This council's rules have no limited keys yet. Only this computer limits what the program can do, so never copy the key to another one."
         )
@@ -119,13 +119,13 @@ def _list_kinds(work: str) -> tuple[str, ...]:
         return WORK[work]
     if work in OPERATION_KINDS and are_program_kinds([work]):
         return (work,)
-    words = ", ".join([*WORK, EVERYTHING])
+    choices = ", ".join([*WORK, EVERYTHING])
     if work in OPERATION_KINDS:
         raise Refused("program-kinds", f"A limited key cannot do this: {work}. Only one with '--may {EVERYTHING}' can.")
-    raise Refused("program-kinds", f"There is no work called {work!r}. Choose from: {words}.")
+    raise Refused("program-kinds", f"There is no work called {work!r}. Choose from: {choices}.")
 
 
-def _enrol(signer: Signer, seed: bytes, key: bytes, kinds: list[str] | None) -> tuple[str, bool]:
+def _enrol_program(signer: Signer, seed: bytes, key: bytes, kinds: list[str] | None) -> tuple[str, bool]:
     """Add a program's key to the signer's membership.
 
     Return the id of the operation, and whether every node of the council enforces the limit in `kinds`. Under older
@@ -140,12 +140,16 @@ def _enrol(signer: Signer, seed: bytes, key: bytes, kinds: list[str] | None) -> 
     from protocol.ids import format_did_key
     from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 
-    person, who = derive_public_key(signer.secrets.person_seed), signer.membership
+    person, membership = derive_public_key(signer.secrets.person_seed), signer.membership
     charter = signer.client.get(f"{signer.path}/charter", CharterAnswer)
     limited = kinds is not None and LASTING_RULES in charter.charter["rules"]
-    message = program_message(who, person, key, kinds) if limited and kinds else enrolment_message(who, person, key)
+    message = (
+        program_message(membership, person, key, kinds)
+        if limited and kinds
+        else enrolment_message(membership, person, key)
+    )
     proofs: dict[str, Any] = {
-        "membership": who,
+        "membership": membership,
         "device": key,
         "grant": sign(signer.secrets.person_seed, ENROLMENT_DOMAIN, message),
         "possession": sign(seed, POSSESSION_DOMAIN, message),

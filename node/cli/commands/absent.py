@@ -44,12 +44,12 @@ def command(caller: CommandContext, back: bool, until: str | None, wait: bool, s
     if day is not None and day <= now_ms():
         raise Refused("absent-until", "That day has passed. Enter the day when you will be back.")
     signer = unlock_signer(caller, members_only=True)
-    away = signer.me.membership in get_upcoming_state(signer).away
-    if back and not away:
+    is_away = signer.me.membership in get_upcoming_state(signer).away
+    if back and not is_away:
         raise Refused(
             "not-absent", f"{clean_text(signer.council.name)} does not list you as away, so there is nothing to change."
         )
-    if not back and away:
+    if not back and is_away:
         raise Refused(
             "absent",
             f"{clean_text(signer.council.name)} already lists you as away. When you are back: moot absent --back",
@@ -69,10 +69,12 @@ def command(caller: CommandContext, back: bool, until: str | None, wait: bool, s
     if caller.as_json:
         print_json({"operation": id_text, "effective": wait})
     else:
-        what = "back in" if back else "away from"
-        once = "it has enough members to decide" if signer.council.forming else "the counting computer has recorded it"
-        since = "now" if wait else f"as soon as {once}"
-        print_lines(f"You are {what} {clean_text(signer.council.name)} {since}.")
+        state = "back in" if back else "away from"
+        condition = (
+            "it has enough members to decide" if signer.council.forming else "the counting computer has recorded it"
+        )
+        when = "now" if wait else f"as soon as {condition}"
+        print_lines(f"You are {state} {clean_text(signer.council.name)} {when}.")
         if day is not None:
             print_lines(
                 f"You will be back on {format_deadline(day)}. This computer tells the council then, or as soon as it runs again."
@@ -90,13 +92,13 @@ def _schedule_return(signer: Signer, absence: str, day: int) -> None:
     from protocol.keys import derive_public_key
     from protocol.log.operation import Draft
 
-    left = signer.client.get(f"{signer.path}/operations/{absence}", OperationAnswer)
+    absence_operation = signer.client.get(f"{signer.path}/operations/{absence}", OperationAnswer)
     seed = signer.secrets.device_seed
     # Refer only to the absence, since no one knows yet which operations come before that day.
     draft = Draft(
         council=signer.council_id,
         author=derive_public_key(seed),
-        depth=left.depth + 1,
+        depth=absence_operation.depth + 1,
         deps=(parse_operation_id(absence),),
         time=day,
         kind="member.return",

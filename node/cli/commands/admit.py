@@ -61,24 +61,24 @@ def command(
     if who and everybody:
         raise click.UsageError("Use either WHO or --all, not both.")
     if who:
-        found = [_find_request(client, line.council, given, caller.as_json) for given in who]
-        asking = [request for request in found if request is not None]
+        matches = [_find_request(client, line.council, query, caller.as_json) for query in who]
+        requests = [request for request in matches if request is not None]
     else:
-        asking = _requests(client, line.council, wait_for or 0, seconds)
+        requests = _wait_for_requests(client, line.council, wait_for or 0, seconds)
         if caller.as_json and not everybody:
-            return print_json({"requests": asking})
-        _show(asking, everybody or caller.as_json, details)
+            return print_json({"requests": requests})
+        _show_requests(requests, everybody or caller.as_json, details)
         if not everybody:
-            if len(asking) > 1 and line.members == 1:
+            if len(requests) > 1 and line.members == 1:
                 # A person who is admitted alone has to agree to the admission of all who come later.
                 print_lines("Once everyone has asked, let them in together: moot admit --all")
             return None
     motions = []
-    if asking:
+    if requests:
         signer = unlock_signer(caller, line.council)
         # Sign for all of them before waiting, so that nothing is missing if the person stops the command.
-        signed = admit_applicants(signer, list({request.request: request for request in asking}.values()))
-        for motion in signed:
+        motion_ids = admit_applicants(signer, list({request.request: request for request in requests}.values()))
+        for motion in motion_ids:
             answer = (
                 wait_for_decision(signer, motion, seconds)
                 if wait
@@ -93,31 +93,31 @@ def command(
     return None
 
 
-def _show(requests: Sequence[RequestAnswer], aside: bool, details: bool) -> None:
+def _show_requests(requests: Sequence[RequestAnswer], to_stderr: bool, details: bool) -> None:
     """Print who asks to join the council, with the letter that each of them wrote.
 
-    aside: whether to print to stderr, because stdout is for the command's own answer.
+    to_stderr: whether to print to stderr, because stdout is for the command's own answer.
     details: whether to add each request's id and the applicant's public key, which can be compared with the key on
         their computer.
     """
     if not requests:
-        click.echo("No one is asking to join.", err=aside)
+        click.echo("No one is asking to join.", err=to_stderr)
     for request in requests:
-        moved = " Someone has already agreed." if request.motions else ""
-        click.echo(f"{one_line(request.name)} wants to join.{moved}", err=aside)
+        note = " Someone has already agreed." if request.motions else ""
+        click.echo(f"{one_line(request.name)} wants to join.{note}", err=to_stderr)
         if request.letter:
-            click.echo(indent(request.letter), err=aside)
+            click.echo(indent(request.letter), err=to_stderr)
         if details:
-            click.echo(f"    {request.person}, request {short_id(request.request)}", err=aside)
+            click.echo(f"    {request.person}, request {short_id(request.request)}", err=to_stderr)
     if requests:
         click.echo(
             "Anyone with an invitation can enter any name, so ask these people whether it was them. To compare keys, type 'moot admit --details' here, and 'moot key show' on their computer.",
-            err=aside,
+            err=to_stderr,
         )
 
 
-def _find_request(client: Client, council: str, given: str, as_json: bool) -> RequestAnswer | None:
-    """Return the request to join from the applicant whose name or id is `given`.
+def _find_request(client: Client, council: str, query: str, as_json: bool) -> RequestAnswer | None:
+    """Return the request to join from the applicant whose name or id is `query`.
 
     If that person is already a member, print this and return None.
 
@@ -125,20 +125,20 @@ def _find_request(client: Client, council: str, given: str, as_json: bool) -> Re
     """
 
     try:
-        request = pick_request(client, council, given)
+        request = pick_request(client, council, query)
     except Refused as unknown:
         if unknown.rule != "request-unknown":
             raise
         try:
-            member = pick_member(client, council, given)
+            member = pick_member(client, council, query)
         except Refused:
             raise unknown from None
     else:
-        if is_copied_id(given) or match_whole_names([request], given, lambda one: [one.name]):
+        if is_copied_id(query) or match_whole_names([request], query, lambda entry: [entry.name]):
             return request
-        # The whole name of a member, such as Ben, does not mean Benno, who asks to join.
+        # An exact match with a member (Ben) takes precedence over a partial match with an applicant (Benno).
         members = match_whole_names(
-            client.get(f"/v1/councils/{council}/roll", list[MemberAnswer]), given, lambda member: [member.name]
+            client.get(f"/v1/councils/{council}/roll", list[MemberAnswer]), query, lambda member: [member.name]
         )
         if not members:
             return request
@@ -147,10 +147,10 @@ def _find_request(client: Client, council: str, given: str, as_json: bool) -> Re
     return None
 
 
-def _requests(client: Client, council: str, at_least: int, seconds: float | None) -> list[RequestAnswer]:
+def _wait_for_requests(client: Client, council: str, at_least: int, seconds: float | None) -> list[RequestAnswer]:
 
-    def look() -> list[RequestAnswer] | None:
+    def poll() -> list[RequestAnswer] | None:
         requests = client.get(f"/v1/councils/{council}/requests", list[RequestAnswer])
         return requests if len(requests) >= at_least else None
 
-    return wait_until(client, council, look, seconds, f"fewer than {at_least} have asked to join")
+    return wait_until(client, council, poll, seconds, f"fewer than {at_least} have asked to join")

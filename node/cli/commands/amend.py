@@ -68,55 +68,56 @@ def command(
         proposal: The id of the proposal.
         operation: The id under which this action was recorded.
     """
-    written = None if withdraw else read_text_option(text, file)
+    new_text = None if withdraw else read_text_option(text, file)
     attachments = [read_attachment(path) for path in files]
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    named = one_line(answer.title or "(no title)")
+    old_title = one_line(answer.title or "(no title)")
     check_not_withdrawn(answer)
-    if written is None:
+    if new_text is None:
         if answer.author.membership != signer.me.membership:
-            raise Refused("withdraw-others", f"'{named}' is not yours. Only its author can withdraw it.")
+            raise Refused("withdraw-others", f"'{old_title}' is not yours. Only its author can withdraw it.")
         if answer.adopted is not None:
             raise Refused(
                 "adopted",
-                f"'{named}' has been adopted, so it cannot be withdrawn. To change it, suggest a new version.",
+                f"'{old_title}' has been adopted, so it cannot be withdrawn. To change it, suggest a new version.",
             )
         if answer.standing is not None and answer.standing.final:
             raise Refused(
                 "adopted",
-                f"Enough members have agreed to '{named}', so it can no longer be withdrawn. To change it, suggest a new version.",
+                f"Enough members have agreed to '{old_title}', so it can no longer be withdrawn. To change it, suggest a new version.",
             )
         if not yes:
             confirm_consequences(signer, "take-back", answer.proposal, "Withdraw it anyway?", unless="--yes")
         id_text = signer.sign("proposal.withdraw", proposal=answer.proposal)
         if caller.as_json:
             return print_json({"proposal": answer.proposal, "operation": id_text})
-        print_lines(f"You have withdrawn '{named}'.")
+        print_lines(f"You have withdrawn '{old_title}'.")
         return None
     base = get_latest_version(answer) if picked.id == answer.proposal else get_version(answer, picked.id)
-    new = {file_name(path) for path in files} - {""}
-    stay = [] if without_files else [file for file in base.files if file.state == "here" and file.name not in new]
-    place = f"{signer.path}/operations/{base.version}/contents"
-    attachments = [b"".join(signer.client.read(f"{place}/{file.index}")) for file in stay] + attachments
+    new_names = {file_name(path) for path in files} - {""}
+    kept_files = (
+        [] if without_files else [file for file in base.files if file.state == "here" and file.name not in new_names]
+    )
+    contents_path = f"{signer.path}/operations/{base.version}/contents"
+    attachments = [b"".join(signer.client.read(f"{contents_path}/{file.index}")) for file in kept_files] + attachments
     version = signer.sign(
         "proposal.amend",
         proposal=answer.proposal,
         replaces=base.version,
-        text=written,
+        text=new_text,
         title=title,
         note=note,
         files=attachments or None,
     )
-    sign_file_names(signer, version, [*(file.name or "" for file in stay), *files])
+    sign_file_names(signer, version, [*(file.name or "" for file in kept_files), *files])
     number = len(answer.versions) + 1
     if caller.as_json:
         return print_json({"proposal": answer.proposal, "version": version, "number": number})
-    alone = all(
-        version is base or not version.latest for version in answer.versions
-    )  # otherwise the title does not identify the text
-    called = command_argument(signer.client, signer.council.council, answer.proposal, title or answer.title, "proposal")
-    print_lines(f"You suggested a new version of '{named}'.")
-    print_lines(f"To agree to it: moot assent {called if alone else short_id(version)}")
+    # The title identifies the new text only if there is no other latest version.
+    is_only_latest = all(version is base or not version.latest for version in answer.versions)
+    label = command_argument(signer.client, signer.council.council, answer.proposal, title or answer.title, "proposal")
+    print_lines(f"You suggested a new version of '{old_title}'.")
+    print_lines(f"To agree to it: moot assent {label if is_only_latest else short_id(version)}")
     return None

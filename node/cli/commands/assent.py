@@ -47,15 +47,15 @@ def command(caller: CommandContext, what: str, withdraw: bool, wait: bool, secon
         ("motion.move", "council.request", *PROPOSAL_KINDS),
         prefer_open=True,
     )
-    means = signer.client.get(f"{signer.path}/agreeing/{picked.id}", AgreeingAnswer, membership=signer.me.membership)
+    plan = signer.client.get(f"{signer.path}/agreeing/{picked.id}", AgreeingAnswer, membership=signer.me.membership)
     if not withdraw:
         if picked.kind == "motion.move":
             _check_not_lapsed(signer.client.get(f"{signer.path}/motions/{picked.id}", MotionAnswer))
-        asked = {"wait": wait, "seconds": seconds}
-        return show_motion_status(signer, _sign_assent(signer, means), asked)
-    if not means.motions:
+        params = {"wait": wait, "seconds": seconds}
+        return show_motion_status(signer, _sign_assent(signer, plan), params)
+    if not plan.motions:
         raise Refused("no-motion", "No one has agreed to that yet, so there is nothing to withdraw.")
-    motion = withdraw_assents(signer, means.motions)
+    motion = withdraw_assents(signer, plan.motions)
     if wait:
         wait_for_motion(signer.client, signer.path, motion, seconds)
     answer = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
@@ -77,24 +77,24 @@ def _check_not_lapsed(motion: MotionAnswer) -> None:
         )
 
 
-def _sign_assent(signer: Signer, means: AgreeingAnswer) -> str:
+def _sign_assent(signer: Signer, plan: AgreeingAnswer) -> str:
     """Sign the member's agreement to a proposal, a motion or a request to join, and return the motion's id.
 
     If several motions propose this same change, return the one that took effect, or else the one with the most support.
 
-    means: the node's plan for this agreement. It lists earlier assents to withdraw, and either the motions to sign or
+    plan: the node's plan for this agreement. It lists earlier assents to withdraw, and either the motions to sign or
         the change to propose.
     """
     from protocol.council.operations.kinds import Admit, Adopt
 
-    for one in means.back:
-        signer.sign("motion.withdraw", assent=one)
-    if (effect := means.effect) is None:
-        return assent_to_motions(signer, means.motions)
+    for assent in plan.back:
+        signer.sign("motion.withdraw", assent=assent)
+    if (effect := plan.effect) is None:
+        return assent_to_motions(signer, plan.motions)
     if effect["kind"] == "admit":
-        return assent_to_motions(signer, [], Admit(bytes.fromhex(effect["request"])), means.needs)
+        return assent_to_motions(signer, [], Admit(bytes.fromhex(effect["request"])), plan.needs)
     replaces = None if effect.get("replaces") is None else bytes.fromhex(effect["replaces"])
     adopt = Adopt(
         bytes.fromhex(effect["proposal"]), bytes.fromhex(effect["version"]), replaces, effect.get("matter", "")
     )
-    return assent_to_motions(signer, [], adopt, means.needs)
+    return assent_to_motions(signer, [], adopt, plan.needs)

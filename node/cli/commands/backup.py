@@ -44,32 +44,32 @@ def command(caller: CommandContext, file: str) -> None:
 
     use_shared_home("backup", file, root=True)
 
-    def waits() -> None:
+    def announce_wait() -> None:
         click.echo("Another backup is being written to that file. This one starts when it has finished ...", err=True)
 
-    done = create_backup(caller.config(), Path(file), now_ms(), waits)
+    backup = create_backup(caller.config(), Path(file), now_ms(), announce_wait)
     # If a USB stick is not mounted, its folder is empty, and files in it are on the computer's own disk.
-    elsewhere = Path(file).stat().st_dev != caller.config().home.stat().st_dev
-    if elsewhere:
-        record_copy(caller.config(), done.made)
+    is_on_other_disk = Path(file).stat().st_dev != caller.config().home.stat().st_dev
+    if is_on_other_disk:
+        record_copy(caller.config(), backup.made)
     if caller.as_json:
         return print_json(
             {
                 "file": file,
-                "bytes": done.bytes,
-                "made": done.made,
-                "people": list(done.people),
-                "councils": done.councils,
-                "operations": done.operations,
-                "earlier": None if done.earlier is None else str(done.earlier),
+                "bytes": backup.bytes,
+                "made": backup.made,
+                "people": list(backup.people),
+                "councils": backup.councils,
+                "operations": backup.operations,
+                "earlier": None if backup.earlier is None else str(backup.earlier),
             }
         )
-    print_lines(f"Backed up to {file}: {clean_text(done.describe())} ({done.bytes / 1_000_000:.1f} MB).")
-    if done.earlier is not None:
+    print_lines(f"Backed up to {file}: {clean_text(backup.describe())} ({backup.bytes / 1_000_000:.1f} MB).")
+    if backup.earlier is not None:
         print_lines(
-            f"The earlier backup is from before the database was repaired, so it is kept as {done.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {shlex.quote(str(done.earlier))}"
+            f"The earlier backup is from before the database was repaired, so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {shlex.quote(str(backup.earlier))}"
         )
-    if not elsewhere:
+    if not is_on_other_disk:
         print_lines(
             "The backup is on the same disk as the data, and would be lost with it. Copy it to a USB stick or another computer."
         )

@@ -69,22 +69,23 @@ def list_(caller: CommandContext, everything: bool) -> None:
         for ballot in client.get(f"/v1/councils/{line.council}/ballots", list[BallotLine])
         if everything or status.is_running(ballot, now_ms())
     ]
-    # Parent councils' ballots in which this council has a vote: its delegate casts it, and its members can instruct
-    # her.
-    above = [
-        stand
-        for stand in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])
-        if stand.council == line.council and (everything or status.is_running(stand.ballot, now_ms()))
+    # Also list the ballots of parent councils in which this council votes through its delegate.
+    parent_votes = [
+        vote
+        for vote in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])
+        if vote.council == line.council and (everything or status.is_running(vote.ballot, now_ms()))
     ]
     if caller.as_json:
-        return print_json({"ballots": ballots, "above": above})
+        return print_json({"ballots": ballots, "above": parent_votes})
     if not ballots:
-        print_lines("There have been no votes yet." if everything else f"No votes are open{' here' if above else ''}.")
-    waits = any(ballot.state == "closed" for ballot in ballots)
-    show_ballots(ballots, off=waits and is_counting_stopped(client, f"/v1/councils/{line.council}"))
-    for there in separate_groups(above, lambda one: one.parent):
-        print_lines(f"In the common council {clean_text(there[0].parent_name)}:")
-        show_ballots([one.ballot for one in there])
+        print_lines(
+            "There have been no votes yet." if everything else f"No votes are open{' here' if parent_votes else ''}."
+        )
+    has_uncounted = any(ballot.state == "closed" for ballot in ballots)
+    show_ballots(ballots, off=has_uncounted and is_counting_stopped(client, f"/v1/councils/{line.council}"))
+    for group in separate_groups(parent_votes, lambda vote: vote.parent):
+        print_lines(f"In the common council {clean_text(group[0].parent_name)}:")
+        show_ballots([vote.ballot for vote in group])
 
 
 @command.command("show", short_help="Show a vote, with its answers and its result.")
@@ -128,19 +129,19 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
         off = answer.state == "closed" and is_counting_stopped(client, f"/v1/councils/{line.council}")
         show_ballot(answer, get_voter_reader(caller, client, answer), details, off=off)
         if answer.state in ("waiting", "closed") and (
-            whom := describe_offline_tellers(client, f"/v1/councils/{line.council}")
+            hint := describe_offline_tellers(client, f"/v1/councils/{line.council}")
         ):
-            print_lines(whom)
+            print_lines(hint)
 
 
 def _wait_for_arrival(client: Any, council: str, ballot: str, seconds: float | None) -> None:
     """Wait until the ballot whose title or id is `ballot` has arrived at this node. Raise `Refused` after `seconds`."""
 
-    def look() -> bool | None:
-        found = client.get("/v1/resolve", list[Resolved], what=ballot, council=council, kind="ballot")
-        return any(match.kind == "ballot.open" for match in found) or None
+    def poll() -> bool | None:
+        matches = client.get("/v1/resolve", list[Resolved], what=ballot, council=council, kind="ballot")
+        return any(match.kind == "ballot.open" for match in matches) or None
 
-    wait_until(client, council, look, seconds, "no vote with that name has arrived here yet")
+    wait_until(client, council, poll, seconds, "no vote with that name has arrived here yet")
 
 
 @command.command("withdraw", short_help="Cancel a vote that was started by mistake.")
@@ -164,9 +165,9 @@ def withdraw_(caller: CommandContext, ballot: str, wait: bool, seconds: float | 
 
     signer = unlock_signer(caller, about=ballot)
     id_text = pick_ballot(signer.client, signer.council.council, ballot, prefer_open=True)
-    place = f"{signer.path}/ballots/{id_text}"
-    withdraw_ballot(signer, signer.client.get(place, BallotAnswer))
-    answer = wait_for_withdrawal(signer, id_text, seconds) if wait else signer.client.get(place, BallotAnswer)
+    path = f"{signer.path}/ballots/{id_text}"
+    withdraw_ballot(signer, signer.client.get(path, BallotAnswer))
+    answer = wait_for_withdrawal(signer, id_text, seconds) if wait else signer.client.get(path, BallotAnswer)
     return caller.print_answer(
         answer, f"The vote {quoted_title(answer.title)}: {clean_text(answer.withdrawn or answer.words)}."
     )
@@ -192,17 +193,17 @@ def support(caller: CommandContext, proposal: str) -> None:
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    place = f"{signer.path}/proposals/{answer.proposal}/supports"
-    given = signer.client.get(place, list[SupportAnswer])
-    if all(one.member.membership != signer.me.membership for one in given):
+    path = f"{signer.path}/proposals/{answer.proposal}/supports"
+    supports = signer.client.get(path, list[SupportAnswer])
+    if all(entry.member.membership != signer.me.membership for entry in supports):
         signer.sign("ballot.support", proposal=answer.proposal)
-        given = signer.client.get(place, list[SupportAnswer])
+        supports = signer.client.get(path, list[SupportAnswer])
     needed = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter["ballots"]["supporters"]
     if caller.as_json:
-        return print_json({"proposal": answer.proposal, "supports": given, "needed": needed})
+        return print_json({"proposal": answer.proposal, "supports": supports, "needed": needed})
     title = one_line(answer.title or "")
-    print_lines(f"A vote on '{title}' has {len(given)} of the {needed} supporters that the charter requires.")
-    if len(given) >= needed:
+    print_lines(f"A vote on '{title}' has {len(supports)} of the {needed} supporters that the charter requires.")
+    if len(supports) >= needed:
         begins = describe_vote_start(answer)
         when = "" if begins is None else f" from {begins}"
         print_lines(

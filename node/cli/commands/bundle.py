@@ -84,19 +84,19 @@ def write(caller: CommandContext, file: str, have: str | None) -> None:
 
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
-    named = None
+    head_ids = None
     if have is not None:
-        theirs = HeldHeads.parse(have)
-        if theirs.council != parse_operation_id(line.council):
+        held = HeldHeads.parse(have)
+        if held.council != parse_operation_id(line.council):
             raise Refused(
                 "bundle-for",
                 f"The text after --for is not about {clean_text(line.name)}. Name the right council with -c NAME.",
             )
-        named = ",".join(format_operation_id(id) for id in theirs.heads)
-    size = write_file(file, client.read(f"/v1/councils/{line.council}/bundle", have=named), replace_bundle=True)
-    with open_bundle(file) as opened:
+        head_ids = ",".join(format_operation_id(id) for id in held.heads)
+    size = write_file(file, client.read(f"/v1/councils/{line.council}/bundle", have=head_ids), replace_bundle=True)
+    with open_bundle(file) as stream:
         bundle = Bundle()
-        next(bundle.feed(opened.read(1 << 16)))
+        next(bundle.feed(stream.read(1 << 16)))
     assert bundle.head is not None  # its first item has just been read
     count = bundle.head.operations
     return caller.print_answer(
@@ -163,5 +163,5 @@ def show(caller: CommandContext, file: str, details: bool) -> None:
     """
     from dataclasses import asdict
 
-    read = read_bundle(caller, file)
-    return print_json(asdict(read)) if caller.as_json else show_bundle(read, details)
+    contents = read_bundle(caller, file)
+    return print_json(asdict(contents)) if caller.as_json else show_bundle(contents, details)

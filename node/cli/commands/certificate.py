@@ -66,8 +66,8 @@ def get(caller: CommandContext, ballot: str, with_casts: bool, output: str | Non
     client = connect_to_node(caller)
     line = pick_council(client, caller.council, ballot)
     id_text = pick_ballot(client, line.council, ballot)
-    place = f"/v1/councils/{line.council}/ballots/{id_text}/certificate"
-    data = b"".join(client.read(place, casts="true" if with_casts else "false"))
+    path = f"/v1/councils/{line.council}/ballots/{id_text}/certificate"
+    data = b"".join(client.read(path, casts="true" if with_casts else "false"))
     certificate = read_certificate(data)
     if output is None:
         if caller.as_json:
@@ -129,20 +129,20 @@ def verify(caller: CommandContext, file: str, tellers: tuple[str, ...]) -> None:
     from protocol.errors import Malformed
     from protocol.ids import parse_did_key
 
-    known = frozenset(parse_did_key(key.strip()) for given in tellers for key in given.split(",") if key.strip())
+    known_keys = frozenset(parse_did_key(key.strip()) for value in tellers for key in value.split(",") if key.strip())
     data = read_file(file)
     findings = CertificateFindings((), ())
     try:
         if is_assembly_file(data):
-            _verify_assembly(caller, data, known or None)
+            _verify_assembly(caller, data, known_keys or None)
             return
         certificate = read_certificate_file(data)
         try:
-            reads: dict[str, Any] | None = describe_certificate(certificate)
+            summary: dict[str, Any] | None = describe_certificate(certificate)
         except UnknownRules:
-            findings = verify_certificate(certificate, known or None)
+            findings = verify_certificate(certificate, known_keys or None)
             raise
-        findings = verify_certificate(certificate, known or None)
+        findings = verify_certificate(certificate, known_keys or None)
     except UnknownRules as rules:
         _report_unknown_rules(caller, findings, str(rules))
     except Malformed as fault:
@@ -151,77 +151,84 @@ def verify(caller: CommandContext, file: str, tellers: tuple[str, ...]) -> None:
             print_json({"ok": False, "refusal": refusal, "proved": [], "unproved": [], "reads": None})
         raise
     if caller.as_json:
-        print_json(_as_json(findings, reads))
+        print_json(_findings_to_json(findings, summary))
     if findings.refusal is not None:
         message = findings.refusal.message
         raise Refused(findings.refusal.rule, f"This certificate proves nothing: {clean_text(message)}")
-    assert reads is not None
+    assert summary is not None
     if caller.as_json:
         return
-    _print_result(reads)
+    _print_result(summary)
     _print_findings(findings)
-    print_lines(f"Record {reads['record']}")
-    _print_tellers(reads, known=bool(known))
+    print_lines(f"Record {summary['record']}")
+    _print_tellers(summary, known=bool(known_keys))
 
 
 def _report_unknown_rules(caller: CommandContext, findings: "CertificateFindings", rules: str) -> NoReturn:
     """Print what a certificate proves although this version does not know its council's rules, and raise `Refused`."""
     rule = "verify-rules"
-    words = f"The council uses rules that this version of Folkmoot does not know ({rules}). Install the latest version to check everything."
+    message = f"The council uses rules that this version of Folkmoot does not know ({rules}). Install the latest version to check everything."
     if findings.refusal is not None:
-        rule, words = findings.refusal.rule, f"This certificate proves nothing: {findings.refusal.message}"
+        rule, message = findings.refusal.rule, f"This certificate proves nothing: {findings.refusal.message}"
     if caller.as_json:
-        print_json({**_as_json(findings, None), "ok": False, "refusal": {"rule": rule, "message": words}})
+        print_json({**_findings_to_json(findings, None), "ok": False, "refusal": {"rule": rule, "message": message}})
     else:
         _print_findings(findings)
-    raise Refused(rule, clean_text(words))
+    raise Refused(rule, clean_text(message))
 
 
-def _verify_assembly(caller: CommandContext, data: bytes, known: frozenset[bytes] | None) -> None:
+def _verify_assembly(caller: CommandContext, data: bytes, known_keys: frozenset[bytes] | None) -> None:
     """Verify a file with all the votes of an assembly (a formal members' meeting), and print the findings.
 
     Raise `Malformed` if the file cannot be parsed, and `Refused` if the check finds problems.
 
     data: the contents of the file.
-    known: the tellers' public keys from `--tellers`, or None.
+    known_keys: the tellers' public keys from `--tellers`, or None.
     """
     from node.documents.certificate_file import describe_certificate
     from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 
-    findings = verify_assembly(read_assembly_file(data), known)
+    findings = verify_assembly(read_assembly_file(data), known_keys)
     votes = [(vote, describe_certificate(vote.certificate)) for vote in findings.votes]
     if caller.as_json:
-        rows = [{"item": vote.item, "lapsed": vote.lapsed, **_as_json(vote.findings, reads)} for vote, reads in votes]
+        rows = [
+            {"item": vote.item, "lapsed": vote.lapsed, **_findings_to_json(vote.findings, summary)}
+            for vote, summary in votes
+        ]
         print_json({"ok": not findings.problems, "problems": list(findings.problems), "votes": rows})
     else:
-        for vote, reads in votes:
+        for vote, summary in votes:
             print_lines(f"Item {vote.item + 1}")
             if vote.findings.refusal is not None:
                 print_lines("  The certificate of this vote proves nothing.")
                 continue
-            _print_result(reads)
+            _print_result(summary)
             if vote.lapsed:
                 print_lines(f"  This has no effect: {clean_text(vote.lapsed)}.")
             _print_findings(vote.findings)
-        for reads in {str(reads["tellers"]): reads for _, reads in votes}.values():
-            _print_tellers(reads, known=known is not None)
+        for summary in {str(summary["tellers"]): summary for _, summary in votes}.values():
+            _print_tellers(summary, known=known_keys is not None)
     if findings.problems:
         raise Refused(
             "assembly-file", f"Read this before you rely on the file: {clean_text(' '.join(findings.problems))}"
         )
 
 
-def _print_result(reads: dict[str, Any]) -> None:
-    print_lines(one_line(reads["title"] or "(the title is not in the file)", 200))
-    figures = "" if reads["figures"] in reads["words"] else f" {reads['figures']};"
-    voted = "" if reads["drawn"] or reads["outcome"] == "lapsed" else f" {reads['voted']} of {reads['people']} voted."
-    print_lines(f"  {clean_text(reads['words'] + figures)}{voted}")
-    beside = [f"With one vote per person: {reads['equal']}."] if reads["equal"] else []
+def _print_result(summary: dict[str, Any]) -> None:
+    print_lines(one_line(summary["title"] or "(the title is not in the file)", 200))
+    figures = "" if summary["figures"] in summary["words"] else f" {summary['figures']};"
+    voted = (
+        ""
+        if summary["drawn"] or summary["outcome"] == "lapsed"
+        else f" {summary['voted']} of {summary['people']} voted."
+    )
+    print_lines(f"  {clean_text(summary['words'] + figures)}{voted}")
+    unweighted = [f"With one vote per person: {summary['equal']}."] if summary["equal"] else []
     for sentence in [
-        *reads["explanation"],
-        *(f"{group}." for group in (*reads["classes"], *reads["weights"])),
-        *beside,
-        *reads["ties"],
+        *summary["explanation"],
+        *(f"{group}." for group in (*summary["classes"], *summary["weights"])),
+        *unweighted,
+        *summary["ties"],
     ]:
         print_lines(f"  {clean_text(sentence)}")
 
@@ -237,10 +244,10 @@ def _print_findings(findings: "CertificateFindings") -> None:
         print_lines(f"  {clean_text(sentence)}")
 
 
-def _print_tellers(reads: dict[str, Any], *, known: bool) -> None:
+def _print_tellers(summary: dict[str, Any], *, known: bool) -> None:
     """Print the public keys of the tellers in a certificate, and mark those that signed it.
 
-    reads: the certificate, as `describe_certificate` returns it.
+    summary: the certificate, as `describe_certificate` returns it.
     known: whether the user entered these keys with `--tellers`.
     """
     print_lines(
@@ -248,16 +255,16 @@ def _print_tellers(reads: dict[str, Any], *, known: bool) -> None:
         if not known
         else "The counting computers, by the keys that you entered:"
     )
-    for teller in reads["tellers"]:
+    for teller in summary["tellers"]:
         print_lines(f"  {teller['key']}{', signed' if teller['signed'] else ''}")
 
 
-def _as_json(findings: "CertificateFindings", reads: dict[str, Any] | None) -> dict[str, Any]:
+def _findings_to_json(findings: "CertificateFindings", summary: dict[str, Any] | None) -> dict[str, Any]:
     refusal = findings.refusal
     return {
         "ok": refusal is None,
         "refusal": None if refusal is None else {"rule": refusal.rule, "message": refusal.message},
         "proved": list(findings.proved),
         "unproved": list(findings.unproved),
-        "reads": reads,
+        "reads": summary,
     }

@@ -9,7 +9,7 @@ from node.cli.terminal.selection import pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.name_matching import is_copied_id
 
-_TITLED = ("proposal.open", "proposal.amend", "motion.move", "comment.write")
+_TITLED_KINDS = ("proposal.open", "proposal.amend", "motion.move", "comment.write")
 """The kinds of operations that a title, or "last", can name. An id can name an operation of any kind."""
 
 
@@ -33,10 +33,10 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None)
         comment: The id of your comment.
         on: The id of the item that you commented on.
     """
-    written = read_text_option(text, file)
+    body = read_text_option(text, file)
     signer = unlock_signer(caller, about=on)
     picked = pick_operation(
-        signer.client, on, signer.council.council, () if is_copied_id(on.strip()) else _TITLED, prefer_open=True
+        signer.client, on, signer.council.council, () if is_copied_id(on.strip()) else _TITLED_KINDS, prefer_open=True
     )
-    comment = signer.sign("comment.write", on=picked.id, text=written)
+    comment = signer.sign("comment.write", on=picked.id, text=body)
     return caller.print_answer({"comment": comment, "on": picked.id}, "Comment added.")

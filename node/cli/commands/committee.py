@@ -43,7 +43,7 @@ def command() -> None:
 @click.option("--remit", required=True, metavar="TEXT", help="A sentence that says what the committee may decide.")
 @reason_option
 @moves_in_council
-def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked: Any) -> None:
+def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **params: Any) -> None:
     """Propose a new committee: a few members who make certain decisions on the council's behalf.
 
     For example:
@@ -60,14 +60,18 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
     from protocol.council.operations.committees import Form
 
     signer = unlock_signer(caller)
-    fresh = " ".join(name.split())
-    if not 0 < len(fresh) <= 80:
+    clean_name = " ".join(name.split())
+    if not 0 < len(clean_name) <= 80:
         raise Refused("committee-name", "The committee's name has to have 1 to 80 characters.")
-    if any(committee.committee.casefold() == fresh.casefold() for committee in get_upcoming_state(signer).committees):
+    if any(
+        committee.committee.casefold() == clean_name.casefold() for committee in get_upcoming_state(signer).committees
+    ):
         raise Refused(
-            "committee-name", f"There is already a committee called '{fresh}'. To change it: moot committee change"
+            "committee-name", f"There is already a committee called '{clean_name}'. To change it: moot committee change"
         )
-    propose_or_assent(signer, Form(fresh, _remit(asked["remit"]), _chosen(signer, members)), (), asked)
+    propose_or_assent(
+        signer, Form(clean_name, _parse_remit(params["remit"]), _pick_memberships(signer, members)), (), params
+    )
 
 
 @command.command("change", short_help="Propose a change to a committee's members or powers.")
@@ -90,7 +94,13 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
 @reason_option
 @moves_in_council
 def change(
-    caller: CommandContext, /, name: str, added: tuple[str, ...], left: tuple[str, ...], remit: str | None, **asked: Any
+    caller: CommandContext,
+    /,
+    name: str,
+    added: tuple[str, ...],
+    left: tuple[str, ...],
+    remit: str | None,
+    **params: Any,
 ) -> None:
     """Propose a change to a committee's members or to its powers (its remit).
 
@@ -106,29 +116,35 @@ def change(
 
     signer = unlock_signer(caller)
     committee = pick_committee(get_upcoming_state(signer).committees, name)
-    before = [parse_operation_id(member.membership) for member in committee.members if member.membership is not None]
-    out = _chosen(signer, left)
-    if not set(out) <= set(before):
+    old_members = [
+        parse_operation_id(member.membership) for member in committee.members if member.membership is not None
+    ]
+    removed = _pick_memberships(signer, left)
+    if not set(removed) <= set(old_members):
         raise Refused(
             "committee-member",
             "You can only remove people who are in the committee. To see its members: moot committee show",
         )
-    members = [member for member in dict.fromkeys([*before, *_chosen(signer, added)]) if member not in out]
+    members = [
+        member for member in dict.fromkeys([*old_members, *_pick_memberships(signer, added)]) if member not in removed
+    ]
     if not members:
         raise Refused(
             "committee-member", "The committee would have no members left. To end it: moot committee dissolve"
         )
-    fresh = None if remit is None or remit == committee.remit else _remit(remit)
-    if members == before and fresh is None:
+    new_remit = None if remit is None or remit == committee.remit else _parse_remit(remit)
+    if members == old_members and new_remit is None:
         raise Refused("committee-same", "Nothing would change. Add --add MEMBER, --without MEMBER or a new --remit.")
-    propose_or_assent(signer, Reform(committee.committee, fresh, None if members == before else members), (), asked)
+    propose_or_assent(
+        signer, Reform(committee.committee, new_remit, None if members == old_members else members), (), params
+    )
 
 
 @command.command("dissolve")
 @click.argument("name")
 @reason_option
 @moves_in_council
-def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
+def dissolve(caller: CommandContext, /, name: str, **params: Any) -> None:
     """Propose dissolving a committee.
 
     If the council agrees, any votes in progress in the committee end without a result. Its earlier decisions still
@@ -143,7 +159,7 @@ def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
 
     signer = unlock_signer(caller)
     propose_or_assent(
-        signer, Dissolve(pick_committee(get_upcoming_state(signer).committees, name).committee), (), asked
+        signer, Dissolve(pick_committee(get_upcoming_state(signer).committees, name).committee), (), params
     )
 
 
@@ -151,7 +167,7 @@ def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
 @click.argument("ballot")
 @reason_option
 @moves_in_council
-def overrule(caller: CommandContext, /, ballot: str, **asked: Any) -> None:
+def overrule(caller: CommandContext, /, ballot: str, **params: Any) -> None:
     """Propose overruling a committee's decision.
 
     Arguments:
@@ -163,18 +179,18 @@ def overrule(caller: CommandContext, /, ballot: str, **asked: Any) -> None:
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller, about=ballot)
-    about = pick_ballot(signer.client, signer.council.council, ballot)
+    ballot_id = pick_ballot(signer.client, signer.council.council, ballot)
     decisions = [
         decision for committee in committees_of(signer.client, signer.path) for decision in committee.decisions
     ]
-    state = next((decision.state for decision in decisions if decision.ballot == about), None)
+    state = next((decision.state for decision in decisions if decision.ballot == ballot_id), None)
     if state is None:
         raise Refused(
             "overrule", "No committee has decided that. To see what committees have decided: moot committee show"
         )
     if state != "stands":
         raise Refused("overrule", f"That decision no longer applies: it was {state}.")
-    propose_or_assent(signer, Overrule(parse_operation(about)), (about,), asked)
+    propose_or_assent(signer, Overrule(parse_operation(ballot_id)), (ballot_id,), params)
 
 
 @command.command("show", short_help="Show the committees and their decisions.")
@@ -201,10 +217,10 @@ def show(caller: CommandContext, name: str | None) -> None:
         print_lines("There are no committees. To propose one: moot committee form NAME MEMBER... --remit TEXT")
     ballots = client.get(f"{path}/ballots", list[BallotLine])
     for committee in committees:
-        _show(committee, [ballot for ballot in ballots if ballot.committee == committee.committee])
+        _show_committee(committee, [ballot for ballot in ballots if ballot.committee == committee.committee])
 
 
-def _show(committee: CommitteeAnswer, ballots: list[BallotLine]) -> None:
+def _show_committee(committee: CommitteeAnswer, ballots: list[BallotLine]) -> None:
 
     print_lines(f"{one_line(committee.committee, 80)}{' (dissolved)' if committee.dissolved else ''}")
     if not committee.dissolved:
@@ -213,20 +229,20 @@ def _show(committee: CommitteeAnswer, ballots: list[BallotLine]) -> None:
         print_lines(indent(committee.remit))
     for ballot in ballots:
         if ballot.state not in ("certified", "declined"):
-            asked = f"'{one_line(ballot.title or '(title missing)')}' ({short_id(ballot.ballot)})"
-            how = clean_text(ballot.words)
-            print_lines(f"  {asked}, until {format_deadline(ballot.deadline)}. {how[:1].upper()}{how[1:]}.")
+            label = f"'{one_line(ballot.title or '(title missing)')}' ({short_id(ballot.ballot)})"
+            status = clean_text(ballot.words)
+            print_lines(f"  {label}, until {format_deadline(ballot.deadline)}. {status[:1].upper()}{status[1:]}.")
     for decision in committee.decisions:
-        asked = f"'{one_line(decision.title or '(title missing)')}' ({short_id(decision.ballot)})"
-        aside = (
+        label = f"'{one_line(decision.title or '(title missing)')}' ({short_id(decision.ballot)})"
+        overruled_note = (
             " The council has overruled it."
             if decision.state == "set aside" and "set it aside" not in decision.words
             else ""
         )
-        print_lines(f"  {asked}: {clean_text(decision.words)}{aside}")
+        print_lines(f"  {label}: {clean_text(decision.words)}{overruled_note}")
 
 
-def _chosen(signer: Signer, members: Sequence[str]) -> list[bytes]:
+def _pick_memberships(signer: Signer, members: Sequence[str]) -> list[bytes]:
     from protocol.ids import parse_operation_id as parse_operation
 
     chosen = [pick_member(signer.client, signer.council.council, who).membership for who in members]
@@ -235,7 +251,7 @@ def _chosen(signer: Signer, members: Sequence[str]) -> list[bytes]:
     return [parse_operation(member) for member in chosen]
 
 
-def _remit(text: str) -> str:
+def _parse_remit(text: str) -> str:
     remit = text.strip()
     if not 0 < len(remit) <= 1000:
         raise Refused("committee-remit", "Describe what the committee may decide, in 1 to 1,000 characters.")

@@ -41,7 +41,7 @@ from node.cli.terminal.reader_language import terminal_language, terminal_reader
 from node.cli.terminal.selection import council_option, pick_council, pick_member, wait_options
 from node.client import Client
 
-_JOINING = {
+_JOIN_STATE_LABELS = {
     "waiting": "none of its computers could be reached yet",
     "delivered": "its members have received your request, and will decide",
     "refused": "refused",
@@ -89,14 +89,14 @@ def list_(caller: CommandContext, everything: bool, wait: bool, seconds: float |
     keystore = caller.keystore()
     # Other people who use this computer may have to wait longer, so do not wait for their requests.
     people = [keystore.person(keystore.pick_name(caller.name))] if caller.name else keystore.people()
-    own = {None, *(key for person in people for key in (person.person, person.device))}
+    own_keys = {None, *(key for person in people for key in (person.person, person.device))}
 
-    def arrived() -> bool | None:
-        joining = [request for request in client.get("/v1/joining", list[JoinAnswer]) if request.by in own]
+    def poll() -> bool | None:
+        joining = [request for request in client.get("/v1/joining", list[JoinAnswer]) if request.by in own_keys]
         return True if all(request.state in ("admitted", "refused", "seat") for request in joining) else None
 
     if wait:
-        wait_until(client, None, arrived, seconds, "a request to join has not been answered yet")
+        wait_until(client, None, poll, seconds, "a request to join has not been answered yet")
     councils = client.get("/v1/councils", list[CouncilLine])
     joining = [request for request in client.get("/v1/joining", list[JoinAnswer]) if request.state != "admitted"]
     if caller.as_json:
@@ -110,7 +110,7 @@ def list_(caller: CommandContext, everything: bool, wait: bool, seconds: float |
         print_lines(
             f"{pluralize(len(councils) - len(shown), 'council is', 'councils are')} hidden. To see all: moot council list --all"
         )
-    asked = {request.council for request in joining if request.state in ("waiting", "delivered")}
+    requested = {request.council for request in joining if request.state in ("waiting", "delivered")}
     print_columns(
         [
             [
@@ -119,32 +119,34 @@ def list_(caller: CommandContext, everything: bool, wait: bool, seconds: float |
                 *([f"epoch {line.epoch}"] if details else []),
                 pluralize(line.members, "member"),
                 "too few to decide yet" if line.forming and line.members else "",
-                "hidden" if line.put_away else _explain_presence(line, line.council in asked),
+                "hidden" if line.put_away else _explain_presence(line, line.council in requested),
             ]
             for line in shown
         ]
     )
     for request in joining:
-        stands = _JOINING.get(request.state, request.state)
+        state_text = _JOIN_STATE_LABELS.get(request.state, request.state)
         if request.message:
             # The message gives the reason for waiting.
-            stands = (
+            state_text = (
                 clean_text(request.message)
                 if request.state == "waiting"
-                else f"{stands} ({clean_text(request.message)})"
+                else f"{state_text} ({clean_text(request.message)})"
             )
-        print_lines(f"joining {short_id(request.council)}: {stands}")
+        print_lines(f"joining {short_id(request.council)}: {state_text}")
 
 
-def _explain_presence(line: CouncilLine, asked: bool) -> str:
+def _explain_presence(line: CouncilLine, has_join_request: bool) -> str:
     """Return a note on why this node has a council's log, or why the log is no longer updated.
 
     Empty in the usual case, in which the node belongs to a member.
 
-    asked: whether a user of this node has asked to join the council.
+    has_join_request: whether a user of this node has asked to join the council.
     """
     if not line.current:
-        return "copied from a file" if asked else "no longer updated: none of its members lists this computer"
+        return (
+            "copied from a file" if has_join_request else "no longer updated: none of its members lists this computer"
+        )
     if not line.members:
         return "everyone has left"
     return "read-only: your council has a seat there" if line.reads else ""
@@ -166,12 +168,12 @@ def put_away(caller: CommandContext, council: str, back: bool) -> None:
     """
     client = connect_to_node(caller)
     line = pick_council(client, council)
-    place = f"/v1/councils/{line.council}/away"
+    path = f"/v1/councils/{line.council}/away"
     if back:
-        client.delete(place, Accepted)
+        client.delete(path, Accepted)
         print_lines(f"{clean_text(line.name)} is in your list again.")
     else:
-        client.put(place, None, Accepted)
+        client.put(path, None, Accepted)
         print_lines(
             f"{clean_text(line.name)} is hidden. To show it again: moot council put-away {short_id(line.council)} --back"
         )
@@ -199,20 +201,20 @@ def show(caller: CommandContext, details: bool) -> None:
     motions = client.get(f"{path}/motions", list[MotionAnswer])
     requests = client.get(f"{path}/requests", list[RequestAnswer])
     ballots = client.get(f"{path}/ballots", list[BallotLine])
-    standing = [committee for committee in list_committees(client, path) if not committee.dissolved]
+    committees = [committee for committee in list_committees(client, path) if not committee.dissolved]
     if caller.as_json:
-        shown = msgspec.to_builtins(answer)
+        data = msgspec.to_builtins(answer)
         parts = {"proposals": proposals, "motions": motions, "requests": requests, "ballots": ballots}
-        parts["committees"] = standing
-        return print_json({**shown, **parts})
+        parts["committees"] = committees
+        return print_json({**data, **parts})
     print_lines(clean_text(answer.name))
     if details:
         print_lines(f"  {answer.council}")
     if answer.purpose:
         print_lines(f"  {one_line(answer.purpose, 200)}")
-    away = f", {answer.absent} away" if answer.absent else ""
-    away += f", {answer.suspended} without a vote" if answer.suspended else ""
-    print_lines(f"{pluralize(answer.members, 'member')}{away}.")
+    absent_note = f", {answer.absent} away" if answer.absent else ""
+    absent_note += f", {answer.suspended} without a vote" if answer.suspended else ""
+    print_lines(f"{pluralize(answer.members, 'member')}{absent_note}.")
     if (state := status.describe_council_status(answer, terminal_language())) is not None:
         print_lines(str(state))
     if details:
@@ -228,11 +230,11 @@ def show(caller: CommandContext, details: bool) -> None:
             print_lines(f"Warning: {teller.silent}. If you know that nothing is missing: moot node resume")
         if teller.astray:
             print_lines(f"Warning: {teller.astray}.")
-    if (whom := describe_unreachable_tellers(answer)) is not None:
-        print_lines(f"{clean_text(whom)}")
+    if (offline_note := describe_unreachable_tellers(answer)) is not None:
+        print_lines(f"{clean_text(offline_note)}")
     for office in answer.offices:
         print_lines(f"{one_line(office.office)}: {', '.join(clean_text(holder.name) for holder in office.members)}")
-    for committee in standing:
+    for committee in committees:
         members = ", ".join(clean_text(member.name) for member in committee.members)
         print_lines(f"Committee {one_line(committee.committee)}: {members}")
     if answer.rivals:
@@ -247,17 +249,19 @@ def show(caller: CommandContext, details: bool) -> None:
         print_lines(f"{clean_text(request.name)} wants to join. To agree: moot admit")
     for motion in motions:
         if motion.state == "open" and motion.kind != "adopt":  # texts are listed with the proposals
-            agree = f"{motion.yes} of the {motion.needed} members needed {'agrees' if motion.yes == 1 else 'agree'}"
-            print_lines(f"Motion to {one_line(motion.words)}: {agree}. To agree: moot assent {short_id(motion.motion)}")
+            tally = f"{motion.yes} of the {motion.needed} members needed {'agrees' if motion.yes == 1 else 'agree'}"
+            print_lines(f"Motion to {one_line(motion.words)}: {tally}. To agree: moot assent {short_id(motion.motion)}")
     for ballot in ballots:
         if ballot.state not in ("certified", "declined"):
-            named = one_line(ballot.title or "(title missing)")
-            stands = clean_text(str(status.describe_ballot_status(ballot, terminal_reader(), off=whom is not None)))
-            print_lines(f"Vote '{named}': {stands}")
+            title = one_line(ballot.title or "(title missing)")
+            state_text = clean_text(
+                str(status.describe_ballot_status(ballot, terminal_reader(), off=offline_note is not None))
+            )
+            print_lines(f"Vote '{title}': {state_text}")
     for proposal in proposals:
-        named = one_line(proposal.title or "(title missing)")
-        stands = clean_text(str(status.describe_proposal_status(proposal, terminal_reader())))
-        print_lines(f"Proposal '{named}': {stands}")
+        title = one_line(proposal.title or "(title missing)")
+        state_text = clean_text(str(status.describe_proposal_status(proposal, terminal_reader())))
+        print_lines(f"Proposal '{title}': {state_text}")
 
 
 @command.command("roll")
@@ -309,12 +313,12 @@ def petname(caller: CommandContext, member: str, name: str | None) -> None:
     """
 
     client = connect_to_node(caller)
-    who = pick_member(client, pick_council(client, caller.council).council, member)
-    client.put(f"/v1/petnames/{who.person}", PetnameAsked(name=name), Accepted)
+    picked = pick_member(client, pick_council(client, caller.council).council, member)
+    client.put(f"/v1/petnames/{picked.person}", PetnameAsked(name=name), Accepted)
     print_lines(
-        f"{clean_text(who.name)} is now shown as {clean_text(name)} on this computer."
+        f"{clean_text(picked.name)} is now shown as {clean_text(name)} on this computer."
         if name
-        else f"{clean_text(who.name)} is shown by their own name again."
+        else f"{clean_text(picked.name)} is shown by their own name again."
     )
 
 
@@ -340,16 +344,16 @@ def charter(caller: CommandContext) -> None:
     )
     print_lines(f"Who can read the record: {rules['visibility']}")
     print_lines("How many members have to agree:")
-    print_columns([[f"  {matter}", words] for matter, words in answer.words.items()])
+    print_columns([[f"  {matter}", threshold] for matter, threshold in answer.words.items()])
     roll = client.get(f"{path}/roll", list[MemberAnswer])
-    who = {member.membership: clean_text(member.name) for member in roll}
+    names = {member.membership: clean_text(member.name) for member in roll}
     for sentence in describe_charter_terms(
-        rules, lambda member: who.get(member, "someone who is not a member"), answer.reviewer or ""
+        rules, lambda member: names.get(member, "someone who is not a member"), answer.reviewer or ""
     ):
         print_lines(clean_text(sentence))
-    several = describe_teller_quorum(rules["tellers"]) or ""
+    quorum_note = describe_teller_quorum(rules["tellers"]) or ""
     print_lines(
-        f"Tellers: profile {rules['tellers']}. {several and f'{several} '}A motion lapses after {rules['durations']['motion_epochs']} epochs that contain a decision."
+        f"Tellers: profile {rules['tellers']}. {quorum_note and f'{quorum_note} '}A motion lapses after {rules['durations']['motion_epochs']} epochs that contain a decision."
     )
     print_lines(f"Digest: {answer.digest}")
 
@@ -375,8 +379,8 @@ def epochs(caller: CommandContext, details: bool) -> None:
         if not epoch.number:
             print_lines("  the council was founded")
         for effect in epoch.effects:
-            by = f" ({len(effect.assents)} agreed)" if effect.assents else ""
-            print_lines(f"  {clean_text(effect.words)}{by}")
+            assent_note = f" ({len(effect.assents)} agreed)" if effect.assents else ""
+            print_lines(f"  {clean_text(effect.words)}{assent_note}")
 
 
 def _connect_to_council(caller: CommandContext, council: str | None) -> tuple[Client, str]:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from node.elections.tables.cell_marks import BallotKind
     from protocol.counting.rules import CountingRule
 
-_SHOWN = 12
+_MAX_SHOWN = 12
 """The number of ties and outcomes that are printed for people; --json has them all."""
 
 
@@ -106,14 +106,14 @@ def command(
 
     check_new_file(svg)
     rule = find_rule(name)
-    election = _read(file, question, ballots)
+    election = _read_election_file(file, question, ballots)
     for note in election.notes:
         click.echo(f"moot: {note}", err=True)
     counted = count_file(election, rule, name=file.stem, seats=seats, all_ties=all_ties)
     for note in counted.notes:
         click.echo(f"moot: {note}", err=True)
     if svg is not None:
-        _write(svg, counted)
+        _write_chart(svg, counted)
     if caller.as_json:
         print_json(counted.as_json())
         return
@@ -129,7 +129,7 @@ def command(
         click.echo(f"\nThe picture is in {svg}.")
 
 
-def _read(file: Path, question: str | None, ballots: "BallotKind | None") -> "ElectionFile":
+def _read_election_file(file: Path, question: str | None, ballots: "BallotKind | None") -> "ElectionFile":
     from node.elections import read_election
     from protocol.errors import Malformed
 
@@ -141,7 +141,7 @@ def _read(file: Path, question: str | None, ballots: "BallotKind | None") -> "El
         raise Refused("file.read", f"{file} cannot be read: {fault.strerror}.") from None
 
 
-def _write(target: Path, counted: "CountedElection") -> None:
+def _write_chart(target: Path, counted: "CountedElection") -> None:
     from node.charts import draw_svg
 
     write_file(target, draw_svg(counted).encode())
@@ -151,35 +151,35 @@ def _print_result(counted: "CountedElection", rule: "CountingRule") -> None:
     """Print the result for people: who is elected, the ranking if there is one, and the ties."""
     result = counted.result
     click.echo(counted.title)
-    ballots = _many(float(counted.total_weight), "ballot")
-    things = _many(len(counted.names), "project" if counted.projects else "candidate")
-    click.echo(f"{ballots}, {things}, counted by {rule.name} ({rule.title}).")
+    ballots = _format_count(float(counted.total_weight), "ballot")
+    candidates = _format_count(len(counted.names), "project" if counted.projects else "candidate")
+    click.echo(f"{ballots}, {candidates}, counted by {rule.name} ({rule.title}).")
     click.echo("\nBought:" if counted.is_budget else "\nElected:")
-    for place, number in enumerate(result.elected, 1):
-        click.echo(f"{place:>4}. {counted.get_label(number)}")
+    for rank, number in enumerate(result.elected, 1):
+        click.echo(f"{rank:>4}. {counted.get_label(number)}")
     if not result.elected:
         click.echo("      nothing" if counted.is_budget else "      no one")
     if len(result.ranking) > 1:
         click.echo("\nRanking:")
-        place = 1
+        rank = 1
         for tier in result.ranking:
-            click.echo(f"{place:>4}. {' = '.join(counted.get_label(number) for number in tier)}")
-            place += len(tier)
-    _tell_ties(counted)
+            click.echo(f"{rank:>4}. {' = '.join(counted.get_label(number) for number in tier)}")
+            rank += len(tier)
+    _print_ties(counted)
 
 
-def _many(number: float, thing: str) -> str:
-    return f"{number:.12g} {thing}{'' if number == 1 else 's'}"
+def _format_count(number: float, noun: str) -> str:
+    return f"{number:.12g} {noun}{'' if number == 1 else 's'}"
 
 
-def _tell_ties(counted: "CountedElection") -> None:
+def _print_ties(counted: "CountedElection") -> None:
     ties = counted.result.ties
     if ties is None:
         return
     click.echo("\nTies, decided by the order in the file:")
-    if len(ties.lots) > _SHOWN:
-        click.echo(f"      (the last {_SHOWN} of {len(ties.lots)})")
-    for lot in ties.lots[-_SHOWN:]:
+    if len(ties.lots) > _MAX_SHOWN:
+        click.echo(f"      (the last {_MAX_SHOWN} of {len(ties.lots)})")
+    for lot in ties.lots[-_MAX_SHOWN:]:
         among = ", ".join(counted.get_label(number) for number in lot.among)
         click.echo(f"      round {lot.round + 1}, {lot.purpose}: {counted.get_label(lot.chosen)} (among {among})")
     if not counted.all_ties:
@@ -189,11 +189,11 @@ def _tell_ties(counted: "CountedElection") -> None:
         click.echo("      However they are decided, the result is the same.")
         return
     click.echo("\nPossible outcomes, depending on how ties are decided:")
-    for outcome in ties.outcomes[:_SHOWN]:
+    for outcome in ties.outcomes[:_MAX_SHOWN]:
         # Projects have long names, so use their ids, which are short.
         chosen = [str(counted.get_id(number)) if counted.is_budget else counted.get_label(number) for number in outcome]
         click.echo(f"      {', '.join(chosen) or 'nothing'}")
-    if len(ties.outcomes) > _SHOWN:
-        click.echo(f"      and {len(ties.outcomes) - _SHOWN} others, which --json lists.")
+    if len(ties.outcomes) > _MAX_SHOWN:
+        click.echo(f"      and {len(ties.outcomes) - _MAX_SHOWN} others, which --json lists.")
     if not ties.complete:
         click.echo("      There are more than can be listed.")

@@ -20,7 +20,7 @@ from node.client import Client
 from node.errors import Refused
 from node.parsing.dates import parse_future_day
 
-_NONE = "none"
+_CLEAR_DATE = "none"
 
 
 @click.command("deed", short_help="Record who will carry out a decision, and by when.")
@@ -83,55 +83,58 @@ def command(
     Without DECISION, the only field is:
         decided: A list of DecidedAnswer objects.
     """
-    told = (by, again, stands, text) != (None,) * 4
+    has_update = (by, again, stands, text) != (None,) * 4
     if decision is None:
-        if told or does is not None or rule is not None:
+        if has_update or does is not None or rule is not None:
             raise click.UsageError("Name the decision that these options are about.")
-        return _list(connect_to_node(caller), caller.council, caller.as_json)
-    if not told and does is None and rule is None:
+        return _list_open_tasks(connect_to_node(caller), caller.council, caller.as_json)
+    if not has_update and does is None and rule is None:
         raise click.UsageError("Say what to record, such as --mine, --by DAY, --again DAY, --stands done or --rule.")
-    if rule is not None and (told or does is not None):
+    if rule is not None and (has_update or does is not None):
         raise click.UsageError("Use --rule or --to-do without other options.")
-    days = {name: _day(given) for name, given in (("by", by), ("again", again))}
+    days = {name: _parse_day(raw_day) for name, raw_day in (("by", by), ("again", again))}
     signer = unlock_signer(caller, about=decision)
     picked = pick_operation(signer.client, decision, signer.council.council, (*PROPOSAL_KINDS, "ballot.open"))
     on, answer = _find_decision(signer.client, signer.path, picked.id, picked.kind)
     if rule is not None:
         subject = answer.proposal if isinstance(answer, ProposalAnswer) else answer.proposal or answer.ballot
-        said = signer.sign("talk.rule", on=subject, rule=rule)
+        operation = signer.sign("talk.rule", on=subject, rule=rule)
         if caller.as_json:
-            return print_json({"deed": said, "on": subject})
+            return print_json({"deed": operation, "on": subject})
         return print_lines(f"{quoted_title(answer.title)} is now listed as {'a rule' if rule else 'something to do'}.")
-    before = answer.deed
-    others = [] if before is None else [person for person in before.people if person.membership != signer.me.membership]
-    mine = does if does is not None else before is not None and len(others) < len(before.people)
-    if told and others and not mine:
+    current = answer.deed
+    others = (
+        [] if current is None else [person for person in current.people if person.membership != signer.me.membership]
+    )
+    is_assigned = does if does is not None else current is not None and len(others) < len(current.people)
+    if has_update and others and not is_assigned:
         names = " and ".join(one_line(other.name, 30) for other in others)
         raise Refused(
             "deed-others",
             f"Only {names} can report on this. Join them with --mine, or write to them: moot comment {short_id(on)}",
         )
-    more: dict[str, Any] = {}
-    if told:
+    fields: dict[str, Any] = {}
+    if has_update:
         # The latest operation replaces the earlier ones completely, so repeat the values that do not change.
-        kept = {name: None if before is None else getattr(before, name) for name in ("by", "again")}
-        new = {
-            name: None if given == _NONE else days[name] or kept[name] for name, given in (("by", by), ("again", again))
+        old_days = {name: None if current is None else getattr(current, name) for name in ("by", "again")}
+        new_days = {
+            name: None if raw_day == _CLEAR_DATE else days[name] or old_days[name]
+            for name, raw_day in (("by", by), ("again", again))
         }
-        standing = stands or (None if before is None else before.stands)
-        if standing is None and not (text or "").strip() and not any(new.values()):
-            standing = "going"  # an operation without any of them would say nothing
-        more = {**new, "stands": standing, "text": text}
-    said = signer.sign("talk.deed", on=on, does=does, **more)
+        progress = stands or (None if current is None else current.stands)
+        if progress is None and not (text or "").strip() and not any(new_days.values()):
+            progress = "going"  # otherwise the update would be empty
+        fields = {**new_days, "stands": progress, "text": text}
+    operation = signer.sign("talk.deed", on=on, does=does, **fields)
     if caller.as_json:
-        return print_json({"deed": said, "on": on})
-    _, after = _find_decision(signer.client, signer.path, picked.id, picked.kind)
-    print_lines(f"{quoted_title(after.title)}: {clean_text(describe_assignment(after.deed, terminal_reader()))}")
+        return print_json({"deed": operation, "on": on})
+    _, updated = _find_decision(signer.client, signer.path, picked.id, picked.kind)
+    print_lines(f"{quoted_title(updated.title)}: {clean_text(describe_assignment(updated.deed, terminal_reader()))}")
     return None
 
 
-def _day(given: str | None) -> str | None:
-    return None if given in (None, _NONE) else parse_future_day(given or "", now_ms())
+def _parse_day(raw_day: str | None) -> str | None:
+    return None if raw_day in (None, _CLEAR_DATE) else parse_future_day(raw_day or "", now_ms())
 
 
 def _find_decision(client: Client, path: str, id_text: str, kind: str) -> tuple[str, ProposalAnswer | BallotAnswer]:
@@ -159,17 +162,17 @@ def _find_decision(client: Client, path: str, id_text: str, kind: str) -> tuple[
     return proposal.adopted.version, proposal
 
 
-def _list(client: Client, council: str | None, as_json: bool) -> None:
+def _list_open_tasks(client: Client, council: str | None, as_json: bool) -> None:
     line = pick_council(client, council)
-    every = client.get(f"/v1/councils/{line.council}/decided", list[DecidedAnswer])
-    left = [decision for decision in every if is_open_task(decision)]
+    decisions = client.get(f"/v1/councils/{line.council}/decided", list[DecidedAnswer])
+    open_tasks = [decision for decision in decisions if is_open_task(decision)]
     if as_json:
-        return print_json({"decided": left})
-    if not left:
+        return print_json({"decided": open_tasks})
+    if not open_tasks:
         print_lines(
             "Nothing is still to be done. To sign up for carrying out a decision: moot deed DECISION --mine --by DAY"
         )
-    for decision in left:
+    for decision in open_tasks:
         print_lines(f"{one_line(decision.title or decision.words, 60)}  {short_id(decision.id)}")
         print_lines(f"  {clean_text(describe_assignment(decision.deed, terminal_reader()))}")
     return None

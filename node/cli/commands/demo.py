@@ -73,80 +73,81 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
     from node.demo.village import Village, interrupt_on_termination
 
     interrupt_on_termination()
-    tell: Callable[[str], None] = (lambda line: None) if caller.as_json else click.echo
+    narrate: Callable[[str], None] = (lambda line: None) if caller.as_json else click.echo
     with tempfile.TemporaryDirectory(prefix="folkmoot-demo-") as temporary:
         if keep is not None and keep.exists() and any(keep.iterdir()):
             raise Refused("demo-folder", f"{keep} is not empty. Choose a new folder.")
         folder = (keep or Path(temporary)).absolute()
         village = Village(folder)
         if hall:
-            return _hall(village, tell, as_json=caller.as_json)
+            return _run_hall_demo(village, narrate, as_json=caller.as_json)
         if host:
-            return _host(village, tell, as_json=caller.as_json)
+            return _host(village, narrate, as_json=caller.as_json)
         try:
-            facts = (StreetStory(village, tell) if street else FerryStory(village, tell)).play()
+            report = (StreetStory(village, narrate) if street else FerryStory(village, narrate)).play()
         finally:
             village.close()
     if caller.as_json:
-        print_json(facts)
+        print_json(report)
     else:
-        (_account_of_street if street else _account)(facts)
-        _look_around(None if keep is None else folder / ("ana" if street else "mill"))
-    if not facts["decided"]:
+        (_print_street_summary if street else _print_federation_summary)(report)
+        _print_next_steps(None if keep is None else folder / ("ana" if street else "mill"))
+    if not report["decided"]:
         raise Refused("demo", "The nodes did not reach the same decision. Report this, with the lines above.")
     return None
 
 
-def _hall(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> None:
+def _run_hall_demo(village: "Village", narrate: Callable[[str], None], *, as_json: bool) -> None:
     """Run the demo of Mill Street, a council of neighbours, and serve its web pages until Ctrl+C.
 
     Every browser that opens the printed address can sign in as the example member Nina.
 
     village: the nodes of the demo.
-    tell: prints each line of its story.
+    narrate: prints each line of its story.
     """
     import time
 
     from node.demo.mill_street import MillStreet
     from protocol.ids import format_operation_id
 
-    began, street = time.monotonic(), MillStreet(village, tell)
+    started, street = time.monotonic(), MillStreet(village, narrate)
     try:
         street.play()
         door = street.doorway()
         address = door.address()
         if as_json:
-            seconds = round(time.monotonic() - began, 1)
+            seconds = round(time.monotonic() - started, 1)
             print_json({"url": address, "council": format_operation_id(street.council), "seconds": seconds})
         else:
             click.echo(f"\nOpen this in a browser on this computer, and press the button there:\n\n  {address}\n")
             click.echo("You are then Nina, and four things are waiting for you. Press Ctrl+C here when you are done.")
         while True:
             if door.enrol_browser(address):
-                tell("A browser has signed in as Nina.")
-            address = door.address(address)  # for the next one, and for longer than a quarter of an hour
+                narrate("A browser has signed in as Nina.")
+            # Renew the address, so that it works for the next browser and does not expire after 15 minutes.
+            address = door.address(address)
     except KeyboardInterrupt:
-        tell("\nThe hall is closed.")
+        narrate("\nThe hall is closed.")
     finally:
         village.close()
 
 
-def _host(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> None:
+def _host(village: "Village", narrate: Callable[[str], None], *, as_json: bool) -> None:
     """Run the demo of a server that hosts groups until Ctrl+C, and admit everyone who joins the example group.
 
     village: the nodes of the demo.
-    tell: prints each line of its story.
+    narrate: prints each line of its story.
     """
     import time
 
     from node.demo.hosted_group import HostedGroup
 
-    began, group = time.monotonic(), HostedGroup(village, tell)
+    started, group = time.monotonic(), HostedGroup(village, narrate)
     try:
         group.play()
         join, start = (address.replace("https://", "http://") for address in (group.invitation, group.start_link))
         if as_json:
-            print_json({"join": join, "start": start, "seconds": round(time.monotonic() - began, 1)})
+            print_json({"join": join, "start": start, "seconds": round(time.monotonic() - started, 1)})
         else:
             click.echo(
                 f"\nOpen one of these in a browser of this computer:\n\n  {join}\n      joins Larch House: Ana lets you in"
@@ -156,42 +157,42 @@ def _host(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> 
             )
         while True:
             if group.phones[0].admit_applicants():
-                tell("Someone has joined Larch House.")
+                narrate("Someone has joined Larch House.")
             group.visit_other_groups()
             time.sleep(1)
     except KeyboardInterrupt:
-        tell("\nThe server has stopped.")
+        narrate("\nThe server has stopped.")
     finally:
         village.close()
 
 
-def _account(facts: dict[str, Any]) -> None:
-    nodes = facts["nodes"]
+def _print_federation_summary(report: dict[str, Any]) -> None:
+    nodes = report["nodes"]
     click.echo()
     click.echo(
-        f"All {len(nodes)} nodes have the same {nodes[0]['operations']} signed operations of the Valley council, and each has checked for itself that the decision about the ferry is in force. This took {facts['seconds']:.0f} seconds."
+        f"All {len(nodes)} nodes have the same {nodes[0]['operations']} signed operations of the Valley council, and each has checked for itself that the decision about the ferry is in force. This took {report['seconds']:.0f} seconds."
     )
 
 
-def _account_of_street(facts: dict[str, Any]) -> None:
-    nodes = facts["nodes"]
+def _print_street_summary(report: dict[str, Any]) -> None:
+    nodes = report["nodes"]
     click.echo()
     for node in nodes:
         click.echo(f"  {node['name']:<5} {node['operations']:>4} operations   state {node['state_digest'][:16]}...")
     click.echo()
     click.echo(
-        f"'Heat the workshop', version {facts['adopted']['number']}, was adopted in epoch {facts['adopted']['epoch']} by "
-        f"{facts['members']} people on {len(nodes)} nodes, in {facts['seconds']:.0f} seconds. Every signature and rule "
+        f"'Heat the workshop', version {report['adopted']['number']}, was adopted in epoch {report['adopted']['epoch']} by "
+        f"{report['members']} people on {len(nodes)} nodes, in {report['seconds']:.0f} seconds. Every signature and rule "
         "was checked again."
     )
-    ballot = facts["ballot"]
+    ballot = report["ballot"]
     click.echo(
         f"'{ballot['title']}' {ballot['words']} {ballot['voted']} voted; {ballot['signatures']} of {ballot['tellers']} "
         f"counting computers signed the result (round {ballot['round']}), and its certificate proves it to anyone."
     )
 
 
-def _look_around(home: Path | None) -> None:
+def _print_next_steps(home: Path | None) -> None:
     from node.demo.village import PASSPHRASE
 
     if home is None:

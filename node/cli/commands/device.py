@@ -66,7 +66,7 @@ def list_(caller: CommandContext, member: str | None) -> None:
     JSON:
         membership: The id of the membership.
         name: The member's name.
-        devices: One object for each device. Its fields are `device` (a public key) and `here` (true if that key is on
+        devices: One object for each device. Its fields are `device` (a public key) and `local_devices` (true if that key is on
             this computer).
         nodes: The ids of the member's nodes.
         programs: An object that maps each program's public key to what the program may write.
@@ -74,24 +74,24 @@ def list_(caller: CommandContext, member: str | None) -> None:
 
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
-    who = own_membership(client, caller, line) if member is None else pick_member(client, line.council, member)
-    here = {person.device for person in caller.keystore().people()}
+    owner = own_membership(client, caller, line) if member is None else pick_member(client, line.council, member)
+    local_devices = {person.device for person in caller.keystore().people()}
     if caller.as_json:
         return print_json(
             {
-                "membership": who.membership,
-                "name": who.name,
-                "devices": [{"device": device, "here": device in here} for device in who.devices],
-                "nodes": who.nodes,
-                "programs": who.programs,
+                "membership": owner.membership,
+                "name": owner.name,
+                "devices": [{"device": device, "here": device in local_devices} for device in owner.devices],
+                "nodes": owner.nodes,
+                "programs": owner.programs,
             }
         )
-    print_lines(f"{clean_text(who.name)}, membership {who.membership}")
-    for device in who.devices:
-        print_lines(f"  device {device}" + (" (here)" if device in here else ""))
-    for key, kinds in who.programs.items():
+    print_lines(f"{clean_text(owner.name)}, membership {owner.membership}")
+    for device in owner.devices:
+        print_lines(f"  device {device}" + (" (here)" if device in local_devices else ""))
+    for key, kinds in owner.programs.items():
         print_lines(f"  program {key}, which may write {', '.join(map(clean_text, kinds))}")
-    for node in who.nodes:
+    for node in owner.nodes:
         print_lines(f"  node {node}")
 
 
@@ -128,22 +128,22 @@ def offer(caller: CommandContext, membership: str, no_node: bool) -> None:
     from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 
     context = parse_operation_id(membership)
-    caller.person()  # raises an error before a node is started for a home without a person
-    here = None if no_node else get_node_proofs(connect_or_start_node(caller.config()), context)
-    _, opened = unlock_keys(caller)
-    person, device = derive_public_key(opened.person_seed), derive_public_key(opened.device_seed)
+    caller.person()  # fail before starting a node if there is no key here
+    proofs = None if no_node else get_node_proofs(connect_or_start_node(caller.config()), context)
+    _, keys = unlock_keys(caller)
+    person, device = derive_public_key(keys.person_seed), derive_public_key(keys.device_seed)
     message = enrolment_message(context, person, device)
-    made = DeviceOffer(
+    offer_text = DeviceOffer(
         membership=context,
         person=person,
         device=device,
-        grant=sign(opened.person_seed, ENROLMENT_DOMAIN, message),
-        possession=sign(opened.device_seed, POSSESSION_DOMAIN, message),
-        node=None if here is None else bytes.fromhex(here.node),
-        node_possession=None if here is None else bytes.fromhex(here.node_possession),
-        addresses=() if here is None else tuple(here.addresses),
+        grant=sign(keys.person_seed, ENROLMENT_DOMAIN, message),
+        possession=sign(keys.device_seed, POSSESSION_DOMAIN, message),
+        node=None if proofs is None else bytes.fromhex(proofs.node),
+        node_possession=None if proofs is None else bytes.fromhex(proofs.node_possession),
+        addresses=() if proofs is None else tuple(proofs.addresses),
     ).text()
-    return caller.print_answer({"offer": made}, made)
+    return caller.print_answer({"offer": offer_text}, offer_text)
 
 
 @command.command(
@@ -172,8 +172,8 @@ def pass_(caller: CommandContext, offer: str) -> None:
 
     parsed = DeviceOffer.parse(offer)
     client = connect_to_node(caller)
-    made = create_device_pass(client, pick_council(client, caller.council).council, parsed)
-    return caller.print_answer({"pass": made}, made)
+    pass_text = create_device_pass(client, pick_council(client, caller.council).council, parsed)
+    return caller.print_answer({"pass": pass_text}, pass_text)
 
 
 @command.command("enrol", short_help="Add another computer to a council.")
@@ -217,7 +217,7 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
             "offer-person",
             f"The offer was not signed with {clean_text(member.name)}'s key. If that key is lost: moot motion rekey OFFER",
         )
-    said = [
+    operations = [
         signer.sign(
             "device.enrol",
             membership=parsed.membership,
@@ -226,33 +226,33 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
             possession=parsed.possession,
         )
     ]
-    own = member.membership == signer.me.membership
-    if own and parsed.node is not None and parsed.node_possession is not None:
+    is_own = member.membership == signer.me.membership
+    if is_own and parsed.node is not None and parsed.node_possession is not None:
         proof, addresses = parsed.node_possession, list(parsed.addresses)
-        said.append(signer.sign("node.enrol", node=parsed.node, possession=proof, addresses=addresses))
+        operations.append(signer.sign("node.enrol", node=parsed.node, possession=proof, addresses=addresses))
     if wait:
-        for operation in said:
+        for operation in operations:
             wait_for_effect(signer.client, signer.path, operation, seconds)
-    node = format_node_key(parsed.node) if len(said) > 1 and parsed.node is not None else None
+    node = format_node_key(parsed.node) if len(operations) > 1 and parsed.node is not None else None
     if caller.as_json:
-        return print_json({"device": format_did_key(parsed.device), "node": node, "operations": said})
-    who = clean_text(member.name)
+        return print_json({"device": format_did_key(parsed.device), "node": node, "operations": operations})
+    name = clean_text(member.name)
     if not wait:
-        print_lines(f"The new computer can sign for {who} as soon as the counting computer has recorded it.")
+        print_lines(f"The new computer can sign for {name} as soon as the counting computer has recorded it.")
         return print_lines("After that, to copy the council to it: moot device pass OFFER")
     try:
-        made = create_device_pass(signer.client, signer.council.council, parsed)
+        pass_text = create_device_pass(signer.client, signer.council.council, parsed)
     except Refused as refused:  # such as too many computers; the device is enrolled anyway
         return print_lines(
-            f"The new computer can now sign for {who}, but it cannot get a copy of the council yet: {refused}"
+            f"The new computer can now sign for {name}, but it cannot get a copy of the council yet: {refused}"
         )
-    print_lines(f"The new computer can now sign for {who}. To copy the council to it, type this on the new computer:")
-    print_lines(f"moot join {made}")
+    print_lines(f"The new computer can now sign for {name}. To copy the council to it, type this on the new computer:")
+    print_lines(f"moot join {pass_text}")
     if parsed.node is None:
         print_lines("A program that uses the node of this computer does not need that, and can start now.")
     if node is not None:
-        here = signer.client.get("/v1/node", NodeAnswer)
-        address = f"{here.addresses[0]}/p2p/{here.peer}" if here.addresses else "ADDRESS"
+        own_node = signer.client.get("/v1/node", NodeAnswer)
+        address = f"{own_node.addresses[0]}/p2p/{own_node.peer}" if own_node.addresses else "ADDRESS"
         print_lines(f"Or, if that is too long to type: moot node follow {signer.council.council} --from {address}")
     return None
 
@@ -300,29 +300,29 @@ def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, 
 
         device = read_program_key(device)
     signer = unlock_signer(caller, members_only=True)
-    found = [
+    matches = [
         key
         for key in (*signer.me.devices, *signer.me.programs)
         if key.startswith(device) or key.removeprefix("did:key:").startswith(device)
     ]
-    if len(found) != 1:
+    if len(matches) != 1:
         raise Refused(
-            "device", f"{len(found) or 'None'} of your devices start with {device!r}. To see them: moot device list"
+            "device", f"{len(matches) or 'None'} of your devices start with {device!r}. To see them: moot device list"
         )
-    if signer.me.devices == found:
+    if signer.me.devices == matches:
         raise Refused(
             "last-device",
             "That is your only device. Add another one first ('moot device'), or leave the council ('moot leave').",
         )
-    here = found[0] == person_text(public_key(signer.secrets.device_seed))
-    said = list_votes_by_device(signer, found[0])
+    is_this_device = matches[0] == person_text(public_key(signer.secrets.device_seed))
+    votes = list_votes_by_device(signer, matches[0])
     if not caller.as_json:
-        _print_revoked_votes(said)
-    if said and again is None and not here and not caller.as_json and sys.stdin.isatty():
+        _print_revoked_votes(votes)
+    if votes and again is None and not is_this_device and not caller.as_json and sys.stdin.isatty():
         again = click.confirm("Repeat these from this computer?", default=True, err=True)
     # Sign them again before revoking the device, so that nothing is missing in between.
-    lost = repeat_votes(said) if again and not here else [(word, None) for word in said]
-    key = parse_person(found[0])
+    lost = repeat_votes(votes) if again and not is_this_device else [(vote, None) for vote in votes]
+    key = parse_person(matches[0])
     grant = sign(
         signer.secrets.person_seed, REVOCATION_DOMAIN, revocation_message(signer.council_id, signer.membership, key)
     )
@@ -330,50 +330,52 @@ def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, 
     if wait:
         wait_for_effect(signer.client, signer.path, operation, seconds)
     if caller.as_json:
-        gone = [word.about for word, _ in lost]
-        kept = [word.about for word in said if word.about not in gone]
-        print_json({"device": found[0], "operation": operation, "effective": wait, "again": kept, "lost": gone})
-    else:
-        if len(lost) < len(said):
-            print_lines(
-                f"{pluralize(len(said) - len(lost), 'of these was', 'of these were')} repeated from this computer."
-            )
-        what = "program" if is_program or found[0] in signer.me.programs else "phone or computer"
-        print_lines(
-            f"{'That' if wait else 'Once the counting computer has recorded this, that'} {what} can no longer sign for you."
+        lost_ids = [vote.about for vote, _ in lost]
+        repeated_ids = [vote.about for vote in votes if vote.about not in lost_ids]
+        print_json(
+            {"device": matches[0], "operation": operation, "effective": wait, "again": repeated_ids, "lost": lost_ids}
         )
-        _print_lost_votes(lost, here=here)
+    else:
+        if len(lost) < len(votes):
+            print_lines(
+                f"{pluralize(len(votes) - len(lost), 'of these was', 'of these were')} repeated from this computer."
+            )
+        noun = "program" if is_program or matches[0] in signer.me.programs else "phone or computer"
+        print_lines(
+            f"{'That' if wait else 'Once the counting computer has recorded this, that'} {noun} can no longer sign for you."
+        )
+        _print_lost_votes(lost, is_this_device=is_this_device)
         if signer.me.absent:
             print_lines(
                 "You are away, and a return that was planned on that device is cancelled too. When you are back: moot absent --back"
             )
-        node_here = signer.client.get("/v1/node", NodeAnswer).peer
-        if elsewhere := [node for node in signer.me.nodes if node != node_here]:
+        own_node = signer.client.get("/v1/node", NodeAnswer).peer
+        if other_nodes := [node for node in signer.me.nodes if node != own_node]:
             print_lines("If it also has a copy of the council, it can still read everything there. To stop that:")
-            for node in elsewhere:
+            for node in other_nodes:
                 print_lines(f"moot node revoke {node}")
                 print_lines([f"  {line}" for line in describe_node_access(signer, node)])
 
 
-def _print_revoked_votes(said: Sequence[RevokedVote]) -> None:
-    """Print the votes and agreements (`said`) that a device signed in open ballots and motions, before it is revoked.
+def _print_revoked_votes(votes: Sequence[RevokedVote]) -> None:
+    """Print the votes and agreements that a device signed in open ballots and motions, before it is revoked.
 
     The user can then decide whether to repeat them from another device.
     """
-    if said:
+    if votes:
         print_lines("From that device, in votes and motions that are still open:")
-    for word in said:
-        print_lines(f"  {word.words}")
+    for vote in votes:
+        print_lines(f"  {vote.words}")
 
 
-def _print_lost_votes(lost: Sequence[tuple[RevokedVote, str | None]], *, here: bool) -> None:
+def _print_lost_votes(lost: Sequence[tuple[RevokedVote, str | None]], *, is_this_device: bool) -> None:
     """Print the votes and agreements that a revoked device had signed, each with the command that repeats it.
 
     lost: each vote or agreement, with the reason why it could not be repeated automatically, if any.
-    here: whether the revoked device is this computer.
+    is_this_device: whether the revoked device is this computer.
     """
     if lost:
-        where = " on another computer of yours" if here else ""
+        where = " on another computer of yours" if is_this_device else ""
         print_lines(f"These no longer count. To vote or agree again, type{where}:")
-    for word, why in lost:
-        print_lines(f"  {word.command}" + ("" if why is None else f"  ({clean_text(why)})"))
+    for vote, reason in lost:
+        print_lines(f"  {vote.command}" + ("" if reason is None else f"  ({clean_text(reason)})"))

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 
-_MARKS = {"ok": "  ", "note": "- ", "bad": "! "}
+_STATE_PREFIXES = {"ok": "  ", "note": "- ", "bad": "! "}
 
 
 @click.command("doctor", short_help="Find problems, and explain how to fix them.")
@@ -38,11 +38,11 @@ def command(caller: CommandContext) -> None:
 
     use_shared_home("doctor")
     findings = []
-    for finding in _findings(caller):
+    for finding in _collect_findings(caller):
         findings.append(finding)
         # A long log or a busy node takes a while, so print each finding at once.
         if not caller.as_json:
-            print_lines(f"{_MARKS[finding.state]}{finding.check}: {clean_text(finding.message)}")
+            print_lines(f"{_STATE_PREFIXES[finding.state]}{finding.check}: {clean_text(finding.message)}")
             if finding.advice:
                 print_lines(f"    {clean_text(finding.advice)}")
     bad = [finding for finding in findings if finding.state == "bad"]
@@ -54,14 +54,14 @@ def command(caller: CommandContext) -> None:
         print_lines("No problems found.")
 
 
-def _findings(caller: CommandContext) -> "Iterator[Finding]":
+def _collect_findings(caller: CommandContext) -> "Iterator[Finding]":
     from node.maintenance.doctor import examine_home
 
-    runs = False
+    is_running = False
     for finding in examine_home():
         yield finding
-        runs = runs or (finding.check, finding.state) == ("node", "ok")
-    if runs:
+        is_running = is_running or (finding.check, finding.state) == ("node", "ok")
+    if is_running:
         try:
             yield from list_pending_items(Client(caller.config()), caller)
         except Refused as refused:

@@ -21,21 +21,26 @@ from node.cli.terminal.formatting import print_json
 _ANSWERS: Final = ("yes", "no", "abstain")
 
 
-class _Endorse(click.Group):
+class _EndorseGroup(click.Group):
     """The click group of `moot endorse`, which infers the subcommand from the arguments if it is left out.
 
     `moot endorse TEXT yes` answers, `moot endorse TEXT` shows the text's state, and `moot endorse` lists what waits.
     """
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        named = bool(args) and (args[0] in self.commands or args[0] in ctx.help_option_names)
-        if not named and not ctx.resilient_parsing:
-            text = bool(args) and not args[0].startswith("-")
-            args = ["answer" if {arg.casefold() for arg in args} & set(_ANSWERS) else "show" if text else "list", *args]
+        has_subcommand = bool(args) and (args[0] in self.commands or args[0] in ctx.help_option_names)
+        if not has_subcommand and not ctx.resilient_parsing:
+            has_title = bool(args) and not args[0].startswith("-")
+            args = [
+                "answer" if {arg.casefold() for arg in args} & set(_ANSWERS) else "show" if has_title else "list",
+                *args,
+            ]
         return super().parse_args(ctx, args)
 
 
-@click.group("endorse", cls=_Endorse, short_help="Approve or reject a common council's decision before it applies.")
+@click.group(
+    "endorse", cls=_EndorseGroup, short_help="Approve or reject a common council's decision before it applies."
+)
 def command() -> None:
     """Approve (endorse) or reject a common council's decision before it applies.
 
@@ -64,8 +69,8 @@ def list_(caller: CommandContext) -> None:
         asked: The requests for approval that common councils have sent, as a list of AskedAnswer objects.
     """
 
-    found = list_endorsements(connect_to_node(caller), caller.council)
-    return print_json(found) if caller.as_json else show_endorsements(found)
+    endorsements = list_endorsements(connect_to_node(caller), caller.council)
+    return print_json(endorsements) if caller.as_json else show_endorsements(endorsements)
 
 
 @command.command("show", short_help="Show which councils have approved or refused a text.")
@@ -101,7 +106,7 @@ def show(caller: CommandContext, text: str) -> None:
 @click.option("--reason", metavar="TEXT", help="A message that the member councils see with the question.")
 @deciding_options
 @pass_command_context
-def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
+def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
     """Ask the member councils to approve (endorse) a text that your common council has adopted.
 
     Usually, you do not need this command. As soon as a text is adopted, the member councils are automatically asked to
@@ -126,8 +131,8 @@ def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
     JSON: the BallotAnswer.
     """
 
-    is_ballot_requested(asked)
-    open_endorsement_ballot(caller, pick_text_to_ask(connect_to_node(caller), caller.council, text), asked)
+    is_ballot_requested(params)
+    open_endorsement_ballot(caller, pick_text_to_ask(connect_to_node(caller), caller.council, text), params)
 
 
 @command.command("answer", short_help="Propose that your council approve or refuse a text.")
@@ -137,7 +142,7 @@ def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
 @ballot_deadline_options
 @deciding_options
 @pass_command_context
-def answer(caller: CommandContext, /, text: str, answer: str, **asked: Any) -> None:
+def answer(caller: CommandContext, /, text: str, answer: str, **params: Any) -> None:
     """Propose that your council approve (endorse) or reject a common council's text.
 
     If another member has already made the same proposal, the command records that you agree. Once enough members
@@ -155,8 +160,8 @@ def answer(caller: CommandContext, /, text: str, answer: str, **asked: Any) -> N
     One MotionAnswer object. If the command starts a vote, one BallotAnswer object.
     """
 
-    is_ballot_requested(asked)
+    is_ballot_requested(params)
     row = pick_text_to_answer(connect_to_node(caller), caller, caller.council, text)
     if row.passes:
-        return open_endorsement_ballot(caller, row, {**asked, "reason": asked["why"]})
-    return answer_parent_council(caller, row, answer, asked)
+        return open_endorsement_ballot(caller, row, {**params, "reason": params["why"]})
+    return answer_parent_council(caller, row, answer, params)

@@ -54,11 +54,11 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
             "erase-others",
             f"You did not write that. Only the council can delete what others wrote. To propose it: moot motion erase {short_id(picked.id)}",
         )
-    there = {content.index: content.state for content in answer.contents if content.sort == "attachment"}
-    wanted = set(attachments) or set(there)
-    if not wanted or wanted - set(there):
+    states = {content.index: content.state for content in answer.contents if content.sort == "attachment"}
+    indexes = set(attachments) or set(states)
+    if not indexes or indexes - set(states):
         raise Refused("erase-nothing", "There is no such attachment. To see what there is: moot show ITEM --raw")
-    if all(there[index] == "erased" for index in wanted):
+    if all(states[index] == "erased" for index in indexes):
         raise Refused("erased", "That has already been deleted.")
     if picked.kind in PROPOSAL_KINDS:
         proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
@@ -73,16 +73,16 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         _check_ballot_erasable(signer, picked.id)
     for edit in _list_edits(signer, picked.id) if picked.kind == "comment.write" else ():
         signer.sign("talk.erase", operation=edit, attachments=[0])
-    erasure = signer.sign("talk.erase", operation=picked.id, attachments=sorted(wanted))
+    erasure = signer.sign("talk.erase", operation=picked.id, attachments=sorted(indexes))
     after = signer.client.get(f"{signer.path}/operations/{picked.id}", OperationAnswer)
-    stay = {one.index for one in after.contents if one.index in wanted and one.state != "erased"}
+    kept = {content.index for content in after.contents if content.index in indexes and content.state != "erased"}
     if caller.as_json:
-        print_json({"operation": erasure, "erased": sorted(wanted - stay)})
-    elif stay:
+        print_json({"operation": erasure, "erased": sorted(indexes - kept)})
+    elif kept:
         print_lines(
-            f"{'Some of it' if wanted - stay else 'It'} was not deleted, because it is part of a decision. Only the council can delete it:"
+            f"{'Some of it' if indexes - kept else 'It'} was not deleted, because it is part of a decision. Only the council can delete it:"
         )
-        print_lines([f"moot motion erase {short_id(picked.id)} {index}" for index in sorted(stay)])
+        print_lines([f"moot motion erase {short_id(picked.id)} {index}" for index in sorted(kept)])
     else:
         print_lines(
             "Deleted on this computer. The council's other computers delete it too, as soon as they are connected."
@@ -91,11 +91,11 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
 
 def _list_edits(signer: Signer, comment: str) -> list[str]:
     """Return the ids of the edits of a comment, each of which has a text of its own."""
-    found, after = list[str](), ""
-    while some := signer.client.get(f"{signer.path}/operations?kind=talk.edit&most=1000{after}", list[OperationAnswer]):
-        found += [one.id for one in some if one.body.get("on") == parse_operation_id(comment).hex()]
-        after = f"&after={some[-1].id}"
-    return found
+    edits, after = list[str](), ""
+    while page := signer.client.get(f"{signer.path}/operations?kind=talk.edit&most=1000{after}", list[OperationAnswer]):
+        edits += [edit.id for edit in page if edit.body.get("on") == parse_operation_id(comment).hex()]
+        after = f"&after={page[-1].id}"
+    return edits
 
 
 def _check_ballot_erasable(signer: Signer, ballot: str) -> None:
@@ -108,8 +108,8 @@ def _check_ballot_erasable(signer: Signer, ballot: str) -> None:
         if not (answer.withdrawn or answer.drawn or answer.endorsement):
             withdraw_ballot(signer, answer)
         return
-    gone = answer.state == "declined" or (answer.result is not None and answer.withdrawn is not None)
-    if gone:
+    is_cancelled = answer.state == "declined" or (answer.result is not None and answer.withdrawn is not None)
+    if is_cancelled:
         return
     if answer.state == "open":
         raise Refused(

@@ -35,15 +35,15 @@ def command(caller: CommandContext, file: str) -> None:
     line = pick_council(client, caller.council)
     if file != "-":
         check_new_file(file)
-    pieces = client.read(f"/v1/councils/{line.council}/export")
+    chunks = client.read(f"/v1/councils/{line.council}/export")
     if file == "-":
         if caller.as_json:
             raise click.UsageError("With --json, the record cannot be printed to stdout too. Name a FILE.")
-        for piece in pieces:
-            sys.stdout.buffer.write(piece)
+        for chunk in chunks:
+            sys.stdout.buffer.write(chunk)
         sys.stdout.buffer.flush()
         return None
-    size = write_file(file, pieces)
+    size = write_file(file, chunks)
     return caller.print_answer(
         {"council": line.council, "file": file, "bytes": size},
         f"Saved the whole log of {clean_text(line.name)} in {file} ({format_size(size)}). To check it: moot verify {shlex.quote(file)}",

@@ -29,18 +29,18 @@ def show(caller: CommandContext) -> None:
         councils: A list of BranchLine objects.
     """
 
-    tops = connect_to_node(caller).get("/v1/federation", list[BranchLine])
+    roots = connect_to_node(caller).get("/v1/federation", list[BranchLine])
     if caller.as_json:
-        return print_json({"councils": tops})
-    if not tops:
+        return print_json({"councils": roots})
+    if not roots:
         print_lines("There are no councils here yet.")
-    for top in tops:
-        print_lines(_words(top))
-        print_tree(top.seats, _words, lambda line: line.seats)
+    for root in roots:
+        print_lines(_describe_council(root))
+        print_tree(root.seats, _describe_council, lambda line: line.seats)
     return None
 
 
-def _words(line: BranchLine) -> str:
+def _describe_council(line: BranchLine) -> str:
 
     parts = [clean_text(line.name)]
     if line.people is not None:

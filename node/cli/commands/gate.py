@@ -187,7 +187,7 @@ def names(caller: CommandContext) -> None:
         print_lines("No hall uses this gate yet. To invite one: moot gate invite NAME")
     for line in answer.names:
         print_lines(
-            f"{line.name}  {_STATES[line.state]}  {pluralize(line.connections, 'connection')}, {line.bytes / 1e6:.1f} MB"
+            f"{line.name}  {_STATE_LABELS[line.state]}  {pluralize(line.connections, 'connection')}, {line.bytes / 1e6:.1f} MB"
         )
     return None
 
@@ -429,25 +429,25 @@ def backup(caller: CommandContext, folder: str) -> None:
     from node.maintenance.shared_home import use_shared_home
 
     use_shared_home("gate", "backup", folder, root=True)
-    done = back_up_host(caller.config(), Path(folder), now_ms())
-    councils = pluralize(done.written + done.unchanged, "council")
+    result = back_up_host(caller.config(), Path(folder), now_ms())
+    councils = pluralize(result.written + result.unchanged, "council")
     caller.print_answer(
-        {"written": done.written, "unchanged": done.unchanged, "failed": done.failed},
-        f"Backed up this server and {councils} to {folder}; {done.written} had changed. Copy the folder to another computer, and keep it somewhere safe.",
+        {"written": result.written, "unchanged": result.unchanged, "failed": result.failed},
+        f"Backed up this server and {councils} to {folder}; {result.written} had changed. Copy the folder to another computer, and keep it somewhere safe.",
     )
-    if done.failed:
-        reasons = "\n".join(f"{name}: {why}" for name, why in done.failed.items())
-        raise Refused("host-backup", f"{pluralize(len(done.failed), 'council')} could not be copied:\n{reasons}")
+    if result.failed:
+        reasons = "\n".join(f"{name}: {reason}" for name, reason in result.failed.items())
+        raise Refused("host-backup", f"{pluralize(len(result.failed), 'council')} could not be copied:\n{reasons}")
 
 
-def _connect(*words: str, caller: CommandContext) -> Client:
+def _connect(*args: str, caller: CommandContext) -> Client:
     """Return a client of the node that hosts councils on this server.
 
-    words: the arguments that follow `moot gate`. If the user has no access to the node, the error repeats them.
+    args: the arguments that follow `moot gate`. If the user has no access to the node, the error repeats them.
     """
     from node.maintenance.shared_home import use_shared_home
 
-    use_shared_home("gate", *words)
+    use_shared_home("gate", *args)
     return connect_to_node(caller)
 
 
@@ -462,4 +462,4 @@ def _get_host(client: Client) -> HostAnswer:
     return host
 
 
-_STATES = {"invited": "invited", "here": "connected", "away": "not connected", "ended": "removed"}
+_STATE_LABELS = {"invited": "invited", "here": "connected", "away": "not connected", "ended": "removed"}

@@ -51,7 +51,7 @@ def command(caller: CommandContext, no_browser: bool, council: str | None) -> No
     if no_browser:
         return print_json({"url": hall.url + path, "device": None}) if caller.as_json else print_lines(hall.url + path)
     if not caller.keystore().names():
-        # A hall's home has no person's key: the browser has its own, or gets one there.
+        # This computer stores no member's key, so the browser has to use its own, or create one on the page.
         return _open_sign_in_page(hall.here + path, caller.as_json)
     if not client.get("/v1/councils", list[CouncilLine]):
         raise Refused(
@@ -101,9 +101,9 @@ def _wait_for_browser(caller: CommandContext, client: "Client", council: str | N
     if webbrowser.open(address):
         click.echo("Opening the page in your browser. If it asks whether it is you, press the button there.", err=True)
     else:
-        asks = "If it asks whether it is you, press the button there"
-        click.echo(f"Open this in a browser on this computer. {asks}:\n{address}", err=True)
+        hint = "If it asks whether it is you, press the button there"
+        click.echo(f"Open this in a browser on this computer. {hint}:\n{address}", err=True)
     while True:
-        came = client.post("/v1/hall/knocks", KnockAsked(url=door.url), KnockAnswer)
-        if came.device is not None:
-            return came
+        browser = client.post("/v1/hall/knocks", KnockAsked(url=door.url), KnockAnswer)
+        if browser.device is not None:
+            return browser

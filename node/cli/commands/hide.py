@@ -8,7 +8,7 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_json, print_lines, short_id
 from node.cli.terminal.selection import pick_operation
 
-_WORDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "topic.idea")
+_HIDEABLE_KINDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "topic.idea")
 
 
 @click.command("hide", short_help="Ask for a comment to be hidden.")
@@ -40,11 +40,11 @@ def command(caller: CommandContext, words: str, reason: str | None, show: bool) 
     if show == bool(reason and reason.strip()):
         raise click.UsageError("Give a reason with --reason TEXT, or ask to show the comment again with --show.")
     signer = unlock_signer(caller, about=words)
-    picked = pick_operation(signer.client, words, signer.council.council, _WORDS)
+    picked = pick_operation(signer.client, words, signer.council.council, _HIDEABLE_KINDS)
     kind = "topic.hide" if picked.kind == "topic.idea" else "talk.hide"
-    said = signer.sign(kind, on=picked.id, hidden=not show, reason=reason)
+    operation = signer.sign(kind, on=picked.id, hidden=not show, reason=reason)
     if caller.as_json:
-        return print_json({"operation": said, "on": picked.id, "hidden": not show})
+        return print_json({"operation": operation, "on": picked.id, "hidden": not show})
     if show:
         print_lines("You asked to show this. It is shown unless more members want to hide it.")
     else:

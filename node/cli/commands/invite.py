@@ -82,35 +82,35 @@ def command(
     check_new_file(picture)
     signer = unlock_signer(caller)
     expires = None if days is None else now_ms() + days * 86_400_000
-    invitation, made = create_ticket(signer, uses, expires)
-    text = tickets.format_ticket(made)
+    invitation, ticket = create_ticket(signer, uses, expires)
+    text = tickets.format_ticket(ticket)
     if caller.as_json:
         print_json({"invitation": invitation, "ticket": text, "uses": uses, "expires": expires})
     else:
         print_lines(text)
     # Write only the ticket to a file or a pipe, and do it first, since drawing a picture can fail.
-    shown = sys.stdout.isatty()
+    is_terminal = sys.stdout.isatty()
     if picture is not None:
-        _draw(made, picture)
-        click.echo(f"Saved the invitation as a QR code in {picture}.", err=not shown or caller.as_json)
-    elif shown and not no_picture and not caller.as_json:
-        drawn = tickets.qr_text(made)
-        if len(drawn.partition("\n")[0]) <= get_terminal_size().columns:
-            print_lines(drawn)
+        _save_qr_code(ticket, picture)
+        click.echo(f"Saved the invitation as a QR code in {picture}.", err=not is_terminal or caller.as_json)
+    elif is_terminal and not no_picture and not caller.as_json:
+        qr_code = tickets.qr_text(ticket)
+        if len(qr_code.partition("\n")[0]) <= get_terminal_size().columns:
+            print_lines(qr_code)
         else:
             print_lines("This window is too narrow for a QR code. To save it to a file, use --qr FILE.")
     if caller.as_json:
         return
-    who = "one person, who types" if uses == 1 else f"{uses} people, who each type"
-    next_step = f"Send this invitation to {who}: moot join TICKET. To see who asks: moot admit"
-    click.echo(next_step, err=not shown)
+    recipients = "one person, who types" if uses == 1 else f"{uses} people, who each type"
+    next_step = f"Send this invitation to {recipients}: moot join TICKET. To see who asks: moot admit"
+    click.echo(next_step, err=not is_terminal)
 
 
-def _draw(made: "Ticket", picture: str) -> None:
+def _save_qr_code(ticket: "Ticket", path: str) -> None:
     from node.serialization import invitation_ticket as tickets
 
-    data = tickets.qr_png(made) if picture.lower().endswith(".png") else tickets.qr_svg(made).encode()
-    write_file(picture, data)
+    data = tickets.qr_png(ticket) if path.lower().endswith(".png") else tickets.qr_svg(ticket).encode()
+    write_file(path, data)
 
 
 @command.command("list")
@@ -126,10 +126,10 @@ def list_(caller: CommandContext) -> None:
 
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
-    made = client.get(f"/v1/councils/{line.council}/invitations", list[InvitationAnswer])
+    invitations = client.get(f"/v1/councils/{line.council}/invitations", list[InvitationAnswer])
     if caller.as_json:
-        return print_json({"invitations": made})
-    if not made:
+        return print_json({"invitations": invitations})
+    if not invitations:
         print_lines("There are no invitations yet.")
     print_columns(
         [
@@ -143,7 +143,7 @@ def list_(caller: CommandContext) -> None:
                 if invitation.expires is not None
                 else "",
             ]
-            for invitation in made
+            for invitation in invitations
         ]
     )
     return None

@@ -24,13 +24,13 @@ if TYPE_CHECKING:
     from node.serialization.invitation_ticket import Ticket
     from node.serialization.key_offers import DevicePass
 
-_BEGINS: Final = re.compile(r"\bm[o0]{2}t(?:[1li]|[2-9]?pass)", re.IGNORECASE)
-"""The beginning of a ticket or a pass in a letter, including mistakes of people who copied it by hand.
+_TICKET_START: Final = re.compile(r"\bm[o0]{2}t(?:[1li]|[2-9]?pass)", re.IGNORECASE)
+"""The beginning of a ticket or a pass in a pasted message, allowing for typos from copying it by hand.
 
 A ticket is an invitation to join a council. A pass is a text with which the owner of a new device can get the council's
 log.
 """
-_MOST: Final = 500  # the most words of a letter that are searched for a ticket
+_MAX_WORDS: Final = 500  # how many words of a pasted message are searched for a ticket
 
 
 @click.command("join", short_help="Ask to join a council.")
@@ -73,7 +73,7 @@ def command(
     """
     from node.serialization.invitation_ticket import Ticket
 
-    parsed = _parse_invitation(_piped() if ticket == ("-",) else "".join(ticket))
+    parsed = _parse_invitation(_read_stdin() if ticket == ("-",) else "".join(ticket))
     if isinstance(parsed, Ticket):
         caller = prepare_first_run(caller)
     client = connect_or_start_node(caller.config())
@@ -105,23 +105,23 @@ def _parse_invitation(text: str) -> "Ticket | DevicePass":
 
     A pass lets a member's new device fetch the council's log.
     """
-    begins = _BEGINS.search(text)
-    alone = text if begins is None else text[begins.start() :]
-    words = alone.split()[:_MOST]
+    match = _TICKET_START.search(text)
+    tail = text if match is None else text[match.start() :]
+    words = tail.split()[:_MAX_WORDS]
     for end in range(1, len(words)):
         with suppress(Malformed):
-            return _parsed("".join(words[:end]))
-    return _parsed(alone)
+            return _parse_ticket_or_pass("".join(words[:end]))
+    return _parse_ticket_or_pass(tail)
 
 
-def _parsed(text: str) -> "Ticket | DevicePass":
+def _parse_ticket_or_pass(text: str) -> "Ticket | DevicePass":
     from node.serialization.invitation_ticket import parse_ticket
     from node.serialization.key_offers import DevicePass as Pass
 
     return Pass.parse(text) if Pass.is_pass(text) else parse_ticket(text)
 
 
-def _piped() -> str:
+def _read_stdin() -> str:
     data = read_file("-")
     try:
         return decode_text(data)
@@ -129,23 +129,26 @@ def _piped() -> str:
         return data.decode("ascii", "ignore")  # other characters cannot be part of a ticket
 
 
-def _wait(client: Client, asked: JoinAnswer, seconds: float | None) -> JoinAnswer:
+def _wait(client: Client, pending: JoinAnswer, seconds: float | None) -> JoinAnswer:
 
-    def look() -> JoinAnswer | None:
-        # If this node has the council, the request went there directly, and only the roll shows whether she was
-        # admitted.
-        path = f"/v1/councils/{asked.council}"
-        here = any(line.council == asked.council for line in client.get("/v1/councils", list[CouncilLine]))
-        if here and any(one.membership == asked.request for one in client.get(f"{path}/roll", list[MemberAnswer])):
-            return JoinAnswer(request=asked.request, council=asked.council, state="admitted", message="")
-        now = [request for request in client.get("/v1/joining", list[JoinAnswer]) if request.request == asked.request]
-        if here and not now:
+    def poll() -> JoinAnswer | None:
+        # If this node has the council, the request was submitted directly, so only the roll shows the admission.
+        path = f"/v1/councils/{pending.council}"
+        has_council = any(line.council == pending.council for line in client.get("/v1/councils", list[CouncilLine]))
+        if has_council and any(
+            member.membership == pending.request for member in client.get(f"{path}/roll", list[MemberAnswer])
+        ):
+            return JoinAnswer(request=pending.request, council=pending.council, state="admitted", message="")
+        matches = [
+            request for request in client.get("/v1/joining", list[JoinAnswer]) if request.request == pending.request
+        ]
+        if has_council and not matches:
             # Another person may have used the same ticket in the meantime.
-            vain = client.get(f"{path}/operations/{asked.request}", OperationAnswer).without_effect
-            if vain is not None:
-                raise Refused("join", vain)
-        if now and now[0].state == "refused":
-            raise Refused("join", now[0].message or "The request was refused. Ask for a new invitation.")
-        return now[0] if now and now[0].state == "admitted" else None
+            failure = client.get(f"{path}/operations/{pending.request}", OperationAnswer).without_effect
+            if failure is not None:
+                raise Refused("join", failure)
+        if matches and matches[0].state == "refused":
+            raise Refused("join", matches[0].message or "The request was refused. Ask for a new invitation.")
+        return matches[0] if matches and matches[0].state == "admitted" else None
 
-    return wait_until(client, None, look, seconds, "the council has not let you in yet")
+    return wait_until(client, None, poll, seconds, "the council has not let you in yet")

@@ -12,12 +12,12 @@ from node.errors import Refused
 from node.home.keystore import Person
 from node.text_width import measure_width, pad_text
 
-_DAY = 86_400
+_DAY_SECONDS = 86_400
 
 _Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 
 
-def _whose() -> _Decorator:
+def _name_argument() -> _Decorator:
     return click.argument("name", required=False)
 
 
@@ -51,7 +51,7 @@ def new(caller: CommandContext, name: str) -> None:
     keystore = caller.keystore()
     keystore.check_new(name)
     keystore.create(name, passphrase.choose_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd))
-    _tell(keystore.person(name), caller.as_json)
+    _print_person(keystore.person(name), caller.as_json)
     if not caller.as_json:
         click.echo(
             f"Now write down your 24 recovery words. They restore your key if you lose this computer: moot key export {name}"
@@ -70,8 +70,8 @@ def list_(caller: CommandContext) -> None:
     """
     keystore = caller.keystore()
     people = keystore.people()
-    for trouble in keystore.list_problems():
-        click.echo(f"moot: {trouble}", err=True)
+    for problem in keystore.list_problems():
+        click.echo(f"moot: {problem}", err=True)
     if caller.as_json:
         print_json({"people": [asdict(person) for person in people]})
     elif not keystore.names():
@@ -83,7 +83,7 @@ def list_(caller: CommandContext) -> None:
 
 
 @command.command("show")
-@_whose()
+@_name_argument()
 @json_option
 @pass_command_context
 def show(caller: CommandContext, name: str | None) -> None:
@@ -100,11 +100,11 @@ def show(caller: CommandContext, name: str | None) -> None:
         device: The public key that this computer uses when it acts for that person.
     """
     keystore = caller.keystore()
-    _tell(keystore.person(keystore.pick_name(name or caller.name)), caller.as_json)
+    _print_person(keystore.person(keystore.pick_name(name or caller.name)), caller.as_json)
 
 
 @command.command("passphrase")
-@_whose()
+@_name_argument()
 @passphrase_option
 @click.option(
     "--new-passphrase-fd",
@@ -130,7 +130,7 @@ def change(caller: CommandContext, name: str | None, new_passphrase_fd: int | No
 
 
 @command.command("unlock")
-@_whose()
+@_name_argument()
 @click.option(
     "--for",
     "span",
@@ -153,7 +153,7 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
     from node.parsing.durations import format_duration, parse_duration
 
     seconds = parse_duration(span)
-    if not 0 < seconds <= _DAY:
+    if not 0 < seconds <= _DAY_SECONDS:
         raise Refused("unlock-span", "A key can stay unlocked for at most one day. Choose a time such as --for 2h.")
     keystore = caller.keystore()
     name = keystore.pick_name(name or caller.name)
@@ -170,7 +170,7 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
 
 
 @command.command("lock", short_help="Lock a key that you have unlocked.")
-@_whose()
+@_name_argument()
 @pass_command_context
 def lock(caller: CommandContext, name: str | None) -> None:
     """Lock a key that you have unlocked.
@@ -181,14 +181,14 @@ def lock(caller: CommandContext, name: str | None) -> None:
     Arguments:
         NAME: The name of the key. Without NAME, the command locks all keys on this computer.
     """
-    keystore, asked = caller.keystore(), name or caller.name
-    for person in keystore.names() if asked is None else [keystore.pick_name(asked)]:
+    keystore, requested = caller.keystore(), name or caller.name
+    for person in keystore.names() if requested is None else [keystore.pick_name(requested)]:
         keystore.lock(person)
     click.echo("Locked. From now on, you have to type a passphrase again to sign.")
 
 
 @command.command("export")
-@_whose()
+@_name_argument()
 @passphrase_option
 @click.option("--language", default="english", show_default=True, help="The language in which to show the words.")
 @click.option(
@@ -216,17 +216,19 @@ def export(caller: CommandContext, name: str | None, language: str, numbers: boo
 
     keystore = caller.keystore()
     name = keystore.pick_name(name or caller.name)
-    opened = keystore.unlock(name, passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd))
-    text = recovery_words.seed_to_words(opened.person_seed, language)
+    keys = keystore.unlock(name, passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd))
+    text = recovery_words.seed_to_words(keys.person_seed, language)
     if numbers:
-        text = " ".join(map(str, recovery_words.seed_to_numbers(opened.person_seed)))
+        text = " ".join(map(str, recovery_words.seed_to_numbers(keys.person_seed)))
     if caller.as_json:
         print_json({"name": name, "person": keystore.person(name).person, "words": text})
         return
-    listed = text.split()
-    wide = max(10, *map(measure_width, listed))
-    for first in range(0, len(listed), 6):
-        click.echo("  ".join(f"{at + 1:2} {pad_text(listed[at], wide)}" for at in range(first, first + 6)).rstrip())
+    words = text.split()
+    width = max(10, *map(measure_width, words))
+    for first in range(0, len(words), 6):
+        click.echo(
+            "  ".join(f"{index + 1:2} {pad_text(words[index], width)}" for index in range(first, first + 6)).rstrip()
+        )
 
 
 @command.command("import", short_help="Restore a key from its 24 recovery words.")
@@ -266,10 +268,10 @@ def import_(caller: CommandContext, name: str, words_fd: int | None, language: s
     keystore.check_new(name)
     if words_fd is None and passphrase.is_passphrase_piped(caller.passphrase_fd):
         words_fd = caller.passphrase_fd
-    given = _ask_words() if words_fd is None else _read_words(words_fd)
-    seed = recovery_words.words_to_seed(given, language)
+    phrase = _ask_words() if words_fd is None else _read_words(words_fd)
+    seed = recovery_words.words_to_seed(phrase, language)
     keystore.create(name, passphrase.choose_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd), seed)
-    _tell(keystore.person(name), caller.as_json)
+    _print_person(keystore.person(name), caller.as_json)
 
 
 def _read_words(descriptor: int) -> str:
@@ -279,19 +281,19 @@ def _read_words(descriptor: int) -> str:
     """
     from node.home import recovery_words
 
-    given = _line(descriptor)
-    rows, rest = divmod(recovery_words.WORD_COUNT, len(recovery_words.split_words(given)) or 1)
+    phrase = _read_text_line(descriptor)
+    rows, rest = divmod(recovery_words.WORD_COUNT, len(recovery_words.split_words(phrase)) or 1)
     if rest == 0:
-        given = "\n".join([given, *(_line(descriptor) for _ in range(1, rows))])
-    return given
+        phrase = "\n".join([phrase, *(_read_text_line(descriptor) for _ in range(1, rows))])
+    return phrase
 
 
-def _line(descriptor: int) -> str:
+def _read_text_line(descriptor: int) -> str:
     data = passphrase.read_line(descriptor)
     try:
         return data.decode()
     except UnicodeDecodeError:
-        return data.decode("cp1252", "replace")  # as older programs save words with accents
+        return data.decode("cp1252", "replace")  # older programs save accents in this encoding
 
 
 def _ask_words() -> str:
@@ -301,15 +303,15 @@ def _ask_words() -> str:
     """
     from node.home import recovery_words
 
-    given: str = click.prompt("Your 24 recovery words", err=True)
-    while (count := len(recovery_words.split_words(given))) < recovery_words.WORD_COUNT:
-        given += (
+    phrase: str = click.prompt("Your 24 recovery words", err=True)
+    while (count := len(recovery_words.split_words(phrase))) < recovery_words.WORD_COUNT:
+        phrase += (
             f" {click.prompt(f'{count} of {recovery_words.WORD_COUNT} words so far. Type the next ones', err=True)}"
         )
-    return given
+    return phrase
 
 
-def _tell(person: Person, as_json: bool) -> None:
+def _print_person(person: Person, as_json: bool) -> None:
     if as_json:
         print_json(asdict(person))
     else:

@@ -39,10 +39,10 @@ def command(caller: CommandContext, wait: bool, seconds: float | None) -> None:
             return print_json({"operation": None, "effective": True})
         return print_lines(f"Your request to join {clean_text(caller.council)} has been cancelled.")
     signer = unlock_signer(caller, members_only=True)
-    told = confirm_consequences(
+    consequences = confirm_consequences(
         signer, "leave", signer.me.membership, f"Leave {clean_text(signer.council.name)} anyway?"
     )
-    before = get_seats(signer.client, signer.council.council)
+    seats = get_seats(signer.client, signer.council.council)
     grant = sign(signer.secrets.person_seed, LEAVE_DOMAIN, leave_message(signer.council_id, signer.membership))
     id_text = signer.sign("member.leave", grant=grant)
     if wait:
@@ -55,11 +55,11 @@ def command(caller: CommandContext, wait: bool, seconds: float | None) -> None:
         print_lines(
             f"You will have left {clean_text(signer.council.name)} as soon as the counting computer has recorded it."
         )
-    if any(one.kind == "counts" for one in told):
+    if any(consequence.kind == "counts" for consequence in consequences):
         print_lines(
             "Your computer still does the counting there, and can read everything. Leave it on until another one has taken over."
         )
-    if before.seats and before.people == 1 and not any(seat.speaks for seat in before.seats):
+    if seats.seats and seats.people == 1 and not any(seat.speaks for seat in seats.seats):
         print_lines("No one can act there until one of its member councils has chosen a delegate.")
     return None
 
@@ -70,10 +70,12 @@ def _cancel_join_requests(client: Client, council: str) -> bool:
     Return False, and cancel nothing, if that matches no council or several, or if this node already has the council.
     """
 
-    asked = [request for request in client.get("/v1/joining", list[JoinAnswer]) if request.council.startswith(council)]
-    here = {line.council for line in client.get("/v1/councils", list[CouncilLine])}
-    if len({request.council for request in asked}) != 1 or asked[0].council in here:
+    requests = [
+        request for request in client.get("/v1/joining", list[JoinAnswer]) if request.council.startswith(council)
+    ]
+    local_councils = {line.council for line in client.get("/v1/councils", list[CouncilLine])}
+    if len({request.council for request in requests}) != 1 or requests[0].council in local_councils:
         return False
-    for request in asked:
+    for request in requests:
         client.delete(f"/v1/joining/{request.request}", Accepted)
     return True

@@ -54,7 +54,7 @@ def command() -> None:
     """
 
 
-def _deciding(function: _F) -> _F:
+def _decision_options(function: _F) -> _F:
     """Add the options of a command that proposes a decision: the parent council, a reason, and `deciding_options`."""
     return parent_option(reason_option(deciding_options(function)))
 
@@ -83,16 +83,16 @@ def show(caller: CommandContext) -> None:
         mandates: A list of MandateAnswer objects.
     """
 
-    found = list_mandates(connect_to_node(caller), caller.council)
+    mandates = list_mandates(connect_to_node(caller), caller.council)
     if caller.as_json:
-        return print_json({"mandates": found})
-    if not found:
+        return print_json({"mandates": mandates})
+    if not mandates:
         print_lines(
             "This council does not belong to a common council."
             if caller.council
             else "None of your councils belongs to a common council."
         )
-    for mandate in found:
+    for mandate in mandates:
         show_mandate(mandate)
     return None
 
@@ -125,9 +125,9 @@ def stand(caller: CommandContext, parent: str | None) -> None:
 @command.command("give", short_help="Propose a delegate for your council, without an election.")
 @click.argument("who", nargs=-1, required=True, metavar="CANDIDATE...")
 @_term_options
-@_deciding
+@_decision_options
 @pass_command_context
-def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
+def give(caller: CommandContext, /, who: tuple[str, ...], **params: Any) -> None:
     """Propose a delegate for your council, without an election.
 
     If another member has already made the same proposal, the command records that you agree.
@@ -146,19 +146,19 @@ def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
     from protocol.light_client.mandate import MAX_DELEGATES
 
     signer = unlock_signer(caller, find_own_council(connect_to_node(caller), caller, caller.council))
-    mandate = pick_mandate(signer, asked["parent"])
-    standing = parse_candidates(signer, mandate, who)
-    if len(standing) > MAX_DELEGATES:
+    mandate = pick_mandate(signer, params["parent"])
+    candidates = parse_candidates(signer, mandate, who)
+    if len(candidates) > MAX_DELEGATES:
         raise Refused(
             "delegates", f"You can name one delegate and up to {MAX_DELEGATES - 1} people to take over. Name fewer."
         )
     since = now_ms()
     until = limit_to_own_mandates(
-        signer, standing, since, compute_mandate_end(mandate, since, asked["lasts"], asked["until"])
+        signer, candidates, since, compute_mandate_end(mandate, since, params["lasts"], params["until"])
     )
-    delegates = [offer.delegate for _, offer in standing]
+    delegates = [offer.delegate for _, offer in candidates]
     effect = Mandated(parse_operation_id(mandate.parent), delegates, since, until)
-    propose_or_assent(signer, effect, (), asked, same=build_mandate_matcher(mandate, effect))
+    propose_or_assent(signer, effect, (), params, same=build_mandate_matcher(mandate, effect))
 
 
 @command.command("elect", short_help="Start an election of your council's delegate.")
@@ -178,9 +178,9 @@ def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
     metavar="N",
     help="How many people to elect, counting the delegate and the substitutes.  [default: 3, or all candidates if there are fewer]",
 )
-@_deciding
+@_decision_options
 @pass_command_context
-def elect(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
+def elect(caller: CommandContext, /, who: tuple[str, ...], **params: Any) -> None:
     """Start an election of your council's delegate in a common council.
 
     Set the end of the election with --in or --deadline. The winner becomes the delegate as soon as the election ends.
@@ -195,29 +195,29 @@ def elect(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None
     from protocol.council.operations.seats import ElectDelegates
     from protocol.ids import parse_operation_id as parse_operation
 
-    if not is_ballot_requested(asked):
+    if not is_ballot_requested(params):
         raise click.UsageError("Say how long people can vote, with --in SPAN or --deadline TIME.")
     signer = unlock_signer(caller, find_own_council(connect_to_node(caller), caller, caller.council))
-    mandate = pick_mandate(signer, asked["parent"])
-    standing = parse_candidates(signer, mandate, who)
-    since = parse_deadline(asked["within"], asked["deadline"], now_ms(), hour=(EVENING, 0))
+    mandate = pick_mandate(signer, params["parent"])
+    candidates = parse_candidates(signer, mandate, who)
+    since = parse_deadline(params["within"], params["deadline"], now_ms(), hour=(EVENING, 0))
     until = limit_to_own_mandates(
-        signer, standing, since, compute_mandate_end(mandate, since, asked["lasts"], asked["until"])
+        signer, candidates, since, compute_mandate_end(mandate, since, params["lasts"], params["until"])
     )
-    effect = ElectDelegates(parse_operation(mandate.parent), [offer.delegate for _, offer in standing], since, until)
-    seats = asked["seats"] or min(3, len(standing))
+    effect = ElectDelegates(parse_operation(mandate.parent), [offer.delegate for _, offer in candidates], since, until)
+    seats = params["seats"] or min(3, len(candidates))
     title = f"Who should represent {mandate.council_name} in {mandate.parent_name}?"
-    options = tuple(name for name, _ in standing)
+    options = tuple(name for name, _ in candidates)
     # The mandate begins at the deadline, to the millisecond.
-    put_to_ballot(signer, title, effect.data(), asked, options=options, rule=asked["rule"], seats=seats, at=since)
+    put_to_ballot(signer, title, effect.data(), params, options=options, rule=params["rule"], seats=seats, at=since)
 
 
 @command.command("recall", short_help="Propose dismissing (recalling) your delegate or a substitute.")
 @click.argument("who")
 @ballot_deadline_options
-@_deciding
+@_decision_options
 @pass_command_context
-def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
+def recall(caller: CommandContext, /, who: str, **params: Any) -> None:
     """Propose dismissing (recalling) your delegate or a substitute.
 
     If another member has already made the same proposal, the command records that you agree.
@@ -238,16 +238,19 @@ def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
     from protocol.ids import parse_did_key
     from protocol.ids import parse_operation_id as parse_operation
 
-    balloted = is_ballot_requested(asked)
+    by_ballot = is_ballot_requested(params)
     signer = unlock_signer(caller, find_own_council(connect_to_node(caller), caller, caller.council))
-    mandate = pick_mandate(signer, asked["parent"])
+    mandate = pick_mandate(signer, params["parent"])
     delegate = pick_delegate(mandate, who)
     effect = Recall(parse_operation(mandate.parent), parse_did_key(delegate.person))
-    if balloted:
-        return put_to_ballot(signer, f"Recall {delegate.name} from {mandate.parent_name}?", effect.data(), asked)
-    propose_or_assent(signer, effect, (), asked)
-    if not caller.as_json and (words := describe_petition(signer, mandate, delegate.name, effect.data())) is not None:
-        print_lines(words)
+    if by_ballot:
+        return put_to_ballot(signer, f"Recall {delegate.name} from {mandate.parent_name}?", effect.data(), params)
+    propose_or_assent(signer, effect, (), params)
+    if (
+        not caller.as_json
+        and (petition := describe_petition(signer, mandate, delegate.name, effect.data())) is not None
+    ):
+        print_lines(petition)
     return None
 
 
@@ -270,7 +273,7 @@ def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
     help="Let the delegate choose between several answers. Repeat this option for each answer that you allow.",
 )
 @ballot_deadline_options
-@_deciding
+@_decision_options
 @pass_command_context
 def instruct(
     caller: CommandContext,
@@ -279,7 +282,7 @@ def instruct(
     choice: str | None,
     shares: tuple[tuple[str, str], ...],
     allowed: tuple[str, ...],
-    **asked: Any,
+    **params: Any,
 ) -> None:
     """Propose how your council should vote in a common council.
 
@@ -310,25 +313,25 @@ def instruct(
     One MotionAnswer object. With --in or --deadline, one BallotAnswer object.
     """
 
-    balloted = is_ballot_requested(asked)
-    said = sum(map(bool, (choice, shares, allowed)))
-    what = "Say how to vote: with CHOICE, with --share to split the vote, or with --allow to let the delegate choose."
-    if said > 1:
-        raise click.UsageError(what)
+    by_ballot = is_ballot_requested(params)
+    answer_count = sum(map(bool, (choice, shares, allowed)))
+    usage = "Say how to vote: with CHOICE, with --share to split the vote, or with --allow to let the delegate choose."
+    if answer_count > 1:
+        raise click.UsageError(usage)
     signer = unlock_signer(caller, find_own_council(connect_to_node(caller), caller, caller.council))
-    mandate = pick_mandate(signer, asked["parent"])
-    above = pick_parent_ballot(signer.client, mandate, ballot)
-    if not said and not above.question.round:
-        raise click.UsageError(what)
-    if not said:
-        choice = format_own_pledges(signer, above)
-    effect, words = build_instruction(mandate, above, choice, shares, allowed)
+    mandate = pick_mandate(signer, params["parent"])
+    parent_ballot = pick_parent_ballot(signer.client, mandate, ballot)
+    if not answer_count and not parent_ballot.question.round:
+        raise click.UsageError(usage)
+    if not answer_count:
+        choice = format_own_pledges(signer, parent_ballot)
+    effect, description = build_instruction(mandate, parent_ballot, choice, shares, allowed)
     if not caller.as_json:
-        show_parent_question(mandate, above)
-    if balloted:
-        title = f"Should we vote {words} on '{above.title}' in {mandate.parent_name}?"
-        return put_to_ballot(signer, title, effect.data(), asked)
-    return instruct_seat(signer, effect, words, asked)
+        show_parent_question(mandate, parent_ballot)
+    if by_ballot:
+        title = f"Should we vote {description} on '{parent_ballot.title}' in {mandate.parent_name}?"
+        return put_to_ballot(signer, title, effect.data(), params)
+    return instruct_seat(signer, effect, description, params)
 
 
 @command.command("check", short_help="Check whether your delegate voted as your council decided.")

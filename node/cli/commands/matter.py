@@ -38,7 +38,7 @@ def command() -> None:
     """
 
 
-def _deciding(function: _F) -> _F:
+def _decision_options(function: _F) -> _F:
     return parent_option(reason_option(deciding_options(alone_option(function))))
 
 
@@ -61,9 +61,9 @@ def list_(caller: CommandContext) -> None:
 
 @command.command("hand-up", short_help="Propose handing a subject over to the common council.")
 @click.argument("matter")
-@_deciding
+@_decision_options
 @pass_command_context
-def hand_up(caller: CommandContext, /, matter: str, **asked: Any) -> None:
+def hand_up(caller: CommandContext, /, matter: str, **params: Any) -> None:
     """Propose handing a subject over to the common council.
 
     If another member has already made the same proposal, the command records that you agree.
@@ -73,14 +73,14 @@ def hand_up(caller: CommandContext, /, matter: str, **asked: Any) -> None:
 
     JSON: the MotionAnswer.
     """
-    _decide(caller, matter, asked, handed=True)
+    _propose_matter(caller, matter, params, handed=True)
 
 
 @command.command("take-back")
 @click.argument("matter")
-@_deciding
+@_decision_options
 @pass_command_context
-def take_back(caller: CommandContext, /, matter: str, **asked: Any) -> None:
+def take_back(caller: CommandContext, /, matter: str, **params: Any) -> None:
     """Propose taking a subject back from the common council.
 
     From then on, your council makes its own decisions about the subject. The common council's decisions on this subject
@@ -91,14 +91,14 @@ def take_back(caller: CommandContext, /, matter: str, **asked: Any) -> None:
 
     JSON: the MotionAnswer.
     """
-    _decide(caller, matter, asked, handed=False)
+    _propose_matter(caller, matter, params, handed=False)
 
 
 @command.command("certify", short_help="Propose declaring formally that a subject is your own council's business.")
 @click.argument("matter")
-@_deciding
+@_decision_options
 @pass_command_context
-def certify(caller: CommandContext, /, matter: str, **asked: Any) -> None:
+def certify(caller: CommandContext, /, matter: str, **params: Any) -> None:
     """Propose declaring formally that a subject is your own council's business.
 
     Use this command if the common council wrongly claims authority over the subject. Once enough of
@@ -109,40 +109,44 @@ def certify(caller: CommandContext, /, matter: str, **asked: Any) -> None:
 
     JSON: the MotionAnswer.
     """
-    _decide(caller, matter, asked, handed=False, never=True)
+    _propose_matter(caller, matter, params, handed=False, certify=True)
 
 
-def _decide(caller: CommandContext, given: str, asked: dict[str, Any], *, handed: bool, never: bool = False) -> None:
+def _propose_matter(
+    caller: CommandContext, raw_name: str, params: dict[str, Any], *, handed: bool, certify: bool = False
+) -> None:
     """Propose to delegate a matter (a subject, such as roads) to a parent council, or to take it back.
 
-    given: the matter, as the user typed it.
-    asked: the options of the command.
+    raw_name: the matter, as the user typed it.
+    params: the options of the command.
     handed: True to delegate the matter, False to take it back.
-    never: with `handed=False`, propose to confirm that the matter is not delegated (`moot matter certify`). It is then
+    certify: with `handed=False`, propose to confirm that the matter is not delegated (`moot matter certify`). It is then
         an error if the matter is delegated, rather than if it is not.
     """
     from protocol.council.operations.seats import HandUp
     from protocol.ids import parse_operation_id
 
     signer = unlock_signer(caller, find_own_council(connect_to_node(caller), caller, caller.council))
-    parent = pick_parent(get_seats(signer.client, signer.council.council), asked["parent"])
-    up = [matter for above, matter in get_upcoming_state(signer).matters if above == parent.council]
-    # If neighbours handed the matter up, or a motion names it, use the same spelling.
+    parent = pick_parent(get_seats(signer.client, signer.council.council), params["parent"])
+    delegated = [matter for parent_id, matter in get_upcoming_state(signer).matters if parent_id == parent.council]
+    # Reuse the spelling with which other councils delegated the matter, or with which an open motion names it.
     others = [row.matter for row in get_matters(signer.client, parent.council).here] if parent.here else []
     motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-    moved = [str(motion.effect["matter"]) for motion in motions if motion.kind == "hand-up" and motion.state == "open"]
-    matter = normalize_matter(given, [*up, *others, *moved])
-    if handed and matter in up:
+    proposed = [
+        str(motion.effect["matter"]) for motion in motions if motion.kind == "hand-up" and motion.state == "open"
+    ]
+    matter = normalize_matter(raw_name, [*delegated, *others, *proposed])
+    if handed and matter in delegated:
         raise Refused("matter-up", f"{parent.name} already decides on {matter!r}.")
-    if not handed and matter in up and never:
+    if not handed and matter in delegated and certify:
         raise Refused(
             "matter-up",
             f"Your council has handed up {matter!r} to {parent.name}. To take it back: moot matter take-back",
         )
-    if not handed and matter not in up and not never:
+    if not handed and matter not in delegated and not certify:
         raise Refused(
             "matter-kept",
             f"Your council has not handed up {matter!r} to {parent.name}. To certify this: moot matter certify",
         )
-    then = f"Your council's nodes will send this decision to {parent.name}."
-    propose_or_assent(signer, HandUp(parse_operation_id(parent.council), matter, handed), (), asked, then)
+    next_step = f"Your council's nodes will send this decision to {parent.name}."
+    propose_or_assent(signer, HandUp(parse_operation_id(parent.council), matter, handed), (), params, next_step)
