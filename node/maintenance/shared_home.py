@@ -9,16 +9,16 @@ from node.home import config as configs
 from node.maintenance import systemd
 
 
-def use_shared_home(*words: str, root: bool = False) -> None:
+def use_shared_home(*args: str, root: bool = False) -> None:
     """Point `MOOT_HOME` at this computer's system-wide node, if there is one and the user has no node of their own.
 
     If the user has no access to that node's data folder, raise `Refused` with the command to type instead.
 
-    words: the arguments of the `moot` command that was typed.
+    args: the arguments of the `moot` command that was typed.
     root: whether the suggested command has to be run as root.
     """
-    own = configs.load_config()
-    if os.environ.get("MOOT_HOME") or own.database_path.exists() or own.keys_dir.exists():
+    config = configs.load_config()
+    if os.environ.get("MOOT_HOME") or config.database_path.exists() or config.keys_dir.exists():
         return
     unit = systemd.find_shared_unit()
     if unit is None:
@@ -29,5 +29,5 @@ def use_shared_home(*words: str, root: bool = False) -> None:
         return
     raise Refused(
         "hall-elsewhere",
-        f"You have no Folkmoot of your own here, but all users of this computer share one. To use that one, type: {unit.format_command(*words, root=root)}",
+        f"You have no Folkmoot of your own here, but all users of this computer share one. To use that one, type: {unit.format_command(*args, root=root)}",
     )

@@ -34,7 +34,7 @@ def check_discussion(charter: CharterAnswer, proposal: ProposalAnswer) -> None:
 def build_ballot_effect(
     signer: Signer, proposal: ProposalAnswer | None, params: dict[str, Any]
 ) -> tuple[dict[str, Any] | None, list[str], list[str]]:
-    """Return `(effect, needed ids, version ids)` for the ballot that the command's options (`params`) describe.
+    """Return `(effect, needed ids, version ids)` for the ballot that the command's options describe.
 
     The effect is the change that the ballot makes if it is adopted, or None if it only asks a question. The needed ids
     are those of the operations that the effect refers to, such as a request to join; the ballot has to depend on them

@@ -321,7 +321,7 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
 
     row: the question.
     answer: `yes`, `no` or `abstain`.
-    params: the values of the options `reason`, `within`, `deadline`, `wait` and `seconds`.
+    params: the values of the options `why`, `within`, `deadline`, `wait` and `seconds`.
     """
     from protocol.council.operations.seats import Instruct
     from protocol.ids import parse_operation_id as parse_operation

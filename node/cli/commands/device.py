@@ -66,7 +66,7 @@ def list_(caller: CommandContext, member: str | None) -> None:
     JSON:
         membership: The id of the membership.
         name: The member's name.
-        devices: One object for each device. Its fields are `device` (a public key) and `local_devices` (true if that key is on
+        devices: One object for each device. Its fields are `device` (a public key) and `here` (true if that key is on
             this computer).
         nodes: The ids of the member's nodes.
         programs: An object that maps each program's public key to what the program may write.

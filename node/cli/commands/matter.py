@@ -120,8 +120,8 @@ def _propose_matter(
     raw_name: the matter, as the user typed it.
     params: the options of the command.
     handed: True to delegate the matter, False to take it back.
-    certify: with `handed=False`, propose to confirm that the matter is not delegated (`moot matter certify`). It is then
-        an error if the matter is delegated, rather than if it is not.
+    certify: with `handed=False`, propose to confirm that the matter is not delegated (`moot matter certify`). It is
+        then an error if the matter is delegated, rather than if it is not.
     """
     from protocol.council.operations.seats import HandUp
     from protocol.ids import parse_operation_id

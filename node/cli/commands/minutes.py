@@ -39,12 +39,12 @@ if TYPE_CHECKING:
     from node.documents.resolution import Resolution
     from protocol.council.voting.certificate import Certificate
 
-_LONGEST = 1_200
+_MAX_TEXT_LENGTH = 1_200
 """The largest number of characters of a text that fits on one sheet."""
-_TITLE = 200
-_LINES = 25
+_MAX_TITLE_LENGTH = 200
+_MAX_TEXT_LINES = 25
 """The largest number of lines of a text that fits on one sheet."""
-_ROUNDS = 20
+_MAX_ROUND_LINES = 20
 """The largest number of sentences about counting rounds that fits on one sheet."""
 
 
@@ -110,33 +110,33 @@ def command(
     if decision is None:
         if page is not None or pdf is not None:
             raise click.UsageError("Name the decision to print, by its title or a part of it.")
-        every = client.get(f"{path}/decided", list[DecidedAnswer])
+        decisions = client.get(f"{path}/decided", list[DecidedAnswer])
         return _print_decisions(
-            [one for one in every if one.rule and is_in_force(one)] if rules else every, caller.as_json
+            [entry for entry in decisions if entry.rule and is_in_force(entry)] if rules else decisions, caller.as_json
         )
     if rules:
         raise click.UsageError("--rules lists all rules, so leave out DECISION.")
-    found = next(
+    feature_sheet = next(
         (
-            one
-            for part in features.feature_modules("sheet_command")
-            if (one := part.build_sheet(client, line, decision))
+            built
+            for module in features.feature_modules("sheet_command")
+            if (built := module.build_sheet(client, line, decision))
         ),
         None,
     )
-    if found is not None:
-        html, text, said = found
+    if feature_sheet is not None:
+        html, text, data = feature_sheet
     elif _is_ballot(client, line.council, decision):
         minutes, outcome = _build_ballot_minutes(client, path, pick_ballot(client, line.council, decision))
         minutes = replace(minutes, details=details)
         html, text = format_minutes_html(minutes), format_minutes_text(minutes)
-        said = {"ballot": minutes.ballot, "title": minutes.title, "outcome": outcome}
-        said |= {"figures": minutes.figures, "record": minutes.record, "checked": minutes.checked}
+        data = {"ballot": minutes.ballot, "title": minutes.title, "outcome": outcome}
+        data |= {"figures": minutes.figures, "record": minutes.record, "checked": minutes.checked}
     else:
         sheet = replace(_build_resolution(client, line.council, decision), details=details)
         html, text = format_resolution_html(sheet), format_resolution_text(sheet)
-        said = {"motion": sheet.motion, "title": sheet.title, "outcome": sheet.decided}
-        said |= {"epoch": sheet.epoch, "assents": len(sheet.assents)}
+        data = {"motion": sheet.motion, "title": sheet.title, "outcome": sheet.decided}
+        data |= {"epoch": sheet.epoch, "assents": len(sheet.assents)}
     html, text = clean_lines(html), clean_lines(text)
     files: list[str] = []
     if page is not None:
@@ -146,7 +146,7 @@ def command(
         print_pdf(html, pdf)
         files.append(str(pdf))
     if caller.as_json:
-        return print_json({**said, "files": files})
+        return print_json({**data, "files": files})
     for file in files:
         print_lines(f"The minutes are in {file}.")
     if not files:
@@ -162,29 +162,31 @@ def _print_decisions(decisions: list[DecidedAnswer], as_json: bool) -> None:
         print_lines("No decisions yet.")
     reader = terminal_reader()
     for decision in decisions:
-        called = f"“{one_line(decision.title)}”" if decision.title else f"{one_line(capitalize(decision.words), 200)}."
+        label = f"“{one_line(decision.title)}”" if decision.title else f"{one_line(capitalize(decision.words), 200)}."
         print_lines(
-            f"{called}{':' if decision.title else ''} {clean_text(str(status.describe_decision(decision, reader)))}"
+            f"{label}{':' if decision.title else ''} {clean_text(str(status.describe_decision(decision, reader)))}"
         )
-        look = "trace" if decision.by else "endorse" if decision.above else "minutes"
-        print_lines(f"  moot {look} {short_id(decision.id)}")
+        subcommand = "trace" if decision.by else "endorse" if decision.above else "minutes"
+        print_lines(f"  moot {subcommand} {short_id(decision.id)}")
     return None
 
 
 def _is_ballot(client: Client, council: str, decision: str) -> bool:
 
-    found = client.get("/v1/resolve", list[Resolved], what=decision, council=council)
-    if not found or any(match.kind == "ballot.open" for match in found):
-        return bool(found)
-    # A proposal that was not adopted by assents has no minutes. A ballot whose title begins like its title is meant.
-    proposals = [match.id for match in found if match.kind in PROPOSAL_KINDS]
-    if any(_by_assent(client.get(f"/v1/councils/{council}/proposals/{id}", ProposalAnswer)) for id in proposals):
+    matches = client.get("/v1/resolve", list[Resolved], what=decision, council=council)
+    if not matches or any(match.kind == "ballot.open" for match in matches):
+        return bool(matches)
+    # A proposal has minutes of its own only if it was adopted by assents. Otherwise, look for a ballot with that title.
+    proposals = [match.id for match in matches if match.kind in PROPOSAL_KINDS]
+    if any(
+        _is_adopted_by_assent(client.get(f"/v1/councils/{council}/proposals/{id}", ProposalAnswer)) for id in proposals
+    ):
         return False
     ballots = client.get("/v1/resolve", list[Resolved], what=decision, council=council, kind="ballot")
     return any(ballot.kind == "ballot.open" for ballot in ballots)
 
 
-def _by_assent(proposal: ProposalAnswer) -> bool:
+def _is_adopted_by_assent(proposal: ProposalAnswer) -> bool:
     return proposal.adopted is not None and any(
         motion.state == "effective" and motion.epoch == proposal.adopted.epoch for motion in proposal.motions
     )
@@ -212,25 +214,25 @@ def _build_resolution(client: Client, council: str, decision: str) -> "Resolutio
             )
         motion = deciding[0]
     if motion.state != "effective" or motion.epoch is None:
-        how = (
+        state = (
             f"was not decided ({describe_failure(motion.why)})"
             if motion.state == "lapsed"
             else f"is not decided yet: {motion.yes} of {motion.needed} members needed agree"
         )
-        raise Refused("minutes", f"The motion '{one_line(motion.words, 200)}' {how}. Only decisions have minutes.")
+        raise Refused("minutes", f"The motion '{one_line(motion.words, 200)}' {state}. Only decisions have minutes.")
     number = motion.epoch
     epoch = next(epoch for epoch in client.get(f"{path}/epochs", list[EpochAnswer]) if epoch.number == number)
-    done = next(effect for effect in epoch.effects if effect.reason == motion.motion)
+    applied = next(effect for effect in epoch.effects if effect.reason == motion.motion)
     answer = client.get(path, CouncilAnswer, digest="false")
-    title, written, said = _load_adopted_text(client, path, motion) if motion.kind == "adopt" else (None, None, ())
-    endorsement = _get_endorsement(client, path, motion.effect) if "referred" in done.details else None
+    title, text, notes = _load_adopted_text(client, path, motion) if motion.kind == "adopt" else (None, None, ())
+    endorsement = _get_endorsement(client, path, motion.effect) if "referred" in applied.details else None
     return Resolution(
         council=answer.name,
         council_id=answer.council,
         purpose=answer.purpose,
-        title=one_line(title or f"To {motion.words}", _TITLE),
-        decided=done.words if endorsement is None else _describe_adoption(endorsement),
-        text=written,
+        title=one_line(title or f"To {motion.words}", _MAX_TITLE_LENGTH),
+        decided=applied.words if endorsement is None else _describe_adoption(endorsement),
+        text=text,
         mover=motion.mover.name,
         moved=motion.time,
         reason=_shorten_text(motion.reason, "moot show"),
@@ -242,9 +244,9 @@ def _build_resolution(client: Client, council: str, decision: str) -> "Resolutio
         motion=motion.motion,
         endorsement=None if endorsement is None else f"It {endorsement.words}.",
         ended=motion.ended if endorsement is None else None,
-        councils=_councils(endorsement),
+        councils=_describe_endorsers(endorsement),
         review=() if endorsement is None else tuple(line.strip() for line in describe_review(endorsement.review)),
-        said=said,
+        said=notes,
     )
 
 
@@ -263,8 +265,8 @@ def _get_endorsement(client: Client, path: str, effect: Mapping[str, Any]) -> En
         subject = format_operation_id(bytes.fromhex(effect["version"]))
     else:
         subject = parse_charter(effect["charter"]).digest().hex()
-    found = client.get(f"{path}/endorsements/{subject}", EndorsementAnswer)
-    return found if found.subject == subject else None
+    endorsement = client.get(f"{path}/endorsements/{subject}", EndorsementAnswer)
+    return endorsement if endorsement.subject == subject else None
 
 
 def _describe_adoption(endorsement: EndorsementAnswer) -> str:
@@ -273,7 +275,7 @@ def _describe_adoption(endorsement: EndorsementAnswer) -> str:
     return f"{endorsement.title} was adopted, and {force}"
 
 
-def _councils(endorsement: EndorsementAnswer | None) -> tuple[str, ...]:
+def _describe_endorsers(endorsement: EndorsementAnswer | None) -> tuple[str, ...]:
 
     return () if endorsement is None else tuple(describe_endorser(council) for council in endorsement.councils)
 
@@ -289,11 +291,13 @@ def _load_adopted_text(
 
     version = operation_text(bytes.fromhex(motion.effect["version"]))
     proposal = client.get(f"{path}/proposals/{version}", ProposalAnswer)
-    said = tuple(filter(None, [describe_affected(proposal.touched, Reader(now_ms())), _deed(proposal.deed)]))
-    return proposal.title, _shorten_text(get_version(proposal, version).text, "moot show"), said
+    notes = tuple(
+        filter(None, [describe_affected(proposal.touched, Reader(now_ms())), _format_assignment(proposal.deed)])
+    )
+    return proposal.title, _shorten_text(get_version(proposal, version).text, "moot show"), notes
 
 
-def _deed(answer: UndertakingAnswer | None) -> str:
+def _format_assignment(answer: UndertakingAnswer | None) -> str:
     return "" if answer is None else describe_assignment(answer, Reader(now_ms()))
 
 
@@ -315,9 +319,9 @@ def _build_ballot_minutes(client: Client, path: str, id_text: str) -> "tuple[Min
             "by the node, in the council's log. The votes cannot be counted again from the certificate alone: "
             f"{findings.refusal.message}",
         )
-    written = tuple(_load_text(client, path, pin) for pin in answer.pins)
-    sheet = _sheet(
-        client.get(path, CouncilAnswer, digest="false"), answer, answer.result, certificate, checked, written
+    texts = tuple(_load_text(client, path, pin) for pin in answer.pins)
+    sheet = _build_minutes(
+        client.get(path, CouncilAnswer, digest="false"), answer, answer.result, certificate, checked, texts
     )
     endorsement = _get_ballot_endorsement(client, path, answer, answer.result)
     if endorsement is not None:
@@ -351,24 +355,24 @@ def _load_text(client: Client, path: str, version: str) -> str | None:
     return _shorten_text(get_version(proposal, version).text, "moot show")
 
 
-def _shorten_text(text: str | None, where: str) -> str | None:
+def _shorten_text(text: str | None, full_command: str) -> str | None:
     """Return a text, or its beginning with a note about where the rest is if it is long.
 
-    where: the command that shows all of it.
+    full_command: the command that shows all of it.
     """
-    if text is None or (len(text) <= _LONGEST and len(text.splitlines()) <= _LINES):
+    if text is None or (len(text) <= _MAX_TEXT_LENGTH and len(text.splitlines()) <= _MAX_TEXT_LINES):
         return text
-    begun = "\n".join(text[:_LONGEST].splitlines()[:_LINES])
-    return f"{begun}...\n(Shortened: '{where}' has all {len(text)} characters.)"
+    excerpt = "\n".join(text[:_MAX_TEXT_LENGTH].splitlines()[:_MAX_TEXT_LINES])
+    return f"{excerpt}...\n(Shortened: '{full_command}' has all {len(text)} characters.)"
 
 
-def _sheet(
+def _build_minutes(
     council: CouncilAnswer,
     answer: BallotAnswer,
     result: ResultAnswer,
     certificate: "Certificate",
     checked: tuple[str, ...],
-    written: tuple[str | None, ...],
+    texts: tuple[str | None, ...],
 ) -> "Minutes":
     from node.documents.certificate_file import get_question
     from node.documents.minutes import Minutes, Signature
@@ -376,18 +380,18 @@ def _sheet(
     from protocol.ids import format_did_key
 
     question = get_question(certificate)
-    drawn = [] if result.result is None else list_bars(question, result.result)
+    bars = [] if result.result is None else list_bars(question, result.result)
     signed = dict(certificate.signatures)
     return Minutes(
         council=council.name,
         council_id=council.council,
         purpose=council.purpose,
-        title=one_line(answer.title or "(title missing)", _TITLE),
+        title=one_line(answer.title or "(title missing)", _MAX_TITLE_LENGTH),
         text=_shorten_text(answer.text, "moot ballot show"),
         opener=answer.opener.name,
         opened=answer.time,
         closed=answer.deadline,
-        pinned=tuple(zip(answer.pinned, answer.pins, written, strict=True)),
+        pinned=tuple(zip(answer.pinned, answer.pins, texts, strict=True)),
         options=tuple(format_options(answer)),
         terms=(*answer.question.terms, *describe_classes(answer)),
         hidden=answer.hidden,
@@ -396,21 +400,21 @@ def _sheet(
         remit=answer.remit,
         epoch=answer.epoch,
         people=result.people,
-        councils=_councils(answer.endorsement),
+        councils=_describe_endorsers(answer.endorsement),
         voted=None if result.outcome == "lapsed" else result.voted,
         quorum=f"{result.quorum} of them, which is {answer.quorum_needed}",
         outcome=result.words if answer.brief is None else status.describe_result(answer.brief, Language()).words,
         figures=result.figures,
         adopted=result.adopted,
-        bars=tuple(drawn),
-        # Bars of options are in their order, which is all that there is to say.
-        rounds=() if drawn and answer.question.options else _format_rounds(result, bool(drawn)),
+        bars=tuple(bars),
+        # The bars already show how the options rank, so the rounds would add nothing.
+        rounds=() if bars and answer.question.options else _format_rounds(result, bool(bars)),
         ties=tuple(result.ties),
         equal=result.equal_words,
         classes=tuple(group.words for group in result.classes),
         drawn=answer.drawn,
-        effect=_effect(answer, result),
-        finality=_finality(answer, result),
+        effect=_describe_effect(answer, result),
+        finality=_describe_finality(answer, result),
         round=certificate.round,
         needed=answer.needed,
         signatures=tuple(
@@ -420,23 +424,23 @@ def _sheet(
         record=result.record,
         checked=checked,
         warnings=tuple(f"Warning: {proof.words}." for proof in answer.equivocations),
-        said=tuple(filter(None, [describe_affected_votes(answer, Reader(now_ms())), _deed(answer.deed)])),
+        said=tuple(filter(None, [describe_affected_votes(answer, Reader(now_ms())), _format_assignment(answer.deed)])),
     )
 
 
-def _format_rounds(result: ResultAnswer, drawn: bool) -> tuple[str, ...]:
+def _format_rounds(result: ResultAnswer, has_bars: bool) -> tuple[str, ...]:
     """Return the sentences that explain the rounds of a count, omitting the middle ones if they do not fit on a sheet.
 
-    drawn: whether to skip the first sentence, because a bar chart already shows its figures.
+    has_bars: whether to skip the first sentence, because a bar chart already shows its figures.
     """
-    lines = [line.replace(".00000", "") for line in result.explanation[1 if drawn else 0 :]]
-    if len(lines) <= _ROUNDS:
+    lines = [line.replace(".00000", "") for line in result.explanation[1 if has_bars else 0 :]]
+    if len(lines) <= _MAX_ROUND_LINES:
         return tuple(lines)
-    half = _ROUNDS // 2
+    half = _MAX_ROUND_LINES // 2
     return (*lines[:half], f"... {len(lines) - 2 * half} more, shown by 'moot ballot show' ...", *lines[-half:])
 
 
-def _effect(answer: BallotAnswer, result: ResultAnswer) -> str | None:
+def _describe_effect(answer: BallotAnswer, result: ResultAnswer) -> str | None:
 
     if result.effect is not None:
         return f"{capitalize(result.effect)}."
@@ -453,10 +457,12 @@ def _effect(answer: BallotAnswer, result: ResultAnswer) -> str | None:
     return f"This takes effect as soon as the counting computer is on again: {answer.effect_words}."
 
 
-def _finality(answer: BallotAnswer, result: ResultAnswer) -> str:
-    extended = len(answer.instances) - 1
-    later = f" Voting was extended {'once' if extended == 1 else f'{extended} times'}." if extended else ""
+def _describe_finality(answer: BallotAnswer, result: ResultAnswer) -> str:
+    extensions = len(answer.instances) - 1
+    extension_note = (
+        f" Voting was extended {'once' if extensions == 1 else f'{extensions} times'}." if extensions else ""
+    )
     final = (
         "This is final." if result.beyond_recall else "It becomes final as soon as the counting computer is on again."
     )
-    return f"{final}{later}"
+    return f"{final}{extension_note}"

@@ -82,12 +82,12 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
 
-    def look() -> list[MotionAnswer] | None:
+    def poll() -> list[MotionAnswer] | None:
         motions = client.get(f"/v1/councils/{line.council}/motions", list[MotionAnswer])
-        wanted = [motion for motion in motions if everything or motion.state == "open"]
-        return wanted if len(wanted) >= (wait_for or 0) else None
+        listed = [motion for motion in motions if everything or motion.state == "open"]
+        return listed if len(listed) >= (wait_for or 0) else None
 
-    motions = wait_until(client, line.council, look, seconds, f"there are fewer than {wait_for} motions")
+    motions = wait_until(client, line.council, poll, seconds, f"there are fewer than {wait_for} motions")
     if caller.as_json:
         return print_json({"motions": motions})
     if not motions:
@@ -153,7 +153,7 @@ def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None,
 @class_options
 @click.option("--no-classes", is_flag=True, help="Stop dividing the members into classes.")
 @moves_or_decides_alone
-def charter(caller: CommandContext, /, **asked: Any) -> None:
+def charter(caller: CommandContext, /, **params: Any) -> None:
     """Propose changing the council's rules (its charter).
 
     Add an option for each rule that you want to change. All other rules stay as they are. For example, to require
@@ -172,57 +172,59 @@ def charter(caller: CommandContext, /, **asked: Any) -> None:
     from protocol.council.charter import parse_charter
     from protocol.council.operations.kinds import CharterChange
 
-    terms = parse_charter_terms(asked)
+    terms = parse_charter_terms(params)
     signer = unlock_signer(caller)
     terms = resolve_reviewer(signer.client, terms, signer.council.council)
     answer = signer.client.get(f"{signer.path}/charter", CharterAnswer)
     old = parse_charter(answer.coming or answer.charter)
-    if asked["no_classes"] and asked["classes"]:
+    if params["no_classes"] and params["classes"]:
         raise click.UsageError("Use either --class or --no-classes, not both.")
     classes = parse_classes(
-        asked["classes"],
-        asked["shares"],
+        params["classes"],
+        params["shares"],
         lambda who: pick_member(signer.client, signer.council.council, who).membership,
     )
-    if classes is not None or asked["no_classes"]:
+    if classes is not None or params["no_classes"]:
         terms["ballots"] = {**terms["ballots"], "classes": classes}
-    before = old.data()["rules"]
-    version = before if asked["rules"] is None else with_version(before, asked["rules"])
-    rules = with_secret_votes(version, asked["secret_votes"])
-    if rules != before and (told := check_rules_support(signer, rules)):
-        click.echo(told, err=True)
+    old_rules = old.data()["rules"]
+    version = old_rules if params["rules"] is None else with_version(old_rules, params["rules"])
+    rules = with_secret_votes(version, params["secret_votes"])
+    if rules != old_rules and (warning := check_rules_support(signer, rules)):
+        click.echo(warning, err=True)
     new = build_changed_charter(
         old.data(),
         rules=rules,
-        name=asked["name"],
-        purpose=asked["purpose"],
-        smallest=asked["smallest"],
-        largest=asked["largest"],
-        size_reason=asked["size_reason"],
-        visibility=asked["visibility"],
-        thresholds=asked["thresholds"],
-        motion_epochs=asked["motion_epochs"],
+        name=params["name"],
+        purpose=params["purpose"],
+        smallest=params["smallest"],
+        largest=params["largest"],
+        size_reason=params["size_reason"],
+        visibility=params["visibility"],
+        thresholds=params["thresholds"],
+        motion_epochs=params["motion_epochs"],
         terms=terms,
     )
     if new == old:
-        usual = ("reason", "wait", "seconds")
-        if asked["secret_votes"] is False or any(value for name, value in asked.items() if name not in usual):
+        common_options = ("reason", "wait", "seconds")
+        if params["secret_votes"] is False or any(
+            value for name, value in params.items() if name not in common_options
+        ):
             raise Refused("charter-same", "This is already in the charter, so there is nothing to change.")
         raise click.UsageError("Say what to change, with at least one option. To see them: moot motion charter --help")
-    profile = old.tellers if asked["secret_votes"] else None
-    then = (
+    profile = old.tellers if params["secret_votes"] else None
+    next_step = (
         ""
         if profile is None or not needs_all_tellers(profile)
         else f"{describe_teller_quorum(profile)} Better for secret votes: {REPLACE_TELLERS_COMMAND}"
     )
-    propose_or_assent(signer, CharterChange(new.data(), old.digest()), (), asked, then)
+    propose_or_assent(signer, CharterChange(new.data(), old.digest()), (), params, next_step)
 
 
 @command.command("tellers", short_help="Propose changing which computers count the council's votes.")
 @click.argument("offers", nargs=-1, required=True, metavar="OFFER...")
 @may_be_off_option
 @moves_or_decides_alone
-def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int | None, **asked: Any) -> None:
+def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int | None, **params: Any) -> None:
     """Propose changing which computers count the council's votes.
 
     The computers that you propose replace all the present counting computers (tellers). To keep a present counting
@@ -247,20 +249,20 @@ def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int 
                 "teller-context",
                 f"One of the offers is for another council. Ask for a new one, made there with: moot node teller {signer.council.council}",
             )
-    now = signer.client.get(signer.path, CouncilAnswer, digest="false")
-    profile = choose_teller_profile(len(parsed), may_be_off, now.profile)
+    council = signer.client.get(signer.path, CouncilAnswer, digest="false")
+    profile = choose_teller_profile(len(parsed), may_be_off, council.profile)
     keys = [offer.teller for offer in parsed]
-    effect = TellersChange(profile, keys, bytes.fromhex(now.tellers_digest))
-    same = {format_did_key(teller.key) for teller in keys} == {teller.key for teller in now.tellers}
-    if same and profile == now.profile:
-        return show_earlier_decision(signer, effect, asked, "These are already the council's counting computers.")
-    return propose_or_assent(signer, effect, (), asked, describe_teller_quorum(profile) or "")
+    effect = TellersChange(profile, keys, bytes.fromhex(council.tellers_digest))
+    is_same = {format_did_key(teller.key) for teller in keys} == {teller.key for teller in council.tellers}
+    if is_same and profile == council.profile:
+        return show_earlier_decision(signer, effect, params, "These are already the council's counting computers.")
+    return propose_or_assent(signer, effect, (), params, describe_teller_quorum(profile) or "")
 
 
 @command.command("rekey")
 @click.argument("offer")
 @moves_or_decides_alone
-def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
+def rekey(caller: CommandContext, /, offer: str, **params: Any) -> None:
     """Propose replacing a secret key that a member has lost.
 
     \b
@@ -283,8 +285,8 @@ def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
     parsed = DeviceOffer.parse(offer)
     signer = unlock_signer(caller)
     roll = signer.client.get(f"{signer.path}/roll", list[MemberAnswer])
-    wanted = format_operation_id(parsed.membership)
-    member = next((member for member in roll if member.membership == wanted), None)
+    membership = format_operation_id(parsed.membership)
+    member = next((member for member in roll if member.membership == membership), None)
     if member is None:
         raise Refused(
             "unknown-member", "This offer is not from a member of this council. To see the members: moot council roll"
@@ -302,7 +304,7 @@ def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
         possession=parsed.possession,
         replaces=parse_did_key(member.person),
     )
-    propose_or_assent(signer, effect, (), asked)
+    propose_or_assent(signer, effect, (), params)
 
 
 @command.command("adopt")
@@ -310,7 +312,7 @@ def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
 @matter_option
 @reason_option
 @moves_in_council
-def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
+def adopt(caller: CommandContext, /, proposal: str, **params: Any) -> None:
     """Ask the council to adopt a text that has already been proposed.
 
     If another member has already made a motion to adopt the text, the command records that you agree. You can always
@@ -328,12 +330,12 @@ def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
     check_not_withdrawn(answer)
     version = get_latest_version(answer) if picked.id == answer.proposal else get_version(answer, picked.id)
-    matter = None if asked["matter"] is None else pick_matter(signer, asked["matter"])
+    matter = None if params["matter"] is None else pick_matter(signer, params["matter"])
     effect = build_adoption(answer, version.version, matter)
-    held = answer.adopted
-    if held is not None and held.version == version.version and (held.matter or "") == effect.matter:
-        return show_earlier_decision(signer, effect, asked, "The council has already adopted this.")
-    return propose_or_assent(signer, effect, (answer.proposal, version.version), asked)
+    adopted = answer.adopted
+    if adopted is not None and adopted.version == version.version and (adopted.matter or "") == effect.matter:
+        return show_earlier_decision(signer, effect, params, "The council has already adopted this.")
+    return propose_or_assent(signer, effect, (answer.proposal, version.version), params)
 
 
 @command.command("erase", short_help="Propose deleting something that another member wrote.")
@@ -341,7 +343,7 @@ def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
 @click.argument("attachment", type=click.IntRange(min=0), required=False)
 @reason_option
 @moves_in_council
-def erase(caller: CommandContext, /, operation: str, attachment: int | None, **asked: Any) -> None:
+def erase(caller: CommandContext, /, operation: str, attachment: int | None, **params: Any) -> None:
     """Propose deleting something that another member wrote or attached.
 
     To delete something that you wrote yourself, use `moot erase`.
@@ -360,22 +362,22 @@ def erase(caller: CommandContext, /, operation: str, attachment: int | None, **a
     signer = unlock_signer(caller, about=operation)
     picked = pick_operation(signer.client, operation, signer.council.council)
     answer = signer.client.get(f"{signer.path}/operations/{picked.id}", OperationAnswer)
-    state = {content.index: content.state for content in answer.contents if content.sort == "attachment"}
+    states = {content.index: content.state for content in answer.contents if content.sort == "attachment"}
     if attachment is None:
-        if len(state) > 1:
+        if len(states) > 1:
             raise Refused(
                 "erase-several",
-                f"This has {len(state)} attachments. Add the number of the one to delete; "
+                f"This has {len(states)} attachments. Add the number of the one to delete; "
                 f"to see them: moot show {short_id(picked.id)} --raw",
             )
-        attachment = next(iter(state), None)
-    if attachment is None or attachment not in state:
+        attachment = next(iter(states), None)
+    if attachment is None or attachment not in states:
         raise Refused(
             "erase-nothing", f"There is no such attachment. To see what there is: moot show {short_id(picked.id)} --raw"
         )
-    if state[attachment] == "erased":
+    if states[attachment] == "erased":
         raise Refused("erased", "This has already been deleted.")
-    propose_or_assent(signer, Erase(parse_operation_id(picked.id), attachment), (picked.id,), asked)
+    propose_or_assent(signer, Erase(parse_operation_id(picked.id), attachment), (picked.id,), params)
 
 
 @command.command("office", short_help="Propose who should have a role, such as treasurer.")
@@ -383,7 +385,7 @@ def erase(caller: CommandContext, /, operation: str, attachment: int | None, **a
 @click.argument("members", nargs=-1, metavar="[MEMBER]...")
 @reason_option
 @moves_in_council
-def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **asked: Any) -> None:
+def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **params: Any) -> None:
     """Propose who should have a role (an office), such as treasurer.
 
     For example:
@@ -404,20 +406,22 @@ def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **a
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    held = {post.office.casefold(): post for post in get_upcoming_state(signer).offices}
-    named = " ".join(office.split())
-    if not 0 < len(named) <= 80:
+    offices = {post.office.casefold(): post for post in get_upcoming_state(signer).offices}
+    office_name = " ".join(office.split())
+    if not 0 < len(office_name) <= 80:
         raise Refused("office", "The name of the office must have 1 to 80 characters.")
-    before = held.get(named.casefold())
-    chosen = [pick_member(signer.client, signer.council.council, who).membership for who in members]
+    existing = offices.get(office_name.casefold())
+    chosen = [pick_member(signer.client, signer.council.council, query).membership for query in members]
     if len(set(chosen)) != len(chosen):
         raise Refused("office", "You named a member twice. Name each one once.")
-    if chosen == ([] if before is None else [member.membership for member in before.members]):
-        who = "No one has this office now" if not chosen else "They already have this office"
-        raise Refused("office", f"{who}, so there is nothing to decide.")
+    if chosen == ([] if existing is None else [member.membership for member in existing.members]):
+        reason = "No one has this office now" if not chosen else "They already have this office"
+        raise Refused("office", f"{reason}, so there is nothing to decide.")
     # Two spellings of one name would make two offices.
-    effect = Office(named if before is None else before.office, [parse_operation(member) for member in chosen])
-    propose_or_assent(signer, effect, (), asked)
+    effect = Office(
+        office_name if existing is None else existing.office, [parse_operation(member) for member in chosen]
+    )
+    propose_or_assent(signer, effect, (), params)
 
 
 @command.command("withdraw")

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from node.gateway.server import HostedPages
     from node.run import Node
 
-_WHOLE_ID = 59
+_FULL_ID_LENGTH = 59
 """The length of an id, in characters."""
 
 
@@ -125,10 +125,12 @@ def peers(ctx: click.Context, caller: CommandContext) -> None:
         print_lines(
             "This node does not know any others yet. It learns their addresses from invitations, or from you: moot node peers add ADDRESS"
         )
-    print_columns([[peer.peer, _how(peer), peer.source, clean_text(" ".join(peer.addresses))] for peer in answer])
+    print_columns(
+        [[peer.peer, _describe_peer_state(peer), peer.source, clean_text(" ".join(peer.addresses))] for peer in answer]
+    )
 
 
-def _how(peer: PeerAnswer) -> str:
+def _describe_peer_state(peer: PeerAnswer) -> str:
 
     if peer.kept_away:
         until = f" until {format_time(peer.kept_away_until)}" if peer.kept_away_until else ""
@@ -248,20 +250,21 @@ def teller(caller: CommandContext, context: str) -> None:
     if _is_hex(context):
         raw = bytes.fromhex(context)
     else:
-        # A hall can become the teller of a council that it does not have. Then only the whole id identifies the
-        # council.
-        whole = len(context) == _WHOLE_ID and context.startswith("bafyrei")
-        raw = parse_operation_id(context if whole else pick_council(client, context).council)
-    here = get_node_proofs(client, raw)
+        # A node can become the teller of a council whose log it lacks, and then only the full id identifies it.
+        is_full_id = len(context) == _FULL_ID_LENGTH and context.startswith("bafyrei")
+        raw = parse_operation_id(context if is_full_id else pick_council(client, context).council)
+    proofs = get_node_proofs(client, raw)
     keys = TellerKeys(
-        bytes.fromhex(here.teller), bytes.fromhex(here.node), bytes.fromhex(here.teller_possession), here.addresses
+        bytes.fromhex(proofs.teller),
+        bytes.fromhex(proofs.node),
+        bytes.fromhex(proofs.teller_possession),
+        proofs.addresses,
     )
     offer = TellerOffer(raw, keys).text()
     if not _is_hex(context) and all(
         line.council != format_operation_id(raw) for line in client.get("/v1/councils", list[CouncilLine])
     ):
-        # The people who choose this node cannot know that it does not have the council, so fetch the log once it is
-        # chosen.
+        # Members cannot tell that this node lacks their log, so arrange to fetch it once the node is chosen.
         client.post("/v1/following", FollowAsked(council=format_operation_id(raw), nodes=[]), JoinAnswer)
     return caller.print_answer({"offer": offer}, offer)
 
@@ -371,10 +374,10 @@ def enrol(caller: CommandContext, wait: bool, seconds: float | None) -> None:
     from protocol.ids import format_node_key as peer_text
 
     signer = unlock_signer(caller, members_only=True)
-    here = get_node_proofs(signer.client, signer.membership)
-    node = bytes.fromhex(here.node)
-    proof = bytes.fromhex(here.node_possession)
-    operation = signer.sign("node.enrol", node=node, possession=proof, addresses=here.addresses)
+    proofs = get_node_proofs(signer.client, signer.membership)
+    node = bytes.fromhex(proofs.node)
+    proof = bytes.fromhex(proofs.node_possession)
+    operation = signer.sign("node.enrol", node=node, possession=proof, addresses=proofs.addresses)
     if wait:
         wait_for_effect(signer.client, signer.path, operation, seconds)
     if caller.as_json:
@@ -425,12 +428,12 @@ def revoke(caller: CommandContext, peer: str, wait: bool, seconds: float | None)
     if caller.as_json:
         print_json({"peer": peer, "operation": operation, "effective": wait})
     else:
-        once = "From now on" if wait else "As soon as the counting computer has received this"
-        if still := describe_node_access(signer, peer):
-            print_lines(f"{once}, that computer is no longer listed under your name.")
-            print_lines(still)
+        when = "From now on" if wait else "As soon as the counting computer has received this"
+        if remaining_access := describe_node_access(signer, peer):
+            print_lines(f"{when}, that computer is no longer listed under your name.")
+            print_lines(remaining_access)
         else:
-            print_lines(f"{once}, that computer receives nothing more of {clean_text(signer.council.name)}.")
+            print_lines(f"{when}, that computer receives nothing more of {clean_text(signer.council.name)}.")
 
 
 @command.command("run", short_help="Run the node in this terminal.")
@@ -449,26 +452,28 @@ def run(caller: CommandContext) -> None:
         return _run(caller, lambda: None, open_rooms)
     from node.web.startup_page import explain_failure, serve_startup_page
 
-    with explain_failure(), serve_startup_page() as opens:
-        _run(caller, opens, open_rooms)
+    with explain_failure(), serve_startup_page() as before_serving:
+        _run(caller, before_serving, open_rooms)
 
 
-def _run(caller: CommandContext, opens: Callable[[], None], open_rooms: "Callable[[Node], HostedPages] | None") -> None:
+def _run(
+    caller: CommandContext, before_serving: Callable[[], None], open_rooms: "Callable[[Node], HostedPages] | None"
+) -> None:
     """Run the node in this process until it is stopped.
 
-    opens: called before the node starts to serve the members' pages.
+    before_serving: called before the node starts to serve the members' pages.
     open_rooms: creates the server for the councils that this computer hosts. None if it hosts none.
     """
     from node.run import run as run_node
 
-    def ready(node: "Node", port: int) -> None:
-        reached = node.peer_connections.list_own_addresses()
-        kept = f" Log: {node.config.log_path}" if node.config.settings.log_to == "file" else ""
+    def on_ready(node: "Node", port: int) -> None:
+        addresses = node.peer_connections.list_own_addresses()
+        log_note = f" Log: {node.config.log_path}" if node.config.settings.log_to == "file" else ""
         # The person who started it may have closed the terminal by now.
         with contextlib.suppress(OSError):
-            click.echo(f"Node started. Others reach it at {', '.join(reached) or 'no address yet'}.{kept}")
+            click.echo(f"Node started. Others reach it at {', '.join(addresses) or 'no address yet'}.{log_note}")
 
-    run_node(caller.config(), ready, opens, open_rooms)
+    run_node(caller.config(), on_ready, before_serving, open_rooms)
 
 
 @command.command("start")

@@ -75,34 +75,34 @@ def command(
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id
 
-    written = read_text_option(text, file)
+    body = read_text_option(text, file)
     attachments = [read_attachment(path) for path in files]
     if not title.strip():
         raise Refused("title", "A proposal needs a title. Add a few words that say what it is about.")
     if matter is not None and not move_it:
         raise click.UsageError("--matter only works together with --move.")
     signer = unlock_signer(caller)
-    about = "" if matter is None else pick_matter(signer, matter)
-    proposal = signer.sign("proposal.open", title=" ".join(title.split()), text=written, files=attachments or None)
+    matter_name = "" if matter is None else pick_matter(signer, matter)
+    proposal = signer.sign("proposal.open", title=" ".join(title.split()), text=body, files=attachments or None)
     sign_file_names(signer, proposal, files)
     if rule is not None:
         signer.sign("talk.rule", on=proposal, rule=rule)
     motion = None
     if move_it:
         raw = parse_operation_id(proposal)
-        motion = propose_motion(signer, Adopt(raw, raw, matter=about), [proposal])
+        motion = propose_motion(signer, Adopt(raw, raw, matter=matter_name), [proposal])
     if caller.as_json:
         return print_json({"proposal": proposal, "title": title, "motion": motion})
     print_lines(f"You proposed '{one_line(title)}'.")
     if motion is None:
         share = signer.client.get(f"{signer.path}/charter", CharterAnswer).words["adoption"].replace("1/2", "half")
-        called = command_argument(signer.client, signer.council.council, proposal, " ".join(title.split()), "proposal")
-        print_lines(f"It is decided once {share} of the members agree. To agree: moot assent {called}")
+        label = command_argument(signer.client, signer.council.council, proposal, " ".join(title.split()), "proposal")
+        print_lines(f"It is decided once {share} of the members agree. To agree: moot assent {label}")
     else:
-        print_lines(_counted(signer.client, signer.path, motion))
+        print_lines(_describe_progress(signer.client, signer.path, motion))
 
 
-def _counted(client: Client, path: str, motion: str) -> str:
+def _describe_progress(client: Client, path: str, motion: str) -> str:
 
     answer = client.get(f"{path}/motions/{motion}", MotionAnswer)
     if answer.met and answer.waits:

@@ -1,6 +1,4 @@
-"""`moot remind`: list the ballots in which votes are missing, and everything else that waits for the people with a key
-on this computer.
-"""
+"""`moot remind`: list ballots with missing votes, and everything else that waits for people with a key here."""
 
 from collections.abc import Container
 from typing import Any
@@ -65,39 +63,42 @@ def command(caller: CommandContext, ballot: str | None) -> None:
         lines = [pick_council(client, caller.council)]
     keystore = caller.keystore()
     people = [keystore.person(caller.name)] if caller.name is not None else keystore.people()
-    home = {person.person: person.name for person in people}
+    local_names = {person.person: person.name for person in people}
     reminders = []
     for line in lines:
         path = f"/v1/councils/{line.council}"
         ids = _list_votable_ballots(client, line) if ballot is None else [pick_ballot(client, line.council, ballot)]
         roll = client.get(f"{path}/roll", list[MemberAnswer]) if ids else []
         members = {member.membership for member in roll if not member.absent}
-        here = list_local_signers(client, line, home, roll) if ids else {}
+        local_members = list_local_signers(client, line, local_names, roll) if ids else {}
         answers = [client.get(f"{path}/ballots/{id}", BallotAnswer) for id in ids]
         pages = [find_ballot_url(client, line.council, answer.ballot) for answer in answers]
         reminders += [
-            _build_reminder(answer, line, here, members, page) for answer, page in zip(answers, pages, strict=True)
+            _build_reminder(answer, line, local_members, members, page)
+            for answer, page in zip(answers, pages, strict=True)
         ]
-    assents, waits, questions = [], None, []
+    assents, endorsements, questions = [], None, []
     if ballot is None:
         assents = list(list_due_assents(client, people, {line.council for line in lines}))
-        found = [select_actionable(list_endorsements(client, line.council)) for line in lines]
-        waits = EndorsementsAnswer(
-            [text for part in found for text in part.waits], [text for part in found for text in part.asked]
+        actionable = [select_actionable(list_endorsements(client, line.council)) for line in lines]
+        endorsements = EndorsementsAnswer(
+            [text for part in actionable for text in part.waits], [text for part in actionable for text in part.asked]
         )
         questions = [review for line in lines for review in list_unanswered_reviews(client, line.council)]
     if caller.as_json:
-        return print_json({"ballots": reminders, "assents": assents, "endorsements": waits, "reviews": questions})
+        return print_json(
+            {"ballots": reminders, "assents": assents, "endorsements": endorsements, "reviews": questions}
+        )
     if not reminders:
         print_lines("No vote is open.")
     for reminder in reminders:
-        _tell(reminder)
+        _print_reminder(reminder)
     for finding in assents:
         print_lines(finding.message)
         if finding.advice:
             print_lines(f"  {finding.advice}")
-    if waits is not None and (waits.waits or waits.asked):
-        show_endorsements(waits)
+    if endorsements is not None and (endorsements.waits or endorsements.asked):
+        show_endorsements(endorsements)
     show_reviews(questions)
     return None
 
@@ -125,63 +126,73 @@ def _list_votable_ballots(client: Client, line: CouncilLine) -> list[str]:
 
 
 def _build_reminder(
-    answer: BallotAnswer, line: CouncilLine, here: dict[str, str], members: Container[str | None], page: str | None
+    answer: BallotAnswer,
+    line: CouncilLine,
+    local_members: dict[str, str],
+    members: Container[str | None],
+    page: str | None,
 ) -> dict[str, Any]:
     """Return who has not voted in a ballot yet, and a message to send them, in the form that `--json` prints.
 
     line: the ballot's council.
-    here: membership id -> name, for the voters who have a key on this computer.
+    local_members: membership id -> name, for the voters who have a key on this computer.
     members: the ids of the current memberships, without members who are away, since no one waits for them.
     page: the web address at which phones vote, if there is one.
     """
 
-    left = [vote for vote in list_missing_voters(answer) if vote.voter.membership in members]
-    missing = [vote.voter for vote in left]
+    uncast = [vote for vote in list_missing_voters(answer) if vote.voter.membership in members]
+    missing = [vote.voter for vote in uncast]
     # A council answers an endorsement itself; its delegate does not.
-    able = [vote.voter.membership for vote in left if can_vote(vote) and answer.endorsement is None]
-    mute = [vote.voter.name for vote in left if not can_vote(vote) and answer.endorsement is None and not answer.hidden]
+    eligible = [vote.voter.membership for vote in uncast if can_vote(vote) and answer.endorsement is None]
+    undelegated = [
+        vote.voter.name for vote in uncast if not can_vote(vote) and answer.endorsement is None and not answer.hidden
+    ]
     return {
         "ballot": answer.ballot,
         "title": answer.title,
         "deadline": answer.deadline,
-        "here": [here[membership] for membership in able if membership in here],
+        "here": [local_members[membership] for membership in eligible if membership in local_members],
         "missing": missing,
-        "text": _format_message(answer, line, [person.name for person in missing], mute, page) if missing else "",
+        "text": _format_message(answer, line, [person.name for person in missing], undelegated, page)
+        if missing
+        else "",
     }
 
 
 def _format_message(
-    answer: BallotAnswer, line: CouncilLine, names: list[str], mute: list[str], page: str | None
+    answer: BallotAnswer, line: CouncilLine, names: list[str], undelegated: list[str], page: str | None
 ) -> str:
     """Return a reminder to send to the voters (`names`) who have not voted yet.
 
-    mute: the member councils among them that have no delegate.
+    undelegated: the member councils among them that have no delegate.
     page: the address at which phones vote.
     """
 
-    who = one_line(line.name) if answer.committee is None else f"{one_line(answer.committee)} ({one_line(line.name)})"
+    voting_body = (
+        one_line(line.name) if answer.committee is None else f"{one_line(answer.committee)} ({one_line(line.name)})"
+    )
     listed = ", ".join(one_line(name, 30) for name in names)
-    how = f"To vote: {page or format_vote_command(answer)}"
+    instructions = f"To vote: {page or format_vote_command(answer)}"
     if answer.endorsement is not None:
-        how = describe_answer_command(answer.endorsement)
-    elif mute:
-        whose = ", ".join(one_line(name, 30) for name in mute)
-        how += f". No delegate can vote for {whose}, so its members decide its vote: moot mandate instruct {short_id(answer.ballot)} {answer.question.how}"
+        instructions = describe_answer_command(answer.endorsement)
+    elif undelegated:
+        council_names = ", ".join(one_line(name, 30) for name in undelegated)
+        instructions += f". No delegate can vote for {council_names}, so its members decide its vote: moot mandate instruct {short_id(answer.ballot)} {answer.question.how}"
     return (
-        f"{who} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} until "
-        f"{format_local_time(answer.deadline, ZONED_TIME_FORMAT)} ({format_time_left(answer.deadline)}). Still to vote: {listed}. {how}"
+        f"{voting_body} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} until "
+        f"{format_local_time(answer.deadline, ZONED_TIME_FORMAT)} ({format_time_left(answer.deadline)}). Still to vote: {listed}. {instructions}"
     )
 
 
-def _tell(reminder: dict[str, Any]) -> None:
+def _print_reminder(reminder: dict[str, Any]) -> None:
 
     missing = reminder["missing"]
-    rest = format_time_left(reminder["deadline"])
-    head = f"{quoted_title(reminder['title'])} {'is over' if rest == 'over' else f'ends {rest}'}"
+    time_left = format_time_left(reminder["deadline"])
+    heading = f"{quoted_title(reminder['title'])} {'is over' if time_left == 'over' else f'ends {time_left}'}"
     if not missing:
-        print_lines(f"{head}: everyone has voted.")
+        print_lines(f"{heading}: everyone has voted.")
         return
-    mine = f" On this computer, {join_english_names(reminder['here'])} can vote." if reminder["here"] else ""
-    print_lines(f"{head}: {pluralize(len(missing), 'member has', 'members have')} not voted.{mine}")
+    local_note = f" On this computer, {join_english_names(reminder['here'])} can vote." if reminder["here"] else ""
+    print_lines(f"{heading}: {pluralize(len(missing), 'member has', 'members have')} not voted.{local_note}")
     print_lines("  A reminder that you can send:")
     print_lines(indent(reminder["text"], 4))

@@ -15,7 +15,7 @@ from node.errors import Refused
 @click.command("remove", short_help="Propose removing a member from the council.")
 @click.argument("member")
 @moves_or_decides_alone
-def command(caller: CommandContext, /, member: str, **asked: Any) -> None:
+def command(caller: CommandContext, /, member: str, **params: Any) -> None:
     """Propose removing a member from the council.
 
     If another member has already made the same proposal, the command records that you agree. The removal takes
@@ -31,8 +31,8 @@ def command(caller: CommandContext, /, member: str, **asked: Any) -> None:
 
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
-    who = pick_member(client, line.council, member)
+    target = pick_member(client, line.council, member)
     signer = unlock_signer(caller, line.council)
-    if who.membership == signer.me.membership:
+    if target.membership == signer.me.membership:
         raise Refused("remove-self", "You cannot remove yourself. To leave the council: moot leave")
-    propose_or_assent(signer, Remove(parse_operation_id(who.membership)), (), asked)
+    propose_or_assent(signer, Remove(parse_operation_id(target.membership)), (), params)

@@ -49,13 +49,13 @@ def command(caller: CommandContext, anew: bool) -> None:
     from node.maintenance.repair import describe_repair, repair_database
     from protocol.ids import format_operation_id
 
-    found = repair_database(caller.config(), anew=anew)
-    councils = [one for _, one in sorted(found.councils.items())]
+    report = repair_database(caller.config(), anew=anew)
+    councils = [council for _, council in sorted(report.councils.items())]
     if caller.as_json:
         return print_json(
             {
-                "damaged": bool(found.damage),
-                "damage": found.damage,
+                "damaged": bool(report.damage),
+                "damage": report.damage,
                 "councils": [
                     {
                         "council": format_operation_id(council.id),
@@ -66,36 +66,38 @@ def command(caller: CommandContext, anew: bool) -> None:
                     }
                     for council in councils
                 ],
-                "attachments": found.contents,
-                "attachments_lost": found.contents_lost,
-                "attachments_missing": found.contents_missing,
-                "kept": None if found.kept is None else str(found.kept),
-                "renewed": found.renewed,
+                "attachments": report.contents,
+                "attachments_lost": report.contents_lost,
+                "attachments_missing": report.contents_missing,
+                "kept": None if report.kept is None else str(report.kept),
+                "renewed": report.renewed,
             }
         )
-    print_lines(describe_repair(found))
+    print_lines(describe_repair(report))
     for council in councils:
         if council.name is None:
             print_lines(
-                f"{short_id(format_operation_id(council.id))}: the beginning of this council's log is lost, so the rest cannot be checked. {_back(council)}"
+                f"{short_id(format_operation_id(council.id))}: the beginning of this council's log is lost, so the rest cannot be checked. {_describe_recovery(council)}"
             )
         else:
-            gone = f", {council.lost} damaged" if council.lost else ""
-            print_lines(f"{clean_text(council.name)}: {pluralize(council.operations, 'operation')} checked{gone}.")
+            damage_note = f", {council.lost} damaged" if council.lost else ""
+            print_lines(
+                f"{clean_text(council.name)}: {pluralize(council.operations, 'operation')} checked{damage_note}."
+            )
         if council.unplaced:
             print_lines(
                 f"  {pluralize(council.unplaced, 'more operation is', 'more operations are')} intact and kept, but cannot be used until the lost ones "
                 "before them have been fetched again."
             )
-    if found.renewed:
+    if report.renewed:
         print_lines("The node has new keys now. Start it, and add it to each of your councils again: moot node enrol")
-    if found.damage and not councils:
+    if report.damage and not councils:
         print_lines(
             "Start the node, and fetch each council from another member's node: moot node follow COUNCIL --from ADDRESS"
         )
-    elif found.damage:
-        if found.contents_missing:
-            print_lines(f"{pluralize(found.contents_missing, 'text or file is', 'texts or files are')} missing.")
+    elif report.damage:
+        if report.contents_missing:
+            print_lines(f"{pluralize(report.contents_missing, 'text or file is', 'texts or files are')} missing.")
         if any(council.lost or council.unplaced for council in councils):
             print_lines("If you have a backup, you can restore the lost parts from it: moot restore FILE")
         print_lines(
@@ -104,7 +106,7 @@ def command(caller: CommandContext, anew: bool) -> None:
     return None
 
 
-def _back(council: "RepairedCouncil") -> str:
+def _describe_recovery(council: "RepairedCouncil") -> str:
     if council.fetched:
         return "The node will fetch it again."
     return "Restore it from a backup: moot restore FILE. Or fetch it from another member's node: moot node follow COUNCIL --from ADDRESS"

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from node.home.config import Config
 
-_THEN = " The keys open with the passphrases that they had when the backup was made."
+_PASSPHRASE_NOTE = " The keys open with the passphrases that they had when the backup was made."
 
 
 @click.command("restore", short_help="Restore your data from a backup.")
@@ -60,45 +60,47 @@ def command(caller: CommandContext, file: str) -> None:
         click.echo("Stopped the node that was running here. It had no council yet.", err=True)
     if Path(file).is_dir():
         return _restore_host(caller, config, Path(file))
-    done = restore_backup(config, Path(file))
+    result = restore_backup(config, Path(file))
     if caller.as_json:
         return print_json(
             {
                 "home": str(config.home),
-                "made": done.made,
-                "people": list(done.people),
-                "councils": done.councils,
-                "operations": done.operations,
-                "brought": done.restored_operations,
-                "noted": done.restored_notes,
-                "keys": done.keys,
-                "receipts": done.receipts,
+                "made": result.made,
+                "people": list(result.people),
+                "councils": result.councils,
+                "operations": result.operations,
+                "brought": result.restored_operations,
+                "noted": result.restored_notes,
+                "keys": result.keys,
+                "receipts": result.receipts,
             }
         )
-    if done.restored_operations is not None:
-        if done.keys:
-            sealed = any(name != "node.key" for name in done.keys)
-            print_lines(f"Restored: {clean_text(', '.join(done.keys))}.{_THEN if sealed else ''}")
-        if done.receipts:
-            print_lines(f"Restored {pluralize(done.receipts, 'receipt')}.")
-        if done.restored_notes:
+    if result.restored_operations is not None:
+        if result.keys:
+            has_personal_keys = any(name != "node.key" for name in result.keys)
             print_lines(
-                f"Restored {pluralize(done.restored_notes, 'missing note')} from the backup of {format_time(done.made)}: names "
+                f"Restored: {clean_text(', '.join(result.keys))}.{_PASSPHRASE_NOTE if has_personal_keys else ''}"
+            )
+        if result.receipts:
+            print_lines(f"Restored {pluralize(result.receipts, 'receipt')}.")
+        if result.restored_notes:
+            print_lines(
+                f"Restored {pluralize(result.restored_notes, 'missing note')} from the backup of {format_time(result.made)}: names "
                 "that you gave people, addresses of nodes, or what this counting computer has signed."
             )
-        if done.restored_operations:
+        if result.restored_operations:
             print_lines(
-                f"The node will add {pluralize(done.restored_operations, 'missing operation')} from the backup of {format_time(done.made)} when it starts."
+                f"The node will add {pluralize(result.restored_operations, 'missing operation')} from the backup of {format_time(result.made)} when it starts."
             )
-        if done.restored_operations or done.restored_notes or done.keys or done.receipts:
+        if result.restored_operations or result.restored_notes or result.keys or result.receipts:
             print_lines("Start the node: moot node start. Nothing that was here has changed.")
         else:
             print_lines(
-                f"{config.home} already has everything from the backup of {format_time(done.made)}. Nothing was changed."
+                f"{config.home} already has everything from the backup of {format_time(result.made)}. Nothing was changed."
             )
         return None
     print_lines(
-        f"Restored to {config.home} as of {format_time(done.made)}: {clean_text(done.describe())}.{_THEN if done.people else ''}"
+        f"Restored to {config.home} as of {format_time(result.made)}: {clean_text(result.describe())}.{_PASSPHRASE_NOTE if result.people else ''}"
     )
     if _is_hall(config.home) and not any(path.name != "gate.json" for path in config.hall_path.glob("*")):
         print_lines(
@@ -106,10 +108,10 @@ def command(caller: CommandContext, file: str) -> None:
             "and ask members to sign up again for emails and for their calendar."
         )
     start = format_start_command(config.home)
-    root = "as root: "
-    who = ", as root," if start.startswith(root) else ""
+    root_prefix = "as root: "
+    as_root = ", as root," if start.startswith(root_prefix) else ""
     print_lines(
-        f"Start the node{who} with '{start.removeprefix(root)}'. It fetches everything that is newer. Never start the old one again."
+        f"Start the node{as_root} with '{start.removeprefix(root_prefix)}'. It fetches everything that is newer. Never start the old one again."
     )
     return None
 

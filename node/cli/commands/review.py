@@ -39,7 +39,7 @@ def command() -> None:
     """
 
 
-_parent = click.option(
+_parent_option = click.option(
     "--parent",
     metavar="COUNCIL",
     help="The name or id of the common council that the text belongs to. You need this option only if your council is the reviewer for more than one common council.",
@@ -62,24 +62,24 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
         reviews: A list of ReviewAnswer objects.
     """
 
-    every = list_reviews(connect_to_node(caller), caller.council, wait_for or 0, seconds)
-    found = [review for review in every if everything or review.state != "in force"]
+    reviews = list_reviews(connect_to_node(caller), caller.council, wait_for or 0, seconds)
+    listed = [review for review in reviews if everything or review.state != "in force"]
     if caller.as_json:
-        return print_json({"reviews": found})
-    if not found:
+        return print_json({"reviews": listed})
+    if not listed:
         print_lines(
-            "No reviewed text is waiting." + (" To see those in force: moot review list --all" if every else "")
+            "No reviewed text is waiting." + (" To see those in force: moot review list --all" if reviews else "")
         )
-    show_reviews(found)
+    show_reviews(listed)
     return None
 
 
 @command.command("ask", short_help="Propose a question about a text that your council is reviewing.")
 @click.argument("text")
 @click.argument("question")
-@_parent
+@_parent_option
 @moves_in_council
-def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> None:
+def ask(caller: CommandContext, /, text: str, question: str, **params: Any) -> None:
     """Propose a question about a text that your council is reviewing.
 
     You can use this command if a common council has chosen your council to review its texts. For example:
@@ -100,23 +100,23 @@ def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> No
     from protocol.council.operations.reviews import Ask
     from protocol.ids import parse_operation_id
 
-    words = parse_review_text(question, "the question")
+    wording = parse_review_text(question, "the question")
     signer = unlock_signer(caller, find_reviewing_council(connect_to_node(caller), caller, caller.council))
-    parent = pick_reviewed_council(signer, asked["parent"])
-    subject, there = find_subject(signer, parent, text)
-    said = [] if there is None else there.questions
-    if any(question.text == words for question in said):
+    parent = pick_reviewed_council(signer, params["parent"])
+    subject, review = find_subject(signer, parent, text)
+    earlier = [] if review is None else review.questions
+    if any(question.text == wording for question in earlier):
         raise Refused(
             "review-asked", "Your council has already asked this question. To see the answer: moot review list"
         )
-    if there is not None and len(said) >= there.most:
+    if review is not None and len(earlier) >= review.most:
         raise Refused(
             "review-most",
-            f"The charter of {parent.name} allows {there.most} questions about a text, and your council has already asked that many.",
+            f"The charter of {parent.name} allows {review.most} questions about a text, and your council has already asked that many.",
         )
-    then = f"The text cannot come into force until {parent.name} has answered."
+    next_step = f"The text cannot come into force until {parent.name} has answered."
     propose_or_assent(
-        signer, Ask(parse_operation_id(parent.council), subject, words), (), {**asked, "reason": None}, then
+        signer, Ask(parse_operation_id(parent.council), subject, wording), (), {**params, "reason": None}, next_step
     )
 
 
@@ -125,9 +125,9 @@ def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> No
 @click.option(
     "--why", required=True, metavar="REASON", help="The reason for the request. The member councils can read it."
 )
-@_parent
+@_parent_option
 @moves_in_council
-def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None:
+def reread(caller: CommandContext, /, text: str, why: str, **params: Any) -> None:
     """Propose that your council send a text back for a second reading.
 
     You can use this command if a common council has chosen your council to review its texts. In a second reading, the
@@ -144,18 +144,18 @@ def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None
     from protocol.council.operations.reviews import Stay
     from protocol.ids import parse_operation_id as parse_operation
 
-    words = parse_review_text(why, "the reason")
+    reason = parse_review_text(why, "the reason")
     signer = unlock_signer(caller, find_reviewing_council(connect_to_node(caller), caller, caller.council))
-    parent = pick_reviewed_council(signer, asked["parent"])
-    subject, there = find_subject(signer, parent, text)
-    if there is not None and there.again is not None:
+    parent = pick_reviewed_council(signer, params["parent"])
+    subject, review = find_subject(signer, parent, text)
+    if review is not None and review.again is not None:
         raise Refused(
             "review-again",
-            f"Your council has already requested a second reading of {there.words}, which is only possible once.",
+            f"Your council has already requested a second reading of {review.words}, which is only possible once.",
         )
-    then = f"The councils that belong to {parent.name} will be asked again."
+    next_step = f"The councils that belong to {parent.name} will be asked again."
     propose_or_assent(
-        signer, Stay(parse_operation(parent.council), subject, words), (), {**asked, "reason": None}, then
+        signer, Stay(parse_operation(parent.council), subject, reason), (), {**params, "reason": None}, next_step
     )
 
 
@@ -168,7 +168,7 @@ def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None
     help="The title of the text that the question is about. You need this option only if the same question was asked about several texts.",
 )
 @moves_in_council
-def answer(caller: CommandContext, /, question: str, answer: str, **asked: Any) -> None:
+def answer(caller: CommandContext, /, question: str, answer: str, **params: Any) -> None:
     """Propose an answer to a question from your council's reviewer.
 
     The reviewer is another council, which can ask about your council's texts before they come into force. This example
@@ -188,8 +188,12 @@ def answer(caller: CommandContext, /, question: str, answer: str, **asked: Any) 
     from protocol.council.operations.reviews import Answer
     from protocol.ids import parse_operation_id as parse_operation
 
-    words = parse_review_text(answer, "the answer")
-    one, found = find_question(list_reviews(connect_to_node(caller), caller.council), question, asked["about"])
-    signer = unlock_signer(caller, one.council)
-    subject = bytes.fromhex(one.subject) if one.proposal is None else parse_operation(one.subject)
-    propose_or_assent(signer, Answer(subject, bytes.fromhex(found.question), words), (), {**asked, "reason": None})
+    wording = parse_review_text(answer, "the answer")
+    review, open_question = find_question(
+        list_reviews(connect_to_node(caller), caller.council), question, params["about"]
+    )
+    signer = unlock_signer(caller, review.council)
+    subject = bytes.fromhex(review.subject) if review.proposal is None else parse_operation(review.subject)
+    propose_or_assent(
+        signer, Answer(subject, bytes.fromhex(open_question.question), wording), (), {**params, "reason": None}
+    )

@@ -85,8 +85,8 @@ def show(caller: CommandContext, seat: str) -> None:
     """
 
     client = connect_to_node(caller)
-    one = pick_seat(get_seats(client, pick_council(client, caller.council).council), seat)
-    return print_json(one) if caller.as_json else show_seat(one)
+    answer = pick_seat(get_seats(client, pick_council(client, caller.council).council), seat)
+    return print_json(answer) if caller.as_json else show_seat(answer)
 
 
 @command.command("invite", short_help="Invite another council to join your common council.")
@@ -108,29 +108,29 @@ def invite(caller: CommandContext) -> None:
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
     nodes = list_contact_nodes(client, f"/v1/councils/{line.council}").items()
-    way = CouncilAddress(
+    invitation = CouncilAddress(
         parse_operation_id(line.council),
         line.name,
         tuple((parse_node_key(peer), addresses) for peer, addresses in nodes),
     ).text()
     if caller.as_json:
-        return print_json({"way": way})
-    print_lines(way)
+        return print_json({"way": invitation})
+    print_lines(invitation)
     click.echo(
         "Send this text to a member of the other council, who uses it there: moot seat join TEXT",
         err=not sys.stdout.isatty(),
     )
     rules = client.get(f"/v1/councils/{line.council}/charter", CharterAnswer).charter["rules"]
     if count_newer_versions({"rules": rules}):
-        needs = f"The other council needs a version of Folkmoot that supports the rules {', '.join(rules)}. The latest one does."
-        click.echo(needs, err=not sys.stdout.isatty())
+        version_note = f"The other council needs a version of Folkmoot that supports the rules {', '.join(rules)}. The latest one does."
+        click.echo(version_note, err=not sys.stdout.isatty())
     return None
 
 
 @command.command("join", short_help="Propose that your council join a common council.")
 @click.argument("way", nargs=-1, required=True, metavar="INVITATION...")
 @moves_or_decides_alone
-def join(caller: CommandContext, /, way: tuple[str, ...], **asked: Any) -> None:
+def join(caller: CommandContext, /, way: tuple[str, ...], **params: Any) -> None:
     """Propose that your council join a common council.
 
     If another member has already made the same proposal, the command records that you agree.
@@ -153,14 +153,14 @@ def join(caller: CommandContext, /, way: tuple[str, ...], **asked: Any) -> None:
             f"This is an invitation to {signer.council.name} itself. Name the council that should join it: -c COUNCIL",
         )
     known = {parent.council for parent in get_seats(signer.client, signer.council.council).parents}
-    said = f"The way to {parsed.name}: {parsed.text()}"
-    signer.sign("comment.write", on=signer.council.council, text=said)
+    comment = f"The way to {parsed.name}: {parsed.text()}"
+    signer.sign("comment.write", on=signer.council.council, text=comment)
     if format_operation_id(parsed.council) in known:
         return print_lines(
             f"{clean_text(signer.council.name)} already belongs to {clean_text(parsed.name)}. Its nodes will use these addresses from now on."
         )
-    then = "Next, write the application for a seat: moot seat apply FILE"
-    return propose_or_assent(signer, Join(parsed.council), [], asked, then)
+    next_step = "Next, write the application for a seat: moot seat apply FILE"
+    return propose_or_assent(signer, Join(parsed.council), [], params, next_step)
 
 
 @command.command("apply", short_help="Create your council's application for membership of a common council.")
@@ -227,23 +227,23 @@ def bring(caller: CommandContext, application: tuple[str, ...], letter: str | No
 
     from node.serialization.seat_application import APPLICATION_PREFIX, read_application
 
-    given = " ".join(application)
-    if given.startswith(APPLICATION_PREFIX):
-        paper = read_application("".join(application).encode())
-    elif given == "-" or os.path.exists(given):
-        paper = read_application(read_file(given))
+    source = " ".join(application)
+    if source.startswith(APPLICATION_PREFIX):
+        parts = read_application("".join(application).encode())
+    elif source == "-" or os.path.exists(source):
+        parts = read_application(read_file(source))
     else:
         client = connect_to_node(caller)
         try:
-            other = pick_council(client, given)
+            other = pick_council(client, source)
         except Refused as refusal:
             if refusal.rule != "council-unknown":
                 raise
-            words = f"There is no file and no council called {given!r} here. Ask a member of the other council for the application: moot seat apply FILE"
-            raise Refused("application-none", words) from refusal
-        paper = read_application(b"".join(client.read(f"/v1/councils/{other.council}/application")))
+            message = f"There is no file and no council called {source!r} here. Ask a member of the other council for the application: moot seat apply FILE"
+            raise Refused("application-none", message) from refusal
+        parts = read_application(b"".join(client.read(f"/v1/councils/{other.council}/application")))
     signer = unlock_signer(caller)
-    answer = submit_application(signer, paper, letter)
+    answer = submit_application(signer, parts, letter)
     if caller.as_json:
         return print_json(answer)
     print_lines(f"{clean_text(answer.name)} has applied for a seat in {clean_text(signer.council.name)}.")
@@ -261,7 +261,7 @@ def bring(caller: CommandContext, application: tuple[str, ...], letter: str | No
 @command.command("grant", short_help="Propose letting another council join your common council.")
 @click.argument("applicant")
 @moves_or_decides_alone
-def grant(caller: CommandContext, /, applicant: str, **asked: Any) -> None:
+def grant(caller: CommandContext, /, applicant: str, **params: Any) -> None:
     """Propose letting another council join your common council.
 
     If another member has already made the same proposal, the command records that you agree.
@@ -278,26 +278,28 @@ def grant(caller: CommandContext, /, applicant: str, **asked: Any) -> None:
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    one = pick_submitted_application(signer, applicant)
-    if not one.belongs:
+    application = pick_submitted_application(signer, applicant)
+    if not application.belongs:
         raise Refused(
             "seat-early",
-            f"{one.name} cannot get a seat yet, because its members have not decided to join {signer.council.name}.",
+            f"{application.name} cannot get a seat yet, because its members have not decided to join {signer.council.name}.",
         )
-    if one.lacks:
-        other = "If that is not possible, found a council with older rules: moot council found --rules folkmoot/1"
-        raise Refused("seat-program", f"{describe_outdated_council(one)} {other}")
-    then = f"The nodes of {one.name} then store this council's log too, and send its decisions here."
-    if one.lacks is None:
-        then += " They have not connected to this computer yet. If they receive nothing, install the latest version of Folkmoot there."
-    propose_or_assent(signer, SeatChild(parse_operation(one.application)), [one.application], asked, then)
+    if application.lacks:
+        advice = "If that is not possible, found a council with older rules: moot council found --rules folkmoot/1"
+        raise Refused("seat-program", f"{describe_outdated_council(application)} {advice}")
+    next_step = f"The nodes of {application.name} then store this council's log too, and send its decisions here."
+    if application.lacks is None:
+        next_step += " They have not connected to this computer yet. If they receive nothing, install the latest version of Folkmoot there."
+    propose_or_assent(
+        signer, SeatChild(parse_operation(application.application)), [application.application], params, next_step
+    )
 
 
 @command.command("suspend")
 @click.argument("seat", metavar="MEMBER-COUNCIL")
 @click.option("--end", is_flag=True, help="Propose ending the suspension instead.")
 @moves_or_decides_alone
-def suspend(caller: CommandContext, /, seat: str, end: bool, **asked: Any) -> None:
+def suspend(caller: CommandContext, /, seat: str, end: bool, **params: Any) -> None:
     """Propose suspending a member council's right to vote.
 
     The delegate of a suspended council can still take part in discussions.
@@ -311,16 +313,16 @@ def suspend(caller: CommandContext, /, seat: str, end: bool, **asked: Any) -> No
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    one = pick_seat(get_seats(signer.client, signer.council.council), seat)
-    if (one.seat in get_upcoming_state(signer).suspended) is not end:
-        raise Refused("seat-suspended", f"{one.name} is {'not suspended' if end else 'already suspended'}.")
-    propose_or_assent(signer, Suspend(parse_operation(one.seat), not end), [], asked)
+    member = pick_seat(get_seats(signer.client, signer.council.council), seat)
+    if (member.seat in get_upcoming_state(signer).suspended) is not end:
+        raise Refused("seat-suspended", f"{member.name} is {'not suspended' if end else 'already suspended'}.")
+    propose_or_assent(signer, Suspend(parse_operation(member.seat), not end), [], params)
 
 
 @command.command("remove")
 @click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
-def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
+def remove(caller: CommandContext, /, seat: str, **params: Any) -> None:
     """Propose removing a member council from your common council.
 
     Arguments:
@@ -332,14 +334,14 @@ def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    one = pick_seat(get_seats(signer.client, signer.council.council), seat)
-    propose_or_assent(signer, Remove(parse_operation(one.seat)), [], asked)
+    member = pick_seat(get_seats(signer.client, signer.council.council), seat)
+    propose_or_assent(signer, Remove(parse_operation(member.seat)), [], params)
 
 
 @command.command("believe", short_help="Propose accepting a member council's new counting computers.")
 @click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
-def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
+def believe(caller: CommandContext, /, seat: str, **params: Any) -> None:
     """Propose accepting a member council's new counting computers.
 
     When a member council replaces its counting computer, the old computer normally confirms the change to the common
@@ -358,24 +360,24 @@ def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    id, one = pick_child(get_seats(signer.client, signer.council.council), seat)
-    if not one.replaced:
+    id, child = pick_child(get_seats(signer.client, signer.council.council), seat)
+    if not child.replaced:
         raise Refused(
             "believe",
-            f"There is nothing to accept: as far as this computer knows, the members of {one.name} have not replaced its counting computers.",
+            f"There is nothing to accept: as far as this computer knows, the members of {child.name} have not replaced its counting computers.",
         )
-    if len(one.replaced) > 1:
+    if len(child.replaced) > 1:
         raise Refused(
             "believe",
-            f"There are several conflicting replacements of the counting computers of {one.name}. Ask its members which one is right.",
+            f"There are several conflicting replacements of the counting computers of {child.name}. Ask its members which one is right.",
         )
-    propose_or_assent(signer, Believe(parse_operation(id), bytes.fromhex(one.replaced[0])), [], asked)
+    propose_or_assent(signer, Believe(parse_operation(id), bytes.fromhex(child.replaced[0])), [], params)
 
 
 @command.command("leave")
 @click.argument("parent", required=False, metavar="[COMMON-COUNCIL]")
 @moves_or_decides_alone
-def leave(caller: CommandContext, /, parent: str | None, **asked: Any) -> None:
+def leave(caller: CommandContext, /, parent: str | None, **params: Any) -> None:
     """Propose that your council leave a common council.
 
     Only the members of your own council decide. The common council does not have to agree.
@@ -390,5 +392,5 @@ def leave(caller: CommandContext, /, parent: str | None, **asked: Any) -> None:
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    one = pick_parent(get_seats(signer.client, signer.council.council), parent)
-    propose_or_assent(signer, Part(parse_operation(one.council)), [], asked)
+    picked = pick_parent(get_seats(signer.client, signer.council.council), parent)
+    propose_or_assent(signer, Part(parse_operation(picked.council)), [], params)

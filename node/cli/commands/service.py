@@ -21,7 +21,7 @@ def command() -> None:
     """
 
 
-def _options(function: click.decorators.FC) -> click.decorators.FC:
+def _scope_options(function: click.decorators.FC) -> click.decorators.FC:
     function = click.option(
         "--user",
         metavar="NAME",
@@ -37,7 +37,7 @@ def _options(function: click.decorators.FC) -> click.decorators.FC:
 
 
 @command.command("install", short_help="Start Folkmoot now, and whenever the computer starts.")
-@_options
+@_scope_options
 @click.option("--print", "only_print", is_flag=True, help="Print the systemd unit file, without installing it.")
 @json_option
 @pass_command_context
@@ -76,35 +76,35 @@ def install(caller: CommandContext, system: bool, user: str, only_print: bool) -
         if caller.as_json:
             return print_json({"unit": None, "text": unit.text(), "started": False, "todo": []})
         return print_lines(unit.text().rstrip())
-    if (other := unit.check_available()) is not None:
-        raise other
+    if (conflict := unit.check_available()) is not None:
+        raise conflict
     config = load_config(home)  # the node would not start with wrong settings
     if not system:
         config.prepare()
-    first, then = unit.list_setup_commands(), unit.list_start_commands()
-    runs, said = units.is_systemd_running(), None
-    if runs:
-        first, said = units.run_commands(first)
-        if said is None and (refused := unit.check_runnable()) is not None:
+    setup_commands, start_commands = unit.list_setup_commands(), unit.list_start_commands()
+    has_systemd, error = units.is_systemd_running(), None
+    if has_systemd:
+        setup_commands, error = units.run_commands(setup_commands)
+        if error is None and (refused := unit.check_runnable()) is not None:
             raise refused
-    # The package starts its own unit, which a second one would displace.
-    there = units.find_packaged_unit(home) if system else None
-    path = there or units.install_unit(unit)
-    if runs and said is None:
+    # Keep the unit that the package installed, since a second one would override it.
+    packaged_unit = units.find_packaged_unit(home) if system else None
+    path = packaged_unit or units.install_unit(unit)
+    if has_systemd and error is None:
         with contextlib.suppress(Refused):
             stop(config)  # a node started by hand would keep systemd's from starting
-        then, said = units.run_commands(then)
-    started = not then
-    linger = [] if system or said is not None else ["loginctl enable-linger"]
-    todo = [] if started else [*map(shlex.join, [*first, *then]), *linger]
+        start_commands, error = units.run_commands(start_commands)
+    started = not start_commands
+    linger = [] if system or error is not None else ["loginctl enable-linger"]
+    todo = [] if started else [*map(shlex.join, [*setup_commands, *start_commands]), *linger]
     if caller.as_json:
         print_json({"unit": str(path), "text": path.read_text(), "started": started, "todo": todo})
     else:
         print_lines(f"Installed as {path}.")
-    if said is not None:
+    if error is not None:
         raise Refused(
             "unit-start",
-            f"systemd could not start the node ({said.splitlines()[0].rstrip('.')}). To find the cause: {unit.format_command('doctor')}\n"
+            f"systemd could not start the node ({error.splitlines()[0].rstrip('.')}). To find the cause: {unit.format_command('doctor')}\n"
             f"Once it is fixed: {' && '.join(todo)}"
             + (
                 ""
@@ -178,8 +178,8 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
     from node.maintenance.lego_certificate_renewal import LegoCertificate, check_hall_name, set_hall_name
 
     home = Path("/var/lib/folkmoot") if "MOOT_HOME" not in os.environ else caller.config().home
-    made = LegoCertificate(name, home, user, service, mail)
-    files = {str(path): text for path, text in made.list_systemd_files().items()}
+    certificate = LegoCertificate(name, home, user, service, mail)
+    files = {str(path): text for path, text in certificate.list_systemd_files().items()}
     if only_print:
         if caller.as_json:
             return print_json({"files": files, "started": False, "todo": []})
@@ -188,34 +188,34 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
         raise Refused("unit-root", "Only root can change what the system starts. Use sudo.")
     config = load(home)
     check_hall_name(config, name)
-    for path, text in made.list_systemd_files().items():
+    for path, text in certificate.list_systemd_files().items():
         units.write_unit_file(path, text)
-    runs = units.is_systemd_running()
-    if runs and (why := units.run_commands(made.list_fetch_commands())[1]) is not None:
+    has_systemd = units.is_systemd_running()
+    if has_systemd and (error := units.run_commands(certificate.list_fetch_commands())[1]) is not None:
         raise Refused(
             "hall-certificate",
-            f"{'The certificate was not renewed' if made.chain.exists() else 'No certificate was issued'}, so the pages have not changed ({why.splitlines()[0].rstrip('.')}). To find the cause: "
+            f"{'The certificate was not renewed' if certificate.chain.exists() else 'No certificate was issued'}, so the pages have not changed ({error.splitlines()[0].rstrip('.')}). To find the cause: "
             "journalctl -u folkmoot-hall\nThen run this command again.",
         )
-    left = made.list_start_commands()
-    if runs or made.chain.exists():
-        # Not earlier: a hall with a name but without its certificate would answer no one.
+    pending = certificate.list_start_commands()
+    if has_systemd or certificate.chain.exists():
+        # Set the name only now, because a hall that has a name but no certificate cannot serve anyone.
         set_hall_name(config, name)
     else:
-        again = ["moot", "service", "hall", name, "--mail", mail, "--dns", service, "--user", user]
-        left = [*made.list_fetch_commands(), tuple(again)]
-    if runs:
-        left, why = units.run_commands(left)
-        if why is not None:
+        retry = ["moot", "service", "hall", name, "--mail", mail, "--dns", service, "--user", user]
+        pending = [*certificate.list_fetch_commands(), tuple(retry)]
+    if has_systemd:
+        pending, error = units.run_commands(pending)
+        if error is not None:
             raise Refused(
                 "unit-start",
-                f"The certificate was issued, but the node did not start with it ({why.splitlines()[0].rstrip('.')}). To find the cause: moot doctor",
+                f"The certificate was issued, but the node did not start with it ({error.splitlines()[0].rstrip('.')}). To find the cause: moot doctor",
             )
-    todo = [shlex.join(words) for words in left]
+    todo = [shlex.join(argv) for argv in pending]
     return caller.print_answer(
-        {"files": files, "started": not left, "todo": todo},
+        {"files": files, "started": not pending, "todo": todo},
         f"The pages are now at https://{name}"
-        if not left
+        if not pending
         else "This computer does not run systemd. On one that does, run:\n" + "\n".join(f"  {line}" for line in todo),
     )
 
@@ -314,18 +314,18 @@ def gate(
     for path, text in gate_setup.list_systemd_files().items():
         units.write_unit_file(path, text)
     gate_setup.set_gate_domain(config, domain)
-    left = gate_setup.list_start_commands()
+    pending = gate_setup.list_start_commands()
     if units.is_systemd_running():
-        left, why = units.run_commands(left)
-        if why is not None:
+        pending, error = units.run_commands(pending)
+        if error is not None:
             raise Refused(
                 "unit-start",
-                f"The node did not start as a gate ({why.splitlines()[0].rstrip('.')}). To find the cause: moot doctor",
+                f"The node did not start as a gate ({error.splitlines()[0].rstrip('.')}). To find the cause: moot doctor",
             )
-    todo = [shlex.join(words) for words in left]
+    todo = [shlex.join(argv) for argv in pending]
     if caller.as_json:
-        return print_json({"files": files, "started": not left, "todo": todo})
-    if left:
+        return print_json({"files": files, "started": not pending, "todo": todo})
+    if pending:
         print_lines("This computer does not run systemd. On one that does, run:")
         for line in todo:
             print_lines(f"  {line}")
@@ -347,8 +347,8 @@ def _set_up_host(caller: CommandContext, host: "HostSetup", *, only_print: bool)
 
     from node.maintenance import systemd as units
 
-    written = host.list_systemd_files()
-    files = {str(path): text for path, text in written.items()}
+    unit_files = host.list_systemd_files()
+    files = {str(path): text for path, text in unit_files.items()}
     if only_print:
         return caller.print_answer(
             {"files": files, "started": False, "todo": []},
@@ -357,28 +357,28 @@ def _set_up_host(caller: CommandContext, host: "HostSetup", *, only_print: bool)
     if os.geteuid():
         raise Refused("unit-root", "Only root can change what the system starts. Use sudo.")
     host.check()
-    for path, text in written.items():
+    for path, text in unit_files.items():
         units.write_unit_file(path, text)
-    runs, certificate = units.is_systemd_running(), host.certificate
-    if runs and (why := units.run_commands(certificate.list_fetch_commands())[1]) is not None:
+    has_systemd, certificate = units.is_systemd_running(), host.certificate
+    if has_systemd and (error := units.run_commands(certificate.list_fetch_commands())[1]) is not None:
         raise Refused(
             "host-certificate",
-            f"The server has no {'new ' if certificate.chain.exists() else ''}certificate yet ({why.splitlines()[0].rstrip('.')}). "
+            f"The server has no {'new ' if certificate.chain.exists() else ''}certificate yet ({error.splitlines()[0].rstrip('.')}). "
             f"To find the cause: journalctl -u {certificate.unit}\nThen run this command again.",
         )
     host.save_settings()
-    left = certificate.list_start_commands()
-    if not runs:
-        left = [*certificate.list_fetch_commands(), *left[1:]]
+    pending = certificate.list_start_commands()
+    if not has_systemd:
+        pending = [*certificate.list_fetch_commands(), *pending[1:]]
     else:
-        left, why = units.run_commands(left)
-        if why is not None:
+        pending, error = units.run_commands(pending)
+        if error is not None:
             raise Refused(
                 "unit-start",
-                f"The node did not start with the new certificate ({why.splitlines()[0].rstrip('.')}). To find the cause: moot doctor",
+                f"The node did not start with the new certificate ({error.splitlines()[0].rstrip('.')}). To find the cause: moot doctor",
             )
-    todo = [shlex.join(words) for words in left]
-    if left:
+    todo = [shlex.join(argv) for argv in pending]
+    if pending:
         lines = ["systemd is not running here. Run these commands where it is:", *(f"  {line}" for line in todo)]
     else:
         link, domain = host.find_start_link(), certificate.name
@@ -388,11 +388,11 @@ def _set_up_host(caller: CommandContext, host: "HostSetup", *, only_print: bool)
             if link
             else "To see the link for starting one: moot gate link",
         ]
-    return caller.print_answer({"files": files, "started": not left, "todo": todo}, lines)
+    return caller.print_answer({"files": files, "started": not pending, "todo": todo}, lines)
 
 
 @command.command("remove", short_help="Stop Folkmoot, and turn off its automatic start.")
-@_options
+@_scope_options
 @json_option
 @pass_command_context
 def remove(caller: CommandContext, system: bool, user: str) -> None:

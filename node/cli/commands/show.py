@@ -32,7 +32,7 @@ from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_council, pick_operation
 from node.client import Client
 
-_NOT_YET = {
+_TIMEOUT_REASONS = {
     "amended": "the proposal has no other version yet",
     "moved": "no one has moved to adopt the proposal yet",
     "adopted": "the proposal is not adopted yet",
@@ -96,21 +96,21 @@ def command(
 
     client = connect_to_node(caller)
     if what is None:
-        return _list(client, caller.council, caller.as_json)
+        return _list_proposals(client, caller.council, caller.as_json)
     line = pick_council(client, caller.council, what)
     path = f"/v1/councils/{line.council}"
-    picked = _picked(client, what, line.council, until is not None, seconds)
+    picked = _pick_item(client, what, line.council, until is not None, seconds)
     if save is not None:
-        return _save(client, f"{path}/operations/{picked.id}/contents/{save[0]}", save[1], caller.as_json)
+        return _save_attachment(client, f"{path}/operations/{picked.id}/contents/{save[0]}", save[1], caller.as_json)
     if picked.kind in PROPOSAL_KINDS and not raw:
-        proposal = _proposal(client, path, picked.id, until, seconds)
+        proposal = _wait_for_proposal(client, path, picked.id, until, seconds)
         if caller.as_json:
             print_json(proposal)
         elif changes:
             show_changes(proposal, picked.id)
         else:
-            called = command_argument(client, line.council, proposal.proposal, proposal.title)
-            show_proposal(proposal, get_member_reader(caller, client, path), every, picked.id, details, called)
+            label = command_argument(client, line.council, proposal.proposal, proposal.title)
+            show_proposal(proposal, get_member_reader(caller, client, path), every, picked.id, details, label)
     elif picked.kind == "ballot.open" and not raw:
         ballot = wait_for_ballot(client, path, picked.id, None, seconds)
         if caller.as_json:
@@ -118,10 +118,10 @@ def command(
         else:
             show_ballot(ballot, get_voter_reader(caller, client, ballot), details)
     elif picked.kind == "motion.move" and not raw:
-        waits = until == "settled"
+        should_wait = until == "settled"
         motion = (
             wait_for_motion(client, path, picked.id, seconds)
-            if waits
+            if should_wait
             else client.get(f"{path}/motions/{picked.id}", MotionAnswer)
         )
         if caller.as_json:
@@ -137,7 +137,7 @@ def command(
     return None
 
 
-def _list(client: Client, council: str | None, as_json: bool) -> None:
+def _list_proposals(client: Client, council: str | None, as_json: bool) -> None:
 
     line = pick_council(client, council)
     proposals = client.get(f"/v1/councils/{line.council}/proposals", list[ProposalLine])
@@ -159,34 +159,36 @@ def _list(client: Client, council: str | None, as_json: bool) -> None:
     )
 
 
-def _picked(client: Client, what: str, council: str, wait: bool, seconds: float | None) -> Resolved:
+def _pick_item(client: Client, query: str, council: str, wait: bool, seconds: float | None) -> Resolved:
 
     if wait:
 
-        def look() -> bool | None:
-            return bool(client.get("/v1/resolve", list[Resolved], what=what, council=council)) or None
+        def poll() -> bool | None:
+            return bool(client.get("/v1/resolve", list[Resolved], what=query, council=council)) or None
 
-        wait_until(client, council, look, seconds, "nothing with this name has arrived here yet")
-    return pick_operation(client, what, council, prefer_open=True)
+        wait_until(client, council, poll, seconds, "nothing with this name has arrived here yet")
+    return pick_operation(client, query, council, prefer_open=True)
 
 
-def _proposal(client: Client, path: str, id_text: str, until: str | None, seconds: float | None) -> ProposalAnswer:
+def _wait_for_proposal(
+    client: Client, path: str, id_text: str, until: str | None, seconds: float | None
+) -> ProposalAnswer:
 
-    def look() -> ProposalAnswer | None:
+    def poll() -> ProposalAnswer | None:
         answer = client.get(f"{path}/proposals/{id_text}", ProposalAnswer)
-        come = {
+        reached = {
             "amended": len(answer.versions) > 1,
             "moved": any(motion.state == "open" for motion in answer.motions),
             "adopted": answer.adopted is not None,
         }
-        return answer if come.get(until or "", True) else None
+        return answer if reached.get(until or "", True) else None
 
-    return wait_until(client, path.rpartition("/")[2], look, seconds, _NOT_YET.get(until or "", ""))
+    return wait_until(client, path.rpartition("/")[2], poll, seconds, _TIMEOUT_REASONS.get(until or "", ""))
 
 
-def _save(client: Client, place: str, file: str, as_json: bool) -> None:
+def _save_attachment(client: Client, path: str, file: str, as_json: bool) -> None:
     check_new_file(file)
-    size = write_file(file, client.read(place))
+    size = write_file(file, client.read(path))
     return (
         print_json({"file": file, "bytes": size}) if as_json else print_lines(f"Saved as {file} ({format_size(size)}).")
     )

@@ -28,13 +28,13 @@ def command(caller: CommandContext, proposal: str, text: str | None, file: str |
         summary: The id of your summary.
         proposal: The id of the proposal.
     """
-    written = read_text_option(text, file)
+    body = read_text_option(text, file)
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    before = answer.summaries[-1].summary if answer.summaries else None
-    said = signer.sign("talk.summary", on=answer.proposal, text=written, replaces=before)
+    previous = answer.summaries[-1].summary if answer.summaries else None
+    operation = signer.sign("talk.summary", on=answer.proposal, text=body, replaces=previous)
     return caller.print_answer(
-        {"summary": said, "proposal": answer.proposal},
+        {"summary": operation, "proposal": answer.proposal},
         f"Your summary is now shown with '{one_line(answer.title or '')}'. Any member can replace it.",
     )

@@ -38,14 +38,14 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None,
     """
     if no_more and (text is not None or file is not None):
         raise click.UsageError("Use either a text or --no-more, not both.")
-    written = None if text is None and file is None else read_text_option(text, file)
+    explanation = None if text is None and file is None else read_text_option(text, file)
     signer = unlock_signer(caller, about=on)
     picked = pick_operation(
         signer.client, on, signer.council.council, (*PROPOSAL_KINDS, "ballot.open"), prefer_open=True
     )
-    about = picked.id
+    subject = picked.id
     if picked.kind == "ballot.open":
-        ballot = signer.client.get(f"{signer.path}/ballots/{about}", BallotAnswer)
+        ballot = signer.client.get(f"{signer.path}/ballots/{subject}", BallotAnswer)
         if ballot.state not in ("waiting", "open"):
             raise Refused(
                 "ballot-over",
@@ -54,16 +54,16 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None,
         if not ballot.asks_touch:
             raise Refused("touched-people", "This is not possible in votes that elect, admit or remove people.")
     else:
-        proposal = signer.client.get(f"{signer.path}/proposals/{about}", ProposalAnswer)
+        proposal = signer.client.get(f"{signer.path}/proposals/{subject}", ProposalAnswer)
         check_not_withdrawn(proposal)
-        about = get_latest_version(proposal).version if about == proposal.proposal else about
-    said = signer.sign("talk.touch", on=about, touched=not no_more, text=written)
+        subject = get_latest_version(proposal).version if subject == proposal.proposal else subject
+    operation = signer.sign("talk.touch", on=subject, touched=not no_more, text=explanation)
     if caller.as_json:
-        return print_json({"touched": said, "on": about})
+        return print_json({"touched": operation, "on": subject})
     if no_more:
         print_lines("The others will see that this no longer strongly affects you.")
     else:
         print_lines("The others will see this before they answer.")
-        if written is not None:
-            print_lines(f"To delete what you wrote: moot erase {short_id(said)}")
+        if explanation is not None:
+            print_lines(f"To delete what you wrote: moot erase {short_id(operation)}")
     return None

@@ -84,29 +84,29 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
     check_new_file(svg, None if decision is None else file)
     person, devices = _find_reader(caller)
     if decision is None and file is not None:
-        data, looked = _read_trace(caller, file, person)
+        data, was_searched = _read_trace(caller, file, person)
     else:
-        data, looked = _ask(caller, decision or "", caller.council, person), True
-    found = verify_trace(read_trace(data))
-    if isinstance(found, Refusal):
-        raise Refused(found.rule, f"This trace is not valid, so it proves nothing: {found.message}")
-    told = summarize_trace(found)
-    mine = told.device is not None and (looked or told.device in devices)
+        data, was_searched = _ask(caller, decision or "", caller.council, person), True
+    verified = verify_trace(read_trace(data))
+    if isinstance(verified, Refusal):
+        raise Refused(verified.rule, f"This trace is not valid, so it proves nothing: {verified.message}")
+    summary = summarize_trace(verified)
+    is_mine = summary.device is not None and (was_searched or summary.device in devices)
     if decision is not None and file is not None:
         write_file(file, data)
     if svg is not None:
         from node.charts.trace import draw_trace
 
-        write_file(svg, str(draw_trace(told)).encode())
+        write_file(svg, str(draw_trace(summary)).encode())
     if caller.as_json:
-        return print_json(_as_json(told, mine, list_unproven_claims(told), len(data)))
-    names, beside = _load_local_details(caller, told, person)
-    for depth, sentence in enumerate(describe_trace(told, mine, names)):
+        return print_json(_trace_to_json(summary, is_mine, list_unproven_claims(summary), len(data)))
+    names, notes = _load_local_details(caller, summary, person)
+    for depth, sentence in enumerate(describe_trace(summary, is_mine, names)):
         print_lines(f"{'  ' * depth}{clean_text(sentence)}")
-    for sentence in beside:
-        print_lines(f"{'  ' * len(told.steps)}{clean_text(sentence)}")
+    for sentence in notes:
+        print_lines(f"{'  ' * len(summary.steps)}{clean_text(sentence)}")
     print_lines("This computer has checked every signature since each council was founded.")
-    for sentence in list_unproven_claims(told):
+    for sentence in list_unproven_claims(summary):
         print_lines(f"Not proven: {clean_text(sentence)}")
     if decision is not None and file is not None:
         print_lines(
@@ -134,26 +134,26 @@ def _find_reader(caller: CommandContext) -> tuple[str | None, set[str]]:
 def _ask(caller: CommandContext, decision: str, council: str | None, person: str | None) -> bytes:
 
     client = connect_to_node(caller)
-    within = None if council is None else pick_council(client, council).council
-    meant = find_by_name(
+    council_id = None if council is None else pick_council(client, council).council
+    matches = find_by_name(
         client.get("/v1/traces", list[AboveLine]), decision, lambda line: [line.title], lambda line: [line.ballot]
     )
-    above = [line for line in meant if within in (None, line.council)]
-    if len(above) != 1:
+    candidates = [line for line in matches if council_id in (None, line.council)]
+    if len(candidates) != 1:
         try:
-            found = pick_operation(client, decision, within, ("ballot.open",))
+            picked = pick_operation(client, decision, council_id, ("ballot.open",))
         except Refused:
-            if len(meant) != 1:
+            if len(matches) != 1:
                 raise
-            above = meant  # COUNCIL is her own, which had a say in it
+            candidates = matches  # -c names the user's own council, which voted in that ballot
         else:
-            return b"".join(client.read(f"/v1/councils/{found.council}/ballots/{found.id}/trace", person=person))
-    # Communes often ask their people under the title of the question above, so the one above is meant.
-    return b"".join(client.read(f"/v1/traces/{above[0].ballot}", person=person))
+            return b"".join(client.read(f"/v1/councils/{picked.council}/ballots/{picked.id}/trace", person=person))
+    # Member councils often reuse the title of a parent's ballot for their own, so prefer the parent's.
+    return b"".join(client.read(f"/v1/traces/{candidates[0].ballot}", person=person))
 
 
 def _load_local_details(
-    caller: CommandContext, told: "TraceSummary", person: str | None
+    caller: CommandContext, summary: "TraceSummary", person: str | None
 ) -> tuple[dict[str, str], list[str]]:
     """Return `(names, notes)` to print with a trace (the path from a result down to one vote), from this node's logs.
 
@@ -161,24 +161,24 @@ def _load_local_details(
     as `You wanted Oakfield to vote yes. ...` for each motion on that council's vote that `person` supported, but that
     did not pass.
 
-    told: the trace in readable form.
+    summary: the trace in readable form.
     """
-    last = told.steps[-1]
-    asked = told.steps[-2].ballot if len(told.steps) > 1 else None
+    last = summary.steps[-1]
+    parent_ballot = summary.steps[-2].ballot if len(summary.steps) > 1 else None
     try:
         client = connect_to_node(caller)
         roll = client.get(f"/v1/councils/{last.council}/roll", list[MemberAnswer])
     except Refused:
         return {}, []  # no node is running, or it does not have that council's log
-    me = next((one.membership for one in roll if one.person == person), None)
-    if asked is None or me is None:
-        return {one.person: one.name for one in roll}, []
-    said = client.get(f"/v1/councils/{last.council}/said/{asked}", list[WordAnswer], membership=me)
+    me = next((member.membership for member in roll if member.person == person), None)
+    if parent_ballot is None or me is None:
+        return {member.person: member.name for member in roll}, []
+    motions = client.get(f"/v1/councils/{last.council}/said/{parent_ballot}", list[WordAnswer], membership=me)
     # Several motions may propose the same instruction for different reasons. Show the one with the most assents.
-    wanted = {one.words: one for one in reversed(said) if one.own == "yes" and not one.decided}
-    return {one.person: one.name for one in roll}, [
-        f"You wanted {last.name} to vote {one.words}. {one.yes} of the {one.needed} members needed did."
-        for one in wanted.values()
+    supported = {motion.words: motion for motion in reversed(motions) if motion.own == "yes" and not motion.decided}
+    return {member.person: member.name for member in roll}, [
+        f"You wanted {last.name} to vote {motion.words}. {motion.yes} of the {motion.needed} members needed did."
+        for motion in supported.values()
     ]
 
 
@@ -191,8 +191,8 @@ def _list_traceable_decisions(caller: CommandContext) -> None:
     if not lines:
         print_lines("There are no decisions of common councils in which yours had a vote.")
     for line in lines:
-        said = one_line(f"{line.name}: {line.title or 'without a title'}. {line.words or ''}", 100)
-        print_lines(f"{format_deadline(line.deadline)}  {said} ({short_id(line.ballot)})")
+        description = one_line(f"{line.name}: {line.title or 'without a title'}. {line.words or ''}", 100)
+        print_lines(f"{format_deadline(line.deadline)}  {description} ({short_id(line.ballot)})")
     return None
 
 
@@ -204,16 +204,16 @@ def _read_trace(caller: CommandContext, file: Path, person: str | None) -> tuple
     from protocol.light_client.trace import read_trace
 
     data = read_file(str(file))
-    before = read_trace(data).own
+    old_vote = read_trace(data).own
     try:
         client = connect_to_node(caller)
     except Refused:
         return data, False
-    longer = b"".join(client.read("/v1/trace", data, person=person))
-    return longer, person is not None and read_trace(longer).own != before
+    extended = b"".join(client.read("/v1/trace", data, person=person))
+    return extended, person is not None and read_trace(extended).own != old_vote
 
 
-def _as_json(told: "TraceSummary", mine: bool, claims: list[str], size: int) -> dict[str, object]:
+def _trace_to_json(summary: "TraceSummary", is_mine: bool, claims: list[str], size: int) -> dict[str, object]:
     import msgspec
 
-    return {**msgspec.to_builtins(told), "mine": mine, "claims": claims, "bytes": size}
+    return {**msgspec.to_builtins(summary), "mine": is_mine, "claims": claims, "bytes": size}

@@ -50,56 +50,56 @@ def command(caller: CommandContext, file: str | None, details: bool) -> None:
     from protocol.ids import format_operation_id
 
     if file is None:
-        checked = _kept(caller, caller.council)
+        result = _check_local_log(caller, caller.council)
     elif file == "-":
-        checked = check_log(sys.stdin.buffer)
+        result = check_log(sys.stdin.buffer)
     else:
         try:
-            with open(file, "rb") as opened:
-                checked = check_log(opened)
+            with open(file, "rb") as stream:
+                result = check_log(stream)
         except OSError as fault:
             raise Refused("file", f"{file} cannot be read ({fault.strerror}).") from fault
     if caller.as_json:
         print_json(
             {
-                "council": format_operation_id(checked.council),
-                "operations": checked.operations,
-                "epochs": checked.epochs,
-                "contents": checked.contents,
-                "absent": checked.absent,
-                "state_digest": checked.state_digest.hex(),
-                "ok": not checked.faults and not checked.unverified,
-                "faults": checked.faults,
-                "unverified": checked.unverified,
+                "council": format_operation_id(result.council),
+                "operations": result.operations,
+                "epochs": result.epochs,
+                "contents": result.contents,
+                "absent": result.absent,
+                "state_digest": result.state_digest.hex(),
+                "ok": not result.faults and not result.unverified,
+                "faults": result.faults,
+                "unverified": result.unverified,
             }
         )
-    if checked.faults:
-        for sentence in checked.faults[:10]:
+    if result.faults:
+        for sentence in result.faults[:10]:
             click.echo(clean_text(sentence), err=True)
-        raise Refused("verify", f"{pluralize(len(checked.faults), 'fault')} found: do not rely on this log.")
-    if checked.unverified:
+        raise Refused("verify", f"{pluralize(len(result.faults), 'fault')} found: do not rely on this log.")
+    if result.unverified:
         if not caller.as_json:
             print_lines(
-                f"Every signature is valid, and the counting computers signed all epochs, up to number {checked.epochs}. This could not be checked:"
+                f"Every signature is valid, and the counting computers signed all epochs, up to number {result.epochs}. This could not be checked:"
             )
-            print_lines(f"- {sentence}" for sentence in checked.unverified)
+            print_lines(f"- {sentence}" for sentence in result.unverified)
         raise Refused(
             "verify-rules",
-            f"The council uses rules that this version of Folkmoot does not know ({checked.unknown_rules}). Install the latest version to check everything.",
+            f"The council uses rules that this version of Folkmoot does not know ({result.unknown_rules}). Install the latest version to check everything.",
         )
     if not caller.as_json:
         print_lines("Every signature and every rule holds, from the founding of the council on.")
-        if checked.absent:
-            missing = pluralize(checked.absent, "text or file is", "texts or files are")
+        if result.absent:
+            missing = pluralize(result.absent, "text or file is", "texts or files are")
             print_lines(f"{missing} erased, or not here. Nothing that was decided depends on them.")
     if details and not caller.as_json:
         print_lines(
-            f"{pluralize(checked.operations, 'operation')} up to epoch {checked.epochs}, {pluralize(checked.contents, 'attachment')}"
+            f"{pluralize(result.operations, 'operation')} up to epoch {result.epochs}, {pluralize(result.contents, 'attachment')}"
         )
-        print_lines(f"State: {checked.state_digest.hex()}")
+        print_lines(f"State: {result.state_digest.hex()}")
 
 
-def _kept(caller: CommandContext, council: str | None) -> "LogCheck":
+def _check_local_log(caller: CommandContext, council: str | None) -> "LogCheck":
     from node.serialization.log_export import check_log as check
 
     client = connect_to_node(caller)
@@ -110,14 +110,14 @@ def _kept(caller: CommandContext, council: str | None) -> "LogCheck":
 class _ChunkReader:
     """A sequence of byte strings that can be read like a file."""
 
-    def __init__(self, pieces: "Iterator[bytes]") -> None:
-        self._pieces = pieces
-        self._left = bytearray()
+    def __init__(self, chunks: "Iterator[bytes]") -> None:
+        self._chunks = chunks
+        self._buffer = bytearray()
 
     def read(self, size: int) -> bytes:
         """Return up to `size` bytes, fewer only at the end."""
-        while len(self._left) < size and (piece := next(self._pieces, b"")):
-            self._left += piece
-        taken = bytes(self._left[:size])
-        del self._left[:size]
-        return taken
+        while len(self._buffer) < size and (chunk := next(self._chunks, b"")):
+            self._buffer += chunk
+        data = bytes(self._buffer[:size])
+        del self._buffer[:size]
+        return data

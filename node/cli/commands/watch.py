@@ -9,7 +9,7 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_json, print_lines, short_id
 from node.cli.terminal.selection import pick_council
 
-_QUIET = {
+_TECHNICAL_KINDS = {
     "council.epoch",
     "merge",
     "seat.carry",
@@ -30,10 +30,10 @@ def _warn_unknown_event(until: str) -> None:
 
     names = (*_EVENTS, *OPERATION_KINDS)
     if until not in names:
-        near = get_close_matches(until, names, 1)
-        meant = f" Did you mean {near[0]}?" if near else ""
+        matches = get_close_matches(until, names, 1)
+        suggestion = f" Did you mean {matches[0]}?" if matches else ""
         click.echo(
-            f"There is no event called {until!r} in Folkmoot. Waiting anyway, since an app may send it.{meant}",
+            f"There is no event called {until!r} in Folkmoot. Waiting anyway, since an app may send it.{suggestion}",
             err=True,
         )
 
@@ -78,11 +78,11 @@ def command(caller: CommandContext, until: str | None, seconds: float | None, ev
                 elif event.name == "ballot":
                     if event.data["what"] == "result":
                         print_lines(clean_text(f"Result: {event.data['words']}"))
-                elif event.name == "operation" and (everything or kind not in _QUIET):
-                    without = (
+                elif event.name == "operation" and (everything or kind not in _TECHNICAL_KINDS):
+                    failure_note = (
                         f"  (without effect: {event.data['without_effect']})" if event.data["without_effect"] else ""
                     )
-                    print_lines(clean_text(f"{event.data['words']}  {short_id(event.data['operation'])}{without}"))
+                    print_lines(clean_text(f"{event.data['words']}  {short_id(event.data['operation'])}{failure_note}"))
                 elif event.name == "epoch":
                     for effect in event.data["effects"]:
                         print_lines(clean_text(f"Epoch {event.data['number']}: {effect['words']}"))

@@ -72,8 +72,8 @@ def ballot_deadline_options(function: _F) -> _F:
     )(function)
 
 
-def is_ballot_requested(asked: dict[str, Any]) -> bool:
-    """Return whether the command's options (`asked`) set a deadline, which requests a ballot among all members."""
-    if asked["within"] is not None and asked["deadline"] is not None:
+def is_ballot_requested(params: dict[str, Any]) -> bool:
+    """Return whether the command's options (`params`) set a deadline, which requests a ballot among all members."""
+    if params["within"] is not None and params["deadline"] is not None:
         raise click.UsageError("Use either --in SPAN or --deadline TIME, not both.")
-    return asked["within"] is not None or asked["deadline"] is not None
+    return params["within"] is not None or params["deadline"] is not None

@@ -11,25 +11,25 @@ from node.errors import Refused
 _F = TypeVar("_F", bound=Callable[..., Any])
 
 
-def yes_option(said: str) -> Callable[[_F], _F]:
+def yes_option(help_text: str) -> Callable[[_F], _F]:
     """Add `--yes` to a command.
 
-    said: the help text.
+    help_text: the help text.
     """
-    return click.option("--yes", is_flag=True, help=said)
+    return click.option("--yes", is_flag=True, help=help_text)
 
 
-def confirm(told: Sequence[str], question: str | None, *, unless: str | None = None) -> None:
-    """Print the lines in `told`, and ask at a terminal whether to continue. Raise `Refused` if the answer is no.
+def confirm(lines: Sequence[str], question: str | None, *, unless: str | None = None) -> None:
+    """Print `lines`, and ask at a terminal whether to continue. Raise `Refused` if the answer is no.
 
     question: the prompt, or None to only print the lines.
     unless: the option, such as `--yes`, that a script has to pass: without a terminal, `Refused` is raised and names
         it. If it is None, a script gets the lines and continues.
     """
-    asks = question is not None and sys.stdin.isatty() and sys.stderr.isatty()
-    if unless is not None and not asks:
-        raise Refused("not-sure", f"{' '.join(told)} To do it anyway, add {unless}.")
-    for line in told:
+    can_prompt = question is not None and sys.stdin.isatty() and sys.stderr.isatty()
+    if unless is not None and not can_prompt:
+        raise Refused("not-sure", f"{' '.join(lines)} To do it anyway, add {unless}.")
+    for line in lines:
         click.echo(line, err=True)
-    if asks and not click.confirm(question or "", default=False, err=True):
+    if can_prompt and not click.confirm(question or "", default=False, err=True):
         raise Refused("not-sure", "Nothing was done.")

@@ -37,9 +37,9 @@ class CommandContext:
     as_json: bool = False
 
     @classmethod
-    def from_as_option(cls, given: str | None) -> "CommandContext":
+    def from_as_option(cls, value: str | None) -> "CommandContext":
         """Parse the value of `--as`: `NAME` or `NAME@COUNCIL`."""
-        name, at, seat = (given or "").partition("@")
+        name, at, seat = (value or "").partition("@")
         return cls(name or None, seat if at else None)
 
     def config(self) -> "Config":
@@ -74,8 +74,8 @@ pass_command_context = click.make_pass_decorator(CommandContext)
 def store_in_context(ctx: click.Context, option: click.Parameter, value: object) -> None:
     """Store the value of an option that every command has in the command's `CommandContext`."""
     if value is not None and value is not False:
-        given: dict[str, Any] = {str(option.name): value}
-        ctx.obj = replace(ctx.ensure_object(CommandContext), **given)
+        changes: dict[str, Any] = {str(option.name): value}
+        ctx.obj = replace(ctx.ensure_object(CommandContext), **changes)
 
 
 json_option = click.option(
@@ -100,7 +100,7 @@ passphrase_option = click.option(
 )
 
 
-def _note_offline(ctx: click.Context, _: click.Parameter, file: str | None) -> None:
+def _store_offline_file(ctx: click.Context, _: click.Parameter, file: str | None) -> None:
     if file is not None:
         from node.cli.terminal.output_files import check_new_file
 
@@ -115,7 +115,7 @@ def signing_options(function: _F) -> _F:
         metavar="FILE",
         type=click.Path(dir_okay=False),
         expose_value=False,
-        callback=_note_offline,
+        callback=_store_offline_file,
         help="Use this option if this computer has no connection. The command then also saves a record of your action in FILE. Take the file to another member's computer, and type `moot submit FILE` there. To save the record as a QR code, choose a file name that ends in .svg or .png. To save it as text, choose .txt.",
     )
     return passphrase_option(offline(function))

@@ -16,14 +16,14 @@ if TYPE_CHECKING:
     import msgspec
 
 _T = TypeVar("_T")
-_HEAD = "bafyrei"
-_SHOWN = 15
+_ID_PREFIX = "bafyrei"
+_SHORT_ID_LENGTH = 15
 _ONE_LINE = str.maketrans(dict.fromkeys("\n\t\u2028\u2029", " "))
 # Characters that change the reading direction. A name that contains one can make a line appear to say something else.
-_TURNING = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
+_BIDI_CONTROLS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
 # Unicode's control characters (Cc) except the newline and the tab, and surrogates (Cs).
 _CONTROLS = "\x00-\x08\x0b-\x1f\x7f-\x9f\ud800-\udfff"
-_UNSEEN = re.compile(f"[{_CONTROLS}{_TURNING}]")
+_UNSAFE_CHARACTERS = re.compile(f"[{_CONTROLS}{_BIDI_CONTROLS}]")
 
 
 def clean_text(text: str) -> str:
@@ -40,18 +40,18 @@ def clean_lines(text: str) -> str:
 
     Other people wrote this text, so the terminal must not interpret it.
     """
-    return _UNSEEN.sub("", text)
+    return _UNSAFE_CHARACTERS.sub("", text)
 
 
-def one_line(text: str, longest: int = 72) -> str:
-    """Return `text` on one line without terminal control characters, cut with an ellipsis to `longest` characters."""
-    flat = " ".join(clean_text(text).split())
-    return flat if len(flat) <= longest else flat[: longest - 1] + "…"
+def one_line(text: str, max_length: int = 72) -> str:
+    """Return `text` on one line without control characters, cut with an ellipsis to `max_length` characters."""
+    collapsed = " ".join(clean_text(text).split())
+    return collapsed if len(collapsed) <= max_length else collapsed[: max_length - 1] + "…"
 
 
 def short_id(id_text: str) -> str:
     """Shorten an id for display. The short form can be typed in commands."""
-    return id_text[:_SHOWN] if id_text.startswith(_HEAD) else id_text[:20]
+    return id_text[:_SHORT_ID_LENGTH] if id_text.startswith(_ID_PREFIX) else id_text[:20]
 
 
 def erase_line(line: str) -> None:
@@ -86,42 +86,42 @@ def format_size(count: int) -> str:
 
 def print_columns(rows: Sequence[Sequence[str]]) -> None:
     """Print rows with aligned columns."""
-    widths = [max(measure_width(row[at]) for row in rows) for at in range(len(rows[0]))] if rows else []
+    widths = [max(measure_width(row[column]) for row in rows) for column in range(len(rows[0]))] if rows else []
     for row in rows:
-        line = "  ".join(pad_text(cell, wide) for cell, wide in zip(row, widths, strict=True))
+        line = "  ".join(pad_text(cell, width) for cell, width in zip(row, widths, strict=True))
         click.echo(line.rstrip())
 
 
 def print_tree(
-    things: Sequence[_T], words: Callable[[_T], str], below: Callable[[_T], Sequence[_T]], by: str = ""
+    items: Sequence[_T], describe: Callable[[_T], str], get_children: Callable[[_T], Sequence[_T]], prefix: str = ""
 ) -> None:
     """Print a tree with box-drawing characters, one line for each item.
 
-    things: the items at the top level.
-    words: returns the text for an item.
-    below: returns an item's children.
-    by: the prefix of every line.
+    items: the items at the top level.
+    describe: returns the text for an item.
+    get_children: returns an item's children.
+    prefix: the prefix of every line.
     """
-    for place, thing in enumerate(things, start=1):
-        last = place == len(things)
-        click.echo(f"{by}{'└─ ' if last else '├─ '}{words(thing)}")
-        print_tree(below(thing), words, below, f"{by}{'   ' if last else '│  '}")
+    for position, item in enumerate(items, start=1):
+        is_last = position == len(items)
+        click.echo(f"{prefix}{'└─ ' if is_last else '├─ '}{describe(item)}")
+        print_tree(get_children(item), describe, get_children, f"{prefix}{'   ' if is_last else '│  '}")
 
 
-def separate_groups(things: Sequence[_T], by: Callable[[_T], object]) -> Iterator[list[_T]]:
+def separate_groups(items: Sequence[_T], key: Callable[[_T], object]) -> Iterator[list[_T]]:
     """Group items by a key, yield each group, and print an empty line between the groups.
 
-    by: returns an item's key, such as its council.
+    key: returns an item's key, such as its council.
     """
-    for place, group in enumerate(dict.fromkeys(map(by, things))):
-        if place:
+    for index, group in enumerate(dict.fromkeys(map(key, items))):
+        if index:
             click.echo()
-        yield [thing for thing in things if by(thing) == group]
+        yield [item for item in items if key(item) == group]
 
 
-def indent(text: str, by: int = 4) -> str:
-    """Remove terminal control characters from `text`, and indent each line by `by` spaces."""
-    return "\n".join((" " * by + line).rstrip() for line in clean_lines(text).splitlines())
+def indent(text: str, width: int = 4) -> str:
+    """Remove terminal control characters from `text`, and indent each line by `width` spaces."""
+    return "\n".join((" " * width + line).rstrip() for line in clean_lines(text).splitlines())
 
 
 def print_lines(lines: Iterable[str] | str) -> None:
@@ -141,8 +141,8 @@ def print_json(answer: "msgspec.Struct | Mapping[str, object]") -> None:
 def format_time_left(deadline: int) -> str:
     """Format the time until a deadline, or return `over`."""
 
-    rest = deadline - now_ms()
-    return f"in {format_duration(rest / 1000)}" if rest > 0 else "over"
+    remaining_ms = deadline - now_ms()
+    return f"in {format_duration(remaining_ms / 1000)}" if remaining_ms > 0 else "over"
 
 
 def now_ms() -> int:

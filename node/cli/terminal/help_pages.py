@@ -77,8 +77,8 @@ def describe_json_output(command: click.Command) -> list[JsonPart]:
     """Return what a command prints with `--json`, according to its docstring. Empty if the docstring does not say."""
     first, *lines = _split_docstring(command)[2].split("\n")
     parts = []
-    if found := re.fullmatch(r" the (\w+)\.", first):
-        parts.append(JsonPart(f"One {found[1]} object.", []))
+    if match := re.fullmatch(r" the (\w+)\.", first):
+        parts.append(JsonPart(f"One {match[1]} object.", []))
     elif first:
         parts.append(JsonPart(f"One object with these fields:{first}", []))
     for block in re.split(r"\n(?=\S)", "\n".join(lines)) if lines else ():
@@ -123,8 +123,12 @@ def _reword_range(text: str) -> str:
 
 def _list_subcommands(command: click.Command) -> _Rows:
     """Return the name and the summary of each visible subcommand, in alphabetical order."""
-    inner = command.commands if isinstance(command, click.Group) else {}
-    return [(name, one.get_short_help_str(limit=100)) for name, one in sorted(inner.items()) if not one.hidden]
+    subcommands = command.commands if isinstance(command, click.Group) else {}
+    return [
+        (name, subcommand.get_short_help_str(limit=100))
+        for name, subcommand in sorted(subcommands.items())
+        if not subcommand.hidden
+    ]
 
 
 def _find_terms(text: str) -> _Rows:

@@ -13,12 +13,12 @@ from node import private_files
 from node.errors import Refused
 
 _F = TypeVar("_F", bound=Callable[..., Any])
-_FORCE = "folkmoot.force"
+_FORCE_KEY = "folkmoot.force"
 """The key in click's context that records whether `--force` was given."""
 
 
-def _note_force(ctx: click.Context, _: click.Parameter, force: bool) -> None:
-    ctx.meta[_FORCE] = force
+def _store_force_flag(ctx: click.Context, _: click.Parameter, force: bool) -> None:
+    ctx.meta[_FORCE_KEY] = force
 
 
 def force_option(function: _F) -> _F:
@@ -27,7 +27,7 @@ def force_option(function: _F) -> _F:
         "--force",
         is_flag=True,
         expose_value=False,
-        callback=_note_force,
+        callback=_store_force_flag,
         help="Overwrite the output file if it already exists.",
     )(function)
 
@@ -46,7 +46,7 @@ def check_new_file(
         them.
     """
     ctx = click.get_current_context(silent=True)
-    if ctx is not None and ctx.meta.get(_FORCE):
+    if ctx is not None and ctx.meta.get(_FORCE_KEY):
         return
     for file in files:
         with suppress(OSError):
@@ -61,8 +61,8 @@ def check_new_file(
 
 def _is_bundle(file: str | Path) -> bool:
     """Return whether a file is a bundle (a file with operations) or a slip (a few operations as a short text)."""
-    with open(file, "rb") as there:
-        head = there.read(1 << 16)  # a bundle's first item lists up to several hundred heads before its format
+    with open(file, "rb") as stream:
+        head = stream.read(1 << 16)  # a bundle's first item lists up to several hundred heads before its format
     return head.startswith(b"mootslip1") or b"folkmoot bundle" in head
 
 
@@ -81,20 +81,20 @@ def replace_file(file: str | Path, data: bytes | Iterable[bytes]) -> int:
 
     The data is on the disk when this returns, since people remove USB sticks at once.
     """
-    path, pieces = Path(file), [data] if isinstance(data, bytes) else data
+    path, chunks = Path(file), [data] if isinstance(data, bytes) else data
     # Special files, such as /dev/stdout, cannot be replaced by another file.
-    special = path.exists() and not path.is_file()
-    part = path if special else Path(f"{path}.part")
+    is_special = path.exists() and not path.is_file()
+    temp_path = path if is_special else Path(f"{path}.part")
     size = 0
     try:
-        with part.open("wb") as out:
-            for piece in pieces:
-                size += out.write(piece)
+        with temp_path.open("wb") as out:
+            for chunk in chunks:
+                size += out.write(chunk)
             out.flush()
-            if not special:
+            if not is_special:
                 os.fsync(out.fileno())
-        if not special:
-            part.replace(path)
+        if not is_special:
+            temp_path.replace(path)
             with suppress(OSError):  # the file systems of some USB sticks cannot sync folders
                 private_files.sync_folder(path.parent)
     except OSError as fault:
@@ -102,6 +102,6 @@ def replace_file(file: str | Path, data: bytes | Iterable[bytes]) -> int:
     finally:
         # If the file could not be written, as on a write-protected stick, it cannot be removed either.
         with suppress(OSError):
-            if not special:
-                part.unlink()
+            if not is_special:
+                temp_path.unlink()
     return size

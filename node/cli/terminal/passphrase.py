@@ -17,7 +17,7 @@ from node.errors import Refused
 
 MAX_LINE_BYTES = 1024
 """The length of the longest line that is read from a descriptor, in bytes."""
-_TOO_EARLY = "What you typed before this question was ignored. Type it now.\n"
+_EARLY_INPUT_NOTICE = "What you typed before this question was ignored. Type it now.\n"
 
 
 def ask_passphrase(prompt: str, descriptor: int | None = None) -> bytes:
@@ -56,10 +56,10 @@ def read_passphrases(descriptor: int, names: Sequence[str]) -> list[bytes]:
 
     descriptor: the open file descriptor with these lines.
     """
-    found = list[bytes]()
+    passphrases = list[bytes]()
     for name in names:
         try:
-            found.append(read_passphrase(descriptor))
+            passphrases.append(read_passphrase(descriptor))
         except Refused as refused:
             if refused.rule != "passphrase-empty" or len(names) == 1:
                 raise
@@ -68,7 +68,7 @@ def read_passphrases(descriptor: int, names: Sequence[str]) -> list[bytes]:
                 "passphrase-missing",
                 f"The passphrase of {name} is missing. --passphrase-fd reads one line for each person, in this order: {order}.",
             ) from refused
-    return found
+    return passphrases
 
 
 def is_passphrase_piped(descriptor: int | None) -> bool:
@@ -107,7 +107,7 @@ def _ask_hidden(prompt: str) -> str:
         # Without a terminal, getpass would print a warning and read stdin with echo.
         warnings.simplefilter("error", getpass.GetPassWarning)
         try:
-            return getpass.getpass(f"{_TOO_EARLY if _has_early_input() else ''}{prompt}")
+            return getpass.getpass(f"{_EARLY_INPUT_NOTICE if _has_early_input() else ''}{prompt}")
         except (getpass.GetPassWarning, EOFError) as fault:
             raise Refused(
                 "no-terminal", "There is no terminal in which to ask for the passphrase. Use --passphrase-fd N instead."

@@ -9,7 +9,7 @@ from node.errors import Refused
 
 _JPEG: Final = b"\xff\xd8\xff"
 _PNG: Final = b"\x89PNG\r\n\x1a\n"
-_PHONES: Final = re.compile(rb".{4}(?:ftyp(?:hei|hev|mif1|msf1|avi[fs])|JXL )", re.DOTALL)
+_HEIF_AVIF_OR_JXL: Final = re.compile(rb".{4}(?:ftyp(?:hei|hev|mif1|msf1|avi[fs])|JXL )", re.DOTALL)
 _TIFF: Final = (b"II*\x00", b"MM\x00*")
 _ORIENTATION: Final = re.compile(
     rb"(?:\x12\x01\x03\x00\x01\x00\x00\x00(?P<low>[\x01-\x08])\x00)|(?:\x01\x12\x00\x03\x00\x00\x00\x01\x00(?P<high>[\x01-\x08]))"
@@ -19,7 +19,7 @@ _PNG_CHUNKS: Final = frozenset(
     {b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"cHRM", b"sRGB", b"iCCP", b"pHYs", b"sBIT", b"bKGD"}
 )
 _JPEG_MARKER: Final = re.compile(rb"\xff+([\x02-\xcf\xd9-\xfe])")
-"The first characters of a JPEG segment. Within the image data, 0xFF is followed by 0 or by a marker that is not matched here."
+"""The marker that starts a JPEG segment. Within image data, 0xFF is followed by a byte that is not matched here."""
 _JPEG_END: Final = 0xD9
 _JPEG_SCAN: Final = 0xDA
 _JPEG_EXIF: Final = 0xE1
@@ -29,7 +29,7 @@ _JPEG_COLORS: Final = (b"JFIF\0", b"ICC_PROFILE\0", b"Adobe")
 """The beginnings of other segments that define how to show the image."""
 _WEBP: Final = re.compile(rb"RIFF.{4}WEBP", re.DOTALL)
 _WEBP_PICTURE: Final = frozenset({b"VP8 ", b"VP8L", b"VP8X", b"ALPH", b"ANIM", b"ANMF", b"ICCP"})
-_WEBP_NOTES: Final = 0x0C
+_WEBP_METADATA_FLAGS: Final = 0x0C
 """The flags in a WebP image that announce EXIF and XMP metadata."""
 
 
@@ -52,7 +52,7 @@ def strip_location(data: bytes) -> bytes:
         return _strip_png(data)
     if _WEBP.match(data):
         return _strip_webp(data)
-    if _PHONES.match(data) or data.startswith(_TIFF):
+    if _HEIF_AVIF_OR_JXL.match(data) or data.startswith(_TIFF):
         raise Refused(
             "picture-place",
             "This picture may reveal to everyone where it was taken. Save it as a JPEG file first, and attach that.",
@@ -67,26 +67,26 @@ def _strip_jpeg(data: bytes) -> bytes:
 
     Anything after the end of the image is dropped too, since phones append a video, a second image or other data.
     """
-    kept, at, upright, is_scan = [data[:2]], 2, b"", False
-    while (marker := _JPEG_MARKER.search(data, at)) is not None:
+    kept, offset, orientation, is_scan = [data[:2]], 2, b"", False
+    while (marker := _JPEG_MARKER.search(data, offset)) is not None:
         if is_scan:
-            kept.append(data[at : marker.start()])
-        sort, at = marker[1][0], marker.end() + int.from_bytes(data[marker.end() : marker.end() + 2])
-        if sort == _JPEG_END:
-            if upright and upright != b"\x01":
-                held = (
+            kept.append(data[offset : marker.start()])
+        kind, offset = marker[1][0], marker.end() + int.from_bytes(data[marker.end() : marker.end() + 2])
+        if kind == _JPEG_END:
+            if orientation and orientation != b"\x01":
+                exif = (
                     b"Exif\x00\x00MM\x00*\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00"
-                    + upright
+                    + orientation
                     + bytes(6)
                 )
-                kept.insert(1, b"\xff\xe1" + (len(held) + 2).to_bytes(2) + held)
+                kept.insert(1, b"\xff\xe1" + (len(exif) + 2).to_bytes(2) + exif)
             return b"".join([*kept, b"\xff\xd9"])
-        part = data[marker.end() : at]
-        if sort == _JPEG_EXIF and (match := _ORIENTATION.search(part)):
-            upright = match["low"] or match["high"]
-        if sort in _JPEG_PICTURE or part[2:].startswith(_JPEG_COLORS):
-            kept.append(b"\xff" + marker[1] + part)
-        is_scan = sort == _JPEG_SCAN
+        segment = data[marker.end() : offset]
+        if kind == _JPEG_EXIF and (match := _ORIENTATION.search(segment)):
+            orientation = match["low"] or match["high"]
+        if kind in _JPEG_PICTURE or segment[2:].startswith(_JPEG_COLORS):
+            kept.append(b"\xff" + marker[1] + segment)
+        is_scan = kind == _JPEG_SCAN
     raise Refused(
         "picture-damaged",
         "This picture is damaged, and may reveal to everyone where it was taken. Save it again, and attach the new file.",
@@ -94,26 +94,26 @@ def _strip_jpeg(data: bytes) -> bytes:
 
 
 def _strip_png(data: bytes) -> bytes:
-    kept, at = [data[:8]], 8
-    while at + 12 <= len(data):
-        end = at + 12 + int.from_bytes(data[at : at + 4])
-        if data[at + 4 : at + 8] in _PNG_CHUNKS:
-            kept.append(data[at:end])
-        if data[at + 4 : at + 8] == b"IEND":
+    kept, offset = [data[:8]], 8
+    while offset + 12 <= len(data):
+        end = offset + 12 + int.from_bytes(data[offset : offset + 4])
+        if data[offset + 4 : offset + 8] in _PNG_CHUNKS:
+            kept.append(data[offset:end])
+        if data[offset + 4 : offset + 8] == b"IEND":
             break  # data that was cropped from the image may follow
-        at = end
+        offset = end
     return b"".join(kept)
 
 
 def _strip_webp(data: bytes) -> bytes:
-    kept, at, end = [b"WEBP"], 12, 8 + int.from_bytes(data[4:8], "little")
-    while at + 8 <= min(end, len(data)):
-        kind, size = data[at : at + 4], int.from_bytes(data[at + 4 : at + 8], "little")
-        part = data[at : at + 8 + size + size % 2]
+    kept, offset, end = [b"WEBP"], 12, 8 + int.from_bytes(data[4:8], "little")
+    while offset + 8 <= min(end, len(data)):
+        kind, size = data[offset : offset + 4], int.from_bytes(data[offset + 4 : offset + 8], "little")
+        chunk = data[offset : offset + 8 + size + size % 2]
         if kind == b"VP8X":  # its ninth byte has a flag for each kind of metadata
-            part = part[:8] + bytes([part[8] & ~_WEBP_NOTES]) + part[9:]
+            chunk = chunk[:8] + bytes([chunk[8] & ~_WEBP_METADATA_FLAGS]) + chunk[9:]
         if kind in _WEBP_PICTURE:
-            kept.append(part)
-        at += len(part)
-    inside = b"".join(kept)
-    return b"RIFF" + len(inside).to_bytes(4, "little") + inside
+            kept.append(chunk)
+        offset += len(chunk)
+    payload = b"".join(kept)
+    return b"RIFF" + len(payload).to_bytes(4, "little") + payload

@@ -7,14 +7,14 @@ from node.api.messages.reader_context import Reader
 from node.cli.terminal.formatting import now_ms
 from node.i18n.languages import Language, load_language, parse_accept_language
 
-_ASKED: Final = ("LC_ALL", "LC_MESSAGES", "LANG")
+_LOCALE_VARIABLES: Final = ("LC_ALL", "LC_MESSAGES", "LANG")
 """The environment variables for the language of messages in POSIX. The first one that is set counts."""
 
 
 def terminal_language() -> Language:
     """Return the language that this terminal asks for, as in `LANG=de_DE.UTF-8`, or English if it is not available."""
-    asked = next((value for name in _ASKED if (value := os.environ.get(name))), "")
-    return load_language(parse_accept_language(asked.partition(".")[0].partition("@")[0]))
+    locale = next((value for name in _LOCALE_VARIABLES if (value := os.environ.get(name))), "")
+    return load_language(parse_accept_language(locale.partition(".")[0].partition("@")[0]))
 
 
 def terminal_reader(me: str | None = None) -> Reader:

@@ -18,10 +18,10 @@ from node.name_matching import LATEST_WORDS, find_by_name, normalized_name
 PROPOSAL_KINDS = ("proposal.open", "proposal.amend")
 """The kinds of operations that are a proposal or a version of one."""
 
-_TYPED = re.compile(r"\w[\w ,.?-]{2,48}")
+_TYPEABLE_TITLE = re.compile(r"\w[\w ,.?-]{2,48}")
 """Matches titles that every shell accepts within quotation marks, and that are easy to type."""
 
-_LISTS = {"ballot": "moot ballot list --all", "proposal": "moot show"}
+_LIST_COMMANDS = {"ballot": "moot ballot list --all", "proposal": "moot show"}
 """The commands that list everything with a title, by type."""
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -53,32 +53,34 @@ council_option = click.option(
 )
 
 
-def wait_options(what: str) -> Callable[[_F], _F]:
+def wait_options(condition: str) -> Callable[[_F], _F]:
     """Return a decorator that adds the flag `--wait` and its time limit `--seconds` to a command.
 
-    what: completes the help text "Wait until ...", such as `the council has decided`.
+    condition: completes the help text "Wait until ...", such as `the council has decided`.
     """
 
     def add(function: _F) -> _F:
-        return click.option("--wait", is_flag=True, help=f"Wait until {what}.")(_seconds("--wait", function))
+        return click.option("--wait", is_flag=True, help=f"Wait until {condition}.")(
+            _add_seconds_option("--wait", function)
+        )
 
     return add
 
 
-def wait_for_options(what: str) -> Callable[[_F], _F]:
+def wait_for_options(condition: str) -> Callable[[_F], _F]:
     """Return a decorator that adds `--wait-for N` and `--seconds` to a command that lists things.
 
-    what: completes the help text "Wait until N ...", such as `offers are open`.
+    condition: completes the help text "Wait until N ...", such as `offers are open`.
     """
 
     def add(function: _F) -> _F:
-        count = click.option("--wait-for", type=click.IntRange(min=1), metavar="N", help=f"Wait until N {what}.")
-        return count(_seconds("--wait-for", function))
+        count = click.option("--wait-for", type=click.IntRange(min=1), metavar="N", help=f"Wait until N {condition}.")
+        return count(_add_seconds_option("--wait-for", function))
 
     return add
 
 
-def _seconds(option: str, function: _F) -> _F:
+def _add_seconds_option(option: str, function: _F) -> _F:
     """Add `--seconds`, the time limit for a waiting option.
 
     option: the name of the waiting option, such as `--wait`, for the help text.
@@ -91,35 +93,35 @@ def _seconds(option: str, function: _F) -> _F:
     )(function)
 
 
-def pick_council(client: Client, given: str | None, about: str | None = None, person: str | None = None) -> CouncilLine:
-    """Return the council whose name or id is `given`. Raise `Refused` if there is none, or if the choice is unclear.
+def pick_council(client: Client, query: str | None, about: str | None = None, person: str | None = None) -> CouncilLine:
+    """Return the council whose name or id is `query`. Raise `Refused` if there is none, or if the choice is unclear.
 
-    If `given` is None and this node has several councils, the other arguments narrow the choice.
+    If `query` is None and this node has several councils, the other arguments narrow the choice.
 
     about: the id or title of an operation that the council contains.
     person: the `did:key` of one of the council's members.
     """
 
     councils = client.get("/v1/councils", list[CouncilLine])
-    if not councils and any(one.state != "refused" for one in client.get("/v1/joining", list[JoinAnswer])):
+    if not councils and any(request.state != "refused" for request in client.get("/v1/joining", list[JoinAnswer])):
         raise Refused("council-asked", "Your council is not on this computer yet. To see why: moot council list")
     if not councils:
         raise Refused(
             "council-none",
             "You are not in a council yet. To found one: moot council found --name NAME. To join one: moot join TICKET",
         )
-    if given is None:
+    if query is None:
         return _choose_council(client, councils, about, person)
-    found = find_by_name(councils, given, lambda line: [line.name], lambda line: [line.council])
+    matches = find_by_name(councils, query, lambda line: [line.name], lambda line: [line.council])
     return _get_single(
         # A council that was founded by mistake, and that everyone has left, does not block its name for the next one.
-        [line for line in found if line.members] or found,
+        [line for line in matches if line.members] or matches,
         Refused(
             "council-unknown",
-            f"No council here is called {given!r}. There are: {', '.join(sorted(line.name for line in councils))}.",
+            f"No council here is called {query!r}. There are: {', '.join(sorted(line.name for line in councils))}.",
         ),
         lambda line: f"{line.name} ({short_id(line.council)})",
-        given,
+        query,
     )
 
 
@@ -133,60 +135,64 @@ def _choose_council(
     about: the title or id of something in the council, or None.
     person: the `did:key` of someone who is a member there, or None.
     """
-    # Parent councils that a node only reads, councils that it has left, and councils without members have to be named.
-    out = [line for line in councils if not line.put_away] or councils
-    own = [line for line in out if line.current and line.members and not line.reads] or out
-    # If a command names something that exists only in a parent council, that council is meant.
-    unknown = False
-    among = [] if about is None else own if normalized_name(about) in LATEST_WORDS else out
-    if len(among) > 1:
-        there = {one.council for one in client.get("/v1/resolve", list[Resolved], what=about)}
-        own = [line for line in among if there == {line.council}] or own
-        unknown = not there
-    if len(own) > 1 and person is not None:
-        own = [line for line in own if _is_in(client, line, person)] or own
-    if len(own) > 1 and unknown:
-        words = f"Nothing found for {about!r} in any council here. Enter part of the title, or the first characters of the id. Or name the council with -c NAME."
-        raise Refused("id-unknown", words)
+    # Read-only parent councils, councils that the node has left, and empty councils are never chosen by default.
+    visible = [line for line in councils if not line.put_away] or councils
+    candidates = [line for line in visible if line.current and line.members and not line.reads] or visible
+    # If the command names an item that exists in only one council, even a parent council, choose that council.
+    is_unknown = False
+    searched = [] if about is None else candidates if normalized_name(about) in LATEST_WORDS else visible
+    if len(searched) > 1:
+        containing = {match.council for match in client.get("/v1/resolve", list[Resolved], what=about)}
+        candidates = [line for line in searched if containing == {line.council}] or candidates
+        is_unknown = not containing
+    if len(candidates) > 1 and person is not None:
+        candidates = [line for line in candidates if _is_member(client, line, person)] or candidates
+    if len(candidates) > 1 and is_unknown:
+        message = f"Nothing found for {about!r} in any council here. Enter part of the title, or the first characters of the id. Or name the council with -c NAME."
+        raise Refused("id-unknown", message)
     if (
-        len(own) > 1
+        len(candidates) > 1
         and (
             chosen := _ask_choice(
-                own, lambda one: f"{one.name} ({short_id(one.council)})", "You are in several councils:"
+                candidates, lambda line: f"{line.name} ({short_id(line.council)})", "You are in several councils:"
             )
         )
         is not None
     ):
         return chosen
-    if len(own) > 1:
-        listed = [line for line in out if line.members] or out
-        called = Counter(line.name for line in listed)
-        alike = any(called[line.name] > 1 for line in own)
-        names = ", ".join(sorted(f"{one.name} {short_id(one.council)}" if alike else one.name for one in listed))
-        how = "-c and the first characters of its id, since two have the same name" if alike else "-c NAME"
-        raise Refused("council-several", f"You are in several councils: {names}. Name the one you mean with {how}.")
-    return own[0]
+    if len(candidates) > 1:
+        listed = [line for line in visible if line.members] or visible
+        name_counts = Counter(line.name for line in listed)
+        has_duplicates = any(name_counts[line.name] > 1 for line in candidates)
+        names = ", ".join(
+            sorted(f"{line.name} {short_id(line.council)}" if has_duplicates else line.name for line in listed)
+        )
+        hint = "-c and the first characters of its id, since two have the same name" if has_duplicates else "-c NAME"
+        raise Refused("council-several", f"You are in several councils: {names}. Name the one you mean with {hint}.")
+    return candidates[0]
 
 
-def _is_in(client: Client, line: CouncilLine, person: str) -> bool:
-    return any(one.person == person for one in client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]))
+def _is_member(client: Client, line: CouncilLine, person: str) -> bool:
+    return any(
+        member.person == person for member in client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer])
+    )
 
 
-def pick_member(client: Client, council: str, given: str) -> MemberAnswer:
-    """Return the member whom `given` names. Raise `Refused` if there is none, or if the choice is unclear.
+def pick_member(client: Client, council: str, query: str) -> MemberAnswer:
+    """Return the member whom `query` names. Raise `Refused` if there is none, or if the choice is unclear.
 
-    given: the member's name, nickname, `did:key` or membership id, or the start of one of these.
+    query: the member's name, nickname, `did:key` or membership id, or the start of one of these.
     """
 
     roll = client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])
-    found = find_by_name(
-        roll, given, lambda m: [m.petname or m.name, m.name, m.own_name], lambda m: [m.person, m.membership]
+    matches = find_by_name(
+        roll, query, lambda m: [m.petname or m.name, m.name, m.own_name], lambda m: [m.person, m.membership]
     )
     return _get_single(
-        found,
-        Refused("member-unknown", f"No member is called {given!r}. To see all members: moot council roll"),
+        matches,
+        Refused("member-unknown", f"No member is called {query!r}. To see all members: moot council roll"),
         lambda m: f"{m.name} ({m.person})",
-        given,
+        query,
     )
 
 
@@ -201,72 +207,74 @@ def own_membership(
     from protocol.ids import parse_did_key
 
     keystore = caller.keystore()
-    own = keystore.person(keystore.pick_name(caller.name))
+    identity = keystore.person(keystore.pick_name(caller.name))
     for member in roll or client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]):
-        if member.person == own.person:
+        if member.person == identity.person:
             return member
     if line.reads:
         raise Refused(
             "not-member",
             f"You can only read {line.name}: your council has a seat there, and only its delegate can act there. If you mean your own council, name it with -c NAME.",
         )
-    key = parse_did_key(own.person).hex()
+    key = parse_did_key(identity.person).hex()
     for motion in client.get(f"/v1/councils/{line.council}/motions", list[MotionAnswer]):
         if motion.kind == "rekey" and motion.state == "effective" and motion.effect["replaces"] == key:
             raise Refused(
                 "key-replaced",
-                f"{line.name} has given {own.name} a new key, so this one no longer works there. Use the new key. If you did not ask for it, tell the others at once: someone may be acting in your name.",
+                f"{line.name} has given {identity.name} a new key, so this one no longer works there. Use the new key. If you did not ask for it, tell the others at once: someone may be acting in your name.",
             )
-    sat = "" if line.current else " If your council had a seat there: moot seat list"
+    seat_hint = "" if line.current else " If your council had a seat there: moot seat list"
     raise Refused(
         "not-member",
-        f"{own.name} is not a member of {line.name}. To join: moot join TICKET. To act as someone who is a member: moot --as NAME ...{sat}",
+        f"{identity.name} is not a member of {line.name}. To join: moot join TICKET. To act as someone who is a member: moot --as NAME ...{seat_hint}",
     )
 
 
-def pick_request(client: Client, council: str, given: str) -> RequestAnswer:
-    """Return the request to join that `given` names: the applicant's name, or the first characters of an id."""
+def pick_request(client: Client, council: str, query: str) -> RequestAnswer:
+    """Return the request to join that `query` names: the applicant's name, or the first characters of an id."""
 
     requests = client.get(f"/v1/councils/{council}/requests", list[RequestAnswer])
-    found = find_by_name(requests, given, lambda one: [one.name], lambda one: [one.request, one.person])
+    matches = find_by_name(
+        requests, query, lambda request: [request.name], lambda request: [request.request, request.person]
+    )
     return _get_single(
-        found,
-        Refused("request-unknown", f"No one called {given!r} has asked to join. To see who has: moot admit"),
-        lambda one: f"{one.name} ({short_id(one.request)})",
-        given,
+        matches,
+        Refused("request-unknown", f"No one called {query!r} has asked to join. To see who has: moot admit"),
+        lambda request: f"{request.name} ({short_id(request.request)})",
+        query,
     )
 
 
 def pick_operation(
-    client: Client, given: str, council: str | None = None, kinds: Sequence[str] = (), *, prefer_open: bool = False
+    client: Client, query: str, council: str | None = None, kinds: Sequence[str] = (), *, prefer_open: bool = False
 ) -> Resolved:
-    """Return the operation that `given` names: an id or its first characters, or the title of a proposal or ballot.
+    """Return the operation that `query` names: an id or its first characters, or the title of a proposal or ballot.
 
     kinds: the kinds of operations that are accepted, or all if empty.
     prefer_open: if several operations have the same title, choose the only open one, since the command acts on it.
     """
 
-    titled = {kind.partition(".")[0] for kind in kinds} & {"proposal", "ballot"}
-    sort = titled.pop() if len(titled) == 1 else None
-    found = client.get(
-        "/v1/resolve", list[Resolved], what=given, council=council, kind=sort, kinds=",".join(kinds) or None
+    categories = {kind.partition(".")[0] for kind in kinds} & {"proposal", "ballot"}
+    category = categories.pop() if len(categories) == 1 else None
+    matches = client.get(
+        "/v1/resolve", list[Resolved], what=query, council=council, kind=category, kinds=",".join(kinds) or None
     )
-    fitting = [one for one in found if not kinds or one.kind in kinds]
-    if found and not fitting:
-        wanted = " or ".join(dict.fromkeys(map(_describe_kind, kinds)))
-        raise Refused("id-kind", f"{given!r} is {_describe_kind(found[0].kind)}, but this command needs {wanted}.")
-    running = [one for one in fitting if one.open]
-    if prefer_open and len(running) == 1 and len({normalized_name(one.title or one.id) for one in fitting}) == 1:
+    accepted = [match for match in matches if not kinds or match.kind in kinds]
+    if matches and not accepted:
+        expected = " or ".join(dict.fromkeys(map(_describe_kind, kinds)))
+        raise Refused("id-kind", f"{query!r} is {_describe_kind(matches[0].kind)}, but this command needs {expected}.")
+    running = [match for match in accepted if match.open]
+    if prefer_open and len(running) == 1 and len({normalized_name(match.title or match.id) for match in accepted}) == 1:
         return running[0]
     return _get_single(
-        fitting,
+        accepted,
         Refused(
             "id-unknown",
-            f"Nothing found for {given!r}. Enter part of the title, or the first characters of the id. To see what there is: {_LISTS.get(sort or '', 'moot council show')}",
+            f"Nothing found for {query!r}. Enter part of the title, or the first characters of the id. To see what there is: {_LIST_COMMANDS.get(category or '', 'moot council show')}",
         ),
-        # Show short ids, unless these are the same.
-        lambda one: _describe_operation(one, len({short_id(other.id) for other in fitting}) == len(fitting)),
-        given,
+        # Show short ids unless two of them collide.
+        lambda match: _describe_operation(match, len({short_id(other.id) for other in accepted}) == len(accepted)),
+        query,
     )
 
 
@@ -282,9 +290,9 @@ def command_argument(client: Client, council: str, id_text: str, title: str | No
 
     kind: `proposal` or `ballot`, if the command takes only one of them.
     """
-    if title is not None and _TYPED.fullmatch(title):
-        found = client.get("/v1/resolve", list[Resolved], what=title, council=council, kind=kind)
-        if [one.id for one in found] == [id_text]:
+    if title is not None and _TYPEABLE_TITLE.fullmatch(title):
+        matches = client.get("/v1/resolve", list[Resolved], what=title, council=council, kind=kind)
+        if [match.id for match in matches] == [id_text]:
             return f"'{title}'"
     return short_id(id_text)
 
@@ -292,37 +300,37 @@ def command_argument(client: Client, council: str, id_text: str, title: str | No
 def _describe_operation(operation: Resolved, is_id_shortened: bool) -> str:
     """Describe an operation in one line, for a person who has to choose among several."""
 
-    what = operation.kind if operation.title is None else f"'{one_line(operation.title, 40)}'"
-    return f"{short_id(operation.id) if is_id_shortened else operation.id} ({what} by {one_line(operation.author, 30)}, {format_time(operation.time)})"
+    label = operation.kind if operation.title is None else f"'{one_line(operation.title, 40)}'"
+    return f"{short_id(operation.id) if is_id_shortened else operation.id} ({label} by {one_line(operation.author, 30)}, {format_time(operation.time)})"
 
 
-def _ask_choice(found: Sequence[_T], show: Callable[[_T], str], heading: str) -> _T | None:
+def _ask_choice(items: Sequence[_T], describe: Callable[[_T], str], heading: str) -> _T | None:
     """Print a numbered list, and return the item that the user chooses.
 
     Return None without a terminal, or with `--json`.
 
-    found: the items.
-    show: returns the text for an item.
+    items: the items.
+    describe: returns the text for an item.
     heading: the line above the list.
     """
     ctx = click.get_current_context(silent=True)
     if ctx is None or ctx.ensure_object(CommandContext).as_json or not (sys.stdin.isatty() and sys.stderr.isatty()):
         return None
     click.echo(heading, err=True)
-    for number, one in enumerate(found, start=1):
-        click.echo(f"  {number}. {show(one)}", err=True)
-    return found[click.prompt("Which one? Enter its number", type=click.IntRange(1, len(found)), err=True) - 1]
+    for number, item in enumerate(items, start=1):
+        click.echo(f"  {number}. {describe(item)}", err=True)
+    return items[click.prompt("Which one? Enter its number", type=click.IntRange(1, len(items)), err=True) - 1]
 
 
-def _get_single(found: Sequence[_T], none: Refused, show: Callable[[_T], str], given: str) -> _T:
-    if not found:
-        raise none
-    if len(found) > 1 and (chosen := _ask_choice(found, show, f"{given!r} matches several:")) is not None:
+def _get_single(matches: Sequence[_T], not_found: Refused, describe: Callable[[_T], str], query: str) -> _T:
+    if not matches:
+        raise not_found
+    if len(matches) > 1 and (chosen := _ask_choice(matches, describe, f"{query!r} matches several:")) is not None:
         return chosen
-    if len(found) > 1:
-        several = "; ".join(show(one) for one in found[:5])
+    if len(matches) > 1:
+        choices = "; ".join(describe(match) for match in matches[:5])
         raise Refused(
             "ambiguous",
-            f"{given!r} matches several: {several}. Enter more of the name, or the first characters of the id.",
+            f"{query!r} matches several: {choices}. Enter more of the name, or the first characters of the id.",
         )
-    return found[0]
+    return matches[0]

@@ -13,7 +13,7 @@ _FIRST_BOXES: Final = frozenset({b"ftyp", b"moov", b"mdat", b"wide", b"free", b"
 """The types of box with which a video can begin."""
 _TEXT_BOXES: Final = frozenset({b"udta", b"meta", b"uuid"})
 """Boxes with text about a video or one of its tracks, such as the place, the author and the device."""
-_CLEAR: Final = b"\0"
+_ZERO: Final = b"\0"
 
 
 class _Box(NamedTuple):
@@ -33,61 +33,61 @@ def strip_video_location(data: bytes) -> bytes:
 
     Raise `Refused` if the file is damaged, since the metadata could then not be found.
     """
-    film = bytearray(data)
-    for box in _list_boxes(film, 0, len(film)):
+    video = bytearray(data)
+    for box in _list_boxes(video, 0, len(video)):
         if box.kind == b"moov":
-            _clear_text(film, box)
-            for track in _list_boxes(film, box.inside, box.end):
+            _clear_text(video, box)
+            for track in _list_boxes(video, box.inside, box.end):
                 if track.kind == b"trak":
-                    _clear_text(film, track)
-                    _clear_measurements(film, track)
+                    _clear_text(video, track)
+                    _clear_sensor_track(video, track)
         elif box.kind in _TEXT_BOXES:
-            _clear(film, box)
-    return bytes(film)
+            _clear_box(video, box)
+    return bytes(video)
 
 
-def _list_boxes(video: bytearray, at: int, end: int) -> Iterator[_Box]:
-    while at + 8 <= end:
-        size, inside = int.from_bytes(video[at : at + 4]), at + 8
+def _list_boxes(video: bytearray, offset: int, end: int) -> Iterator[_Box]:
+    while offset + 8 <= end:
+        size, payload_start = int.from_bytes(video[offset : offset + 4]), offset + 8
         if size == 1:
-            size, inside = int.from_bytes(video[at + 8 : at + 16]), at + 16
-        size = size or end - at  # the last box may leave out its size
-        if at + size > end or inside > at + size:
+            size, payload_start = int.from_bytes(video[offset + 8 : offset + 16]), offset + 16
+        size = size or end - offset  # the last box may leave out its size
+        if offset + size > end or payload_start > offset + size:
             raise Refused(
                 "film-place",
                 "This video is damaged, and may reveal to everyone where it was taken. Save it again, and attach the new file.",
             )
-        yield _Box(bytes(video[at + 4 : at + 8]), at, inside, at + size)
-        at += size
+        yield _Box(bytes(video[offset + 4 : offset + 8]), offset, payload_start, offset + size)
+        offset += size
 
 
-def _clear(video: bytearray, box: _Box) -> None:
+def _clear_box(video: bytearray, box: _Box) -> None:
     video[box.at + 4 : box.at + 8] = b"free"
-    video[box.inside : box.end] = _CLEAR * (box.end - box.inside)
+    video[box.inside : box.end] = _ZERO * (box.end - box.inside)
 
 
 def _clear_text(video: bytearray, box: _Box) -> None:
-    for one in _list_boxes(video, box.inside, box.end):
-        if one.kind in _TEXT_BOXES:
-            _clear(video, one)
+    for child in _list_boxes(video, box.inside, box.end):
+        if child.kind in _TEXT_BOXES:
+            _clear_box(video, child)
 
 
-def _clear_measurements(video: bytearray, track: _Box) -> None:
+def _clear_sensor_track(video: bytearray, track: _Box) -> None:
     """Blank out a track of an MP4 video if it contains sensor data, since some cameras record GPS positions there."""
     media = _find_box(video, track, b"mdia")
     handler = media and _find_box(video, media, b"hdlr")
     if media is None or handler is None or video[handler.inside + 8 : handler.inside + 12] != b"meta":
         return
-    found = _find_box(video, media, b"minf")
-    table = found and _find_box(video, found, b"stbl")
+    media_info = _find_box(video, media, b"minf")
+    table = media_info and _find_box(video, media_info, b"stbl")
     if table is not None:
-        for at, size in _list_samples(video, table):
-            video[at : at + size] = _CLEAR * len(video[at : at + size])
-    _clear(video, track)
+        for offset, size in _list_samples(video, table):
+            video[offset : offset + size] = _ZERO * len(video[offset : offset + size])
+    _clear_box(video, track)
 
 
 def _find_box(video: bytearray, box: _Box, kind: bytes) -> _Box | None:
-    return next((one for one in _list_boxes(video, box.inside, box.end) if one.kind == kind), None)
+    return next((child for child in _list_boxes(video, box.inside, box.end) if child.kind == kind), None)
 
 
 def _list_samples(video: bytearray, table: _Box) -> Iterator[tuple[int, int]]:
@@ -95,25 +95,25 @@ def _list_samples(video: bytearray, table: _Box) -> Iterator[tuple[int, int]]:
 
     table: the part of the file (box) that lists the track's samples.
     """
-    parts = {one.kind: _read_numbers(video, one) for one in _list_boxes(video, table.inside, table.end)}
-    each, count, *sizes = [*parts.get(b"stsz", []), 0, 0]
-    groups = parts.get(b"stsc", [0])[1:]
-    places = parts.get(b"stco", [0])[1:]
-    if b"co64" in parts:
-        wide = parts[b"co64"][1:]
-        places = [(high << 32) + low for high, low in zip(wide[::2], wide[1::2], strict=False)]
-    first, many = groups[::3], groups[1::3]
-    count = count if each else min(count, len(sizes))
-    sample = group = 0
-    for number, at in enumerate(places, 1):
-        while group + 1 < len(first) and first[group + 1] <= number:
-            group += 1
-        for _ in range(min(many[group], count - sample) if group < len(many) else 0):
-            size = each or sizes[sample]
-            if at + size > len(video):
+    tables = {box.kind: _read_numbers(video, box) for box in _list_boxes(video, table.inside, table.end)}
+    fixed_size, count, *sizes = [*tables.get(b"stsz", []), 0, 0]
+    runs = tables.get(b"stsc", [0])[1:]
+    chunk_offsets = tables.get(b"stco", [0])[1:]
+    if b"co64" in tables:
+        halves = tables[b"co64"][1:]
+        chunk_offsets = [(high << 32) + low for high, low in zip(halves[::2], halves[1::2], strict=False)]
+    first_chunks, samples_per_chunk = runs[::3], runs[1::3]
+    count = count if fixed_size else min(count, len(sizes))
+    sample = run = 0
+    for chunk, offset in enumerate(chunk_offsets, 1):
+        while run + 1 < len(first_chunks) and first_chunks[run + 1] <= chunk:
+            run += 1
+        for _ in range(min(samples_per_chunk[run], count - sample) if run < len(samples_per_chunk) else 0):
+            size = fixed_size or sizes[sample]
+            if offset + size > len(video):
                 return
-            yield at, size
-            at, sample = at + size, sample + 1  # the next sample follows directly
+            yield offset, size
+            offset, sample = offset + size, sample + 1  # the next sample follows directly
 
 
 def _read_numbers(video: bytearray, box: _Box) -> list[int]:
@@ -122,4 +122,4 @@ def _read_numbers(video: bytearray, box: _Box) -> list[int]:
     The first four bytes, which are the box's version and flags, are skipped.
     """
     data = video[box.inside + 4 : box.end]
-    return [int.from_bytes(data[place : place + 4]) for place in range(0, len(data) - 3, 4)]
+    return [int.from_bytes(data[offset : offset + 4]) for offset in range(0, len(data) - 3, 4)]

@@ -52,15 +52,15 @@ def list_(caller: CommandContext, app: str) -> None:
         entries: A list of AppEntryAnswer objects.
     """
     client = connect_to_node(caller)
-    where = pick_council(client, caller.council, app)
-    picked = pick_operation(client, app, where.council, PROPOSAL_KINDS)
-    found = client.get(f"/v1/councils/{where.council}/apps/{picked.id}", list[AppEntryAnswer])
+    line = pick_council(client, caller.council, app)
+    picked = pick_operation(client, app, line.council, PROPOSAL_KINDS)
+    entries = client.get(f"/v1/councils/{line.council}/apps/{picked.id}", list[AppEntryAnswer])
     if caller.as_json:
-        return print_json({"entries": found})
-    for one in found:
-        said = "(deleted)" if one.erased else "(not received yet)" if one.title is None else one_line(one.title)
-        print_lines(f"{said}, {one_line(one.author)} ({one_line(one.word)})")
-    if not found:
+        return print_json({"entries": entries})
+    for entry in entries:
+        title = "(deleted)" if entry.erased else "(not received yet)" if entry.title is None else one_line(entry.title)
+        print_lines(f"{title}, {one_line(entry.author)} ({one_line(entry.word)})")
+    if not entries:
         print_lines('There are no entries yet. To add one: moot app say APP WORD "What you say"')
     return None
 
@@ -100,19 +100,19 @@ def say_(caller: CommandContext, app: str, word: str, title: str, text: str | No
             "app-words",
             'Enter a word of 1 to 40 characters for the app, and a title for people, such as: bring "Apple cake"',
         )
-    own = None if data is None else _parse_data(data)
-    if own is not None and not (isinstance(own, dict) and is_portable_json(own)):
+    payload = None if data is None else _parse_data(data)
+    if payload is not None and not (isinstance(payload, dict) and is_portable_json(payload)):
         raise Refused(
             "app-data", 'The data has to be a JSON object without decimals: for 1.5 euros, write {"cents": 150}.'
         )
     signer = unlock_signer(caller, about=app)
     picked = pick_operation(signer.client, app, signer.council.council, PROPOSAL_KINDS)
-    about = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    version = about.versions[-1].version if about.adopted is None else about.adopted.version
+    proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
+    version = proposal.versions[-1].version if proposal.adopted is None else proposal.adopted.version
     entry = signer.sign(
-        "app.say", on=about.proposal, version=version, word=word, title=title.strip(), text=text, own=own
+        "app.say", on=proposal.proposal, version=version, word=word, title=title.strip(), text=text, own=payload
     )
-    return caller.print_answer({"entry": entry, "app": about.proposal}, "Entry added.")
+    return caller.print_answer({"entry": entry, "app": proposal.proposal}, "Entry added.")
 
 
 def _parse_data(data: str) -> object:

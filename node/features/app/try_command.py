@@ -47,26 +47,26 @@ def command(caller: CommandContext, file: Path) -> None:
         )
     interrupt_on_termination()
 
-    def tell(line: str) -> None:
+    def echo(line: str) -> None:
         click.echo(line, err=caller.as_json)
 
     with tempfile.TemporaryDirectory(prefix="folkmoot-app-") as folder:
         trial = AppTrial(Village(Path(folder)))
         try:
-            tell("Starting three computers. This takes a moment ...")
+            echo("Starting three computers. This takes a moment ...")
             trial.begin(file)
-            found = trial.addresses()
+            urls = trial.addresses()
             if caller.as_json:
-                people = [{"name": name, "url": url} for name, url in found.items()]
+                people = [{"name": name, "url": url} for name, url in urls.items()]
                 print_json({"council": format_operation_id(trial.council), "people": people})
             else:
-                tell("\nOpen each of these in a tab of one browser, and press the button there:\n")
-                for name, url in found.items():
-                    tell(f"  {name}\n  {url}\n")
-                tell(f"After you change {file.name}, reload the page. Press Ctrl+C here when you are done.")
+                echo("\nOpen each of these in a tab of one browser, and press the button there:\n")
+                for name, url in urls.items():
+                    echo(f"  {name}\n  {url}\n")
+                echo(f"After you change {file.name}, reload the page. Press Ctrl+C here when you are done.")
             while True:
                 time.sleep(3600)
         except KeyboardInterrupt:
-            tell("\nThe halls are closed.")
+            echo("\nThe halls are closed.")
         finally:
             trial.village.close()

@@ -30,7 +30,7 @@ from node.features.hours.schemas import EntryAnswer, HoursAnswer
 from node.parsing.dates import today
 from node.parsing.durations import parse_duration
 
-_MINUTE = 60
+_SECONDS_PER_MINUTE = 60
 _MAX_SHOWN = 20
 
 
@@ -64,52 +64,54 @@ def list_(caller: CommandContext, year: str | None, of: str | None) -> None:
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
     me = own_membership(client, caller, line).membership
-    who = None if of is None else pick_member(client, line.council, of).membership
-    most = None if caller.as_json or year or who else _MAX_SHOWN
-    answer = client.get(f"/v1/councils/{line.council}/hours/{me}", HoursAnswer, most=most, year=year, who=who)
+    membership = None if of is None else pick_member(client, line.council, of).membership
+    limit = None if caller.as_json or year or membership else _MAX_SHOWN
+    answer = client.get(f"/v1/councils/{line.council}/hours/{me}", HoursAnswer, most=limit, year=year, who=membership)
     if caller.as_json:
         return print_json(answer)
     reader = terminal_reader(me)
-    for one in answer.asked:
+    for entry in answer.asked:
         print_lines(
             _join_parts(
-                _format_entry(one, reader),
-                describe_possible_duplicate(one, reader),
-                "Should it be undone?" if one.undoes else "Is this correct?",
-                "" if one.silence is None else describe_entry_state(one, reader),
+                _format_entry(entry, reader),
+                describe_possible_duplicate(entry, reader),
+                "Should it be undone?" if entry.undoes else "Is this correct?",
+                "" if entry.silence is None else describe_entry_state(entry, reader),
             )
         )
-        print_lines(f"  moot hours yes {short_id(one.entry)}      moot hours no {short_id(one.entry)}")
-    for all_ in answer.several:
+        print_lines(f"  moot hours yes {short_id(entry.entry)}      moot hours no {short_id(entry.entry)}")
+    for group in answer.several:
         print_lines(
-            f"{clean_text(describe_entries_of_author(all_, reader))} Is all of this correct?\n  moot hours yes --of {clean_text(all_.author.name)}"
+            f"{clean_text(describe_entries_of_author(group, reader))} Is all of this correct?\n  moot hours yes --of {clean_text(group.author.name)}"
         )
     if answer.waiting > len(answer.asked):
-        more = answer.waiting - len(answer.asked)
+        remaining = answer.waiting - len(answer.asked)
         print_lines(
-            reader.language.ngettext("And one more to check.", "And %(number)s more to check.", more, number=more)
+            reader.language.ngettext(
+                "And one more to check.", "And %(number)s more to check.", remaining, number=remaining
+            )
         )
-    for one in answer.entries:
-        print_lines(_join_parts(f"{one.day} ", _format_entry(one, reader), describe_entry_state(one, reader)))
-        if one.anybody and one.gave.membership != me and not one.no:
-            print_lines(f"  moot hours yes {short_id(one.entry)}")
+    for entry in answer.entries:
+        print_lines(_join_parts(f"{entry.day} ", _format_entry(entry, reader), describe_entry_state(entry, reader)))
+        if entry.anybody and entry.gave.membership != me and not entry.no:
+            print_lines(f"  moot hours yes {short_id(entry.entry)}")
     print_lines(clean_text(describe_balance(answer, reader)))
     print_lines(clean_text(reader.language.gettext(HOURS_NOTICE)))
     return None
 
 
-def _format_entry(one: EntryAnswer, reader: Reader) -> str:
-    return describe_entry(one, reader) + ("" if one.text is None else f" '{one_line(one.text, 60)}'")
+def _format_entry(entry: EntryAnswer, reader: Reader) -> str:
+    return describe_entry(entry, reader) + ("" if entry.text is None else f" '{one_line(entry.text, 60)}'")
 
 
 def _join_parts(*parts: str) -> str:
     return " ".join(clean_text(part) for part in parts if part)
 
 
-def _and_option(words: str) -> Callable[[click.decorators.FC], click.decorators.FC]:
-    """Return the option `--and`, which names further members. words: its help text."""
+def _and_option(help_text: str) -> Callable[[click.decorators.FC], click.decorators.FC]:
+    """Return the option `--and`, which names further members."""
     return click.option(
-        "--and", "too", metavar="MEMBER", multiple=True, help=f"{words} You can use this option more than once."
+        "--and", "too", metavar="MEMBER", multiple=True, help=f"{help_text} You can use this option more than once."
     )
 
 
@@ -221,43 +223,47 @@ def gift(caller: CommandContext, length: str, member: str, what: str | None) -> 
     if whom == me:
         raise Refused("hours-self", "You cannot give hours to yourself. Name someone else.")
     minutes = _parse_minutes(length)
-    left = signer.client.get(f"{signer.path}/hours/{me}", HoursAnswer, most=0).balance
-    if minutes > left:
+    balance = signer.client.get(f"{signer.path}/hours/{me}", HoursAnswer, most=0).balance
+    if minutes > balance:
         raise Refused(
             "hours-gift",
-            f"You can only give away hours that you have given and not received back: {format_duration(max(0, left), terminal_reader(me).language)}.",
+            f"You can only give away hours that you have given and not received back: {format_duration(max(0, balance), terminal_reader(me).language)}.",
         )
-    on = signer.sign("book.gift")
-    up: EntryLine = (MEMBER_ACCOUNT, parse_operation_id(whom), minutes)
-    down: EntryLine = (MEMBER_ACCOUNT, parse_operation_id(me), -minutes)
+    gift_id = signer.sign("book.gift")
+    credit: EntryLine = (MEMBER_ACCOUNT, parse_operation_id(whom), minutes)
+    debit: EntryLine = (MEMBER_ACCOUNT, parse_operation_id(me), -minutes)
     day = today(now_ms()).isoformat()
-    said = signer.sign("book.entry", day=day, unit=MINUTES, lines=sorted([up, down]), text=what, on=on)
+    entry = signer.sign("book.entry", day=day, unit=MINUTES, lines=sorted([credit, debit]), text=what, on=gift_id)
     if caller.as_json:
-        return print_json({"entries": [said]})
-    _print_entry_state(signer, said)
+        return print_json({"entries": [entry]})
+    _print_entry_state(signer, entry)
     return None
 
 
 def _parse_minutes(length: str) -> int:
-    minutes, rest = divmod(parse_duration(length), _MINUTE)
+    minutes, rest = divmod(parse_duration(length), _SECONDS_PER_MINUTE)
     if rest or not minutes:
         raise Refused("hours-length", "Enter whole minutes, such as 2h or 1h30m.")
     return minutes
 
 
-def _pick_accounts(signer: Signer, *named: str) -> list[AccountRef]:
+def _pick_accounts(signer: Signer, *names: str) -> list[AccountRef]:
     """Return the time bank accounts of the members or councils with these names, without duplicates."""
-    return list(dict.fromkeys(pick_account(signer, one) for one in named))
+    return list(dict.fromkeys(pick_account(signer, name) for name in names))
 
 
 def _sign_entries(
-    signer: Signer, length: str, pairs: Sequence[tuple[AccountRef, AccountRef | None]], what: str | None, as_json: bool
+    signer: Signer,
+    length: str,
+    pairs: Sequence[tuple[AccountRef, AccountRef | None]],
+    description: str | None,
+    as_json: bool,
 ) -> None:
     """Record help: sign one time bank entry for each pair of accounts, and print the entries.
 
     length: the duration as the user typed it, such as `2h`.
     pairs: the account that gave the help, and the one that received it, or None for the whole council.
-    what: a description of the help.
+    description: a description of the help.
     """
     from protocol.council.accounting.accounts import COMMON_ACCOUNT
     from protocol.council.accounting.units import MINUTES
@@ -268,18 +274,22 @@ def _sign_entries(
         raise Refused(
             "hours-length", "That is more than 13 hours. Record each day separately, such as 2h, 1h30m or 45m."
         )
-    if any(gave == had for gave, had in pairs):
+    if any(giver == receiver for giver, receiver in pairs):
         raise Refused("hours-self", "You cannot record hours with yourself. Name someone else.")
-    said = []
-    for gave, had in pairs:
-        down = (COMMON_ACCOUNT, b"", -minutes) if had is None else (had[0], parse_operation(had[1]), -minutes)
-        lines = sorted([(gave[0], parse_operation(gave[1]), minutes), down])
+    entries = []
+    for giver, receiver in pairs:
+        debit = (
+            (COMMON_ACCOUNT, b"", -minutes)
+            if receiver is None
+            else (receiver[0], parse_operation(receiver[1]), -minutes)
+        )
+        lines = sorted([(giver[0], parse_operation(giver[1]), minutes), debit])
         day = today(now_ms()).isoformat()
-        said.append(signer.sign("book.entry", day=day, unit=MINUTES, lines=lines, text=what))
+        entries.append(signer.sign("book.entry", day=day, unit=MINUTES, lines=lines, text=description))
     if as_json:
-        return print_json({"entries": said})
-    for one in said:
-        _print_entry_state(signer, one)
+        return print_json({"entries": entries})
+    for entry in entries:
+        _print_entry_state(signer, entry)
     return None
 
 
@@ -292,15 +302,15 @@ def _print_entry_state(signer: Signer, id: str) -> None:
 
     Balances are left out, since other people may be looking at the screen.
     """
-    one = _get_entry(signer, id)
+    entry = _get_entry(signer, id)
     reader = terminal_reader(signer.me.membership)
-    print_lines(_join_parts(_format_entry(one, reader), describe_entry_state(one, reader) or "It counts."))
+    print_lines(_join_parts(_format_entry(entry, reader), describe_entry_state(entry, reader) or "It counts."))
 
 
-def _pick_entries(signer: Signer, named: str | None, of: str | None) -> list[str]:
-    if named is None:
+def _pick_entries(signer: Signer, query: str | None, of: str | None) -> list[str]:
+    if query is None:
         return _list_entries_by_author(signer, of or "")
-    return [pick_operation(signer.client, named, signer.council.council, ("book.entry",)).id]
+    return [pick_operation(signer.client, query, signer.council.council, ("book.entry",)).id]
 
 
 def _list_entries_by_author(signer: Signer, of: str) -> list[str]:
@@ -310,35 +320,37 @@ def _list_entries_by_author(signer: Signer, of: str) -> list[str]:
 
     of: the name of the member who recorded them.
     """
-    who = pick_member(signer.client, signer.council.council, of)
+    author = pick_member(signer.client, signer.council.council, of)
     answer = signer.client.get(f"{signer.path}/hours/{signer.me.membership}", HoursAnswer, most=0)
-    for all_ in answer.several:
-        if all_.author.membership == who.membership:
-            return all_.entries
-    single = [one.entry for one in answer.asked if one.author.membership == who.membership]
-    if not single:
+    for group in answer.several:
+        if group.author.membership == author.membership:
+            return group.entries
+    entries = [entry.entry for entry in answer.asked if entry.author.membership == author.membership]
+    if not entries:
         raise Refused(
             "hours-none",
-            f"{who.name} has not recorded anything for you to confirm. To see what you are asked: moot hours list",
+            f"{author.name} has not recorded anything for you to confirm. To see what you are asked: moot hours list",
         )
-    return single
+    return entries
 
 
 def _print_entries(signer: Signer, entries: Sequence[str]) -> None:
     """Print the entries about hours that the user is about to sign together."""
     reader = terminal_reader(signer.me.membership)
-    for one in map(partial(_get_entry, signer), entries):
-        print_lines(_join_parts(f"{one.day} ", _format_entry(one, reader), describe_possible_duplicate(one, reader)))
+    for entry in map(partial(_get_entry, signer), entries):
+        print_lines(
+            _join_parts(f"{entry.day} ", _format_entry(entry, reader), describe_possible_duplicate(entry, reader))
+        )
 
 
 def _print_entry_states(signer: Signer, entries: Sequence[str]) -> None:
     if len(entries) == 1:
         return _print_entry_state(signer, entries[0])
     reader = terminal_reader(signer.me.membership)
-    for words in dict.fromkeys(
-        describe_entry_state(one, reader) or "It counts." for one in map(partial(_get_entry, signer), entries)
+    for state in dict.fromkeys(
+        describe_entry_state(entry, reader) or "It counts." for entry in map(partial(_get_entry, signer), entries)
     ):
-        print_lines(clean_text(words))
+        print_lines(clean_text(state))
     return None
 
 
@@ -397,22 +409,22 @@ def undo(caller: CommandContext, entry: str) -> None:
     signer = unlock_signer(caller, members_only=True, about=entry)
     me = signer.me.membership
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
-    one = signer.client.get(f"{signer.path}/hours/{me}/{picked}", EntryAnswer)
-    gave, had = one.gave.membership, None if one.had is None else one.had.membership
-    mine = me in (gave, had if one.author.membership == me else None)
-    if not mine or gave is None or had is None or one.on or one.waits or one.undone:
+    original = signer.client.get(f"{signer.path}/hours/{me}/{picked}", EntryAnswer)
+    giver, receiver = original.gave.membership, None if original.had is None else original.had.membership
+    can_undo = me in (giver, receiver if original.author.membership == me else None)
+    if not can_undo or giver is None or receiver is None or original.on or original.waits or original.undone:
         raise Refused(
             "hours-undo",
             "Only the person who helped can undo this once it counts. To undo an entry that is not confirmed yet: moot hours no ENTRY",
         )
-    every = signer.client.get(f"{signer.path}/hours/{me}", HoursAnswer).entries
-    if any(other.undoes and other.on == picked and not other.no for other in every):
-        raise Refused("hours-undo", f"{clean_text(one.gave.name)} has already been asked to undo this.")
-    up, down = parse_operation(had), parse_operation(gave)
-    lines: list[tuple[str, bytes, int]] = [(MEMBER, up, one.minutes), (MEMBER, down, -one.minutes)]
+    entries = signer.client.get(f"{signer.path}/hours/{me}", HoursAnswer).entries
+    if any(other.undoes and other.on == picked and not other.no for other in entries):
+        raise Refused("hours-undo", f"{clean_text(original.gave.name)} has already been asked to undo this.")
+    credited, debited = parse_operation(receiver), parse_operation(giver)
+    lines: list[tuple[str, bytes, int]] = [(MEMBER, credited, original.minutes), (MEMBER, debited, -original.minutes)]
     day = today(now_ms()).isoformat()
-    said = signer.sign("book.entry", day=day, unit=MINUTES, lines=sorted(lines), on=picked)
+    reversal = signer.sign("book.entry", day=day, unit=MINUTES, lines=sorted(lines), on=picked)
     if caller.as_json:
-        return print_json({"entries": [said]})
-    _print_entry_state(signer, picked if gave == me else said)
+        return print_json({"entries": [reversal]})
+    _print_entry_state(signer, picked if giver == me else reversal)
     return None

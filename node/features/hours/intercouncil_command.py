@@ -27,23 +27,23 @@ def add_intercouncil_commands(group: click.Group) -> None:
         group.add_command(command)
 
 
-def pick_account(signer: Signer, given: str) -> AccountRef:
+def pick_account(signer: Signer, query: str) -> AccountRef:
     """Return the account of a member, or of another council in the same parent council, by its name.
 
-    given: the name as typed.
+    query: the name as typed.
     """
     from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT
 
-    beside = [one for above in _list_parent_hours(signer) for one in above.beside]
-    found = match_whole_names(beside, given, lambda one: [one.name])
-    if not found:
+    siblings = [sibling for parent in _list_parent_hours(signer) for sibling in parent.beside]
+    matches = match_whole_names(siblings, query, lambda sibling: [sibling.name])
+    if not matches:
         try:
-            return MEMBER_ACCOUNT, pick_member(signer.client, signer.council.council, given).membership
+            return MEMBER_ACCOUNT, pick_member(signer.client, signer.council.council, query).membership
         except Refused:
-            found = find_by_name(beside, given, lambda one: [one.name], lambda one: [one.seat])
-            if len(found) != 1:
+            matches = find_by_name(siblings, query, lambda sibling: [sibling.name], lambda sibling: [sibling.seat])
+            if len(matches) != 1:
                 raise
-    return COUNCIL_ACCOUNT, found[0].seat
+    return COUNCIL_ACCOUNT, matches[0].seat
 
 
 def _list_parent_hours(signer: Signer) -> list[AboveHours]:
@@ -64,40 +64,42 @@ def others(caller: CommandContext) -> None:
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
     me = own_membership(client, caller, line).membership
-    found = client.get(f"/v1/councils/{line.council}/hours/{me}/others", list[AboveHours])
+    parents = client.get(f"/v1/councils/{line.council}/hours/{me}/others", list[AboveHours])
     if caller.as_json:
-        return print_json({"above": found})
-    if not found:
+        return print_json({"above": parents})
+    if not parents:
         raise Refused(
             "hours-alone", f"{line.name} is not in a common council with others yet. To join one: moot seat join"
         )
-    for above in found:
-        _print_parent_hours(above, terminal_reader(me))
+    for parent in parents:
+        _print_parent_hours(parent, terminal_reader(me))
     return None
 
 
-def _print_parent_hours(above: AboveHours, reader: Reader) -> None:
-    print_lines(clean_text(f"{above.parent_name}: {words.describe_balance(above, reader)}"))
-    sides = [(one, beside) for beside in above.beside for one in beside.asked]
-    if sides:
-        print_lines(clean_text(words.describe_questions(above, reader)))
-        for one, beside in sides:
-            print_lines(clean_text(f"  {words.describe_help(one, beside, reader)}"))
-            print_lines(f"    moot hours yes {short_id(one.entry)}      moot hours no {short_id(one.entry)}")
-    sides = [(one, beside) for beside in above.beside for one in beside.lacks]
-    if sides:
-        print_lines(clean_text(words.describe_missing_in_parent(above, reader)))
-        for one, beside in sides:
-            print_lines(clean_text(f"  {words.describe_help(one, beside, reader)}"))
-        print_lines("  moot hours carry" if above.mine else clean_text(f"  {words.describe_delegates(above, reader)}"))
-    sides = [(one, beside) for beside in above.beside for one in beside.ours]
-    if sides:
-        print_lines(clean_text(words.describe_missing_in_child(above, reader)))
-        for one, beside in sides:
-            print_lines(clean_text(f"  {words.describe_help(one, beside, reader)}"))
-            print_lines(f"    moot hours whose {short_id(one.entry)} MEMBER")
-    if not any(beside.asked or beside.lacks or beside.ours for beside in above.beside):
-        print_lines(clean_text(words.describe_differences(above, reader)))
+def _print_parent_hours(parent: AboveHours, reader: Reader) -> None:
+    print_lines(clean_text(f"{parent.parent_name}: {words.describe_balance(parent, reader)}"))
+    pairs = [(entry, sibling) for sibling in parent.beside for entry in sibling.asked]
+    if pairs:
+        print_lines(clean_text(words.describe_questions(parent, reader)))
+        for entry, sibling in pairs:
+            print_lines(clean_text(f"  {words.describe_help(entry, sibling, reader)}"))
+            print_lines(f"    moot hours yes {short_id(entry.entry)}      moot hours no {short_id(entry.entry)}")
+    pairs = [(entry, sibling) for sibling in parent.beside for entry in sibling.lacks]
+    if pairs:
+        print_lines(clean_text(words.describe_missing_in_parent(parent, reader)))
+        for entry, sibling in pairs:
+            print_lines(clean_text(f"  {words.describe_help(entry, sibling, reader)}"))
+        print_lines(
+            "  moot hours carry" if parent.mine else clean_text(f"  {words.describe_delegates(parent, reader)}")
+        )
+    pairs = [(entry, sibling) for sibling in parent.beside for entry in sibling.ours]
+    if pairs:
+        print_lines(clean_text(words.describe_missing_in_child(parent, reader)))
+        for entry, sibling in pairs:
+            print_lines(clean_text(f"  {words.describe_help(entry, sibling, reader)}"))
+            print_lines(f"    moot hours whose {short_id(entry.entry)} MEMBER")
+    if not any(sibling.asked or sibling.lacks or sibling.ours for sibling in parent.beside):
+        print_lines(clean_text(words.describe_differences(parent, reader)))
 
 
 @click.command("carry", short_help="Report to the common council the hours that your council gave or received.")
@@ -130,23 +132,25 @@ def carry(caller: CommandContext) -> None:
         entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
-    found = _list_parent_hours(signer)
-    said, told = [], []
-    for above in found:
-        missing = [(one, beside) for beside in above.beside for one in beside.lacks]
-        if missing and above.mine:
-            there = unlock_signer(caller, above.parent)
+    parents = _list_parent_hours(signer)
+    entries, lines = [], []
+    for parent in parents:
+        missing = [(entry, sibling) for sibling in parent.beside for entry in sibling.lacks]
+        if missing and parent.mine:
+            parent_signer = unlock_signer(caller, parent.parent)
             reader = terminal_reader(signer.me.membership)
-            for one, beside in missing:
-                said.append(_sign_matching_entry(there, one, ("member", beside.seat), ("member", above.seat)))
-                told.append(f"{above.parent_name}: {words.describe_help(one, beside, reader)}")
-    if not said and any(beside.lacks for above in found for beside in above.beside):
+            for entry, sibling in missing:
+                entries.append(
+                    _sign_matching_entry(parent_signer, entry, ("member", sibling.seat), ("member", parent.seat))
+                )
+                lines.append(f"{parent.parent_name}: {words.describe_help(entry, sibling, reader)}")
+    if not entries and any(sibling.lacks for parent in parents for sibling in parent.beside):
         raise Refused(
             "hours-delegate", "Only your council's delegate there can record that. To see who it is: moot hours others"
         )
     if caller.as_json:
-        return print_json({"entries": said})
-    for sentence in told or ["Nothing is missing in the common council."]:
+        return print_json({"entries": entries})
+    for sentence in lines or ["Nothing is missing in the common council."]:
         print_lines(clean_text(sentence))
     return None
 
@@ -174,28 +178,36 @@ def whose(caller: CommandContext, entry: str, member: str) -> None:
         entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
-    missing = [(one, beside) for above in _list_parent_hours(signer) for beside in above.beside for one in beside.ours]
-    found = [(one, beside) for one, beside in missing if one.entry.startswith(entry)]
-    if len(found) != 1:
+    missing = [
+        (source, sibling)
+        for parent in _list_parent_hours(signer)
+        for sibling in parent.beside
+        for source in sibling.ours
+    ]
+    matches = [(source, sibling) for source, sibling in missing if source.entry.startswith(entry)]
+    if len(matches) != 1:
         raise Refused(
             "hours-whose", "Your own accounts do not lack such an entry. To see what they lack: moot hours others"
         )
-    ((one, beside),) = found
-    who = pick_member(signer.client, signer.council.council, member).membership
-    said = _sign_matching_entry(signer, one, ("seat", beside.seat), ("member", who))
-    return caller.print_answer({"entries": [said]}, "Recorded.")
+    ((source, sibling),) = matches
+    membership = pick_member(signer.client, signer.council.council, member).membership
+    operation = _sign_matching_entry(signer, source, ("seat", sibling.seat), ("member", membership))
+    return caller.print_answer({"entries": [operation]}, "Recorded.")
 
 
-def _sign_matching_entry(signer: Signer, one: ApartAnswer, gave: AccountRef, had: AccountRef) -> str:
+def _sign_matching_entry(signer: Signer, entry: ApartAnswer, giver: AccountRef, receiver: AccountRef) -> str:
     """Copy a time bank entry from another council's accounts into the signer's council, and return the copy's id.
 
-    one: the entry to copy. Its minutes can be negative.
-    gave: the account to which the minutes are added.
-    had: the account from which the minutes are subtracted.
+    entry: the entry to copy. Its minutes can be negative.
+    giver: the account to which the minutes are added.
+    receiver: the account from which the minutes are subtracted.
     """
     from protocol.council.accounting.units import MINUTES
     from protocol.ids import parse_operation_id
 
-    lines = [(gave[0], parse_operation_id(gave[1]), one.minutes), (had[0], parse_operation_id(had[1]), -one.minutes)]
-    mark = parse_operation_id(one.entry)  # the entry is in another council's log
-    return signer.sign("book.entry", day=one.day, unit=MINUTES, lines=sorted(lines), mark=mark)
+    lines = [
+        (giver[0], parse_operation_id(giver[1]), entry.minutes),
+        (receiver[0], parse_operation_id(receiver[1]), -entry.minutes),
+    ]
+    mark = parse_operation_id(entry.entry)  # the entry is in another council's log
+    return signer.sign("book.entry", day=entry.day, unit=MINUTES, lines=sorted(lines), mark=mark)

@@ -30,7 +30,7 @@ from node.parsing.durations import parse_deadline
 if TYPE_CHECKING:
     from protocol.council.operations.quick_questions import AnswerChoice
 
-_WORDS: "Final[dict[str, AnswerChoice]]" = {"yes": "yes", "ok": "if need be", "fine": "if need be", "no": "no"}
+_ANSWERS: "Final[dict[str, AnswerChoice]]" = {"yes": "yes", "ok": "if need be", "fine": "if need be", "no": "no"}
 """What people can type at a terminal about an idea -> the answer for which it stands."""
 _MAX_MARKS: Final = 20
 """The highest number of ideas about which one operation can say whether its author accepts them."""
@@ -104,13 +104,13 @@ def add(caller: CommandContext, question: str, title: str, text: str | None, sou
     from protocol.ids import parse_operation_id
 
     signer = unlock_signer(caller)
-    found = _pick_question(signer.client, signer.path, question, signer.me.membership)
-    made_from = sorted({_pick_idea(found, one).idea for one in sources}, key=parse_operation_id)
+    answer = _pick_question(signer.client, signer.path, question, signer.me.membership)
+    source_ids = sorted({_pick_idea(answer, source).idea for source in sources}, key=parse_operation_id)
     title = " ".join(title.split())
-    if any(one.title and one.title.casefold() == title.casefold() for one in found.ideas):
-        raise Refused("ideas-twice", f"This idea is there already. To say that you like it: moot ideas mark {short_id(found.ask)} '{one_line(title, 40)}=yes'")  # fmt: skip
-    signer.sign("topic.idea", ask=found.ask, title=title, text=text, sources=made_from or None)
-    return _print_question(caller, _get_question(signer, found.ask))
+    if any(idea.title and idea.title.casefold() == title.casefold() for idea in answer.ideas):
+        raise Refused("ideas-twice", f"This idea is there already. To say that you like it: moot ideas mark {short_id(answer.ask)} '{one_line(title, 40)}=yes'")  # fmt: skip
+    signer.sign("topic.idea", ask=answer.ask, title=title, text=text, sources=source_ids or None)
+    return _print_question(caller, _get_question(signer, answer.ask))
 
 
 @command.command("mark", short_help="Say which ideas you like, and which you cannot accept.")
@@ -141,20 +141,20 @@ def mark(caller: CommandContext, question: str, marks: tuple[str, ...], rest: bo
     from protocol.ids import parse_operation_id
 
     signer = unlock_signer(caller)
-    found = _pick_question(signer.client, signer.path, question, signer.me.membership)
-    said: dict[str, AnswerChoice] = dict.fromkeys(found.to_mark if rest else (), "if need be")
-    for one in marks:
-        name, _, word = one.rpartition("=")
-        if not name or word.strip().casefold() not in _WORDS:
-            raise Refused("ideas-mark", f"{clean_text(one)!r} is not an answer. Write it like 'Felt under all chairs=yes', with yes, ok or no.")  # fmt: skip
-        said[_pick_idea(found, name).idea] = _WORDS[word.strip().casefold()]
-    if not said:
+    answer = _pick_question(signer.client, signer.path, question, signer.me.membership)
+    choices: dict[str, AnswerChoice] = dict.fromkeys(answer.to_mark if rest else (), "if need be")
+    for raw_mark in marks:
+        name, _, word = raw_mark.rpartition("=")
+        if not name or word.strip().casefold() not in _ANSWERS:
+            raise Refused("ideas-mark", f"{clean_text(raw_mark)!r} is not an answer. Write it like 'Felt under all chairs=yes', with yes, ok or no.")  # fmt: skip
+        choices[_pick_idea(answer, name).idea] = _ANSWERS[word.strip().casefold()]
+    if not choices:
         raise click.UsageError("Name an idea, such as 'Felt under all chairs=yes', or accept all new ones with --rest.")
-    rows = sorted((parse_operation_id(idea), idea, word) for idea, word in said.items())
-    for begin in range(0, len(rows), _MAX_MARKS):
-        some = rows[begin : begin + _MAX_MARKS]
-        signer.sign("topic.mark", ask=found.ask, marks=[(id, word) for id, _, word in some], needs=[idea for _, idea, _ in some])  # fmt: skip
-    return _print_question(caller, _get_question(signer, found.ask))
+    rows = sorted((parse_operation_id(idea), idea, word) for idea, word in choices.items())
+    for start in range(0, len(rows), _MAX_MARKS):
+        batch = rows[start : start + _MAX_MARKS]
+        signer.sign("topic.mark", ask=answer.ask, marks=[(id, word) for id, _, word in batch], needs=[idea for _, idea, _ in batch])  # fmt: skip
+    return _print_question(caller, _get_question(signer, answer.ask))
 
 
 @command.command("list", short_help="List the questions, starting with the newest.")
@@ -167,21 +167,21 @@ def list_(caller: CommandContext) -> None:
     """
     client = connect_to_node(caller)
     path = f"/v1/councils/{pick_council(client, caller.council).council}"
-    found = client.get(f"{path}/ideas", list[IdeaQuestionAnswer])
+    questions = client.get(f"{path}/ideas", list[IdeaQuestionAnswer])
     if caller.as_json:
-        return print_json({"questions": found})
-    if not found:
+        return print_json({"questions": questions})
+    if not questions:
         return print_lines("There are no such questions. To ask one: moot ideas ask TITLE")
     reader = terminal_reader()
     return print_columns(
         [
             [
-                short_id(one.ask),
-                one_line(one.title or "(no title)", 40),
-                "over" if one.over else f"until {format_deadline(one.until)}",
-                one_line(messages.describe_result(one, reader)),
+                short_id(question.ask),
+                one_line(question.title or "(no title)", 40),
+                "over" if question.over else f"until {format_deadline(question.until)}",
+                one_line(messages.describe_result(question, reader)),
             ]
-            for one in found
+            for question in questions
         ]
     )
 
@@ -217,15 +217,15 @@ def end(caller: CommandContext, question: str, back: bool) -> None:
     JSON: the IdeaQuestionAnswer.
     """
     signer = unlock_signer(caller)
-    found = _pick_question(signer.client, signer.path, question)
-    if found.by.membership != signer.me.membership:
-        raise Refused("ideas-by", f"Only {clean_text(found.by.name)} can do this, who asked the question.")
-    signer.sign("topic.end", ask=found.ask, back=back)
+    answer = _pick_question(signer.client, signer.path, question)
+    if answer.by.membership != signer.me.membership:
+        raise Refused("ideas-by", f"Only {clean_text(answer.by.name)} can do this, who asked the question.")
+    signer.sign("topic.end", ask=answer.ask, back=back)
     return caller.print_answer(
-        _get_question(signer, found.ask),
+        _get_question(signer, answer.ask),
         "You withdrew the question."
         if back
-        else f"The question is over. To propose an idea: moot propose '{one_line(found.ideas[0].title or 'TITLE', 40) if found.ideas else 'TITLE'}'",
+        else f"The question is over. To propose an idea: moot propose '{one_line(answer.ideas[0].title or 'TITLE', 40) if answer.ideas else 'TITLE'}'",
     )
 
 
@@ -233,53 +233,57 @@ def _get_question(signer: Signer, id: str) -> IdeaQuestionAnswer:
     return signer.client.get(f"{signer.path}/ideas/{id}", IdeaQuestionAnswer, membership=signer.me.membership)
 
 
-def _pick_question(client: Client, path: str, given: str, me: str | None = None) -> IdeaQuestionAnswer:
-    """Return the idea question whose title contains `given`, or whose id starts with it.
+def _pick_question(client: Client, path: str, query: str, me: str | None = None) -> IdeaQuestionAnswer:
+    """Return the idea question whose title contains `query`, or whose id starts with it.
 
     If several match and only one of them is open, return that one. Otherwise raise `Refused`, as when none matches.
 
     path: the council's path in the API.
     me: the id of the user's membership, so that the result says which ideas are new to them.
     """
-    wanted = given.strip().casefold()
-    every = client.get(f"{path}/ideas", list[IdeaQuestionAnswer], membership=me)
-    found = [one for one in every if one.ask.startswith(wanted) or wanted in (one.title or "").casefold()]
-    running = [one for one in found if not one.over]
-    if len(found) == 1 or len(running) == 1:
-        return (running or found)[0]
-    what = "matches several questions" if found else "matches no question"
-    raise Refused("ideas-unknown", f"{clean_text(given)!r} {what}. Type more of the title, or the id. To see all questions: moot ideas list")  # fmt: skip
+    needle = query.strip().casefold()
+    questions = client.get(f"{path}/ideas", list[IdeaQuestionAnswer], membership=me)
+    matches = [
+        question
+        for question in questions
+        if question.ask.startswith(needle) or needle in (question.title or "").casefold()
+    ]
+    running = [question for question in matches if not question.over]
+    if len(matches) == 1 or len(running) == 1:
+        return (running or matches)[0]
+    problem = "matches several questions" if matches else "matches no question"
+    raise Refused("ideas-unknown", f"{clean_text(query)!r} {problem}. Type more of the title, or the id. To see all questions: moot ideas list")  # fmt: skip
 
 
-def _pick_idea(question: IdeaQuestionAnswer, given: str) -> IdeaAnswer:
-    """Return the idea whose title is or contains `given`, or whose id starts with it.
+def _pick_idea(question: IdeaQuestionAnswer, query: str) -> IdeaAnswer:
+    """Return the idea whose title is or contains `query`, or whose id starts with it.
 
     Raise `Refused` if no idea matches, or several do.
     """
-    wanted = " ".join(given.split()).casefold()
-    titles = {one.idea: " ".join((one.title or "").split()).casefold() for one in question.ideas}
-    found = [one for one in question.ideas if titles[one.idea] == wanted] or [
-        one for one in question.ideas if one.idea.startswith(wanted) or wanted in titles[one.idea]
+    needle = " ".join(query.split()).casefold()
+    titles = {idea.idea: " ".join((idea.title or "").split()).casefold() for idea in question.ideas}
+    matches = [idea for idea in question.ideas if titles[idea.idea] == needle] or [
+        idea for idea in question.ideas if idea.idea.startswith(needle) or needle in titles[idea.idea]
     ]
-    if len(found) == 1:
-        return found[0]
-    what = "matches several ideas" if found else "matches no idea"
-    raise Refused("ideas-unknown", f"{clean_text(given)!r} {what}. Type more of it, or the id. To see the ideas: moot ideas show {short_id(question.ask)}")  # fmt: skip
+    if len(matches) == 1:
+        return matches[0]
+    problem = "matches several ideas" if matches else "matches no idea"
+    raise Refused("ideas-unknown", f"{clean_text(query)!r} {problem}. Type more of it, or the id. To see the ideas: moot ideas show {short_id(question.ask)}")  # fmt: skip
 
 
-def _print_question(caller: CommandContext, found: IdeaQuestionAnswer) -> None:
+def _print_question(caller: CommandContext, question: IdeaQuestionAnswer) -> None:
     if caller.as_json:
-        return print_json(found)
+        return print_json(question)
     reader = terminal_reader()
-    state = "over" if found.over else f"open until {format_deadline(found.until)}"
-    print_lines([one_line(found.title or "(no title)", 200), f"  by {clean_text(found.by.name)}, {state}"])
-    for one in found.ideas:
-        folded = one.folding is not None and one.folding.folded
-        new = " (new to you)" if one.idea in found.to_mark else ""
-        title = "(hidden)" if folded else one_line(one.title or "(not here yet)", 200)
-        print_lines([f"{short_id(one.idea)}  {title}{new}", f"    {messages.describe_marks(one.marks, reader)}"])
-        print_lines(f"    {line}" for line in _list_objections(one.comments, one))
-    return print_lines(f"Leave it as it is: {messages.describe_marks(found.unchanged, reader)}")
+    state = "over" if question.over else f"open until {format_deadline(question.until)}"
+    print_lines([one_line(question.title or "(no title)", 200), f"  by {clean_text(question.by.name)}, {state}"])
+    for idea in question.ideas:
+        is_hidden = idea.folding is not None and idea.folding.folded
+        new_note = " (new to you)" if idea.idea in question.to_mark else ""
+        title = "(hidden)" if is_hidden else one_line(idea.title or "(not here yet)", 200)
+        print_lines([f"{short_id(idea.idea)}  {title}{new_note}", f"    {messages.describe_marks(idea.marks, reader)}"])
+        print_lines(f"    {line}" for line in _list_objections(idea.comments, idea))
+    return print_lines(f"Leave it as it is: {messages.describe_marks(question.unchanged, reader)}")
 
 
 def _list_objections(comments: Sequence[CommentAnswer], idea: IdeaAnswer) -> list[str]:
@@ -287,9 +291,9 @@ def _list_objections(comments: Sequence[CommentAnswer], idea: IdeaAnswer) -> lis
 
     comments: all comments about the question.
     """
-    against = {one.membership for one in idea.marks.no}
+    objectors = {member.membership for member in idea.marks.no}
     return [
-        f"{clean_text(one.author.name)}: {one_line(one.text)}"
-        for one in comments
-        if one.author.membership in against and one.text and not (one.folding and one.folding.folded)
+        f"{clean_text(comment.author.name)}: {one_line(comment.text)}"
+        for comment in comments
+        if comment.author.membership in objectors and comment.text and not (comment.folding and comment.folding.folded)
     ]

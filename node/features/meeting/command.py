@@ -21,9 +21,9 @@ from node.i18n.languages import TERMINAL_LANGUAGE
 from node.parsing.dates import today
 from node.parsing.durations import parse_deadline
 
-_EVENING: Final = (19, 0)
+_DEFAULT_START: Final = (19, 0)
 """The start time if someone names only a day."""
-_HOUR: Final = 3_600_000
+_HOUR_MS: Final = 3_600_000
 
 
 @click.group("meeting", short_help="Call a meeting, see its agenda, and take the minutes.")
@@ -58,16 +58,16 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
     JSON: the MeetingLine.
     """
     signer = unlock_signer(caller, members_only=True)
-    at = parse_deadline(None, when, now_ms(), hour=_EVENING)
-    if at < now_ms() - _HOUR:
+    at = parse_deadline(None, when, now_ms(), hour=_DEFAULT_START)
+    if at < now_ms() - _HOUR_MS:
         raise Refused("meeting-over", "That time has passed. Name one in the future.")
-    before = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting
-    called = signer.sign("meet.call", at=at, title=None if where is None else " ".join(where.split()), on=before)
-    found = signer.client.get(f"{signer.path}/meetings/{before or called}", MeetingAnswer).line
+    moved_id = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting
+    operation = signer.sign("meet.call", at=at, title=None if where is None else " ".join(where.split()), on=moved_id)
+    line = signer.client.get(f"{signer.path}/meetings/{moved_id or operation}", MeetingAnswer).line
     return caller.print_answer(
-        found,
+        line,
         [
-            f"You called a meeting, and the others are notified: {format_meeting(found)}",
+            f"You called a meeting, and the others are notified: {format_meeting(line)}",
             "The agenda fills itself. To see it: moot meeting show",
         ],
     )
@@ -89,9 +89,9 @@ def answer(caller: CommandContext, answer: str, meeting: str | None) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    found = pick_meeting(signer.client, signer.council.council, meeting)
-    operation = signer.sign("meet.say", on=found.meeting, at=found.at, says=answer.replace("-", " "))
-    return caller.print_answer({"operation": operation}, f"The others see your answer: {format_meeting(found)}")
+    line = pick_meeting(signer.client, signer.council.council, meeting)
+    operation = signer.sign("meet.say", on=line.meeting, at=line.at, says=answer.replace("-", " "))
+    return caller.print_answer({"operation": operation}, f"The others see your answer: {format_meeting(line)}")
 
 
 @command.command("off")
@@ -107,10 +107,10 @@ def off(caller: CommandContext, meeting: str | None) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    found = pick_meeting(signer.client, signer.council.council, meeting)
-    operation = signer.sign("meet.call", on=found.meeting)
+    line = pick_meeting(signer.client, signer.council.council, meeting)
+    operation = signer.sign("meet.call", on=line.meeting)
     return caller.print_answer(
-        {"operation": operation}, f"You cancelled this meeting, and the others are notified: {format_meeting(found)}"
+        {"operation": operation}, f"You cancelled this meeting, and the others are notified: {format_meeting(line)}"
     )
 
 
@@ -127,10 +127,10 @@ def point(caller: CommandContext, title: str) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    written = " ".join(title.split())
-    if not written:
+    text = " ".join(title.split())
+    if not text:
         raise click.UsageError("The point is empty. Say what you want to talk about.")
-    operation = signer.sign("meet.point", title=written)
+    operation = signer.sign("meet.point", title=text)
     return caller.print_answer({"operation": operation}, "Added to the agenda. To see it: moot meeting show")
 
 
@@ -143,12 +143,12 @@ def list_(caller: CommandContext) -> None:
         meetings: A list of MeetingLine objects.
     """
     client = connect_to_node(caller)
-    found = list_meetings(client, pick_council(client, caller.council).council)
+    meetings = list_meetings(client, pick_council(client, caller.council).council)
     if caller.as_json:
-        return print_json({"meetings": found})
-    for one in found:
-        print_lines(f"{short_id(one.meeting)}  {format_meeting(one)}{_STAGE_TEXTS[one.stage]}")
-    if not found:
+        return print_json({"meetings": meetings})
+    for meeting in meetings:
+        print_lines(f"{short_id(meeting.meeting)}  {format_meeting(meeting)}{_STAGE_TEXTS[meeting.stage]}")
+    if not meetings:
         print_lines('There are no meetings yet. To call one: moot meeting call "Tuesday 7pm"')
     return None
 
@@ -185,31 +185,38 @@ def show(caller: CommandContext, meeting: str | None, page: Path | None) -> None
     client = connect_to_node(caller)
     picked = pick_council(client, caller.council)
     council = picked.council
-    one = pick_meeting(client, council, meeting)
-    found = client.get(f"/v1/councils/{council}/meetings/{one.meeting}", MeetingAnswer)
+    line = pick_meeting(client, council, meeting)
+    details = client.get(f"/v1/councils/{council}/meetings/{line.meeting}", MeetingAnswer)
     if page is not None:
-        write_file(page, clean_lines(build_agenda_sheet(picked, found)[0]).encode())
+        write_file(page, clean_lines(build_agenda_sheet(picked, details)[0]).encode())
     if caller.as_json:
-        return print_json(found)
+        return print_json(details)
     if page is not None:
         return print_lines(f"The agenda is in {page}.")
-    print_lines(f"{format_meeting(one)}{_STAGE_TEXTS[one.stage]}")
-    for number, about in enumerate(found.points, 1):
-        print_lines(f"{number}. {clean_text(one_line(about.title, 200))}: {clean_text(about.words)}")
-    if not found.points and one.stage in ("called", "on"):
+    print_lines(f"{format_meeting(line)}{_STAGE_TEXTS[line.stage]}")
+    for number, item in enumerate(details.points, 1):
+        print_lines(f"{number}. {clean_text(one_line(item.title, 200))}: {clean_text(item.words)}")
+    if not details.points and line.stage in ("called", "on"):
         print_lines('The agenda is empty. To add a point: moot meeting point "The noise"')
-    if found.replies is not None:
-        print_lines(_format_replies(found.replies))
-    if found.minutes is not None:
-        print_lines(f"To see the minutes: moot minutes {today(found.minutes.begun).isoformat()}")
+    if details.replies is not None:
+        print_lines(_format_replies(details.replies))
+    if details.minutes is not None:
+        print_lines(f"To see the minutes: moot minutes {today(details.minutes.begun).isoformat()}")
     return None
 
 
-def _format_replies(it: RepliesAnswer) -> list[str]:
+def _format_replies(replies: RepliesAnswer) -> list[str]:
     """Format who takes part in a meeting, and whether that is enough to decide something there.
 
-    it: the members' replies to the invitation.
+    replies: the members' replies to the invitation.
     """
-    groups = (("Coming", it.yes), ("From home", it.from_home), ("Not coming", it.no), ("No answer yet", it.missing))
-    lines = [f"{label}: {clean_text(', '.join(one.name for one in some))}" for label, some in groups if some]
-    return [*lines, describe_sufficiency(it, TERMINAL_LANGUAGE)]
+    groups = (
+        ("Coming", replies.yes),
+        ("From home", replies.from_home),
+        ("Not coming", replies.no),
+        ("No answer yet", replies.missing),
+    )
+    lines = [
+        f"{label}: {clean_text(', '.join(person.name for person in people))}" for label, people in groups if people
+    ]
+    return [*lines, describe_sufficiency(replies, TERMINAL_LANGUAGE)]

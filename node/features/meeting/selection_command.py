@@ -15,44 +15,47 @@ _MIN_ID_LENGTH: Final = 12
 """The shortest prefix that identifies a meeting. All ids begin with the same characters."""
 
 
-def format_meeting(one: MeetingLine) -> str:
+def format_meeting(meeting: MeetingLine) -> str:
     """Format the time and place of a meeting on one line."""
-    return clean_text(one_line(format_time_and_place(one, now_ms(), terminal_reader().language), 300))
+    return clean_text(one_line(format_time_and_place(meeting, now_ms(), terminal_reader().language), 300))
 
 
 def list_meetings(client: Client, council: str) -> Sequence[MeetingLine]:
     """Return a council's meetings: first the one in progress, then the upcoming ones, then the rest, newest first."""
-    every = client.get(f"/v1/councils/{council}/meetings", list[MeetingLine])
-    ahead = [one for one in every if one.stage in ("called", "on")]
-    return [*sorted(ahead, key=lambda one: one.stage != "on"), *(one for one in reversed(every) if one not in ahead)]
+    meetings = client.get(f"/v1/councils/{council}/meetings", list[MeetingLine])
+    upcoming = [meeting for meeting in meetings if meeting.stage in ("called", "on")]
+    return [
+        *sorted(upcoming, key=lambda meeting: meeting.stage != "on"),
+        *(meeting for meeting in reversed(meetings) if meeting not in upcoming),
+    ]
 
 
-def find_meeting(client: Client, council: str, given: str) -> MeetingLine | None:
-    """Return the meeting that `given` names by its day, such as `2027-01-12`, or by the beginning of its id.
+def find_meeting(client: Client, council: str, query: str) -> MeetingLine | None:
+    """Return the meeting that `query` names by its day, such as `2027-01-12`, or by the beginning of its id.
 
     None if there is none. If there are several meetings on that day, return the one that took place.
     """
-    found = [
-        one
-        for one in list_meetings(client, council)
-        if given in (short_id(one.meeting), today(one.begun or one.at).isoformat())
-        or (len(given) >= _MIN_ID_LENGTH and one.meeting.startswith(given))
+    matches = [
+        meeting
+        for meeting in list_meetings(client, council)
+        if query in (short_id(meeting.meeting), today(meeting.begun or meeting.at).isoformat())
+        or (len(query) >= _MIN_ID_LENGTH and meeting.meeting.startswith(query))
     ]
-    held = [one for one in found if one.stage in ("on", "held")] or found
+    held = [meeting for meeting in matches if meeting.stage in ("on", "held")] or matches
     return held[0] if held else None
 
 
-def pick_meeting(client: Client, council: str, given: str | None) -> MeetingLine:
+def pick_meeting(client: Client, council: str, query: str | None) -> MeetingLine:
     """Return the named meeting, or by default the current or next one. Raises `Refused` if there is none.
 
-    given: its day or id, or None.
+    query: its day or id, or None.
     """
-    if given is not None:
-        one = find_meeting(client, council, given)
-        if one is None:
-            raise Refused("meeting", f"There is no meeting {given!r}. To see them all: moot meeting list")
-        return one
-    ahead = [one for one in list_meetings(client, council) if one.stage in ("called", "on")]
-    if not ahead:
+    if query is not None:
+        meeting = find_meeting(client, council, query)
+        if meeting is None:
+            raise Refused("meeting", f"There is no meeting {query!r}. To see them all: moot meeting list")
+        return meeting
+    upcoming = [meeting for meeting in list_meetings(client, council) if meeting.stage in ("called", "on")]
+    if not upcoming:
         raise Refused("meeting", 'There is no upcoming meeting. To call one: moot meeting call "Tuesday 7pm"')
-    return ahead[0]
+    return upcoming[0]

@@ -12,13 +12,13 @@ from node.features.meeting.selection_command import format_meeting, pick_meeting
 from node.parsing.durations import parse_deadline
 
 
-def _get_meeting(signer: Signer, given: str | None) -> MeetingAnswer:
+def _get_meeting(signer: Signer, query: str | None) -> MeetingAnswer:
     """Return the named meeting, or by default the current or next one.
 
-    given: its day or id, or None.
+    query: its day or id, or None.
     """
-    one = pick_meeting(signer.client, signer.council.council, given)
-    return signer.client.get(f"{signer.path}/meetings/{one.meeting}", MeetingAnswer)
+    line = pick_meeting(signer.client, signer.council.council, query)
+    return signer.client.get(f"{signer.path}/meetings/{line.meeting}", MeetingAnswer)
 
 
 @click.command("begin")
@@ -72,13 +72,13 @@ def note(caller: CommandContext, sentence: str, about: int | None, meeting: str 
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    found = _get_meeting(signer, meeting)
-    if about is not None and about > len(found.points):
+    details = _get_meeting(signer, meeting)
+    if about is not None and about > len(details.points):
         raise Refused("meeting-note", f"The agenda has no point {about}. To see them all: moot meeting show")
     if not sentence.strip():
         raise click.UsageError("The note is empty. Say what to add to the minutes.")
-    point = None if about is None else found.points[about - 1].about
-    operation = signer.sign("meet.note", on=found.line.meeting, text=sentence.strip(), about=point)
+    point = None if about is None else details.points[about - 1].about
+    operation = signer.sign("meet.note", on=details.line.meeting, text=sentence.strip(), about=point)
     return caller.print_answer({"operation": operation}, "Added to the minutes.")
 
 
@@ -131,10 +131,10 @@ def confirm(caller: CommandContext, meeting: str) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    found = _get_meeting(signer, meeting)
-    if found.minutes is None or found.minutes.held is None:
+    details = _get_meeting(signer, meeting)
+    if details.minutes is None or details.minutes.held is None:
         raise Refused("meeting-held", "This meeting has not been ended yet. To end it: moot meeting end --room 12")
     operation = signer.sign(
-        "meet.attest", on=found.line.meeting, held=found.minutes.held.held, saw=bytes.fromhex(found.minutes.saw)
+        "meet.attest", on=details.line.meeting, held=details.minutes.held.held, saw=bytes.fromhex(details.minutes.saw)
     )
     return caller.print_answer({"operation": operation}, "You confirmed the minutes. They now have your name.")

@@ -16,100 +16,106 @@ if TYPE_CHECKING:
     from node.documents.meeting_sheet import MeetingSheet, SheetEntry
 
 
-def build_sheet(client: Client, line: CouncilLine, given: str) -> tuple[str, str, dict[str, Any]] | None:
+def build_sheet(client: Client, line: CouncilLine, query: str) -> tuple[str, str, dict[str, Any]] | None:
     """Return a meeting's minutes as HTML, as text, and as the object that `moot minutes --json` prints.
 
     Return None if there is no such meeting. Raise `Refused` if it has not begun.
 
     line: the meeting's council.
-    given: the meeting's day or id, as the user typed it.
+    query: the meeting's day or id, as the user typed it.
     """
-    one = find_meeting(client, line.council, given)
-    if one is None:
+    match = find_meeting(client, line.council, query)
+    if match is None:
         return None
-    found = client.get(f"/v1/councils/{line.council}/meetings/{one.meeting}", MeetingAnswer)
-    if found.minutes is None:
+    meeting = client.get(f"/v1/councils/{line.council}/meetings/{match.meeting}", MeetingAnswer)
+    if meeting.minutes is None:
         raise Refused(
             "minutes", "This meeting has not begun, so it has no minutes yet. To see its agenda: moot meeting show"
         )
-    made = _build_minutes_paper(line, found, found.minutes)
-    return *_render_paper(made), {"title": made.title, "outcome": made.headline, "meeting": found}
+    sheet = _build_minutes_sheet(line, meeting, meeting.minutes)
+    return *_render_sheet(sheet), {"title": sheet.title, "outcome": sheet.headline, "meeting": meeting}
 
 
-def build_agenda_sheet(line: CouncilLine, found: MeetingAnswer) -> tuple[str, str]:
-    """Return the agenda of the meeting `found` as HTML and as text, headed with the name of the council `line`."""
+def build_agenda_sheet(line: CouncilLine, meeting: MeetingAnswer) -> tuple[str, str]:
+    """Return the agenda of a meeting as HTML and as text, headed with the name of the council `line`."""
     from node.documents.meeting_sheet import MeetingSheet as Paper
     from node.documents.meeting_sheet import SheetEntry as Entry
     from node.documents.meeting_sheet import SheetPart
     from node.documents.minutes import format_long_time
 
-    points = tuple(Entry(_join_lines(one.title), (one.words,)) for one in found.points)
-    where = (found.line.where,) if found.line.where else ()
-    return _render_paper(
+    points = tuple(Entry(_join_lines(point.title), (point.words,)) for point in meeting.points)
+    where = (meeting.line.where,) if meeting.line.where else ()
+    return _render_sheet(
         Paper(
             council=_join_lines(line.name),
             purpose=_join_lines(line.purpose),
             title="Meeting",
-            headline=format_long_time(found.line.at),
+            headline=format_long_time(meeting.line.at),
             words=where,
             parts=(SheetPart("Up for discussion", points, numbered=True),) if points else (),
         )
     )
 
 
-def _render_paper(made: "MeetingSheet") -> tuple[str, str]:
+def _render_sheet(sheet: "MeetingSheet") -> tuple[str, str]:
     from node.documents.meeting_sheet import format_sheet_html, format_sheet_text
 
-    return format_sheet_html(made), format_sheet_text(made)
+    return format_sheet_html(sheet), format_sheet_text(sheet)
 
 
-def _build_minutes_paper(line: CouncilLine, found: MeetingAnswer, it: MinutesAnswer) -> "MeetingSheet":
+def _build_minutes_sheet(line: CouncilLine, meeting: MeetingAnswer, minutes: MinutesAnswer) -> "MeetingSheet":
     from node.documents.meeting_sheet import MeetingSheet as Paper
     from node.documents.meeting_sheet import SheetEntry as Entry
     from node.documents.meeting_sheet import SheetPart as Part
     from node.documents.minutes import format_long_time as when
 
     # The text is the same on every computer, no matter when it is created.
-    reader = build_paper_reader(it.begun, Language())
-    ended = "" if it.ended is None else f" It ended on {when(it.ended)}."
-    counted = "No end time was recorded." if it.held is None else describe_attendance(it.held, it.roll, reader.language)
-    called = f"{found.line.by.name} called the meeting on {when(found.line.called)}."
-    settled = tuple(
+    reader = build_paper_reader(minutes.begun, Language())
+    ended = "" if minutes.ended is None else f" It ended on {when(minutes.ended)}."
+    attendance = (
+        "No end time was recorded."
+        if minutes.held is None
+        else describe_attendance(minutes.held, minutes.roll, reader.language)
+    )
+    called = f"{meeting.line.by.name} called the meeting on {when(meeting.line.called)}."
+    decisions = tuple(
         Entry(
-            _join_lines(status.format_decision_title(one)),
+            _join_lines(status.format_decision_title(decision)),
             (
-                status.describe_decision(one, reader).words,
-                *([describe_assignment(one.deed, reader)] if one.deed else []),
+                status.describe_decision(decision, reader).words,
+                *([describe_assignment(decision.deed, reader)] if decision.deed else []),
             ),
         )
-        for one in it.decided
+        for decision in minutes.decided
     )
     parts = [
-        Part("What we decided", settled or (Entry("", ("Nothing was decided during the meeting.",)),)),
-        Part("What was said", tuple(map(_build_topic_entry, it.topics)) or (Entry("", ("No notes were taken.",)),)),
+        Part("What we decided", decisions or (Entry("", ("Nothing was decided during the meeting.",)),)),
+        Part(
+            "What was said", tuple(map(_build_topic_entry, minutes.topics)) or (Entry("", ("No notes were taken.",)),)
+        ),
     ]
-    if it.attests:
-        parts.append(Part("Confirmed by", (Entry("", tuple(list_confirming_members(it, reader))),)))
+    if minutes.attests:
+        parts.append(Part("Confirmed by", (Entry("", tuple(list_confirming_members(minutes, reader))),)))
     return Paper(
         council=_join_lines(line.name),
         purpose=_join_lines(line.purpose),
         title="Minutes",
-        headline=f"We met on {when(it.begun)}.",
-        words=(*([found.line.where] if found.line.where else []), f"{counted}{ended}", called),
+        headline=f"We met on {when(minutes.begun)}.",
+        words=(*([meeting.line.where] if meeting.line.where else []), f"{attendance}{ended}", called),
         parts=tuple(parts),
         signed=("Minutes taken by", "Also present"),
     )
 
 
-def _build_topic_entry(one: TopicAnswer) -> "SheetEntry":
+def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
     from node.documents.meeting_sheet import SheetEntry as Entry
 
-    folded = "Hidden, as most of us agreed. It can still be read in the log."
+    hidden_note = "Hidden, as most of us agreed. It can still be read in the log."
     notes = [
-        f"{folded if note.folding and note.folding.folded else note.text or 'This was deleted.'} ({note.by.name})"
-        for note in one.notes
+        f"{hidden_note if note.folding and note.folding.folded else note.text or 'This was deleted.'} ({note.by.name})"
+        for note in topic.notes
     ]
-    return Entry(_join_lines(one.title or "") if one.about else "", tuple(notes) or ("We talked about it.",))
+    return Entry(_join_lines(topic.title or "") if topic.about else "", tuple(notes) or ("We talked about it.",))
 
 
 def _join_lines(text: str) -> str:

@@ -72,24 +72,24 @@ def list_(caller: CommandContext, households: Sequence[str]) -> None:
         return print_json(answer)
     reader = terminal_reader(me)
     _print_debts(answer, me)
-    for one in answer.asked:
-        asks = "Should it be undone?" if one.undoes else "Is this correct?"
+    for entry in answer.asked:
+        question = "Should it be undone?" if entry.undoes else "Is this correct?"
         print_lines(
             " ".join(
                 filter(
                     None,
                     [
-                        clean_text(messages.describe_entry(one, reader)),
-                        _quote_text(one.text),
-                        asks,
-                        clean_text(messages.describe_objection(one, reader)),
+                        clean_text(messages.describe_entry(entry, reader)),
+                        _quote_text(entry.text),
+                        question,
+                        clean_text(messages.describe_objection(entry, reader)),
                     ],
                 )
             )
         )
-        print_lines(f"  moot money yes {short_id(one.entry)}      moot money no {short_id(one.entry)}")
-    for day, _, told in _list_recent_entries(answer, me):
-        print_lines(f"{day}  {told}")
+        print_lines(f"  moot money yes {short_id(entry.entry)}      moot money no {short_id(entry.entry)}")
+    for day, _, description in _list_recent_entries(answer, me):
+        print_lines(f"{day}  {description}")
     print_lines(clean_text(reader.language.gettext(messages.NOT_A_BANK)))
     return None
 
@@ -100,31 +100,34 @@ def _print_households(client: Client, council: str, me: str, households: Sequenc
     me: the id of the user's membership.
     households: the values of `--household`, such as `ana, ben`.
     """
-    people = [[pick_member(client, council, one.strip()).membership for one in some.split(",")] for some in households]
-    if any(len(set(some)) == 1 for some in people):
+    groups = [
+        [pick_member(client, council, name.strip()).membership for name in household.split(",")]
+        for household in households
+    ]
+    if any(len(set(household)) == 1 for household in groups):
         raise click.UsageError('Name at least two members of each household, such as --household "ana, ben".')
-    together = "-".join(".".join(some) for some in people)
-    found = client.get(f"/v1/councils/{council}/money/{me}/homes", list[HomeAnswer], together=together)
+    together = "-".join(".".join(household) for household in groups)
+    debts = client.get(f"/v1/councils/{council}/money/{me}/homes", list[HomeAnswer], together=together)
     if as_json:
-        return print_json({"households": found})
-    for one in found:
-        print_lines(clean_text(messages.describe_household_debt(one, terminal_reader(me))))
-    if not found:
+        return print_json({"households": debts})
+    for debt in debts:
+        print_lines(clean_text(messages.describe_household_debt(debt, terminal_reader(me))))
+    if not debts:
         print_lines("Your household owes no one anything, and no one owes it.")
     return None
 
 
 def _print_debts(answer: MoneyAnswer, me: str) -> None:
-    reader, apart = terminal_reader(me), messages.list_later_debts(answer)
-    for kept in answer.evens:
-        print_lines(clean_text(messages.describe_recorded_payments(kept, reader)))
-    for one in answer.owed:
-        if one not in apart:
-            print_lines(clean_text(messages.describe_debt(one, reader)))
-    if apart:
+    reader, later_debts = terminal_reader(me), messages.list_later_debts(answer)
+    for plan in answer.evens:
+        print_lines(clean_text(messages.describe_recorded_payments(plan, reader)))
+    for debt in answer.owed:
+        if debt not in later_debts:
+            print_lines(clean_text(messages.describe_debt(debt, reader)))
+    if later_debts:
         print_lines(clean_text(reader.language.gettext(messages.LATER_DEBTS_HEADING)))
-    for one in apart:
-        print_lines(clean_text(messages.describe_debt(one, reader)))
+    for debt in later_debts:
+        print_lines(clean_text(messages.describe_debt(debt, reader)))
     if not answer.owed:
         print_lines("You owe no one anything, and no one owes you.")
 
@@ -139,28 +142,30 @@ def _list_recent_entries(answer: MoneyAnswer, me: str) -> list[tuple[str, int, s
     reader = terminal_reader(me)
     bills = [
         (
-            one.day,
-            one.time,
+            bill.day,
+            bill.time,
             [
-                messages.describe_shared_bill(one, reader),
-                _quote_text(one.text),
-                *messages.describe_bill_state(one, reader),
+                messages.describe_shared_bill(bill, reader),
+                _quote_text(bill.text),
+                *messages.describe_bill_state(bill, reader),
             ],
         )
-        for one in answer.bills
+        for bill in answer.bills
     ]
-    given = [
+    transfers = [
         (
-            one.day,
-            one.time,
-            [messages.describe_entry(one, reader), _quote_text(one.text), messages.describe_entry_state(one, reader)],
+            entry.day,
+            entry.time,
+            [
+                messages.describe_entry(entry, reader),
+                _quote_text(entry.text),
+                messages.describe_entry_state(entry, reader),
+            ],
         )
-        for one in answer.given
+        for entry in answer.given
     ]
-    every = sorted([*bills, *given], key=lambda one: one[:2], reverse=True)
-    return [
-        (day, time, " ".join(clean_text(part) for part in parts if part)) for day, time, parts in every[:_MAX_LINES]
-    ]
+    rows = sorted([*bills, *transfers], key=lambda row: row[:2], reverse=True)
+    return [(day, time, " ".join(clean_text(part) for part in parts if part)) for day, time, parts in rows[:_MAX_LINES]]
 
 
 def _quote_text(text: str | None) -> str:
@@ -198,35 +203,40 @@ def paid(caller: CommandContext, amount: str, what: str, member: tuple[str, ...]
     from protocol.ids import parse_operation_id
 
     signer = unlock_signer(caller, members_only=True)
-    whole, unit = read_amount(signer, amount, _get_money(signer).unit)
+    total, unit = read_amount(signer, amount, _get_money(signer).unit)
     me = signer.me.membership
-    named = [pick_member(signer.client, signer.council.council, one).membership for one in member]
-    people = {*(named or [one.membership for one in signer.roll if not one.sits]), me} - ({me} if not_me else set())
-    parts = {who: part for who, part in _split_bill(whole, me, people).items() if part and who != me}
-    if not parts:
+    chosen = [pick_member(signer.client, signer.council.council, query).membership for query in member]
+    people = {*(chosen or [person.membership for person in signer.roll if not person.sits]), me} - (
+        {me} if not_me else set()
+    )
+    shares = {who: share for who, share in _split_bill(total, me, people).items() if share and who != me}
+    if not shares:
         raise Refused("money-alone", "No one else shares this cost, so there is nothing to pay back.")
     day = today(now_ms()).isoformat()
-    bill = signer.sign("book.bill", day=day, unit=unit, paid=whole, by=parse_operation_id(me), text=what)
+    bill = signer.sign("book.bill", day=day, unit=unit, paid=total, by=parse_operation_id(me), text=what)
     on = parse_operation_id(bill)
     entries = signer.sign_bodies(
-        "book.entry", [(Entry(day, unit, _build_lines(me, who, part), on=on), [bill]) for who, part in parts.items()]
+        "book.entry", [(Entry(day, unit, _build_lines(me, who, share), on=on), [bill]) for who, share in shares.items()]
     )
     if caller.as_json:
         return print_json({"bill": bill, "entries": entries})
     answer, reader = _get_money(signer), terminal_reader(me)
-    (one,) = [one for one in answer.bills if one.bill == bill]
+    (recorded,) = [recorded for recorded in answer.bills if recorded.bill == bill]
     print_lines(
         " ".join(
-            map(clean_text, [messages.describe_shared_bill(one, reader), *messages.describe_bill_state(one, reader)])
+            map(
+                clean_text,
+                [messages.describe_shared_bill(recorded, reader), *messages.describe_bill_state(recorded, reader)],
+            )
         )
     )
     return None
 
 
-def _split_bill(whole: int, payer: str, people: set[str]) -> dict[str, int]:
+def _split_bill(total: int, payer: str, people: set[str]) -> dict[str, int]:
     from node.accounting.bill_splitting import split_bill
 
-    return split_bill(whole, payer, people)
+    return split_bill(total, payer, people)
 
 
 @command.command("gave")
@@ -277,70 +287,75 @@ def got(caller: CommandContext, amount: str, member: str, what: str | None) -> N
     _sign_transfer(signer, amount, who, signer.me.membership, what, caller.as_json)
 
 
-def _pick_person(signer: Signer, named: str) -> str:
-    """Return the membership id of the current or former member called `named`.
+def _pick_person(signer: Signer, query: str) -> str:
+    """Return the membership id of the current or former member called `query`.
 
     A former member is found only while there is a debt between them and the signer.
     """
-    here = {one.membership for one in signer.roll}
-    owed = {
-        one.membership: one.name for part in _get_money(signer).owed for one in (part.who, part.whom) if one.membership
+    members = {member.membership for member in signer.roll}
+    names = {
+        person.membership: person.name
+        for debt in _get_money(signer).owed
+        for person in (debt.who, debt.whom)
+        if person.membership
     }
-    gone = [
-        who for who, name in owed.items() if who and who not in here and name.casefold() == named.strip().casefold()
+    former = [
+        who for who, name in names.items() if who and who not in members and name.casefold() == query.strip().casefold()
     ]
-    return gone[0] if len(gone) == 1 else pick_member(signer.client, signer.council.council, named).membership
+    return former[0] if len(former) == 1 else pick_member(signer.client, signer.council.council, query).membership
 
 
-def _find_recorded_payments(answer: MoneyAnswer, unit: str, gives: str, gets: str, amount: int) -> str | None:
+def _find_recorded_payments(answer: MoneyAnswer, unit: str, payer: str, payee: str, amount: int) -> str | None:
     """Return the id of the settlement plan (`book.even`, payments that clear all debts) that a payment belongs to.
 
     None if there is none, or if the amount is exactly a debt between the two people outside the plan.
 
-    gives, gets: the memberships of the payer and the payee.
+    payer, payee: the memberships of the payer and the payee.
     """
-    pair = (unit, gives, gets)
-    owed = [one for one in answer.owed if (one.unit, one.who.membership, one.whom.membership) == pair]
-    exact = [one for one in owed if one.amount == amount]
-    return next((one.even for one in exact or owed), None)
+    key = (unit, payer, payee)
+    owed = [debt for debt in answer.owed if (debt.unit, debt.who.membership, debt.whom.membership) == key]
+    exact = [debt for debt in owed if debt.amount == amount]
+    return next((debt.even for debt in exact or owed), None)
 
 
-def _sign_transfer(signer: Signer, typed: str, gave: str, had: str, what: str | None, as_json: bool) -> None:
-    if gave == had:
+def _sign_transfer(signer: Signer, typed: str, payer: str, payee: str, description: str | None, as_json: bool) -> None:
+    if payer == payee:
         raise Refused("money-self", "You cannot record a payment to yourself. Name someone else.")
     answer = _get_money(signer)
     amount, unit = read_amount(signer, typed, answer.unit)
-    day, on = today(now_ms()).isoformat(), _find_recorded_payments(answer, unit, gave, had, amount)
-    said = signer.sign("book.entry", day=day, unit=unit, lines=_build_lines(gave, had, amount), text=what, on=on)
-    if as_json:
-        return print_json({"entry": said})
-    answer, reader = _get_money(signer), terminal_reader(signer.me.membership)
-    (one,) = [one for one in answer.given if one.entry == said]
-    print_lines(
-        f"{clean_text(messages.describe_entry(one, reader))} {clean_text(messages.describe_entry_state(one, reader))}".rstrip()
+    day, on = today(now_ms()).isoformat(), _find_recorded_payments(answer, unit, payer, payee, amount)
+    entry_id = signer.sign(
+        "book.entry", day=day, unit=unit, lines=_build_lines(payer, payee, amount), text=description, on=on
     )
-    if one.state == "counts":
+    if as_json:
+        return print_json({"entry": entry_id})
+    answer, reader = _get_money(signer), terminal_reader(signer.me.membership)
+    (entry,) = [entry for entry in answer.given if entry.entry == entry_id]
+    print_lines(
+        f"{clean_text(messages.describe_entry(entry, reader))} {clean_text(messages.describe_entry_state(entry, reader))}".rstrip()
+    )
+    if entry.state == "counts":
         _print_debts(answer, signer.me.membership)
     return None
 
 
-def _build_lines(gave: str, had: str, amount: int) -> list[tuple[str, bytes, int]]:
+def _build_lines(payer: str, payee: str, amount: int) -> list[tuple[str, bytes, int]]:
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT
     from protocol.ids import parse_operation_id as parse_operation
 
-    return sorted([(MEMBER_ACCOUNT, parse_operation(gave), amount), (MEMBER_ACCOUNT, parse_operation(had), -amount)])
+    return sorted([(MEMBER_ACCOUNT, parse_operation(payer), amount), (MEMBER_ACCOUNT, parse_operation(payee), -amount)])
 
 
 def _get_money(signer: Signer) -> MoneyAnswer:
     return signer.client.get(f"{signer.path}/money/{signer.me.membership}", MoneyAnswer)
 
 
-def _pick_entries(signer: Signer, named: str | None, _of: str | None) -> list[str]:
-    picked = pick_operation(signer.client, named or "", signer.council.council, ("book.entry", "book.bill"))
+def _pick_entries(signer: Signer, query: str | None, _of: str | None) -> list[str]:
+    picked = pick_operation(signer.client, query or "", signer.council.council, ("book.entry", "book.bill"))
     if picked.kind == "book.entry":
         return [picked.id]
     return _list_answerable_parts(
-        next(one.parts for one in _get_money(signer).bills if one.bill == picked.id), signer.me.membership
+        next(bill.parts for bill in _get_money(signer).bills if bill.bill == picked.id), signer.me.membership
     )
 
 
@@ -349,10 +364,10 @@ def _list_answerable_parts(parts: Sequence[PartAnswer], me: str) -> list[str]:
 
     These are the member's own share, and all shares that the member recorded. Raises `Refused` if there are none.
     """
-    found = [one.entry for one in parts if me in (one.had.membership, one.author.membership)]
-    if not found:
+    entries = [part.entry for part in parts if me in (part.had.membership, part.author.membership)]
+    if not entries:
         raise Refused("money-part", "You do not share this bill, and did not record it.")
-    return found
+    return entries
 
 
 def _sign_answer(signer: Signer, entries: Sequence[str], no: bool) -> str:
@@ -361,13 +376,13 @@ def _sign_answer(signer: Signer, entries: Sequence[str], no: bool) -> str:
     Raises `Refused` if only someone else can confirm one of them.
     """
     answer, me = _get_money(signer), signer.me.membership
-    for one in [*answer.given, *(part for bill in answer.bills for part in bill.parts)]:
-        back = me == one.author.membership and (no or one.state == "back")
-        back = back or (no and one.state == "waits" and one.silence is not None)  # anyone can object
-        if one.entry in entries and one.state != "gone" and me != one.had.membership and not back:
+    for entry in [*answer.given, *(part for bill in answer.bills for part in bill.parts)]:
+        is_allowed = me == entry.author.membership and (no or entry.state == "back")
+        is_allowed = is_allowed or (no and entry.state == "waits" and entry.silence is not None)  # anyone can object
+        if entry.entry in entries and entry.state != "gone" and me != entry.had.membership and not is_allowed:
             raise Refused(
                 "money-whose",
-                f"Only {clean_text(one.had.name)} can confirm this. To see what you are asked: moot money list",
+                f"Only {clean_text(entry.had.name)} can confirm this. To see what you are asked: moot money list",
             )
     return sign_entries(signer, entries, no)
 
@@ -433,25 +448,25 @@ def undo(caller: CommandContext, entry: str) -> None:
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry", "book.bill"))
     answer, me = _get_money(signer), signer.me.membership
-    found = [*answer.given, *(part for one in answer.bills for part in one.parts)]
-    some = [one for one in found if picked.id in (one.entry, one.bill)]
-    mine = [
-        one
-        for one in some
-        if one.gave.membership == me
-        or (one.had.membership == me and (one.author.membership == me or one.silence is not None))
+    entries = [*answer.given, *(part for bill in answer.bills for part in bill.parts)]
+    matches = [part for part in entries if picked.id in (part.entry, part.bill)]
+    undoable = [
+        part
+        for part in matches
+        if part.gave.membership == me
+        or (part.had.membership == me and (part.author.membership == me or part.silence is not None))
     ]
-    if some and not mine:
-        raise Refused("money-undo", f"{clean_text(some[0].gave.name)} gave this, so only they can undo it.")
-    some = mine
-    if some and all(one.state == "back" for one in some):
+    if matches and not undoable:
+        raise Refused("money-undo", f"{clean_text(matches[0].gave.name)} gave this, so only they can undo it.")
+    matches = undoable
+    if matches and all(part.state == "back" for part in matches):
         raise Refused("year-undone", "This has already been undone. Now record the right details.")
-    waits = [one.entry for one in some if one.state == "waits"]
-    if waits:
-        sign_entries(signer, waits, no=True)
-    said = [sign_reversal(signer, one.entry) for one in some if one.state == "counts"]
+    unconfirmed = [part.entry for part in matches if part.state == "waits"]
+    if unconfirmed:
+        sign_entries(signer, unconfirmed, no=True)
+    reversals = [sign_reversal(signer, part.entry) for part in matches if part.state == "counts"]
     if caller.as_json:
-        return print_json({"entries": said})
+        return print_json({"entries": reversals})
     return _print_debts(_get_money(signer), me)
 
 
@@ -489,13 +504,13 @@ def even(caller: CommandContext, keep: bool) -> None:
 
 
 def _print_payments(payments: Sequence[GivenAnswer], roll: Sequence[MemberAnswer]) -> None:
-    names, reader = {one.membership: one.name for one in roll}, terminal_reader()
-    for one in payments:
-        gives, gets = (names.get(who, "someone who has left") for who in (one.who, one.whom))
-        amount = reader.language.money(one.amount, one.unit)
+    names, reader = {member.membership: member.name for member in roll}, terminal_reader()
+    for payment in payments:
+        payer, payee = (names.get(who, "someone who has left") for who in (payment.who, payment.whom))
+        amount = reader.language.money(payment.amount, payment.unit)
         print_lines(
             clean_text(
-                reader.language.gettext("%(name)s gives %(other)s %(amount)s.", name=gives, other=gets, amount=amount)
+                reader.language.gettext("%(name)s gives %(other)s %(amount)s.", name=payer, other=payee, amount=amount)
             )
         )
 
@@ -509,13 +524,15 @@ def _sign_payments(signer: Signer, as_json: bool) -> None:
         raise Refused("money-even", "There are no payments to record. To see what you owe: moot money list")
     if not as_json:
         _print_payments(payments, signer.roll)
-    said = []
-    for unit in dict.fromkeys(one.unit for one in payments):
-        gives = [
-            (parse_operation(one.who), parse_operation(one.whom), one.amount) for one in payments if one.unit == unit
+    operations = []
+    for unit in dict.fromkeys(payment.unit for payment in payments):
+        transfers = [
+            (parse_operation(payment.who), parse_operation(payment.whom), payment.amount)
+            for payment in payments
+            if payment.unit == unit
         ]
-        said.append(signer.sign("book.even", day=today(now_ms()).isoformat(), unit=unit, gives=gives))
+        operations.append(signer.sign("book.even", day=today(now_ms()).isoformat(), unit=unit, gives=transfers))
     if as_json:
-        return print_json({"payments": payments, "operations": said})
+        return print_json({"payments": payments, "operations": operations})
     _print_debts(_get_money(signer), signer.me.membership)
     return None

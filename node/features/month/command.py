@@ -22,7 +22,7 @@ from node.features.rota.messages import format_span
 from node.parsing.dates import parse_month
 from node.parsing.durations import parse_duration
 
-_MINUTE = 60
+_SECONDS_PER_MINUTE = 60
 
 _month_option = click.option(
     "--of",
@@ -45,8 +45,8 @@ def command() -> None:
 
 
 def _get_month_plan(client: Client, council: str, me: str, month: str | None) -> MonthPlanAnswer:
-    named = "" if month is None else parse_month(month, now_ms())
-    return client.get(f"/v1/councils/{council}/month/{me}", MonthPlanAnswer, of=named)
+    parsed = "" if month is None else parse_month(month, now_ms())
+    return client.get(f"/v1/councils/{council}/month/{me}", MonthPlanAnswer, of=parsed)
 
 
 def _get_own_plan(signer: Signer, month: str | None) -> MonthPlanAnswer:
@@ -72,18 +72,18 @@ def show(caller: CommandContext, month: str | None) -> None:
     print_lines(
         f"{clean_text(one_line(answer.title, 200))}: {clean_text(format_span(answer.first, answer.last, reader))}"
     )
-    for one in answer.gives:
+    for pledge in answer.gives:
         print_lines(
-            f"  {clean_text(one.who.name)}: {clean_text(messages.format_hours(one.hours, language))}, {one.times} x"
+            f"  {clean_text(pledge.who.name)}: {clean_text(messages.format_hours(pledge.hours, language))}, {pledge.times} x"
         )
     print_lines(clean_text(language.gettext(messages.NEXT_STEPS[answer.step])))
     print_lines(f"  {_suggest_command(client, line, answer)}")
-    for did in answer.done:
-        print_lines(f"{clean_text(messages.describe_done_task(did, reader))}  moot month did")
-    for others in answer.others:
-        print_lines(f"{clean_text(messages.describe_work_of_member(others, reader))}  moot month yes")
-        for some in others.did:
-            print_lines(f"  {clean_text(messages.describe_done_task(some, reader))}")
+    for task in answer.done:
+        print_lines(f"{clean_text(messages.describe_done_task(task, reader))}  moot month did")
+    for work in answer.others:
+        print_lines(f"{clean_text(messages.describe_work_of_member(work, reader))}  moot month yes")
+        for item in work.did:
+            print_lines(f"  {clean_text(messages.describe_done_task(item, reader))}")
     return None
 
 
@@ -150,27 +150,27 @@ def ask(
         raise Refused(
             "month-tasks", "There are no tasks in that month. Add one first, such as: moot rota task Cooking daily"
         )
-    nothing = dict.fromkeys(("proposal", "admit", "remove", "motion", "elect", "committee", "rule", "parts"))
+    unset = dict.fromkeys(("proposal", "admit", "remove", "motion", "elect", "committee", "rule", "parts"))
     flags = dict.fromkeys(("everybody", "adopt", "hidden", "secret"), False)
     heading = language.gettext("Hours")
-    asked = {
-        **nothing,
+    params = {
+        **unset,
         **flags,
         **dict.fromkeys(("settings", "weights", "classes", "shares", "options"), ()),
         "seats": 1,
-        "openly": True,  # the others have to know who will help
+        "openly": True,  # pledges are public, since the rota is built from them
         "need": (f"{heading}={hours or answer.hours}",),
         "days": (date.fromisoformat(answer.first), date.fromisoformat(answer.last)),
         "within": within,
         "deadline": deadline,
     }
-    called = title or answer.title
-    ballot = open_ballot(signer, called, messages.describe_tasks(answer, language), asked)
+    plan_title = title or answer.title
+    ballot = open_ballot(signer, plan_title, messages.describe_tasks(answer, language), params)
     opened = wait_for_ballot(signer.client, signer.path, ballot, "accepted" if wait else None, seconds)
     if caller.as_json:
         return print_json(opened)
     print_lines(
-        f"You asked everyone: '{one_line(called, 200)}', {hours or answer.hours} hours in all. Answers are possible until {format_deadline(opened.deadline)}."
+        f"You asked everyone: '{one_line(plan_title, 200)}', {hours or answer.hours} hours in all. Answers are possible until {format_deadline(opened.deadline)}."
     )
     print_lines(
         f"  {format_vote_command(opened, command_argument(signer.client, signer.council.council, ballot, opened.title, 'ballot'))}"
@@ -194,17 +194,17 @@ def propose(caller: CommandContext, month: str | None) -> None:
     signer = unlock_signer(caller, members_only=True)
     answer = _get_own_plan(signer, month)
     if answer.next is None or not answer.next.people:
-        following = terminal_reader().language.gettext(messages.NEXT_STEPS[answer.step])
+        next_step = terminal_reader().language.gettext(messages.NEXT_STEPS[answer.step])
         raise Refused(
             "month-list",
-            f"There is no rota to propose yet. {following} {_suggest_command(signer.client, signer.council, answer)}",
+            f"There is no rota to propose yet. {next_step} {_suggest_command(signer.client, signer.council, answer)}",
         )
-    said = propose_list(signer, answer.next)
+    proposed = propose_list(signer, answer.next)
     if caller.as_json:
-        return print_json(said._asdict())
+        return print_json(proposed._asdict())
     print_lines(clean_text(answer.next.text.partition("\n")[0]))
-    called = command_argument(signer.client, signer.council.council, said.proposal, answer.title, "proposal")
-    print_lines(f"The rota applies once enough members agree. To agree: moot assent {called}")
+    label = command_argument(signer.client, signer.council.council, proposed.proposal, answer.title, "proposal")
+    print_lines(f"The rota applies once enough members agree. To agree: moot assent {label}")
     return None
 
 
@@ -232,22 +232,22 @@ def did(caller: CommandContext, length: str | None, task: str | None) -> None:
         raise Refused(
             "month-did", "There is nothing to record: you have no tasks in the rota so far, or have recorded them all."
         )
-    minutes, rest = (0, 0) if length is None else divmod(parse_duration(length), _MINUTE)
+    minutes, rest = (0, 0) if length is None else divmod(parse_duration(length), _SECONDS_PER_MINUTE)
     if length is not None and (rest or not 0 < minutes <= messages.MAX_ENTRY_MINUTES):
         raise Refused("hours-length", "Enter whole minutes, and at most 13 hours, such as 2h or 1h30m.")
     tasks = sorted({one.task for one in answer.done if task is None or one.task.casefold() == task.casefold()})
     if not tasks or (minutes and len(tasks) > 1):
-        several = ", ".join(clean_text(one_line(one, 60)) for one in sorted({one.task for one in answer.done}))
+        task_names = ", ".join(clean_text(one_line(one, 60)) for one in sorted({one.task for one in answer.done}))
         raise Refused(
             "month-task",
-            f"The tasks that you did: {several}. Name the one that you mean: moot month did 2h --task NAME",
+            f"The tasks that you did: {task_names}. Name the one that you mean: moot month did 2h --task NAME",
         )
     for one in [one for one in answer.done if one.task in tasks]:
-        long = minutes or one.minutes
-        lines = sorted([(MEMBER_ACCOUNT, signer.membership, long), (COMMON_ACCOUNT, b"", -long)])
+        duration = minutes or one.minutes
+        lines = sorted([(MEMBER_ACCOUNT, signer.membership, duration), (COMMON_ACCOUNT, b"", -duration)])
         entries.append(signer.sign("book.entry", day=one.day, unit=MINUTES, lines=lines, text=one.task))
         if not caller.as_json:
-            print_lines(clean_text(messages.describe_done_task(type(one)(one.day, one.task, long), reader)))
+            print_lines(clean_text(messages.describe_done_task(type(one)(one.day, one.task, duration), reader)))
     return caller.print_answer(
         {"entries": entries}, "Recorded. This counts once someone else confirms it: moot month yes"
     )
@@ -269,10 +269,10 @@ def yes(caller: CommandContext, month: str | None) -> None:
             "month-yes",
             "There is nothing to confirm for this month. For other entries: moot hours list. To dispute an entry: moot hours no ENTRY",
         )
-    for one in answer.others:
-        signer.sign("book.sign", entries=one.entries)
+    for work in answer.others:
+        signer.sign("book.sign", entries=work.entries)
         if not caller.as_json:
-            print_lines(clean_text(messages.describe_work_of_member(one, reader)))
+            print_lines(clean_text(messages.describe_work_of_member(work, reader)))
     if caller.as_json:
-        return print_json({"entries": [entry for one in answer.others for entry in one.entries]})
+        return print_json({"entries": [entry for work in answer.others for entry in work.entries]})
     return None

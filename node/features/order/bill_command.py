@@ -23,18 +23,18 @@ _DELIVERED_PATTERN: Final = re.compile(r"(\S+?)(?:\s+for\s+(\S.*))?")
 _EXAMPLES: Final = "'Jam=3' or 'Flour=24 for 26.40'"
 
 
-def parse_order_amount(typed: str, money: str) -> int:
+def parse_order_amount(typed: str, currency: str) -> int:
     """Parse an amount such as `4.90`, and return it in the currency's smallest unit, such as cents.
 
     typed: the amount as the user typed it.
-    money: the currency of the order. Raise `Refused` if the text names another one.
+    currency: the currency of the order. Raise `Refused` if the text names another one.
     """
-    found = parse_amount(typed, money)
-    if isinstance(found, UnclearAmount):
-        raise Refused("order-amount", clean_text(describe_amount_error(found, terminal_reader().language)))
-    if found.unit != money:
-        raise Refused("order-money", f"This order is in {money}. Write all amounts in that currency.")
-    return found.amount
+    parsed = parse_amount(typed, currency)
+    if isinstance(parsed, UnclearAmount):
+        raise Refused("order-amount", clean_text(describe_amount_error(parsed, terminal_reader().language)))
+    if parsed.unit != currency:
+        raise Refused("order-money", f"This order is in {currency}. Write all amounts in that currency.")
+    return parsed.amount
 
 
 @click.command("came", short_help="After a delivery, record any missing goods and any price changes.")
@@ -66,30 +66,32 @@ def delivered(caller: CommandContext, order: str, what: tuple[str, ...], besides
 
     JSON: the OrderAnswer.
     """
-    signer, found = pick_own_order(caller, caller.council, order, sent=True)
-    if any(one.state for one in found.parts):
+    signer, answer = pick_own_order(caller, caller.council, order, sent=True)
+    if any(part.state for part in answer.parts):
         raise Refused(
             "order-billed",
-            f"You have already split the bill. Undo that first: moot money no {short_id(found.bill or '')}",
+            f"You have already split the bill. Undo that first: moot money no {short_id(answer.bill or '')}",
         )
-    said = dict(_parse_delivered(one, found) for one in what)
-    rows = list_delivery_differences([OrderedArticle(one.price, one.pack, one.packs) for one in found.articles], said)
-    more = found.besides if besides is None else parse_order_amount(besides, found.money)
-    signer.sign("order.came", order=found.order, came=rows, besides=more)
-    found = get_order(signer, found.order)
-    return print_json(found) if caller.as_json else print_order(found, signer.me.membership)
+    quantities = dict(_parse_delivered(item, answer) for item in what)
+    rows = list_delivery_differences(
+        [OrderedArticle(article.price, article.pack, article.packs) for article in answer.articles], quantities
+    )
+    extra_charges = answer.besides if besides is None else parse_order_amount(besides, answer.money)
+    signer.sign("order.came", order=answer.order, came=rows, besides=extra_charges)
+    answer = get_order(signer, answer.order)
+    return print_json(answer) if caller.as_json else print_order(answer, signer.me.membership)
 
 
-def _parse_delivered(typed: str, found: OrderAnswer) -> tuple[int, tuple[int, int | None]]:
+def _parse_delivered(typed: str, order: OrderAnswer) -> tuple[int, tuple[int, int | None]]:
     name, _, counts = typed.rpartition("=")
-    place = pick_article(typed, name, found.articles, _EXAMPLES)
-    match, one = _DELIVERED_PATTERN.fullmatch(counts.strip()), found.articles[place]
+    index = pick_article(typed, name, order.articles, _EXAMPLES)
+    match, article = _DELIVERED_PATTERN.fullmatch(counts.strip()), order.articles[index]
     pieces = None if match is None else parse_whole_number(match[1])
     if match is None or pieces is None:
         raise Refused("order-came", f"{typed!r} does not say how many arrived. Write it like {_EXAMPLES}.")
-    if pieces > one.packs * one.pack:
-        raise Refused("order-came", clean_text(told.describe_excess_delivery(one, terminal_reader().language)))
-    return place, (pieces, None if match[2] is None else parse_order_amount(match[2], found.money))
+    if pieces > article.packs * article.pack:
+        raise Refused("order-came", clean_text(told.describe_excess_delivery(article, terminal_reader().language)))
+    return index, (pieces, None if match[2] is None else parse_order_amount(match[2], order.money))
 
 
 @click.command("bill", short_help="Split the bill for an order that you placed.")
@@ -117,8 +119,8 @@ def bill(caller: CommandContext, order: str) -> None:
     return print_json(found) if caller.as_json else print_order(found, signer.me.membership)
 
 
-def _sign_bill(signer: Signer, found: OrderAnswer) -> None:
-    """Sign the bill of the group order `found`, and an accounting entry for each member's share.
+def _sign_bill(signer: Signer, order: OrderAnswer) -> None:
+    """Sign the bill of a group order, and an accounting entry for each member's share.
 
     Anything that an interrupted attempt has already signed is skipped.
     """
@@ -128,13 +130,13 @@ def _sign_bill(signer: Signer, found: OrderAnswer) -> None:
     from protocol.ids import parse_operation_id as parse_operation
 
     day, me = today(now_ms()).isoformat(), signer.membership
-    written = found.bill or signer.sign(
-        "book.bill", day=day, unit=found.money, paid=found.whole, by=me, text=found.title, on=found.order
+    bill_id = order.bill or signer.sign(
+        "book.bill", day=day, unit=order.money, paid=order.whole, by=me, text=order.title, on=order.order
     )
-    on = parse_operation(written)
+    on = parse_operation(bill_id)
 
-    def part(whom: str, amount: int) -> Entry:
+    def build_entry(whom: str, amount: int) -> Entry:
         lines: list[EntryLine] = [(MEMBER_ACCOUNT, me, amount), (MEMBER_ACCOUNT, parse_operation(whom), -amount)]
-        return Entry(day, found.money, sorted(lines), on=on)
+        return Entry(day, order.money, sorted(lines), on=on)
 
-    signer.sign_bodies("book.entry", [(part(one.whom, one.amount), [written]) for one in found.left])
+    signer.sign_bodies("book.entry", [(build_entry(share.whom, share.amount), [bill_id]) for share in order.left])

@@ -135,50 +135,52 @@ def open_(
     JSON: the OrderAnswer.
     """
     signer = unlock_signer(caller)
-    typed = [_parse_article(one) for one in articles]
+    typed = [_parse_article(raw_article) for raw_article in articles]
     if like is not None:
         earlier = pick_order(signer.client, signer.path, like)
         typed += [
-            format_article(one.name, one.unit, one.price, one.pack, one.least, earlier.money)
-            for one in earlier.articles
+            format_article(article.name, article.unit, article.price, article.pack, article.least, earlier.money)
+            for article in earlier.articles
         ]
     if file is not None:
         typed += _read_price_list(load_bytes(file), money.upper(), way)
     money, rows = _check_articles(typed, money.upper())
     if file is not None:
         confirm(
-            [clean_text(one) for one in messages.describe_packs(typed, money, terminal_reader().language)],
+            [clean_text(line) for line in messages.describe_packs(typed, money, terminal_reader().language)],
             "Offer this?",
         )
     until = parse_deadline(within, None, now_ms())
     order = signer.sign("order.open", title=" ".join(title.split()), until=until, money=money, articles=rows, text=text)
-    found = get_order(signer, order)
+    answer = get_order(signer, order)
     return caller.print_answer(
-        found,
+        answer,
         [
-            f"You opened an order: '{one_line(title, 60)}', until {format_deadline(found.until)}.",
-            f"To order something yourself: moot order say {short_id(found.order)} {found.articles[0].name}=2",
+            f"You opened an order: '{one_line(title, 60)}', until {format_deadline(answer.until)}.",
+            f"To order something yourself: moot order say {short_id(answer.order)} {answer.articles[0].name}=2",
         ],
     )
 
 
-def _read_price_list(data: bytes, money: str, way: int | None) -> list[TypedArticle]:
+def _read_price_list(data: bytes, currency: str, choice_number: int | None) -> list[TypedArticle]:
     """Return the articles in a price list.
 
     If the list is ambiguous and no interpretation was chosen, print the possible ones and raise `Refused`.
 
-    money: the currency of the prices.
-    way: the number of the interpretation that the user chose, from 1.
+    currency: the currency of the prices.
+    choice_number: the number of the interpretation that the user chose, from 1.
     """
-    found, say_ = parse_price_list(data), terminal_reader().language
-    if told := messages.describe_skipped_lines(found.skipped_lines, say_):
-        click.echo(clean_text(told), err=True)
-    if not found.choices:
-        return found.rows
-    if way is not None and way <= len(found.choices):
-        return found.choices[way - 1].rows
-    for number, one in enumerate(found.choices, 1):
-        click.echo(f"{number}  {clean_text('; '.join(messages.describe_packs(one.rows[:3], money, say_)))}", err=True)
+    parsed, language = parse_price_list(data), terminal_reader().language
+    if warning := messages.describe_skipped_lines(parsed.skipped_lines, language):
+        click.echo(clean_text(warning), err=True)
+    if not parsed.choices:
+        return parsed.rows
+    if choice_number is not None and choice_number <= len(parsed.choices):
+        return parsed.choices[choice_number - 1].rows
+    for number, choice in enumerate(parsed.choices, 1):
+        click.echo(
+            f"{number}  {clean_text('; '.join(messages.describe_packs(choice.rows[:3], currency, language)))}", err=True
+        )
     raise Refused(
         "order-list",
         "The list does not say whether the prices are per pack or per piece, and whether they include tax. Choose the line above that is right, such as --read-as 1",
@@ -189,21 +191,21 @@ def _parse_article(typed: str) -> TypedArticle:
     match = _ARTICLE_PATTERN.fullmatch(typed.strip())
     if match is None:
         raise Refused("order-article", f"{typed!r} has no clear price. Write it like {_EXAMPLES}.")
-    return TypedArticle(*(one or "" for one in match.groups()))
+    return TypedArticle(*(group or "" for group in match.groups()))
 
 
-def _check_articles(typed: Sequence[TypedArticle], money: str) -> "tuple[str, list[Article]]":
+def _check_articles(typed: Sequence[TypedArticle], currency: str) -> "tuple[str, list[Article]]":
     from protocol.council.accounting.units import get_decimal_places
 
-    if get_decimal_places(money) is None:
-        raise Refused("order-money", f"{money!r} is not a currency. Write its three letters, such as EUR.")
-    found = offered(typed, money)
-    if isinstance(found, ArticleProblem):
+    if get_decimal_places(currency) is None:
+        raise Refused("order-money", f"{currency!r} is not a currency. Write its three letters, such as EUR.")
+    checked = offered(typed, currency)
+    if isinstance(checked, ArticleProblem):
         raise Refused(
             "order-article",
-            f"{clean_text(messages.describe_article_problem(found, terminal_reader().language))} Write it like {_EXAMPLES}.",
+            f"{clean_text(messages.describe_article_problem(checked, terminal_reader().language))} Write it like {_EXAMPLES}.",
         )
-    return found
+    return checked
 
 
 @command.command("say", short_help="Say which goods you want in a group order, and how much of each.")
@@ -230,39 +232,39 @@ def say_(caller: CommandContext, order: str, wants: tuple[str, ...]) -> None:
     JSON: the OrderAnswer.
     """
     signer = unlock_signer(caller)
-    found = pick_order(signer.client, signer.path, order)
-    if found.sent:
+    answer = pick_order(signer.client, signer.path, order)
+    if answer.sent:
         raise Refused(
             "order-over",
-            f"{clean_text(found.by.name)} has already placed this order. Ask them whether anything is left over.",
+            f"{clean_text(answer.by.name)} has already placed this order. Ask them whether anything is left over.",
         )
-    if wants and (full := messages.describe_full_order(found, terminal_reader(signer.me.membership))):
-        raise Refused("order-full", clean_text(full))
-    rows = sorted(_parse_wanted(one, found.articles) for one in wants)
-    if len({place for place, *_ in rows}) < len(rows):
+    if wants and (full_notice := messages.describe_full_order(answer, terminal_reader(signer.me.membership))):
+        raise Refused("order-full", clean_text(full_notice))
+    rows = sorted(_parse_wanted(want, answer.articles) for want in wants)
+    if len({index for index, *_ in rows}) < len(rows):
         raise Refused("order-twice", "You named an article twice. Name each one once.")
-    signer.sign("order.say", order=found.order, wants=[row for row in rows if row[2]])
-    found = get_order(signer, found.order)
-    return print_json(found) if caller.as_json else print_order(found, signer.me.membership)
+    signer.sign("order.say", order=answer.order, wants=[row for row in rows if row[2]])
+    answer = get_order(signer, answer.order)
+    return print_json(answer) if caller.as_json else print_order(answer, signer.me.membership)
 
 
 def _parse_wanted(typed: str, articles: Sequence[ArticleAnswer]) -> tuple[int, int, int]:
-    name, said, counts = typed.rpartition("=")
-    like = f"{articles[0].name}=2 or {articles[0].name}=2-4"
-    if not said:
+    name, separator, counts = typed.rpartition("=")
+    example = f"{articles[0].name}=2 or {articles[0].name}=2-4"
+    if not separator:
         raise Refused(
-            "order-wants", f"{clean_text(typed)!r} does not say how many you want. Write it like {clean_text(like)}."
+            "order-wants", f"{clean_text(typed)!r} does not say how many you want. Write it like {clean_text(example)}."
         )
-    place = pick_article(typed, name, articles, like)
-    wants, _, most = re.sub("[–—]", "-", counts).partition("-")
-    few = parse_whole_amount(wants)
-    up_to = parse_whole_amount(most) if most else few
-    if up_to < few or up_to > 2000:
+    index = pick_article(typed, name, articles, example)
+    raw_min, _, raw_max = re.sub("[–—]", "-", counts).partition("-")
+    minimum = parse_whole_amount(raw_min)
+    maximum = parse_whole_amount(raw_max) if raw_max else minimum
+    if maximum < minimum or maximum > 2000:
         raise Refused(
             "order-wants",
             "Write how many you want, and then how many you would take at most, such as 5-8. The limit is 2000.",
         )
-    return place, few, up_to
+    return index, minimum, maximum
 
 
 @command.command("longer", short_help="Give members more time to join your order.")
@@ -286,11 +288,11 @@ def longer(caller: CommandContext, order: str, within: str) -> None:
 
     JSON: the OrderAnswer.
     """
-    signer, found = pick_own_order(caller, caller.council, order)
-    signer.sign("order.longer", order=found.order, until=parse_deadline(within, None, now_ms()))
-    found = get_order(signer, found.order)
+    signer, answer = pick_own_order(caller, caller.council, order)
+    signer.sign("order.longer", order=answer.order, until=parse_deadline(within, None, now_ms()))
+    answer = get_order(signer, answer.order)
     return caller.print_answer(
-        found, f"The order is now open until {format_deadline(found.until)}. What everyone wants has been kept."
+        answer, f"The order is now open until {format_deadline(answer.until)}. What everyone wants has been kept."
     )
 
 
@@ -314,15 +316,15 @@ def sent(caller: CommandContext, order: str, besides: str) -> None:
 
     JSON: the OrderAnswer.
     """
-    signer, found = pick_own_order(caller, caller.council, order)
-    more = parse_order_amount(besides, found.money)
-    says = [one.said for one in found.parts if one.wants]
-    signer.sign("order.sent", order=found.order, says=says, besides=more)
-    found = get_order(signer, found.order)
+    signer, answer = pick_own_order(caller, caller.council, order)
+    extra_charges = parse_order_amount(besides, answer.money)
+    requests = [part.said for part in answer.parts if part.wants]
+    signer.sign("order.sent", order=answer.order, says=requests, besides=extra_charges)
+    answer = get_order(signer, answer.order)
     if caller.as_json:
-        return print_json(found)
-    print_order(found, signer.me.membership)
-    return print_lines(f"Once the goods have arrived, split the bill: moot order bill {short_id(found.order)}")
+        return print_json(answer)
+    print_order(answer, signer.me.membership)
+    return print_lines(f"Once the goods have arrived, split the bill: moot order bill {short_id(answer.order)}")
 
 
 @command.command("back")
@@ -336,11 +338,11 @@ def back(caller: CommandContext, order: str) -> None:
 
     JSON: the OrderAnswer.
     """
-    signer, found = pick_own_order(caller, caller.council, order)
-    signer.sign("order.sent", order=found.order, says=[])
+    signer, answer = pick_own_order(caller, caller.council, order)
+    signer.sign("order.sent", order=answer.order, says=[])
     return caller.print_answer(
-        get_order(signer, found.order),
-        f"You cancelled the order. To offer the same articles again: moot order open TITLE --like {short_id(found.order)}",
+        get_order(signer, answer.order),
+        f"You cancelled the order. To offer the same articles again: moot order open TITLE --like {short_id(answer.order)}",
     )
 
 
@@ -353,19 +355,19 @@ def list_(caller: CommandContext) -> None:
         orders: A list of OrderAnswer objects.
     """
     client = connect_to_node(caller)
-    found = client.get(f"/v1/councils/{pick_council(client, caller.council).council}/orders", list[OrderAnswer])
+    orders = client.get(f"/v1/councils/{pick_council(client, caller.council).council}/orders", list[OrderAnswer])
     if caller.as_json:
-        return print_json({"orders": found})
-    if not found:
+        return print_json({"orders": orders})
+    if not orders:
         return print_lines("There are no group orders. To open one: moot order open")
     return print_columns(
         [
             [
-                short_id(one.order),
-                one_line(one.title or "(no title)", 40),
-                "cancelled" if one.back else "ordered" if one.sent else f"until {format_deadline(one.until)}",
+                short_id(order.order),
+                one_line(order.title or "(no title)", 40),
+                "cancelled" if order.back else "ordered" if order.sent else f"until {format_deadline(order.until)}",
             ]
-            for one in found
+            for order in orders
         ]
     )
 
@@ -391,14 +393,14 @@ def show(caller: CommandContext, order: str, file: Path | None) -> None:
     """
     client = connect_to_node(caller)
     path = f"/v1/councils/{pick_council(client, caller.council).council}"
-    found = pick_order(client, path, order)
+    answer = pick_order(client, path, order)
     if file is not None:
-        _save_purchase_file(found, file)
-    return print_json(found) if caller.as_json else print_order(found, find_own_membership(client, caller, path))
+        _save_purchase_file(answer, file)
+    return print_json(answer) if caller.as_json else print_order(answer, find_own_membership(client, caller, path))
 
 
-def _save_purchase_file(found: OrderAnswer, file: Path) -> None:
-    """Save the list of what to buy for the group order `found`, as .xlsx or .csv.
+def _save_purchase_file(order: OrderAnswer, file: Path) -> None:
+    """Save the list of what to buy for a group order, as .xlsx or .csv.
 
     Raise `Refused` for another file type, or if the file exists and `--force` was not given.
     """
@@ -409,4 +411,4 @@ def _save_purchase_file(found: OrderAnswer, file: Path) -> None:
             "order-file", "The name of the file has to end in .xlsx for a spreadsheet, or in .csv for a plain table."
         )
     check_new_file(file)
-    write_file(file, build_purchase_file(found, file.suffix.casefold(), terminal_reader().language))
+    write_file(file, build_purchase_file(order, file.suffix.casefold(), terminal_reader().language))

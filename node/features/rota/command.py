@@ -58,16 +58,16 @@ def list_(caller: CommandContext) -> None:
         return print_json(answer)
     reader = terminal_reader(me)
     print_lines(clean_text(describe_next_turn(_list_own_shifts(answer, me), today(now_ms()), reader)))
-    together = [list(some) for _, some in groupby(answer.shifts, lambda one: (one.day, one.task))]
-    for shifts in together[:_MAX_SHOWN]:
+    groups = [list(group) for _, group in groupby(answer.shifts, lambda shift: (shift.day, shift.task))]
+    for shifts in groups[:_MAX_SHOWN]:
         _print_shifts(shifts)
     for proposed in answer.proposed:
-        called = command_argument(client, line.council, proposed.proposal, None, "proposal")
+        label = command_argument(client, line.council, proposed.proposal, None, "proposal")
         print_lines(
-            f"{clean_text(proposed.by.name)} has proposed a rota for {format_span(proposed.first, proposed.last, reader)}. To see it: moot show {called}"
+            f"{clean_text(proposed.by.name)} has proposed a rota for {format_span(proposed.first, proposed.last, reader)}. To see it: moot show {label}"
         )
-        for wrong in proposed.faults[:_MAX_SHOWN]:
-            print_lines(f"  {clean_text(describe_fault(wrong, reader))}")
+        for fault in proposed.faults[:_MAX_SHOWN]:
+            print_lines(f"  {clean_text(describe_fault(fault, reader))}")
     for task in answer.tasks:
         print_lines(f"{clean_text(one_line(task.task, 60))}: {describe_schedule(task, reader.language)}; {task.sort}")
     if not answer.tasks:
@@ -83,20 +83,20 @@ def _print_shifts(shifts: Sequence[ShiftAnswer]) -> None:
     shifts: all shifts of that task on that day.
     """
     day, task = shifts[0].day, one_line(shifts[0].task, 60)
-    names = ["no one yet" if one.who is None else one.who.name for one in shifts]
+    names = ["no one yet" if shift.who is None else shift.who.name for shift in shifts]
     print_lines(f"{day}  {clean_text(task)}: {clean_text(', '.join(names))}")
-    for one, name in zip(shifts, names, strict=True):
-        if one.offer or one.who is None:
-            needed = f"{name} needs a replacement" if one.who else "Someone is needed"
+    for shift, name in zip(shifts, names, strict=True):
+        if shift.offer or shift.who is None:
+            needed = f"{name} needs a replacement" if shift.who else "Someone is needed"
             print_lines(f"  {clean_text(needed)}. To take over: moot rota take {day} {quote(clean_text(task))}")
-        if one.late:
+        if shift.late:
             print_lines(f"  You wanted to take over, but {clean_text(name)} was faster.")
-        if one.instead:
+        if shift.instead:
             print_lines(f"  {clean_text(name)} does this instead of you.")
 
 
 def _list_own_shifts(answer: RotaAnswer, me: str) -> list[ShiftAnswer]:
-    return [one for one in answer.shifts if one.who is not None and one.who.membership == me]
+    return [shift for shift in answer.shifts if shift.who is not None and shift.who.membership == me]
 
 
 @command.command("task", short_help="Add, change or remove a regular task.")
@@ -136,8 +136,8 @@ def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, w
     JSON:
         operation: The id under which this action was recorded.
     """
-    wanted = _parse_days(days)
-    counted = (
+    weekdays = _parse_days(days)
+    start_day = (
         None
         if weeks == 1 and since is None
         else today(now_ms()).isoformat()
@@ -148,30 +148,30 @@ def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, w
     _print_recorded(
         caller,
         signer.sign(
-            "rota.task", task=_match_task(signer, task), days=wanted, people=people, weeks=weeks, since=counted
+            "rota.task", task=_match_task(signer, task), days=weekdays, people=people, weeks=weeks, since=start_day
         ),
     )
 
 
-def _parse_days(given: Sequence[str]) -> list[int]:
-    if list(given) == ["never"]:
+def _parse_days(names: Sequence[str]) -> list[int]:
+    if list(names) == ["never"]:
         return []
-    if list(given) == ["daily"]:
+    if list(names) == ["daily"]:
         return list(range(len(_DAYS)))
-    found = set()
-    for one in given:
-        meant = [number for number, day in enumerate(_DAYS) if len(one) > 1 and day.startswith(one.casefold())]
-        if not meant:
-            raise Refused("rota-day", f"{one!r} is not a day of the week. Write days like monday, or daily or never.")
-        found.add(meant[0])
-    return sorted(found)
+    days = set()
+    for name in names:
+        matches = [number for number, day in enumerate(_DAYS) if len(name) > 1 and day.startswith(name.casefold())]
+        if not matches:
+            raise Refused("rota-day", f"{name!r} is not a day of the week. Write days like monday, or daily or never.")
+        days.add(matches[0])
+    return sorted(days)
 
 
-def _match_task(signer: Signer, given: str) -> str:
-    """Return the name of the existing task that equals `given` apart from case, or `given` itself for a new task."""
-    written = " ".join(given.split())
+def _match_task(signer: Signer, raw_name: str) -> str:
+    """Return the name of the existing task that equals `raw_name` apart from case, or else the name as typed."""
+    name = " ".join(raw_name.split())
     answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
-    return next((one.task for one in answer.tasks if one.task.casefold() == written.casefold()), written)
+    return next((task.task for task in answer.tasks if task.task.casefold() == name.casefold()), name)
 
 
 def _print_recorded(caller: CommandContext, operation: str) -> None:
@@ -239,8 +239,8 @@ def never_(caller: CommandContext, days: Sequence[str]) -> None:
     JSON:
         operation: The id under which this action was recorded.
     """
-    wanted = [] if list(days) == ["none"] else _parse_days(days)
-    _print_recorded(caller, unlock_signer(caller, members_only=True).sign("rota.week", never=wanted))
+    weekdays = [] if list(days) == ["none"] else _parse_days(days)
+    _print_recorded(caller, unlock_signer(caller, members_only=True).sign("rota.week", never=weekdays))
 
 
 @command.command("away", short_help="Say on which dates you are away.")
@@ -270,10 +270,12 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
     signer = unlock_signer(caller, members_only=True)
     answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
     _print_recorded(caller, signer.sign("rota.part", away=[*answer.away, days]))
-    for one in [] if caller.as_json else _list_own_shifts(answer, signer.me.membership or ""):
-        if days[0] <= one.day <= days[1] and one.offer is None:
-            task = clean_text(one_line(one.task, 60))
-            print_lines(f"You have a shift in that time. To find a replacement: moot rota swap {one.day} {quote(task)}")
+    for shift in [] if caller.as_json else _list_own_shifts(answer, signer.me.membership or ""):
+        if days[0] <= shift.day <= days[1] and shift.offer is None:
+            task = clean_text(one_line(shift.task, 60))
+            print_lines(
+                f"You have a shift in that time. To find a replacement: moot rota swap {shift.day} {quote(task)}"
+            )
 
 
 @command.command("propose", short_help="Propose the next rota, with a fair share for everyone.")
@@ -303,22 +305,22 @@ def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
         motion: The id of the motion to adopt the rota.
     """
     signer = unlock_signer(caller, members_only=True)
-    begins = (
+    start_day = (
         signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer).next
         if first is None
         else parse_future_day(first, now_ms())
     )
-    found = signer.client.get(f"{signer.path}/next-rota?day={begins}&weeks={weeks}", NextShiftsAnswer)
-    if not found.shifts or not found.people:
+    draft = signer.client.get(f"{signer.path}/next-rota?day={start_day}&weeks={weeks}", NextShiftsAnswer)
+    if not draft.shifts or not draft.people:
         raise Refused(
             "rota-empty", "There are no tasks in that time. Add one first, such as: moot rota task Cooking daily"
         )
-    said = propose_list(signer, found)
+    proposed = propose_list(signer, draft)
     if caller.as_json:
-        return print_json(said._asdict())
-    print_lines(f"You proposed '{found.title}', with {pluralize(len(found.shifts), 'shift', 'shifts')}.")
+        return print_json(proposed._asdict())
+    print_lines(f"You proposed '{draft.title}', with {pluralize(len(draft.shifts), 'shift', 'shifts')}.")
     print_lines(
-        f"The rota applies once enough members agree. To agree: moot assent {command_argument(signer.client, signer.council.council, said.proposal, found.title, 'proposal')}"
+        f"The rota applies once enough members agree. To agree: moot assent {command_argument(signer.client, signer.council.council, proposed.proposal, draft.title, 'proposal')}"
     )
     return None
 
@@ -339,13 +341,13 @@ def swap(caller: CommandContext, day: str | None, task: str | None) -> None:
     """
     signer = unlock_signer(caller, members_only=True)
     me = signer.me.membership
-    one = _pick_shift(
-        signer, day, task, lambda one: one.who is not None and one.who.membership == me and one.offer is None
+    shift = _pick_shift(
+        signer, day, task, lambda shift: shift.who is not None and shift.who.membership == me and shift.offer is None
     )
-    operation = _sign_swap(signer, one)
+    operation = _sign_swap(signer, shift)
     return caller.print_answer(
         {"operation": operation},
-        f"The others are asked. Until someone takes over, it is still your shift: {clean_text(one_line(one.task, 60))}, {one.day}.",
+        f"The others are asked. Until someone takes over, it is still your shift: {clean_text(one_line(shift.task, 60))}, {shift.day}.",
     )
 
 
@@ -366,16 +368,16 @@ def take(caller: CommandContext, day: str | None, task: str | None) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    one = _pick_shift(signer, day, task, lambda one: one.offer is not None or one.who is None)
-    offer = one.offer or _sign_swap(signer, one)
+    shift = _pick_shift(signer, day, task, lambda shift: shift.offer is not None or shift.who is None)
+    offer = shift.offer or _sign_swap(signer, shift)
     operation = signer.sign("rota.take", swap=offer)
     return caller.print_answer(
-        {"operation": operation}, f"This is your shift now: {clean_text(one_line(one.task, 60))}, {one.day}."
+        {"operation": operation}, f"This is your shift now: {clean_text(one_line(shift.task, 60))}, {shift.day}."
     )
 
 
-def _sign_swap(signer: Signer, one: ShiftAnswer) -> str:
-    return signer.sign("rota.swap", list=one.of, shift=one.number)
+def _sign_swap(signer: Signer, shift: ShiftAnswer) -> str:
+    return signer.sign("rota.swap", list=shift.of, shift=shift.number)
 
 
 def _pick_shift(signer: Signer, day: str | None, task: str | None, fits: Callable[[ShiftAnswer], bool]) -> ShiftAnswer:
@@ -383,16 +385,16 @@ def _pick_shift(signer: Signer, day: str | None, task: str | None, fits: Callabl
 
     fits: returns whether the command can act on a shift.
     """
-    wanted = None if day is None else parse_future_day(day, now_ms())
+    wanted_day = None if day is None else parse_future_day(day, now_ms())
     answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
-    found = [one for one in answer.shifts if fits(one) and wanted in (None, one.day)]
-    found = [one for one in found if task is None or one.task.casefold().startswith(task.casefold())]
-    if not found:
+    matches = [shift for shift in answer.shifts if fits(shift) and wanted_day in (None, shift.day)]
+    matches = [shift for shift in matches if task is None or shift.task.casefold().startswith(task.casefold())]
+    if not matches:
         raise Refused("rota-shift", "There is no such shift. To see them all: moot rota list")
-    same = {one.task for one in found if one.day == found[0].day}
-    if len(same) > 1:
-        tasks = ", ".join(one_line(one, 60) for one in sorted(same))
+    task_names = {shift.task for shift in matches if shift.day == matches[0].day}
+    if len(task_names) > 1:
+        tasks = ", ".join(one_line(name, 60) for name in sorted(task_names))
         raise Refused(
-            "rota-shift", f"There are several on {found[0].day}: {tasks}. Add the day and the name of the task."
+            "rota-shift", f"There are several on {matches[0].day}: {tasks}. Add the day and the name of the task."
         )
-    return found[0]
+    return matches[0]

@@ -18,19 +18,19 @@ class ProposedList(NamedTuple):
     motion: str
 
 
-def propose_list(signer: Signer, found: NextShiftsAnswer) -> ProposedList:
+def propose_list(signer: Signer, draft: NextShiftsAnswer) -> ProposedList:
     """Propose a rota to the council, and sign the user's agreement to it.
 
-    found: the rota that the node has drafted.
+    draft: the rota that the node has drafted.
     """
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id
 
-    proposal = signer.sign("proposal.open", title=found.title, text=found.text)
+    proposal = signer.sign("proposal.open", title=draft.title, text=draft.text)
     raw = parse_operation_id(proposal)
-    people = [(parse_operation_id(who), part) for who, part in found.people]
+    people = [(parse_operation_id(who), part) for who, part in draft.people]
     # The list has to exist before anyone agrees.
-    listed = signer.sign(
-        "rota.list", on=proposal, day=found.day, days=found.days, tasks=found.tasks, people=people, shifts=found.shifts
+    list_id = signer.sign(
+        "rota.list", on=proposal, day=draft.day, days=draft.days, tasks=draft.tasks, people=people, shifts=draft.shifts
     )
-    return ProposedList(proposal, listed, propose_motion(signer, Adopt(raw, raw), [proposal]))
+    return ProposedList(proposal, list_id, propose_motion(signer, Adopt(raw, raw), [proposal]))

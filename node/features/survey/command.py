@@ -64,11 +64,11 @@ def ask(caller: CommandContext, title: str, statements: tuple[str, ...], within:
 
     JSON: the SurveyAnswer.
     """
-    named = [" ".join(one.split()) for one in statements]
-    if not 2 <= len(set(named)) == len(named) <= 12:
+    texts = [" ".join(statement.split()) for statement in statements]
+    if not 2 <= len(set(texts)) == len(texts) <= 12:
         raise click.UsageError("Give 2 to 12 different statements, each with --statement TEXT.")
     signer, until = unlock_signer(caller), parse_deadline(within, None, now_ms())
-    survey = signer.sign("survey.ask", title=" ".join(title.split()), statements=named, until=until, text=text)
+    survey = signer.sign("survey.ask", title=" ".join(title.split()), statements=texts, until=until, text=text)
     return caller.print_answer(
         signer.client.get(f"{signer.path}/surveys/{survey}", SurveyAnswer),
         f"You asked all member councils. In each of them, a member opens the vote: moot survey open {short_id(survey)} -c COUNCIL",
@@ -94,21 +94,21 @@ def open_(caller: CommandContext, survey: str, within: str) -> None:
     from protocol.tellers.ballot_question import BallotQuestion
 
     signer = unlock_signer(caller, members_only=True)
-    found = _pick_survey(signer.client, signer.path, survey, above="true")
-    statements = tuple(one.words for one in found.statements)
-    asked = SurveyStatements(parse_operation_id(found.survey), found.title or "", statements)
+    answer = _pick_survey(signer.client, signer.path, survey, above="true")
+    statements = tuple(statement.words for statement in answer.statements)
+    content = SurveyStatements(parse_operation_id(answer.survey), answer.title or "", statements)
     names = ("proposal", "admit", "remove", "motion", "elect", "committee", "effect", "at", "deadline")
     terms: dict[str, Any] = {
         **dict.fromkeys(names),
         **dict.fromkeys(("settings", "weights", "classes", "shares", "options", "need"), ()),
         **dict.fromkeys(("everybody", "adopt", "hidden"), False),
-        "question": BallotQuestion(**build_survey_question(asked)),
+        "question": BallotQuestion(**build_survey_question(content)),
         "within": within,
     }
-    ballot = open_ballot(signer, asked.title, found.text, terms)
+    ballot = open_ballot(signer, content.title, answer.text, terms)
     return caller.print_answer(
-        {"ballot": ballot, "survey": found.survey},
-        f"Vote opened. Once it is over, your delegate sends the result: moot survey send {short_id(found.survey)}",
+        {"ballot": ballot, "survey": answer.survey},
+        f"Vote opened. Once it is over, your delegate sends the result: moot survey send {short_id(answer.survey)}",
     )
 
 
@@ -131,21 +131,21 @@ def send(caller: CommandContext, survey: str) -> None:
     from protocol.light_client.trace import MAX_TRACE
 
     signer = unlock_signer(caller)
-    found = _pick_survey(signer.client, signer.path, survey)
-    path = f"{signer.path}/surveys/{found.survey}"
+    picked = _pick_survey(signer.client, signer.path, survey)
+    path = f"{signer.path}/surveys/{picked.survey}"
     votes = signer.client.get(f"{path}/votes", list[LocalSurveyVote])
-    for one in votes:
-        if one.state == "ready":
-            proof = decode(b"".join(signer.client.read(f"{path}/votes/{one.ballot}")), MAX_TRACE)
+    for vote in votes:
+        if vote.state == "ready":
+            proof = decode(b"".join(signer.client.read(f"{path}/votes/{vote.ballot}")), MAX_TRACE)
             signer.sign(
-                "survey.sum", ask=found.survey, seat=one.seat, **dict(zip(SumProof._fields, proof, strict=True))
+                "survey.sum", ask=picked.survey, seat=vote.seat, **dict(zip(SumProof._fields, proof, strict=True))
             )
-    if not any(one.state in ("ready", "sent") for one in votes):
+    if not any(vote.state in ("ready", "sent") for vote in votes):
         reasons = {"unasked": "has not voted on it yet", "open": "is still voting", "few": "had fewer than five votes"}
-        why = ", ".join(f"{clean_text(one.name)} {reasons.get(one.state, one.state)}" for one in votes)
-        raise Refused("survey-none", f"There is nothing to send: {why or 'no council on this computer has a seat there'}.")  # fmt: skip
+        detail = ", ".join(f"{clean_text(vote.name)} {reasons.get(vote.state, vote.state)}" for vote in votes)
+        raise Refused("survey-none", f"There is nothing to send: {detail or 'no council on this computer has a seat there'}.")  # fmt: skip
     answer = signer.client.get(path, SurveyAnswer)
-    return caller.print_answer(answer, _describe(answer))
+    return caller.print_answer(answer, _describe_survey(answer))
 
 
 @command.command("show")
@@ -160,8 +160,8 @@ def show(caller: CommandContext, survey: str) -> None:
     JSON: the SurveyAnswer.
     """
     client = connect_to_node(caller)
-    found = _pick_survey(client, f"/v1/councils/{pick_council(client, caller.council).council}", survey)
-    return caller.print_answer(found, _describe(found))
+    answer = _pick_survey(client, f"/v1/councils/{pick_council(client, caller.council).council}", survey)
+    return caller.print_answer(answer, _describe_survey(answer))
 
 
 @command.command("list")
@@ -173,11 +173,11 @@ def list_(caller: CommandContext) -> None:
         surveys: A list of SurveyAnswer objects.
     """
     client = connect_to_node(caller)
-    found = client.get(f"/v1/councils/{pick_council(client, caller.council).council}/surveys", list[SurveyAnswer])
+    surveys = client.get(f"/v1/councils/{pick_council(client, caller.council).council}/surveys", list[SurveyAnswer])
     if caller.as_json:
-        return print_json({"surveys": found})
+        return print_json({"surveys": surveys})
     return print_lines(
-        [f"{short_id(one.survey)}  {one_line(one.title or '(no title)')}, {pluralize(len(one.councils), 'answer')}" for one in found]
+        [f"{short_id(survey.survey)}  {one_line(survey.title or '(no title)')}, {pluralize(len(survey.councils), 'answer')}" for survey in surveys]
         or "There are no surveys. To ask all communes: moot survey ask TITLE --statement TEXT --statement TEXT"
     )  # fmt: skip
 
@@ -195,39 +195,41 @@ def end(caller: CommandContext, survey: str, back: bool) -> None:
     JSON: the SurveyAnswer.
     """
     signer = unlock_signer(caller)
-    found = _pick_survey(signer.client, signer.path, survey)
-    signer.sign("survey.end", ask=found.survey, back=back)
-    answer = signer.client.get(f"{signer.path}/surveys/{found.survey}", SurveyAnswer)
+    picked = _pick_survey(signer.client, signer.path, survey)
+    signer.sign("survey.end", ask=picked.survey, back=back)
+    answer = signer.client.get(f"{signer.path}/surveys/{picked.survey}", SurveyAnswer)
     return caller.print_answer(answer, "You withdrew the survey." if back else "The survey is over.")
 
 
-def _pick_survey(client: Client, path: str, given: str, **query: str) -> SurveyAnswer:
-    """Return the survey whose title contains `given`, or whose id starts with it.
+def _pick_survey(client: Client, path: str, query: str, **params: str) -> SurveyAnswer:
+    """Return the survey whose title contains `query`, or whose id starts with it.
 
     Raise `Refused` if no survey matches, or several do.
 
     path: the council's path in the API.
-    query: further parameters for the request that lists the surveys.
+    params: further parameters for the request that lists the surveys.
     """
-    wanted = given.strip().casefold()
-    every = client.get(f"{path}/surveys", list[SurveyAnswer], **query)
-    found = [one for one in every if one.survey.startswith(wanted) or wanted in (one.title or "").casefold()]
-    if len(found) != 1:
-        what = "matches several surveys" if found else "matches no survey"
-        raise Refused("survey-unknown", f"{clean_text(given)!r} {what}. Type more of the title, or the id. To see all surveys: moot survey list")  # fmt: skip
-    return found[0]
+    needle = query.strip().casefold()
+    surveys = client.get(f"{path}/surveys", list[SurveyAnswer], **params)
+    matches = [
+        survey for survey in surveys if survey.survey.startswith(needle) or needle in (survey.title or "").casefold()
+    ]
+    if len(matches) != 1:
+        problem = "matches several surveys" if matches else "matches no survey"
+        raise Refused("survey-unknown", f"{clean_text(query)!r} {problem}. Type more of the title, or the id. To see all surveys: moot survey list")  # fmt: skip
+    return matches[0]
 
 
-def _describe(found: SurveyAnswer) -> list[str]:
+def _describe_survey(survey: SurveyAnswer) -> list[str]:
     """Return the lines that show each council's answers to a survey, starting with the most agreed statement."""
-    lines = [one_line(found.title or "(no title)", 200), f"  until {format_deadline(found.until)}"]
-    for place in found.order:
-        statement = found.statements[place]
-        differs = " (here communes differ the most)" if place == found.differ else ""
-        lines.append(f"{clean_text(statement.words)}{differs}")
-        for one in found.councils:
-            no, accept, yes = one.sums[place]
-            lines.append(f"    {clean_text(one.name)}: {yes} yes, {accept} if need be, {no} no or no answer")
-    if found.missing:
-        lines.append(f"No answer yet: {', '.join(map(clean_text, found.missing))}")
+    lines = [one_line(survey.title or "(no title)", 200), f"  until {format_deadline(survey.until)}"]
+    for index in survey.order:
+        statement = survey.statements[index]
+        note = " (here communes differ the most)" if index == survey.differ else ""
+        lines.append(f"{clean_text(statement.words)}{note}")
+        for council in survey.councils:
+            no, accept, yes = council.sums[index]
+            lines.append(f"    {clean_text(council.name)}: {yes} yes, {accept} if need be, {no} no or no answer")
+    if survey.missing:
+        lines.append(f"No answer yet: {', '.join(map(clean_text, survey.missing))}")
     return lines

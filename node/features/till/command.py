@@ -24,7 +24,7 @@ from node.features.till.surplus_command import add_surplus_commands
 from node.parsing.dates import today
 
 _MAX_LINES = 20
-_DECISIONS = ("proposal.open", "proposal.amend", "ballot.open")
+_DECISION_KINDS = ("proposal.open", "proposal.amend", "ballot.open")
 
 receipt_option = click.option(
     "--receipt", "receipts", type=click.Path(), multiple=True, metavar="FILE", help='Attach a photo or PDF of the receipt, which all members can see. You can use this option more than once.'
@@ -65,26 +65,36 @@ def list_(caller: CommandContext) -> None:
     )
     if caller.as_json:
         return print_json(answer)
-    reader, keeps = terminal_reader(me), any(one.membership == me for one in answer.keepers)
-    for stand in answer.stands:
-        print_lines(clean_text(" ".join(messages.describe_balance(stand, reader))))
-        for pot in stand.pots:
-            print_lines(clean_text(messages.describe_pot(pot, stand.unit, reader)))
-        for held in stand.held:
-            print_lines(clean_text(messages.describe_held_money(held, stand.unit, reader)))
+    reader, is_treasurer = terminal_reader(me), any(entry.membership == me for entry in answer.keepers)
+    for balance in answer.stands:
+        print_lines(clean_text(" ".join(messages.describe_balance(balance, reader))))
+        for pot in balance.pots:
+            print_lines(clean_text(messages.describe_pot(pot, balance.unit, reader)))
+        for held in balance.held:
+            print_lines(clean_text(messages.describe_held_money(held, balance.unit, reader)))
     print_lines(clean_text(messages.describe_keepers(answer, reader)))
-    for one in answer.asked:
-        print_lines(f"{_format_entry(one, me)} Is this correct?")
-        back = f"moot till back {short_id(one.entry)}      " if keeps and one.sort in ("bought", "earned") else ""
-        print_lines(f"  {back}moot till yes {short_id(one.entry)}      moot till no {short_id(one.entry)}")
-    for one in answer.owed if keeps else ():
-        print_lines(f"{_format_entry(one, me)} Once you have paid this back: moot till back {short_id(one.entry)}")
-    for one in answer.moves[:_MAX_LINES]:
+    for keeper in answer.asked:
+        print_lines(f"{_format_entry(keeper, me)} Is this correct?")
+        repay_hint = (
+            f"moot till back {short_id(keeper.entry)}      "
+            if is_treasurer and keeper.sort in ("bought", "earned")
+            else ""
+        )
+        print_lines(f"  {repay_hint}moot till yes {short_id(keeper.entry)}      moot till no {short_id(keeper.entry)}")
+    for keeper in answer.owed if is_treasurer else ():
+        print_lines(
+            f"{_format_entry(keeper, me)} Once you have paid this back: moot till back {short_id(keeper.entry)}"
+        )
+    for keeper in answer.moves[:_MAX_LINES]:
         print_lines(
             " ".join(
                 filter(
                     None,
-                    [f"{one.day} ", _format_entry(one, me), clean_text(messages.describe_entry_state(one, reader))],
+                    [
+                        f"{keeper.day} ",
+                        _format_entry(keeper, me),
+                        clean_text(messages.describe_entry_state(keeper, reader)),
+                    ],
                 )
             )
         )
@@ -92,9 +102,9 @@ def list_(caller: CommandContext) -> None:
     return None
 
 
-def _format_entry(one: MoveAnswer, me: str) -> str:
-    text = None if one.text is None else f"'{one_line(one.text, 60)}'"
-    return " ".join(filter(None, [clean_text(messages.describe_movement(one, terminal_reader(me))), text]))
+def _format_entry(entry: MoveAnswer, me: str) -> str:
+    text = None if entry.text is None else f"'{one_line(entry.text, 60)}'"
+    return " ".join(filter(None, [clean_text(messages.describe_movement(entry, terminal_reader(me))), text]))
 
 
 @command.command("bought")
@@ -139,8 +149,8 @@ def bought(
     from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 
     signer = unlock_signer(caller, members_only=True)
-    up = (PLACE_ACCOUNT, _get_till_name()) if from_till else (MEMBER_ACCOUNT, signer.membership)
-    entry = _sign_typed_entry(signer, amount, up, (COMMON_ACCOUNT, _encode_name(pot)), what, decision, receipts)
+    credit = (PLACE_ACCOUNT, _get_till_name()) if from_till else (MEMBER_ACCOUNT, signer.membership)
+    entry = _sign_typed_entry(signer, amount, credit, (COMMON_ACCOUNT, _encode_name(pot)), what, decision, receipts)
     if from_till:
         _copy_receipts(signer, entry)
     _print_entry(signer, entry, caller.as_json)
@@ -224,21 +234,25 @@ def count(caller: CommandContext, amount: str, sure: bool) -> None:
 
     signer = unlock_signer(caller, members_only=True)
     answer, language = _get_common_fund(signer), terminal_reader(signer.me.membership).language
-    found, unit = read_amount(signer, amount, answer.unit, nought=True)
-    more = found - next((one.there for one in answer.stands if one.unit == unit), 0)
-    if not more:
+    counted, unit = read_amount(signer, amount, answer.unit, nought=True)
+    difference = counted - next((balance.there for balance in answer.stands if balance.unit == unit), 0)
+    if not difference:
         return (
             print_json({"entry": None})
             if caller.as_json
             else print_lines(clean_text(messages.describe_difference(0, unit, language)))
         )
     if answer.moves and not sure:
-        asked = clean_text(messages.describe_difference(more, unit, language))
+        warning = clean_text(messages.describe_difference(difference, unit, language))
         if caller.as_json or not sys.stdin.isatty():
-            raise Refused("till-differs", f"{asked} To record it anyway: --sure")
-        click.confirm(f"{asked} Record it anyway?", abort=True, err=True)
-    up, down = ((OURS, b""), (PLACE, _get_till_name())) if more > 0 else ((PLACE, _get_till_name()), (OURS, b""))
-    _print_entry(signer, _sign_entry(signer, unit, abs(more), up, down, heading=COUNT_HEADING), caller.as_json)
+            raise Refused("till-differs", f"{warning} To record it anyway: --sure")
+        click.confirm(f"{warning} Record it anyway?", abort=True, err=True)
+    credit, debit = (
+        ((OURS, b""), (PLACE, _get_till_name())) if difference > 0 else ((PLACE, _get_till_name()), (OURS, b""))
+    )
+    _print_entry(
+        signer, _sign_entry(signer, unit, abs(difference), credit, debit, heading=COUNT_HEADING), caller.as_json
+    )
     return None
 
 
@@ -262,31 +276,31 @@ def back(caller: CommandContext, entry: str) -> None:
 
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
-    one = next((one for one in _get_common_fund(signer).moves if one.entry == picked), None)
+    purchase = next((purchase for purchase in _get_common_fund(signer).moves if purchase.entry == picked), None)
     if (
-        one is None
-        or one.sort not in ("bought", "earned")
-        or one.who is None
-        or one.who.membership is None
-        or one.given_back in ("given", "done")
+        purchase is None
+        or purchase.sort not in ("bought", "earned")
+        or purchase.who is None
+        or purchase.who.membership is None
+        or purchase.given_back in ("given", "done")
     ):
         raise Refused("till-back", "There is nothing to pay back for this entry. To see all entries: moot till list")
-    if one.state != "counts":
+    if purchase.state != "counts":
         _sign_answer(signer, [picked], no=False)
-    up, down = (PLACE, _get_till_name()), (MEMBER, parse_operation_id(one.who.membership))
-    _print_entry(signer, _sign_entry(signer, one.unit, one.amount, up, down, on=picked), caller.as_json)
+    credit, debit = (PLACE, _get_till_name()), (MEMBER, parse_operation_id(purchase.who.membership))
+    _print_entry(signer, _sign_entry(signer, purchase.unit, purchase.amount, credit, debit, on=picked), caller.as_json)
 
 
-def _pick_entries(signer: Signer, named: str | None, _of: str | None) -> list[str]:
-    return [pick_operation(signer.client, named or "", signer.council.council, ("book.entry",)).id]
+def _pick_entries(signer: Signer, query: str | None, _of: str | None) -> list[str]:
+    return [pick_operation(signer.client, query or "", signer.council.council, ("book.entry",)).id]
 
 
 def _sign_answer(signer: Signer, entries: Sequence[str], no: bool) -> str:
-    said = sign_entries(signer, entries, no)
-    if not no and any(one.membership == signer.me.membership for one in _get_common_fund(signer).keepers):
+    operation = sign_entries(signer, entries, no)
+    if not no and any(keeper.membership == signer.me.membership for keeper in _get_common_fund(signer).keepers):
         for entry in entries:
             _copy_receipts(signer, entry)
-    return said
+    return operation
 
 
 add_answer_commands(
@@ -343,8 +357,8 @@ def receipt(caller: CommandContext, entry: str, file: str) -> None:
     """
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
-    said = signer.sign("book.receipt", on=picked, files=[read_attachment(file)])
-    return caller.print_answer({"entry": picked, "operation": said}, "Receipt added. All members can see it.")
+    operation = signer.sign("book.receipt", on=picked, files=[read_attachment(file)])
+    return caller.print_answer({"entry": picked, "operation": operation}, "Receipt added. All members can see it.")
 
 
 @command.command("receipts")
@@ -397,32 +411,36 @@ def _get_common_fund(signer: Signer) -> TillAnswer:
 def _sign_typed_entry(
     signer: Signer,
     typed: str,
-    up: tuple[str, bytes],
-    down: tuple[str, bytes],
-    what: str | None,
+    credit: tuple[str, bytes],
+    debit: tuple[str, bytes],
+    description: str | None,
     decision: str | None = None,
     receipts: Sequence[str] = (),
 ) -> str:
     """Sign an accounting entry that moves an amount, as someone typed it, between two accounts. Return the entry's id.
 
-    up, down: the type and name of the account whose balance rises, and of the one whose balance falls.
-    what: a description.
+    credit, debit: the type and name of the account whose balance rises, and of the one whose balance falls.
+    description: a description.
     decision: the decision that it belongs to.
     receipts: paths of files.
     """
     amount, unit = read_amount(signer, typed, _get_common_fund(signer).unit)
-    on = None if decision is None else pick_operation(signer.client, decision, signer.council.council, _DECISIONS).id
+    on = (
+        None
+        if decision is None
+        else pick_operation(signer.client, decision, signer.council.council, _DECISION_KINDS).id
+    )
     files = [read_attachment(path) for path in receipts]
-    return _sign_entry(signer, unit, amount, up, down, on=on, text=what, files=files or None)
+    return _sign_entry(signer, unit, amount, credit, debit, on=on, text=description, files=files or None)
 
 
 def _sign_entry(
-    signer: Signer, unit: str, amount: int, up: tuple[str, bytes], down: tuple[str, bytes], **more: Any
+    signer: Signer, unit: str, amount: int, credit: tuple[str, bytes], debit: tuple[str, bytes], **fields: Any
 ) -> str:
     from node.accounting.common_fund import make_entry_lines
 
-    lines = make_entry_lines(up, down, amount)
-    return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=unit, lines=lines, **more)
+    lines = make_entry_lines(credit, debit, amount)
+    return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=unit, lines=lines, **fields)
 
 
 def _copy_receipts(signer: Signer, entry: str) -> None:
@@ -437,14 +455,14 @@ def _print_entry(signer: Signer, entry: str, as_json: bool) -> None:
     if as_json:
         return print_json({"entry": entry})
     me = signer.me.membership
-    one = next(one for one in _get_common_fund(signer).moves if one.entry == entry)
+    movement = next(movement for movement in _get_common_fund(signer).moves if movement.entry == entry)
     print_lines(
         " ".join(
             filter(
                 None,
                 [
-                    clean_text(messages.describe_movement(one, terminal_reader(me))),
-                    clean_text(messages.describe_entry_state(one, terminal_reader(me))),
+                    clean_text(messages.describe_movement(movement, terminal_reader(me))),
+                    clean_text(messages.describe_entry_state(movement, terminal_reader(me))),
                 ],
             )
         )

@@ -75,48 +75,48 @@ def share(caller: CommandContext, vote: str, amount: str, since: date | None, un
     """
     signer = unlock_signer(caller, members_only=True)
     reader, day = terminal_reader(signer.me.membership), today(now_ms())
-    whole, unit = _parse_amount(signer, amount)
+    total, unit = _parse_amount(signer, amount)
     ballot = pick_operation(signer.client, vote, signer.council.council, ("ballot.open",)).id
-    fresh = date.fromisoformat(signer.client.get(f"{signer.path}/effort", EffortAnswer).since)
-    first, last = since or min(day, fresh), until or day
+    first_unpaid = date.fromisoformat(signer.client.get(f"{signer.path}/effort", EffortAnswer).since)
+    first, last = since or min(day, first_unpaid), until or day
     days = {"since": f"{first:%Y-%m-%d}", "until": f"{last:%Y-%m-%d}"}
-    drawn = signer.client.get(f"{signer.path}/effort/{ballot}", ShareAnswer, amount=whole, unit=unit, **days)
-    proposal, motion = _propose_share(signer, drawn) if write else (None, None)
+    shares = signer.client.get(f"{signer.path}/effort/{ballot}", ShareAnswer, amount=total, unit=unit, **days)
+    proposal, motion = _propose_share(signer, shares) if write else (None, None)
     if caller.as_json:
-        return print_json({"share": drawn, "proposal": proposal, "motion": motion})
-    print_lines(f"{clean_text(drawn.title)}\n")
-    for line in drawn.text.splitlines():
+        return print_json({"share": shares, "proposal": proposal, "motion": motion})
+    print_lines(f"{clean_text(shares.title)}\n")
+    for line in shares.text.splitlines():
         print_lines(clean_text(line))
-    for told in (
-        words.describe_unrated_tasks(drawn.without, reader.language),
-        words.describe_former_members(drawn, reader.language),
+    for note in (
+        words.describe_unrated_tasks(shares.without, reader.language),
+        words.describe_former_members(shares, reader.language),
     ):
-        if told:
-            print_lines(clean_text(told))
+        if note:
+            print_lines(clean_text(note))
     if proposal is None:
         print_lines("Nothing has been recorded yet. If this is correct, add --write.")
     else:
-        called = command_argument(signer.client, signer.council.council, proposal, drawn.title, "proposal")
-        print_lines(f"You proposed this to the council. To agree: moot assent {clean_text(called)}")
+        label = command_argument(signer.client, signer.council.council, proposal, shares.title, "proposal")
+        print_lines(f"You proposed this to the council. To agree: moot assent {clean_text(label)}")
     return None
 
 
-def _parse_amount(signer: Signer, given: str) -> tuple[int, str]:
+def _parse_amount(signer: Signer, text: str) -> tuple[int, str]:
     from node.accounting.amounts import UnclearAmount, parse_amount
 
-    found = parse_amount(given, signer.client.get(f"{signer.path}/till/{signer.me.membership}", TillAnswer).unit)
-    if isinstance(found, UnclearAmount):
+    parsed = parse_amount(text, signer.client.get(f"{signer.path}/till/{signer.me.membership}", TillAnswer).unit)
+    if isinstance(parsed, UnclearAmount):
         raise Refused(
-            "money-amount", clean_text(describe_amount_error(found, terminal_reader(signer.me.membership).language))
+            "money-amount", clean_text(describe_amount_error(parsed, terminal_reader(signer.me.membership).language))
         )
-    return found
+    return parsed
 
 
-def _propose_share(signer: Signer, drawn: ShareAnswer) -> tuple[str, str]:
+def _propose_share(signer: Signer, shares: ShareAnswer) -> tuple[str, str]:
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id
 
-    proposal = signer.sign("proposal.open", title=drawn.title, text=drawn.text)
+    proposal = signer.sign("proposal.open", title=shares.title, text=shares.text)
     raw = parse_operation_id(proposal)
     return proposal, propose_motion(signer, Adopt(raw, raw), [proposal])
 
@@ -141,27 +141,27 @@ def pay(caller: CommandContext, text: str | None) -> None:
         entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
-    found = signer.client.get(f"{signer.path}/effort", EffortAnswer).agreed
+    matches = signer.client.get(f"{signer.path}/effort", EffortAnswer).agreed
     if text is not None:
-        found = find_by_name(found, text, lambda one: [one.title], lambda one: [one.proposal, one.version])
-    if not found:
+        matches = find_by_name(matches, text, lambda one: [one.title], lambda one: [one.proposal, one.version])
+    if not matches:
         raise Refused(
             "effort-none", "You have not adopted such a text. To propose how to share out a surplus: moot till share"
         )
     keepers = signer.client.get(f"{signer.path}/till/{signer.me.membership}", TillAnswer).keepers
     if all(one.membership != signer.me.membership for one in keepers):
         raise Refused("effort-keeper", "Only a treasurer can pay this out. To see who that is: moot till list")
-    said = _sign_payments(signer, found[0])
+    entries = _sign_payments(signer, matches[0])
     if caller.as_json:
-        return print_json({"entries": said})
-    (after,) = [
+        return print_json({"entries": entries})
+    (updated,) = [
         one
         for one in signer.client.get(f"{signer.path}/effort", EffortAnswer).agreed
-        if one.version == found[0].version
+        if one.version == matches[0].version
     ]
-    print_lines(clean_text(one_line(after.title or "", 100)))
-    for one in after.parts:
-        print_lines(clean_text(words.describe_payment(one, after, terminal_reader(signer.me.membership).language)))
+    print_lines(clean_text(one_line(updated.title or "", 100)))
+    for one in updated.parts:
+        print_lines(clean_text(words.describe_payment(one, updated, terminal_reader(signer.me.membership).language)))
     return None
 
 
@@ -177,17 +177,19 @@ def _sign_payments(signer: Signer, agreed: AgreedAnswer) -> list[str]:
     from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
     from protocol.ids import parse_operation_id as parse_operation
 
-    said, day = [], today(now_ms()).isoformat()
-    for one in agreed.parts:
-        who = (MEMBER_ACCOUNT, parse_operation(one.who.membership or ""))
-        entry = one.entry
+    entries, day = [], today(now_ms()).isoformat()
+    for part in agreed.parts:
+        account = (MEMBER_ACCOUNT, parse_operation(part.who.membership or ""))
+        entry = part.entry
         if entry is None:
-            earned = make_entry_lines(who, (COMMON_ACCOUNT, b""), one.amount)
+            earned = make_entry_lines(account, (COMMON_ACCOUNT, b""), part.amount)
             entry = signer.sign(
                 "book.entry", day=day, unit=agreed.unit, lines=earned, heading=PAY_HEADING, on=agreed.version
             )
-            said.append(entry)
-        if one.state in ("open", "owed") and one.who.membership != signer.me.membership:
-            paid = make_entry_lines((PLACE_ACCOUNT, TILL), who, one.amount)
-            said.append(signer.sign("book.entry", day=day, unit=agreed.unit, lines=paid, heading=PAY_HEADING, on=entry))
-    return said
+            entries.append(entry)
+        if part.state in ("open", "owed") and part.who.membership != signer.me.membership:
+            paid = make_entry_lines((PLACE_ACCOUNT, TILL), account, part.amount)
+            entries.append(
+                signer.sign("book.entry", day=day, unit=agreed.unit, lines=paid, heading=PAY_HEADING, on=entry)
+            )
+    return entries

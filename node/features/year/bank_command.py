@@ -104,27 +104,29 @@ def bank(
     from protocol.codec import encode
 
     signer = unlock_signer(caller, members_only=True)
-    asked = [file.read_bytes(), unit and unit.upper(), place]
+    request = [file.read_bytes(), unit and unit.upper(), place]
 
-    def look(*meant: str) -> BankAnswer:
-        return signer.client.send(f"{signer.path}/book/bank", encode([*asked, *meant]), BankAnswer)
+    def fetch_statement(*interpretation: str) -> BankAnswer:
+        return signer.client.send(f"{signer.path}/book/bank", encode([*request, *interpretation]), BankAnswer)
 
-    found = look("") if anew or way is not None else look()
-    if way is not None and way <= len(found.choices):
-        found = look(found.choices[way - 1].meant)
-    told = parse_payer_accounts(signer, whose, found.lines)
-    shared = {one.mark: split_bank_line(one, told, by_name=by_name) for one in found.lines}
-    there = found.before if before is None else parse_typed_amount(signer, before, found.unit, nought=True)[0]
+    statement = fetch_statement("") if anew or way is not None else fetch_statement()
+    if way is not None and way <= len(statement.choices):
+        statement = fetch_statement(statement.choices[way - 1].meant)
+    accounts = parse_payer_accounts(signer, whose, statement.lines)
+    shares = {line.mark: split_bank_line(line, accounts, by_name=by_name) for line in statement.lines}
+    opening_balance = (
+        statement.before if before is None else parse_typed_amount(signer, before, statement.unit, nought=True)[0]
+    )
     if write:
-        if found.first is not None and found.unit is not None and there:
-            _sign_opening_balance(signer, place, found.first, found.unit, there)
-        for one in found.lines:
-            _sign_bank_line(signer, one, shared[one.mark], place, found.nameless)
+        if statement.first is not None and statement.unit is not None and opening_balance:
+            _sign_opening_balance(signer, place, statement.first, statement.unit, opening_balance)
+        for line in statement.lines:
+            _sign_bank_line(signer, line, shares[line.mark], place, statement.nameless)
     if caller.as_json:
-        return print_json(found)
-    _print_bank_lines(found, shared, {one.membership: one.name for one in signer.roll}, write)
-    if write and found.lines:
-        print_lines(words.describe_balances(look(), terminal_language(), str))
+        return print_json(statement)
+    _print_bank_lines(statement, shares, {member.membership: member.name for member in signer.roll}, write)
+    if write and statement.lines:
+        print_lines(words.describe_balances(fetch_statement(), terminal_language(), str))
     return None
 
 
@@ -143,14 +145,14 @@ def _sign_opening_balance(signer: Signer, place: str, day: str, unit: str, amoun
 
 
 def _sign_bank_line(
-    signer: Signer, one: BankLineAnswer, whose: Sequence[LineShare], place: str, nameless: Sequence[str]
+    signer: Signer, payment: BankLineAnswer, shares: Sequence[LineShare], place: str, nameless: Sequence[str]
 ) -> None:
     """Record one payment from a bank statement as an accounting entry.
 
     If the payment already has an entry, link that entry to the statement and confirm it instead.
 
-    one: the payment.
-    whose: the accounts to which the payment is booked. If there are none, no entry is created.
+    payment: the payment.
+    shares: the accounts to which the payment is booked. If there are none, no entry is created.
     place: the name of the bank account.
     nameless: the households for which the payer's name must not be recorded.
     """
@@ -159,60 +161,60 @@ def _sign_bank_line(
     from protocol.council.operations.accounts import EntryLine as Line
     from protocol.ids import parse_operation_id
 
-    mark = bytes.fromhex(one.mark)
-    if one.entry is not None:
-        signer.sign("book.mark", marks=[(parse_operation_id(one.entry), mark)], needs=[one.entry])
-        if one.waits:  # the bank's file proves it
-            signer.sign("book.sign", entries=[one.entry])
+    mark = bytes.fromhex(payment.mark)
+    if payment.entry is not None:
+        signer.sign("book.mark", marks=[(parse_operation_id(payment.entry), mark)], needs=[payment.entry])
+        if payment.waits:  # the bank's file proves it
+            signer.sign("book.sign", entries=[payment.entry])
         return
-    if not whose:
+    if not shares:
         return
-    lines: list[Line] = [(PLACE, place.encode(), -one.amount)]
-    for sort, name, part in whose:
-        lines.append((sort, parse_operation_id(name) if sort == MEMBER_ACCOUNT else name.encode(), part or 0))
-    hidden = any(part.sort == "home" and part.name in nameless for part in whose)
+    lines: list[Line] = [(PLACE, place.encode(), -payment.amount)]
+    for kind, name, part in shares:
+        lines.append((kind, parse_operation_id(name) if kind == MEMBER_ACCOUNT else name.encode(), part or 0))
+    is_anonymous = any(part.sort == "home" and part.name in nameless for part in shares)
     signer.sign(
         "book.entry",
-        day=one.day,
-        unit=one.unit,
+        day=payment.day,
+        unit=payment.unit,
         lines=sorted(lines),
-        text=None if hidden else f"{one.who}\n{one.text}"[:200],
-        heading=one.heading,
+        text=None if is_anonymous else f"{payment.who}\n{payment.text}"[:200],
+        heading=payment.heading,
         mark=mark,
     )
 
 
 def _print_bank_lines(
-    found: BankAnswer, whose: Mapping[str, Sequence[LineShare]], people: Mapping[str, str], write: bool
+    statement: BankAnswer, shares_by_mark: Mapping[str, Sequence[LineShare]], people: Mapping[str, str], write: bool
 ) -> None:
-    new, speaks = list[BankLineAnswer](), terminal_language()
-    if found.choices:
+    unassigned, language = list[BankLineAnswer](), terminal_language()
+    if statement.choices:
         print_lines("This file can be read in several ways. Choose the line that is right, such as --read-as 1:")
-        for number, choice in enumerate(found.choices, 1):
+        for number, choice in enumerate(statement.choices, 1):
             print_lines(
-                f"{number}  {clean_text(' '.join(words.describe_payment(one, one.day, speaks) for one in choice.first))}"
+                f"{number}  {clean_text(' '.join(words.describe_payment(payment, payment.day, language) for payment in choice.first))}"
             )
         return
-    for one in found.lines:
-        some = whose[one.mark]
-        if one.entry is None and not some:
-            new.append(one)
-        elif one.entry is None:
-            names = [people.get(part.name) or words.format_account(part.sort, part.name, speaks) for part in some]
-            print_lines(clean_text(words.describe_line(one, " + ".join(names), one.day, speaks)))
-    print_lines(words.describe_statement(found, speaks, str))
-    for entries in found.twice:
+    for payment in statement.lines:
+        shares = shares_by_mark[payment.mark]
+        if payment.entry is None and not shares:
+            unassigned.append(payment)
+        elif payment.entry is None:
+            names = [people.get(part.name) or words.format_account(part.sort, part.name, language) for part in shares]
+            print_lines(clean_text(words.describe_line(payment, " + ".join(names), payment.day, language)))
+    print_lines(words.describe_statement(statement, language, str))
+    for entries in statement.twice:
         print_lines("Two of you have recorded the same payment. Undo one of these entries with 'moot year undo ENTRY':")
         print_lines(f"  {short_id(entry)}" for entry in entries)
-    for alike in words.group_by_payer(new):
-        guess = alike[0].guess
-        perhaps = f" Perhaps {clean_text(guess.name)}." if guess is not None else ""
-        print_lines(f"Whose is this? {clean_text(words.describe_new_payer(alike, alike[0].day, speaks))}{perhaps}")
-    if new:
+    for group in words.group_by_payer(unassigned):
+        guess = group[0].guess
+        suggestion = f" Perhaps {clean_text(guess.name)}." if guess is not None else ""
+        print_lines(f"Whose is this? {clean_text(words.describe_new_payer(group, group[0].day, language))}{suggestion}")
+    if unassigned:
         print_lines(
-            f"Say once for each new payer where to book the payments, such as: --is '{clean_text(new[0].who)}=home:flat 07'"
+            f"Say once for each new payer where to book the payments, such as: --is '{clean_text(unassigned[0].who)}=home:flat 07'"
         )
-    if any(one.guess for one in new):
+    if any(payment.guess for payment in unassigned):
         print_lines("If everything after 'Perhaps' is right, add --by-name.")
-    if found.lines and not write:
+    if statement.lines and not write:
         print_lines("Nothing has been recorded yet. If this is correct, add --write.")

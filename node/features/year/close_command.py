@@ -44,18 +44,18 @@ def close(caller: CommandContext, title: str, unit: str | None) -> None:
     sums = signer.client.get(f"{signer.path}/year", YearAnswer, unit=unit and unit.upper())
     text = format_proposal_text(format_report(sums, terminal_language()))
     proposal = signer.sign("proposal.open", title=" ".join(title.split()), text=text)
-    now = signer.client.get(f"{signer.path}/year/closing", ClosingAnswer)
-    closed = signer.sign("book.close", on=proposal, balances=bytes.fromhex(now.balances), after=now.after)
-    if signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).balances != now.balances:
+    closing = signer.client.get(f"{signer.path}/year/closing", ClosingAnswer)
+    close_id = signer.sign("book.close", on=proposal, balances=bytes.fromhex(closing.balances), after=closing.after)
+    if signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).balances != closing.balances:
         raise Refused(
             "year-meanwhile",
             "Someone recorded an entry at the same moment, so this report may not close the period. Propose it again.",
         )
     if caller.as_json:
-        return print_json({"proposal": proposal, "close": closed, "entries": now.entries})
-    called = command_argument(signer.client, signer.council.council, proposal, " ".join(title.split()), "proposal")
+        return print_json({"proposal": proposal, "close": close_id, "entries": closing.entries})
+    label = command_argument(signer.client, signer.council.council, proposal, " ".join(title.split()), "proposal")
     print_lines(
-        f"You proposed the report '{one_line(title)}'. Once it is adopted, {pluralize(now.entries, 'entry', 'entries')} can no longer be changed."
+        f"You proposed the report '{one_line(title)}'. Once it is adopted, {pluralize(closing.entries, 'entry', 'entries')} can no longer be changed."
     )
-    print_lines(f"To agree: moot assent {clean_text(called)}")
+    print_lines(f"To agree: moot assent {clean_text(label)}")
     return None

@@ -102,24 +102,24 @@ def due(
     signer = unlock_signer(caller, members_only=True)
     last = signer.client.get(f"{signer.path}/year/due", DueAnswer)
     unit = (unit or last.unit or "").upper()
-    given = {one.name: one.amount for one in last.homes}
+    amounts = {household.name: household.amount for household in last.homes}
     if file is not None:
         unit, changed = read_contributions(file.read_bytes(), unit or None)
-        given |= changed
-    if missing := [name for name in gone if name not in given]:
+        amounts |= changed
+    if missing := [name for name in gone if name not in amounts]:
         raise Refused(
             "year-home",
-            f"There is no household called {clean_text(missing[0])}. The households are: {clean_text(', '.join(given) or 'none yet')}.",
+            f"There is no household called {clean_text(missing[0])}. The households are: {clean_text(', '.join(amounts) or 'none yet')}.",
         )
-    given = {name: amount for name, amount in sorted(given.items()) if amount and name not in gone}
-    if not given:
+    amounts = {name: amount for name, amount in sorted(amounts.items()) if amount and name not in gone}
+    if not amounts:
         raise Refused(
             "year-homes",
             "There are no contributions yet. Name a FILE with the households and the contribution of each.",
         )
     towards = last.towards if towards is None else towards.strip()
-    entry, again = None, last.day is not None and last.day[:7] == today(now_ms()).isoformat()[:7]
-    if again:
+    entry, is_repeat = None, last.day is not None and last.day[:7] == today(now_ms()).isoformat()[:7]
+    if is_repeat:
         confirm(
             [f"The households have already been asked for this month's contributions, on {last.day}."],
             "Ask them again?" if write else None,
@@ -128,22 +128,22 @@ def due(
         from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT
         from protocol.council.operations.accounts import EntryLine
 
-        lines: list[EntryLine] = [(HOUSEHOLD_ACCOUNT, name.encode(), -amount) for name, amount in given.items()]
-        lines.append((COMMON_ACCOUNT, towards.encode(), sum(given.values())))
+        lines: list[EntryLine] = [(HOUSEHOLD_ACCOUNT, name.encode(), -amount) for name, amount in amounts.items()]
+        lines.append((COMMON_ACCOUNT, towards.encode(), sum(amounts.values())))
         day = today(now_ms()).isoformat()
         entry = signer.sign("book.entry", day=day, unit=unit, lines=sorted(lines), heading=CONTRIBUTIONS_HEADING)
     if caller.as_json:
         return print_json(
             {
                 "unit": unit,
-                "homes": [SumAnswer(name=name, amount=amount) for name, amount in given.items()],
+                "homes": [SumAnswer(name=name, amount=amount) for name, amount in amounts.items()],
                 "entry": entry,
             }
         )
     money = terminal_language().money
-    for name, amount in given.items():
+    for name, amount in amounts.items():
         print_lines(f"{clean_text(name)}: {money(amount, unit)}")
-    total = f"{money(sum(given.values()), unit)} from {pluralize(len(given), 'household', 'households')}"
+    total = f"{money(sum(amounts.values()), unit)} from {pluralize(len(amounts), 'household', 'households')}"
     print_lines(
         f"{total}. {'Recorded.' if write else 'Nothing has been recorded yet. If this is correct, add --write.'}"
     )
@@ -220,23 +220,23 @@ def sample(
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
     path = f"/v1/councils/{line.council}/year"
-    which = unit.upper() if unit else client.get(path, YearAnswer).unit
-    found = client.get(
+    currency = unit.upper() if unit else client.get(path, YearAnswer).unit
+    payments = client.get(
         f"{path}/sample",
         list[SampledAnswer],
         lot=lot,
-        unit=which,
+        unit=currency,
         count=count,
         since=_format_day(since),
         until=_format_day(until),
     )
     if caller.as_json:
-        return print_json({"entries": found})
-    for one in found:
-        paper = pluralize(one.receipts, "receipt", "receipts") if one.receipts else "no receipt"
-        what = f" '{one_line(one.what, 60)}'" if one.what else ""
+        return print_json({"entries": payments})
+    for payment in payments:
+        receipts = pluralize(payment.receipts, "receipt", "receipts") if payment.receipts else "no receipt"
+        description = f" '{one_line(payment.what, 60)}'" if payment.what else ""
         print_lines(
-            f"{one.day}  {clean_text(describe_payment(one, terminal_language()))}{what}  {paper}  {short_id(one.entry)}"
+            f"{payment.day}  {clean_text(describe_payment(payment, terminal_language()))}{description}  {receipts}  {short_id(payment.entry)}"
         )
     return None
 
@@ -269,5 +269,5 @@ def sheet(caller: CommandContext, month: datetime | None, unit: str | None) -> N
     return None
 
 
-def _format_day(given: datetime | None) -> str | None:
-    return None if given is None else f"{given:%Y-%m-%d}"
+def _format_day(day: datetime | None) -> str | None:
+    return None if day is None else f"{day:%Y-%m-%d}"

@@ -15,16 +15,16 @@ from node.parsing.dates import today
 
 def sign_reversal(signer: Signer, entry: str) -> str:
     """Sign the reversal of an accounting entry, unless there is one already, and return its id."""
-    found = signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
-    if found.undone is not None:
+    original = signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
+    if original.undone is not None:
         raise Refused("year-undone", "This entry has already been undone. Now record the right details.")
-    if found.undoes is not None:
+    if original.undoes is not None:
         raise Refused(
             "year-undone",
             "This entry undid another one, and cannot be undone itself. If the other one was right after all, record it again.",
         )
-    lines = [(sort, bytes.fromhex(name), amount) for sort, name, amount in found.lines]
-    return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=found.unit, lines=lines, on=entry)
+    lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in original.lines]
+    return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=original.unit, lines=lines, on=entry)
 
 
 @click.command("undo", short_help="Undo an incorrect entry.")
@@ -54,12 +54,15 @@ def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
         raise click.UsageError("Name the wrong entry, or use --twice to undo all duplicates.")
     if entry is None:
         signer = unlock_signer(caller, members_only=True)
-        done = [
-            sign_reversal(signer, one) for one in signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).twice
+        reversals = [
+            sign_reversal(signer, duplicate)
+            for duplicate in signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).twice
         ]
         if caller.as_json:
-            return print_json({"entries": done})
-        return print_lines(f"{pluralize(len(done), 'duplicate')} undone." if done else "There are no duplicates.")
+            return print_json({"entries": reversals})
+        return print_lines(
+            f"{pluralize(len(reversals), 'duplicate')} undone." if reversals else "There are no duplicates."
+        )
     signer = unlock_signer(caller, members_only=True, about=entry)
-    said = sign_reversal(signer, pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id)
-    return caller.print_answer({"entry": said}, "Undone. Now record the right details.")
+    reversal = sign_reversal(signer, pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id)
+    return caller.print_answer({"entry": reversal}, "Undone. Now record the right details.")

@@ -41,83 +41,85 @@ Names are in lower case, without accents and punctuation.
 """
 
 
-def parse_payer_accounts(signer: Signer, whose: Sequence[str], lines: Sequence[BankLineAnswer]) -> PayerAccounts:
+def parse_payer_accounts(signer: Signer, values: Sequence[str], lines: Sequence[BankLineAnswer]) -> PayerAccounts:
     """Parse the values of `--is`, which name the accounts for the payments of a payer.
 
     Examples are `N. Novak=home:flat 1`, `2027-05-03 N. Novak=home:flat 1 + home:flat 2=20`, and `Sure=later`.
 
-    whose: the values of `--is`.
+    values: the values of `--is`.
     lines: the payments in the file.
     """
-    found = dict[tuple[str, str], Sequence[LineShare]]()
-    for given in whose:
-        who, _, accounts = given.partition("=")
-        match = _DATED_PAYER.fullmatch(who.strip())
-        key = (match[1], normalize_words(match[2])) if match else ("", normalize_words(who))
-        some = [one for one in lines if key in _list_keys(one)]
-        if not some:
+    by_payer = dict[tuple[str, str], Sequence[LineShare]]()
+    for value in values:
+        payer, _, accounts = value.partition("=")
+        match = _DATED_PAYER.fullmatch(payer.strip())
+        key = (match[1], normalize_words(match[2])) if match else ("", normalize_words(payer))
+        payments = [line for line in lines if key in _list_keys(line)]
+        if not payments:
             raise Refused(
                 "bank-payer",
-                f"The file has no new payments from or to {clean_text(who)}. Write the name exactly as it is in the file.",
+                f"The file has no new payments from or to {clean_text(payer)}. Write the name exactly as it is in the file.",
             )
-        later = accounts.strip().casefold() == LATER
-        found[key] = (
-            [] if later else [_parse_share(signer, one, some[0].unit) for one in _SHARE_SEPARATOR.split(accounts)]
+        is_deferred = accounts.strip().casefold() == LATER
+        by_payer[key] = (
+            []
+            if is_deferred
+            else [_parse_share(signer, part, payments[0].unit) for part in _SHARE_SEPARATOR.split(accounts)]
         )
-    return found
+    return by_payer
 
 
-def _list_keys(one: BankLineAnswer) -> tuple[tuple[str, str], tuple[str, str]]:
-    """Return the two keys under which the option `--is` can name a payment in a bank's file: the day with the payer,
-    and the payer alone.
-
-    one: the payment.
-    """
-    who = normalize_words(one.who)
-    return (one.day, who), ("", who)
+def _list_keys(payment: BankLineAnswer) -> tuple[tuple[str, str], tuple[str, str]]:
+    """Return the two keys by which `--is` can name a bank payment: `(day, payer)` and `("", payer)`."""
+    payer = normalize_words(payment.who)
+    return (payment.day, payer), ("", payer)
 
 
 def _parse_share(signer: Signer, typed: str, unit: str) -> LineShare:
     account, _, size = typed.strip().partition("=")
-    whole = parse_typed_amount(signer, size, unit)[0] if size else None
-    sort, colon, name = account.partition(":")
+    amount = parse_typed_amount(signer, size, unit)[0] if size else None
+    kind, colon, name = account.partition(":")
     if not colon:
         from node.cli.terminal.selection import pick_member
 
-        return LineShare("member", pick_member(signer.client, signer.council.council, account).membership, whole)
-    if sort not in _ACCOUNT_KINDS or not (name.strip() or sort == "ours"):
+        return LineShare("member", pick_member(signer.client, signer.council.council, account).membership, amount)
+    if kind not in _ACCOUNT_KINDS or not (name.strip() or kind == "ours"):
         raise Refused(
             "bank-account",
             f"{clean_text(account)} is not an account. Write home:NAME, ours:NAME, held:NAME or a member's name.",
         )
-    if sort == "held":
-        return LineShare("home", f"{DEPOSIT_PREFIX}{name.strip()}", whole)
-    return LineShare(sort, name.strip(), whole)
+    if kind == "held":
+        return LineShare("home", f"{DEPOSIT_PREFIX}{name.strip()}", amount)
+    return LineShare(kind, name.strip(), amount)
 
 
-def split_bank_line(one: BankLineAnswer, told: PayerAccounts, *, by_name: bool = False) -> list[LineShare]:
+def split_bank_line(payment: BankLineAnswer, accounts: PayerAccounts, *, by_name: bool = False) -> list[LineShare]:
     """Return the accounts to which a bank payment is booked, each with its amount. Empty if none is known.
 
-    told: payer -> the accounts that the user has named for their payments.
+    accounts: payer -> the accounts that the user has named for their payments.
     by_name: fall back to the account whose name appears in the payment's description.
     """
-    given = next((told[key] for key in _list_keys(one) if key in told), None)
-    if given is None:
-        side = one.guess if by_name and one.sort is None else None
-        if side is not None:
-            return [LineShare(side.sort, side.account, one.amount)]
-        return [] if one.sort is None or one.account is None else [LineShare(one.sort, one.account, one.amount)]
-    whole, even = abs(one.amount), sum(part.amount is None for part in given)
-    left = whole - sum(part.amount or 0 for part in given)
-    if given and (left < even or (left and not even)):
+    parts = next((accounts[key] for key in _list_keys(payment) if key in accounts), None)
+    if parts is None:
+        guess = payment.guess if by_name and payment.sort is None else None
+        if guess is not None:
+            return [LineShare(guess.sort, guess.account, payment.amount)]
+        return (
+            []
+            if payment.sort is None or payment.account is None
+            else [LineShare(payment.sort, payment.account, payment.amount)]
+        )
+    total, equal_parts = abs(payment.amount), sum(part.amount is None for part in parts)
+    remaining = total - sum(part.amount or 0 for part in parts)
+    if parts and (remaining < equal_parts or (remaining and not equal_parts)):
         raise Refused(
             "bank-parts",
-            f"The parts that you gave for {clean_text(one.who)} do not add up to the payment on {one.day}. Correct them.",
+            f"The parts that you gave for {clean_text(payment.who)} do not add up to the payment on {payment.day}. Correct them.",
         )
-    found, sign = list[LineShare](), 1 if one.amount > 0 else -1
-    for part in given:
-        share = part.amount if part.amount is not None else -(-left // even)
+    shares, sign = list[LineShare](), 1 if payment.amount > 0 else -1
+    for part in parts:
+        share = part.amount if part.amount is not None else -(-remaining // equal_parts)
         if part.amount is None:
-            left, even = left - share, even - 1
-        found.append(part._replace(amount=sign * share))
-    return found
+            remaining, equal_parts = remaining - share, equal_parts - 1
+        shares.append(part._replace(amount=sign * share))
+    return shares
