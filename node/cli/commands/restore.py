@@ -23,8 +23,8 @@ def command(caller: CommandContext, file: str) -> None:
     """Restore your data from a backup.
 
     On a new computer, the command restores everything. Do this only if the old computer will never be used again. Two
-    computers with the same keys would sign conflicting records. Afterwards, the new computer fetches any newer data
-    from other members' computers.
+    computers with the same keys would sign conflicting records. After the restore, the new computer fetches any newer
+    data from other members' computers.
 
     On the computer where the backup was made, the command restores only what is missing or damaged. This is useful
     after `moot repair`.

@@ -53,8 +53,8 @@ _parent_option = click.option(
 def list_(caller: CommandContext, everything: bool, wait_for: int | None, seconds: float | None) -> None:
     """List the texts under review, with their questions and answers.
 
-    A text is under review if it is not yet in force, and a reviewing council can ask questions about it. You also see
-    whether the reviewing council has requested a second reading.
+    A common council can choose another council as its reviewer. The common council's texts are then under review until
+    they come into force. You also see whether the reviewing council has requested a second reading.
 
     Without --council, the list covers all your councils.
 

@@ -61,7 +61,7 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
 
     Arguments:
         DECISION: The title of a vote in your council or in a common council. Without DECISION or --file, the command
-            lists each decision that your council could vote on in a common council.
+            lists the common council's past decisions that you can trace.
 
     JSON:
         steps: One object for each council's decision. Each object has the fields `council`, `name`, `ballot`, `title`,

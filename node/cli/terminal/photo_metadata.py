@@ -110,7 +110,7 @@ def _strip_webp(data: bytes) -> bytes:
     while offset + 8 <= min(end, len(data)):
         kind, size = data[offset : offset + 4], int.from_bytes(data[offset + 4 : offset + 8], "little")
         chunk = data[offset : offset + 8 + size + size % 2]
-        if kind == b"VP8X":  # its ninth byte has a flag for each kind of metadata
+        if kind == b"VP8X" and len(chunk) > 8:  # its ninth byte has a flag for each kind of metadata
             chunk = chunk[:8] + bytes([chunk[8] & ~_WEBP_METADATA_FLAGS]) + chunk[9:]
         if kind in _WEBP_PICTURE:
             kept.append(chunk)

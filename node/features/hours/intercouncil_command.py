@@ -155,12 +155,12 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Say which of your members another council's entry is about.")
+@click.command("whose", short_help='Name the member who gave or received help that another council has reported.')
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Say which of your members another council's entry is about.
+    """Name the member who gave or received help that another council has reported.
 
     For example, suppose that another council, Mill, reports two hours of help from someone in your council. You know
     that the helper was Cleo, so you type:

@@ -354,9 +354,10 @@ def _pick_entries(signer: Signer, query: str | None, _of: str | None) -> list[st
     picked = pick_operation(signer.client, query or "", signer.council.council, ("book.entry", "book.bill"))
     if picked.kind == "book.entry":
         return [picked.id]
-    return _list_answerable_parts(
-        next(bill.parts for bill in _get_money(signer).bills if bill.bill == picked.id), signer.me.membership
-    )
+    bill = next((bill for bill in _get_money(signer).bills if bill.bill == picked.id), None)
+    if bill is None:
+        raise Refused("money-bill", "That is not one of this council's bills for money. To see them: moot money list")
+    return _list_answerable_parts(bill.parts, signer.me.membership)
 
 
 def _list_answerable_parts(parts: Sequence[PartAnswer], me: str) -> list[str]:

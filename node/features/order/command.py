@@ -58,7 +58,7 @@ def command() -> None:
     1. One member, the buyer, starts the order:    moot order open
     2. Everyone says how much they want:           moot order say
     3. The buyer records the purchase:             moot order sent
-    4. The buyer records any missing goods:        moot order came
+    4. The buyer records what arrived:             moot order came
     5. The buyer splits the bill:                  moot order bill
 
     The goods are sold in whole packs, such as sacks or crates. In step 2, members can therefore also give the largest

@@ -119,7 +119,7 @@ def send(caller: CommandContext, survey: str) -> None:
     """Send your council's survey result to the common council.
 
     A result is sent only if at least five people voted. If this computer stores data for several member councils, the
-    command does the same for each of them.
+    command sends a result for each of them.
 
     Arguments:
         SURVEY: A part of the survey's title, or the first characters of its id.

@@ -256,11 +256,11 @@ def count(caller: CommandContext, amount: str, sure: bool) -> None:
     return None
 
 
-@command.command("back", short_help="Record that a member was reimbursed for a purchase from the common fund.")
+@command.command("back", short_help='Record that you used the common fund to reimburse a member.')
 @click.argument("entry")
 @signs_in_council
 def back(caller: CommandContext, entry: str) -> None:
-    """Record that a member was reimbursed for a purchase from the common fund.
+    """Record that you used the common fund to reimburse a member.
 
     This also confirms that the member's entry for the purchase is correct.
 

@@ -71,7 +71,7 @@ class AcceptanceTasks:
     def fault(self, ballot: Ballot, now: int) -> str:
         """Return why this teller objects to counting a newly opened ballot, as a code. Empty if it has no objection.
 
-        Examples are `notice` if too little time is left to vote, `discussion_ms` if the proposal was not discussed for
+        Examples are `notice` if too little time is left to vote, `discussion` if the proposal was not discussed for
         long enough, and `text` if the question was erased.
 
         now: the teller's clock, ms.

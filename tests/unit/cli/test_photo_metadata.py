@@ -79,6 +79,14 @@ def test_a_truncated_picture_is_refused() -> None:
         strip_location(make_photo("JPEG")[:-2] + FILM)
 
 
+@pytest.mark.parametrize("form", ["JPEG", "PNG", "WEBP"])
+def test_a_picture_that_ends_at_any_byte_is_cleaned_or_refused(form: str) -> None:
+    data = make_photo(form)
+    for length in range(12, len(data)):
+        with suppress(Refused):
+            assert PLACE.encode() not in strip_location(data[:length])
+
+
 @given(st.binary(max_size=200), st.integers(0, 700), st.integers(0, 255))
 def test_a_damaged_picture_is_cleaned_or_refused(rest: bytes, cut: int, byte: int) -> None:
     for data in (make_photo("JPEG"), make_photo("PNG"), make_photo("WEBP")):
