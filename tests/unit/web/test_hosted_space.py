@@ -24,31 +24,31 @@ class Disk(NamedTuple):
         return 19 * GB - self.free
 
 
-def refused(space: HostedSpace, kind: str = "") -> str:
-    """Return the rule by which the space for hosted councils refuses a file, or an operation of this kind. It is empty
-    if that is accepted.
-    """
+def find_refusal(space: HostedSpace, kind: str = "") -> str:
+    """Return the rule that refuses an operation of `kind` (by default a file), or an empty string if none does."""
     try:
         space.check_operation(kind) if kind else space.check_file()
-    except Refused as no:
-        return no.rule
+    except Refused as error:
+        return error.rule
     return ""
 
 
-def test_votes_are_accepted_to_the_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_filling_disk_refuses_files_then_comments_but_not_votes(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     stored = 0
     space = HostedSpace(tmp_path, lambda: stored)
 
-    def seen(free: float) -> list[str]:
-        monkeypatch.setattr("shutil.disk_usage", lambda _: Disk(round(free * GB)))
-        return [refused(space), refused(space, "comment.write"), refused(space, "ballot.cast")]
+    def list_refusals(free_gb: float) -> list[str]:
+        monkeypatch.setattr("shutil.disk_usage", lambda _: Disk(round(free_gb * GB)))
+        return [find_refusal(space), find_refusal(space, "comment.write"), find_refusal(space, "ballot.cast")]
 
-    assert seen(3) == ["", "", ""]
-    assert seen(1.95) == ["", "", ""]
-    assert seen(1.85) == ["host-disk", "", ""]
-    assert seen(0.4) == ["host-disk", "host-disk", ""]
+    assert list_refusals(3) == ["", "", ""]
+    assert list_refusals(1.95) == ["", "", ""]
+    assert list_refusals(1.85) == ["host-disk", "", ""]
+    assert list_refusals(0.4) == ["host-disk", "host-disk", ""]
     stored = 201_000_000
-    assert seen(3) == ["host-space", "host-space", ""]
+    assert list_refusals(3) == ["host-space", "host-space", ""]
 
 
 @pytest.mark.trio
@@ -56,12 +56,12 @@ async def test_members_vote_on_a_full_server(tmp_path: Path, monkeypatch: pytest
     save_hosted_room(tmp_path / "home", HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
     monkeypatch.setattr("shutil.disk_usage", lambda _: Disk(GB // 10))
     world, ada = World(), Person("Ada")
-    asked = world.say(ada, "quick.ask", {"title": 0, "until": world.clock + 3_600_000}, texts=("Soup?",))
+    question = world.say(ada, "quick.ask", {"title": 0, "until": world.clock + 3_600_000}, texts=("Soup?",))
     async with opened(tmp_path / "home", world) as pages:
         comment = {"on": world.council.id, "text": 0}
-        world.say(ada, "comment.write", comment, (world.council.id,), texts=("A long story.",), deps=(asked,))
-        status, said = await pages.press(ada, "//operations", wire(world.said[-1]))
-        assert (status, said["rule"]) == (400, "host-disk")
-        world.say(ada, "quick.say", {"ask": asked, "says": [[0, "yes"]]}, (asked,), deps=(asked,))
-        status, said = await pages.press(ada, "//operations", wire(world.said[-1]))
-        assert (status, said["state"]) == (200, "accepted")
+        world.say(ada, "comment.write", comment, (world.council.id,), texts=("A long story.",), deps=(question,))
+        status, reply = await pages.press(ada, "//operations", wire(world.said[-1]))
+        assert (status, reply["rule"]) == (400, "host-disk")
+        world.say(ada, "quick.say", {"ask": question, "says": [[0, "yes"]]}, (question,), deps=(question,))
+        status, reply = await pages.press(ada, "//operations", wire(world.said[-1]))
+        assert (status, reply["state"]) == (200, "accepted")

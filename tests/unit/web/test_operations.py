@@ -14,7 +14,7 @@ from tests.small_councils import Person
 pytestmark = pytest.mark.trio
 
 
-async def test_no_member_deletes_the_new_phone_or_the_new_keys_of_another(tmp_path: Path) -> None:
+async def test_invalid_operations_do_not_clear_another_members_pending_phone_or_keys(tmp_path: Path) -> None:
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
     his, hers = membership(world, ben), membership(world, cyd)
     phone = {"membership": his} | {name: one for name, one in ben.enrolment(his, 1).items() if name != "person"}

@@ -1,6 +1,4 @@
-"""Test of saving a council's pages in one file: they open without the council's server, and contain the files that
-prove results, with instructions for checking them.
-"""
+"""Tests of saving a council's pages as one ZIP file, which opens offline and includes the proofs of results."""
 
 import re
 from io import BytesIO

@@ -13,36 +13,36 @@ __all__ = ["hall"]
 pytestmark = pytest.mark.trio
 
 
-def say(hall: Stage, on: bytes, words: str) -> bytes:
+def write_comment(hall: Stage, on: bytes, words: str) -> bytes:
     return hall.world.say(BEN, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
 
-async def test_all_words_are_found_however_they_are_typed(hall: Stage) -> None:
+async def test_search_matches_all_words_in_any_case_and_order(hall: Stage) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
-    first = say(hall, bins, "Unter meinem Fenster stört GROSSE Tonne.")
-    say(hall, bins, "Nothing of that.")
+    first = write_comment(hall, bins, "Unter meinem Fenster stört GROSSE Tonne.")
+    write_comment(hall, bins, "Nothing of that.")
     await hall.settle()
     index = SearchIndex()
 
-    def found(words: str) -> list[bytes]:
-        return [one.id for one in index.search(hall.service, [hall.council], words)]
+    def search(query: str) -> list[bytes]:
+        return [one.id for one in index.search(hall.service, [hall.council], query)]
 
-    assert found("tonne große STÖRT") == [first]
-    assert found("door") == [bins]
-    assert found("fenster door") == found("") == found("  ") == []
+    assert search("tonne große STÖRT") == [first]
+    assert search("door") == [bins]
+    assert search("fenster door") == search("") == search("  ") == []
     (one,) = index.search(hall.service, [hall.council], "fenster")
     assert (one.before, one.match, one.subject) == ("Unter meinem ", "Fenster", bins)
-    second = say(hall, bins, "A larger Fenster.")
+    second = write_comment(hall, bins, "A larger Fenster.")
     await hall.settle()
-    assert set(found("fenster")) == {first, second}
+    assert set(search("fenster")) == {first, second}
     hall.world.say(BEN, "talk.erase", {"operation": first, "attachments": [0]}, (first,))
     await hall.settle()
-    assert found("fenster") == [second], "what is erased is found no more"
+    assert search("fenster") == [second], "what is erased is found no more"
 
 
 async def test_the_latest_of_many_results_are_shown(hall: Stage) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
-    every = [say(hall, bins, f"Word {number}") for number in range(MAX_RESULTS + 5)]
+    every = [write_comment(hall, bins, f"Word {number}") for number in range(MAX_RESULTS + 5)]
     await hall.settle()
     found = [one.id for one in SearchIndex().search(hall.service, [hall.council], "word")]
     assert set(found) == set(every[5:])
@@ -54,25 +54,28 @@ async def test_later_operations_are_found_like_earlier_ones(
 ) -> None:
     monkeypatch.setattr("node.web.search_index._MIN_BLOCK_TEXTS", many)
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
-    index, said = SearchIndex(), list[bytes]()
+    index, comments = SearchIndex(), list[bytes]()
     for number in range(9):
-        said.append(say(hall, said[-1] if said else bins, f"A word, number{number}"))
+        comments.append(write_comment(hall, comments[-1] if comments else bins, f"A word, number{number}"))
         hall.world.clock += 1000
         await hall.settle()
-        found = index.search(hall.service, [hall.council], "number a word,")
-        assert [one.id for one in found] == said[::-1]
-        assert found == SearchIndex().search(hall.service, [hall.council], "number a word,")
-    hall.world.say(BEN, "talk.erase", {"operation": said[4], "attachments": [0]}, (said[4],))
+        results = index.search(hall.service, [hall.council], "number a word,")
+        assert [one.id for one in results] == comments[::-1]
+        assert results == SearchIndex().search(hall.service, [hall.council], "number a word,")
+    hall.world.say(BEN, "talk.erase", {"operation": comments[4], "attachments": [0]}, (comments[4],))
     await hall.settle()
     for _ in range(2):
-        assert [one.id for one in index.search(hall.service, [hall.council], "word,")] == [*said[:4], *said[5:]][::-1]
+        assert [one.id for one in index.search(hall.service, [hall.council], "word,")] == [
+            *comments[:4],
+            *comments[5:],
+        ][::-1]
     known = index._texts[hall.council.id]
     assert not any(
-        "number4" in said for said in [*(one.text for one in known._blocks), *(said for _, said in known._new)]
+        "number4" in text for text in [*(one.text for one in known._blocks), *(text for _, text in known._new)]
     )
 
 
-SPELLINGS = (  # as it was written, and as someone searches for it
+SPELLINGS = (  # Pairs of a word as written and as typed in a search.
     ("συνέλευση", "συνελευση"),
     ("ΣΥΝΕΛΕΥΣΗ", "συνέλευση"),
     ("κόσμος", "ΚΟΣΜΟΣ"),
@@ -97,13 +100,13 @@ DIFFERENT_WORDS = (("काम", "कम"), ("がき", "かき"), ("한", "하")
 async def test_optional_marks_are_ignored_and_the_match_is_shown_as_written(hall: Stage) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     pairs = (*SPELLINGS, *DIFFERENT_WORDS)
-    said = {written: say(hall, bins, f"Straße: {written} ok") for written, _ in pairs}
+    comments = {written: write_comment(hall, bins, f"Straße: {written} ok") for written, _ in pairs}
     await hall.settle()
     index = SearchIndex()
     for written, typed in pairs:
-        found = {
+        matches = {
             one.id: (one.before, one.match, one.after) for one in index.search(hall.service, [hall.council], typed)
         }
         shown = ("Straße: ", normalize("NFC", written), " ok") if (written, typed) in SPELLINGS else None
-        assert found.get(said[written]) == shown, typed
+        assert matches.get(comments[written]) == shown, typed
     assert index.search(hall.service, [hall.council], "\u0301") == []

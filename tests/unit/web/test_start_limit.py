@@ -1,4 +1,4 @@
-"""Tests: how many hosted councils can be started from one internet connection."""
+"""Tests of the limit on how many hosted councils one client can start."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from node.errors import Refused
 from node.web.hosting.start_limit import StartLimit
 
 
-def test_one_connection_starts_twenty_councils_an_hour() -> None:
+def test_one_client_can_start_at_most_twenty_councils_an_hour() -> None:
     now = 0.0
     limit = StartLimit(lambda: now)
     for _ in range(20):

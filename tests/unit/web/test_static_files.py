@@ -16,11 +16,11 @@ from node.web.server.script_bundle import bundle_script
 from node.web.static_files import find_static_file
 
 STATIC = Path(node.web.__file__).parent / "static"
-OURS = {path.name: path for path in [*STATIC.glob("*.js"), *features.feature_files("*.js")]}
+OWN_SCRIPTS = {path.name: path for path in [*STATIC.glob("*.js"), *features.feature_files("*.js")]}
 PAGES = [*(STATIC.parent / "templates").rglob("*.html"), *features.feature_files("*.html")]
 
 
-def test_scripts_of_others_are_those_that_the_list_names() -> None:
+def test_vendored_scripts_match_their_listed_checksums() -> None:
     vendor = STATIC / "vendor"
     listed = dict(
         re.findall(r"(?m)^\| `([\w-]+\.js)` \| .* \| `([0-9a-f]{64})` \|$", (vendor / "README.md").read_text())
@@ -28,45 +28,39 @@ def test_scripts_of_others_are_those_that_the_list_names() -> None:
     assert listed == {path.name: sha256(path.read_bytes()).hexdigest() for path in vendor.glob("*.js")}
 
 
-def sent(name: str) -> bytes:
-    found = find_static_file(name)
-    assert found is not None
-    return gzip.decompress(found.gzipped)
+def read_served_file(name: str) -> bytes:
+    file = find_static_file(name)
+    assert file is not None
+    return gzip.decompress(file.gzipped)
 
 
-def test_every_file_is_sent_and_no_other() -> None:
-    assert len(sent("english.txt").split()) == 2048
-    assert len(sent("languages.txt").splitlines()) == 2048 * (len(LANGUAGES) - 1)
+def test_all_static_files_and_no_others_are_served() -> None:
+    assert len(read_served_file("english.txt").split()) == 2048
+    assert len(read_served_file("languages.txt").splitlines()) == 2048 * (len(LANGUAGES) - 1)
     for path in STATIC.rglob("*"):
         if path.suffix not in ("", ".md", ".js") or (path.parent.name == "vendor" and path.suffix == ".js"):
-            assert sent(str(path.relative_to(STATIC))) == path.read_bytes()
+            assert read_served_file(str(path.relative_to(STATIC))) == path.read_bytes()
     assert (
         find_static_file("vendor/README.md") is find_static_file("../app.py") is find_static_file("nothing.js") is None
     )
 
 
-def test_a_script_comes_with_all_that_it_imports() -> None:
-    for path in OURS.values():
-        assert re.findall(r'(?m)^import .*"\./(?!vendor/).*', sent(path.name).decode()) == []
+def test_served_scripts_include_their_imports() -> None:
+    for path in OWN_SCRIPTS.values():
+        assert re.findall(r'(?m)^import .*"\./(?!vendor/).*', read_served_file(path.name).decode()) == []
 
 
 def test_imported_names_are_exported_by_their_script() -> None:
-    """If a script imports a name that another one does not export, the name is just undefined once the scripts are
-    joined into one file.
-
-    This causes no error.
-    """
-    for path in OURS.values():
+    """In a bundle, importing a name that is not exported gives `undefined` instead of an error."""
+    for path in OWN_SCRIPTS.values():
         for names, other in re.findall(r'(?m)^import \{ (.+) \} from "\./(\w+\.js)";', path.read_text()):
             for name in re.sub(r" as \w+", "", names).split(", "):
-                text = OURS[other].read_text()
+                text = OWN_SCRIPTS[other].read_text()
                 assert re.search(rf"(?m)^export (async )?\w+ {name}\b", text), (path.name, name)
 
 
-def test_every_file_of_a_page_has_a_name_of_its_own() -> None:
-    """The files of a feature's pages are in its own folder, but are requested by their names alone. So no two files may
-    have the same name.
-    """
+def test_script_and_template_names_are_unique() -> None:
+    """Features keep their files in their own folders, but the files are requested by name alone."""
     names = [path.name for path in (*STATIC.glob("*.js"), *(STATIC.parent / "templates").glob("*.html"))]
     names += [path.name for pattern in ("*.js", "*.html") for path in features.feature_files(pattern)]
     assert [name for name in set(names) if names.count(name) > 1] == []
@@ -74,15 +68,15 @@ def test_every_file_of_a_page_has_a_name_of_its_own() -> None:
 
 def test_no_two_scripts_export_a_form_action_of_the_same_name() -> None:
     """When scripts are joined into one file, the one that is joined last would replace the other's action."""
-    passed_on = re.findall(r"(?m)^return \{ (.*\.\.\..*) \};$", sent("page.js").decode())
-    assert len(passed_on) == 1
-    given = [
+    exports = re.findall(r"(?m)^return \{ (.*\.\.\..*) \};$", read_served_file("page.js").decode())
+    assert len(exports) == 1
+    actions = [
         name
-        for script in re.findall(r"\.\.\.\$(\w+)", passed_on[0])
-        for name in re.findall(r"(?m)^export (?:async )?\w+ (\w+)", OURS[f"{script}.js"].read_text())
-    ] + re.findall(r"(?<!\.)\b(?<!\$)(\w+)(?=,|$)", re.sub(r"\.\.\.\$\w+", "", passed_on[0]))
-    assert "offer" in given
-    assert [name for name in set(given) if given.count(name) > 1] == []
+        for script in re.findall(r"\.\.\.\$(\w+)", exports[0])
+        for name in re.findall(r"(?m)^export (?:async )?\w+ (\w+)", OWN_SCRIPTS[f"{script}.js"].read_text())
+    ] + re.findall(r"(?<!\.)\b(?<!\$)(\w+)(?=,|$)", re.sub(r"\.\.\.\$\w+", "", exports[0]))
+    assert "offer" in actions
+    assert [name for name in set(actions) if actions.count(name) > 1] == []
 
 
 def test_every_page_reports_that_its_script_was_loaded() -> None:
@@ -90,10 +84,10 @@ def test_every_page_reports_that_its_script_was_loaded() -> None:
     scripts = {"page"} | {name for text in pages for name in re.findall(r'set script = "(\w+)"', text)}
     assert len(scripts) > 5
     for name in scripts:
-        assert b"const $page_loaded = " in sent(f"{name}.js"), name
+        assert b"const $page_loaded = " in read_served_file(f"{name}.js"), name
 
 
-def test_scripts_are_joined_by_what_they_export() -> None:
+def test_bundling_turns_imports_and_exports_into_constants() -> None:
     scripts = {
         "page.js": 'import "./page_loaded.js";\nimport * as acts from "./form_actions.js";\nimport { one as first, two } from "./numbers.js";\nacts.go(first, two);',
         "form_actions.js": 'import { one } from "./numbers.js";\nexport * from "./numbers.js";\nexport const go = () => [import("./later.js"), import("./numbers.js")];',
@@ -125,24 +119,22 @@ def test_scripts_are_joined_by_what_they_export() -> None:
 
 
 def test_scripts_loaded_later_share_no_state_in_variables() -> None:
-    """A script that is loaded later has its own copies of the modules that it imports. Their variables do not share the
-    page's state.
-    """
-    begun = {"page", *re.findall(r'set script = "(\w+)"', "".join(one.read_text() for one in PAGES))}
-    assert len(begun) > 2
-    for name in begun:
-        page = sent(f"{name}.js").decode()
-        here = set(re.findall(r"(?m)^const (\$\w+) = \(\(\) => \{", page))
+    """A script that is loaded later gets its own copy of each module, so module variables would not be shared."""
+    entry_scripts = {"page", *re.findall(r'set script = "(\w+)"', "".join(one.read_text() for one in PAGES))}
+    assert len(entry_scripts) > 2
+    for name in entry_scripts:
+        page = read_served_file(f"{name}.js").decode()
+        modules = set(re.findall(r"(?m)^const (\$\w+) = \(\(\) => \{", page))
         for later in re.findall(r'import\("\./(\w+\.js)"\)', page):
-            for shared in here & set(re.findall(r"(?m)^const (\$\w+) = \(\(\) => \{", sent(later).decode())):
-                text = OURS[f"{shared[1:]}.js"].read_text()
+            for shared in modules & set(
+                re.findall(r"(?m)^const (\$\w+) = \(\(\) => \{", read_served_file(later).decode())
+            ):
+                text = OWN_SCRIPTS[f"{shared[1:]}.js"].read_text()
                 assert not re.search(r"(?m)^(export )?(let |const \w+ = new (Map|Set)\b)", text), (name, shared)
 
 
-def test_the_address_changes_with_how_scripts_are_joined(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Browsers store the scripts for ever under their address. Old and new ones together would each have their own
-    copies of the modules.
-    """
+def test_static_path_changes_when_the_bundler_changes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Browsers cache scripts for ever by address. A mix of old and new bundles would duplicate their modules."""
     before = static_files.get_static_path()
     monkeypatch.setattr(static_files, "bundle_script", lambda name, ours: f"// anew\n{bundle_script(name, ours)}")
     for kept in (static_files._load_files, static_files.get_static_path):

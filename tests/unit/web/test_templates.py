@@ -6,12 +6,8 @@ from pathlib import Path
 HALL = Path(__file__).parents[3] / "node/web"
 
 
-def test_no_page_shows_something_under_a_name_of_the_frame() -> None:
-    """A page is filled with its own data and with data for the frame around it. Jinja, which does this, gets both
-    together.
-
-    If both used one name, the page could never be shown.
-    """
+def test_no_page_passes_a_variable_that_the_layout_uses() -> None:
+    """Jinja gets a page's variables together with the layout's, so a page that reused a name could not be rendered."""
     frame = ast.parse((HALL / "rendering.py").read_text())
     taken = {
         key.value
@@ -21,14 +17,14 @@ def test_no_page_shows_something_under_a_name_of_the_frame() -> None:
         if isinstance(key, ast.Constant)
     }
     assert {"language", "path", "me"} <= taken
-    # Filters are a separate matter: a page may well show something that is `said`.
+    # These are names of filters, which do not clash with a page's variables.
     taken -= {"said", "changes", "begun"}
-    found = [
-        (path.name, call.lineno, given.arg)
+    clashes = [
+        (path.name, call.lineno, keyword.arg)
         for path in HALL.rglob("*.py")
         for call in ast.walk(ast.parse(path.read_text()))
         if isinstance(call, ast.Call) and getattr(call.func, "id", "") in ("render_page", "render_public_page")
-        for given in call.keywords
-        if given.arg in taken
+        for keyword in call.keywords
+        if keyword.arg in taken
     ]
-    assert found == []
+    assert clashes == []

@@ -27,7 +27,7 @@ needs_root = pytest.mark.skipif(bool(os.geteuid()), reason="only root gives a co
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Browser]]:
-    """A node's computer on which a council was founded, and its browser."""
+    """A running node with one council, and a browser on the same computer."""
     with running(tmp_path_factory.mktemp("hall") / "home") as node:
         browser = Browser.at(node.home.config)
         assert browser.begins(ANA).status == 200
@@ -37,33 +37,33 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Br
 @pytest.mark.long
 def test_the_page_shows_the_computers_state_and_offers_a_backup(hall: tuple[Running, Browser], tmp_path: Path) -> None:
     node, browser = hall
-    only = "What you write here is stored only on this computer."
-    assert only in browser.sees(ANA)
+    warning = "What you write here is stored only on this computer."
+    assert warning in browser.sees(ANA)
     page = browser.ask("GET", "/keeper").said
     assert "Make a backup" in page
     assert re.findall(r'id="(named|copied)"[^>]*>([^<]*)<', page) == [("copied", ""), ("named", "")], (
         "nobody has looked yet"
     )
-    status, found = browser.ask("POST", "/keeper/look", {}, accept_language="de")
-    assert (status, found["councils"], found["phones"], found["copied"]) == (200, ["Mill Street"], "", "")
-    assert all(line["typed"] for line in found["lines"])
+    status, report = browser.ask("POST", "/keeper/look", {}, accept_language="de")
+    assert (status, report["councils"], report["phones"], report["copied"]) == (200, ["Mill Street"], "", "")
+    assert all(line["typed"] for line in report["lines"])
     address = browser.ask("POST", "/keeper/backup", {}).said["address"]
-    copy = browser.ask("GET", address).said
+    backup = browser.ask("GET", address).said
     assert browser.ask("GET", address).status == 403, "it is sent once"
     assert browser.ask("POST", "/keeper/look", {}).said["copied"]
-    assert only not in browser.sees(ANA)
+    assert warning not in browser.sees(ANA)
     record_copy(node.home.config, 1_790_000_000_000)
     assert "The last backup of what you write here is from 21 September" in browser.sees(ANA)
-    (tmp_path / "copy").write_bytes(copy)
-    back = Home(tmp_path / "back")
-    assert back.moot("restore", str(tmp_path / "copy"), "--json").json["councils"] == 1
+    (tmp_path / "copy").write_bytes(backup)
+    restored = Home(tmp_path / "back")
+    assert restored.moot("restore", str(tmp_path / "copy"), "--json").json["councils"] == 1
 
 
 def test_an_invitation_line_without_a_name_is_refused(hall: tuple[Running, Browser]) -> None:
     _, browser = hall
     assert "The line they sent you" in browser.ask("GET", "/keeper").said
-    came = browser.ask("POST", "/keeper/gate", {"text": "moot gate use gate1qrm"})
-    assert (came.status, came.said["rule"]) == (400, "gate-invitation")
+    response = browser.ask("POST", "/keeper/gate", {"text": "moot gate use gate1qrm"})
+    assert (response.status, response.said["rule"]) == (400, "gate-invitation")
 
 
 @pytest.mark.long
@@ -71,26 +71,26 @@ def test_confirming_the_clock_lets_the_teller_count_again(tmp_path: Path, monkey
     monkeypatch.setattr("node.run.Clock", partial(Clock, synchronised=lambda: False))
     home = Home(tmp_path / "home")
     with closing(Store(home.config.database_path)) as store:
-        store.save_fact("clock", b"%d" % (read_wall_clock() + 5 * HOUR))  # it was ahead for a while
+        store.save_fact("clock", b"%d" % (read_wall_clock() + 5 * HOUR))  # The clock was ahead for a while.
     with running(home.path) as node:
         node.home.person("ana")
         node.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
         node.home.sign("propose", "A bench", "--text", "Of larch.", "--move")
         browser, (council,) = Browser.at(node.home.config), node.node.service.councils
-        seen = browser.ask("POST", "/keeper/look", {}).said
-        (asked,) = [line for line in seen["lines"] if line["asks"]]
-        assert re.search(r"This computer says it is .+\. Is that right\?$", asked["advice"])
+        report = browser.ask("POST", "/keeper/look", {}).said
+        (question,) = [line for line in report["lines"] if line["asks"]]
+        assert re.search(r"This computer says it is .+\. Is that right\?$", question["advice"])
 
-        def press(shown: int) -> bool:
+        def confirm_clock(shown: int) -> bool:
             """Confirm the clock with the time shown, and return whether the teller counts then."""
             assert browser.ask("POST", "/keeper/clock", {"shown": shown}).status == 200
             return not node.node.teller.is_waiting_for_administrator(council)
 
-        assert not press(seen["shown"] - HOUR), "the page stood open for an hour"
+        assert not confirm_clock(report["shown"] - HOUR), "the page stood open for an hour"
         node.node.store.save_fact(f"teller-silent:{council.hex()}", b"restored")
-        assert not press(seen["shown"]), "a clock that is right says nothing of what a copy lacks"
+        assert not confirm_clock(report["shown"]), "a clock that is right says nothing of what a copy lacks"
         node.node.store.save_fact(f"teller-silent:{council.hex()}", None)
-        assert press(seen["shown"])
+        assert confirm_clock(report["shown"])
         assert node.home.moot("show", "A bench", "--wait", "adopted", "--seconds", PATIENCE).code == 0
         assert not any(line["asks"] for line in browser.ask("POST", "/keeper/look", {}).said["lines"])
 
@@ -119,22 +119,22 @@ def test_only_a_backup_with_a_council_is_restored(tmp_path: Path) -> None:
             (data[:5000], "backup-damaged"),
             (data, "backup-empty"),
         ):
-            came = browser.ask("POST", "/keeper/restore", file)
-            assert (came.status, came.said["rule"]) == (400, rule)
+            response = browser.ask("POST", "/keeper/restore", file)
+            assert (response.status, response.said["rule"]) == (400, rule)
         assert not has_incoming_home(config)
         assert sorted(path.name for path in config.home.glob("arriv*")) == []
         assert browser.begins(ANA).status == 200, "it changed nothing"
 
 
 def test_findings_that_need_no_action_are_left_out() -> None:
-    found = [
+    findings = [
         Finding(check="home", state="note", message="Nobody has to do anything.", advice="chmod"),
         Finding(check="clock", state="note", message="It is 3 here.", advice="timedatectl"),
         Finding(check="disk", state="bad", message="Only 5 MB are free.", advice=None),
         Finding(check="epoch", state="bad", message="Mill: odd.", advice="Ask them."),
         Finding(check="disk", state="ok", message="Fine.", advice=None),
     ]
-    lines = build_doctor_messages(found, load_language())
+    lines = build_doctor_messages(findings, load_language())
     assert [(line.words, line.bad) for line in lines] == [
         ("The disk is full.", True),
         ("Something on this computer needs fixing.", True),

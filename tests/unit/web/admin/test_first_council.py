@@ -1,6 +1,4 @@
-"""Tests of founding a council at the computer that serves its pages: who can do it, with how many members, and only
-once.
-"""
+"""Tests of founding a council at the node's own computer: who may do it, with how many members, and only once."""
 
 import os
 import socket
@@ -32,7 +30,7 @@ needs_root = pytest.mark.skipif(bool(os.geteuid()), reason="only root gives a co
 
 @pytest.fixture(scope="module")
 def empty(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Browser]]:
-    """A node's computer without a council, and its browser."""
+    """A running node without a council, and a browser on the same computer."""
     with running(tmp_path_factory.mktemp("empty") / "home") as node:
         yield node, Browser.at(node.home.config)
 
@@ -43,50 +41,52 @@ def test_a_person_at_the_computer_founds_its_only_council(tmp_path: Path) -> Non
         status, page = browser.ask("GET", "/")
         assert (status, "Start a council." in page) == (200, True)
         signed = [founding(who, browser.ask("POST", "/begin/draft", ASKED).said) for who in (ANA, BEN)]
-        came: list[tuple[int, int, Came]] = []
+        results: list[tuple[int, int, Came]] = []
 
         def press(who: int) -> None:
             answer = browser.ask("POST", "/begin", signed[who])
-            came.append((answer.status, who, answer))
+            results.append((answer.status, who, answer))
 
-        both = [threading.Thread(target=press, args=[who]) for who in (0, 1)]
-        for one in both:
-            one.start()
-        for one in both:
-            one.join()
-        (began, first, _), (late, second, told) = sorted(came)
-        assert (began, late) == (200, 409)
+        threads = [threading.Thread(target=press, args=[who]) for who in (0, 1)]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
+        (first_status, first, _), (second_status, second, refusal) = sorted(results)
+        assert (first_status, second_status) == (200, 409)
         [council] = node.node.service.councils.values()
         [member] = council.head.members.values()
         assert (member.person, list(member.devices)) == ((ANA, BEN)[first].key, [(ANA, BEN)[first].device()])
         assert list(member.nodes) == [node.node.service.node]
-        for answer in (told, browser.begins((ANA, BEN)[second])):
+        for answer in (refusal, browser.begins((ANA, BEN)[second])):
             assert answer.said == {"rule": "begun", "message": "There is already a council here: Mill Street."}
         assert is_administrator(os.geteuid(), node.home.config.hall_path)
         assert "This page is for members." in browser.ask("GET", "/").said
 
 
 @pytest.mark.parametrize(("people", "least"), [(3, 3), (6, 3), (12, 6), (50, 7)])
-def test_half_of_them_begin(empty: tuple[Running, Browser], people: int, least: int) -> None:
+def test_minimum_size_is_half_the_group_between_3_and_7(
+    empty: tuple[Running, Browser], people: int, least: int
+) -> None:
     drafted = empty[1].ask("POST", "/begin/draft", {"name": " Mill \n Street ", "people": people}, accept_language="de")
-    said = parse_body(decode_envelope(founding(ANA, drafted.said)).operation)
-    assert isinstance(said, Found)
-    charter = parse_charter(said.charter)
+    body = parse_body(decode_envelope(founding(ANA, drafted.said)).operation)
+    assert isinstance(body, Found)
+    charter = parse_charter(body.charter)
     assert (charter.name, charter.size.min, charter.size.max) == ("Mill Street", least, 50)
     assert charter.size.reason == f"{people} Leute haben gesagt, dass sie mitmachen"
 
 
 def test_a_council_that_could_never_decide_is_refused(empty: tuple[Running, Browser]) -> None:
     for people in (-1, 0, 2, 51):
-        status, said = empty[1].ask("POST", "/begin/draft", {"name": "Mill Street", "people": people})
-        assert (status, said["rule"]) == (400, "people")
-        assert "3 to 50 people" in said["message"]
+        status, reply = empty[1].ask("POST", "/begin/draft", {"name": "Mill Street", "people": people})
+        assert (status, reply["rule"]) == (400, "people")
+        assert "3 to 50 people" in reply["message"]
     for name in ("", " \n", "x" * 81):
-        status, said = empty[1].ask("POST", "/begin/draft", {"name": name, "people": 6})
-        assert (status, said["message"]) == (400, "Enter your group’s name, in up to 80 characters.")
+        status, reply = empty[1].ask("POST", "/begin/draft", {"name": name, "people": 6})
+        assert (status, reply["message"]) == (400, "Enter your group’s name, in up to 80 characters.")
 
 
-def test_other_websites_and_names_begin_and_read_nothing(empty: tuple[Running, Browser]) -> None:
+def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[Running, Browser]) -> None:
     _, browser = empty
     for origin in ("https://mill.test", "http://localhost:1", f"http://127.0.0.1:{browser.port}", "null"):
         assert browser.ask("POST", "/begin/draft", ASKED, origin=origin).status == 403
@@ -119,8 +119,9 @@ def test_founding_that_does_not_name_this_node_is_refused(empty: tuple[Running, 
 
 
 def request_to_join(who: Person, invited: dict[str, Any]) -> bytes:
-    """Return the request to join a council that a browser signs on this computer. invited: the data that the node gives
-    it.
+    """Return the signed request to join a council, as a browser on this computer creates it.
+
+    invited: the node's reply to `/begin/invited`.
     """
     invitation, seed = parse_operation_id(invited["invitation"]), bytes.fromhex(invited["seed"])
     listing = decode(bytes.fromhex(invited["body"]), MAX_ENVELOPE)
@@ -133,20 +134,20 @@ def request_to_join(who: Person, invited: dict[str, Any]) -> bytes:
 def test_an_applicant_cannot_found_a_second_council(empty: tuple[Running, Browser]) -> None:
     _, browser = empty
     world = World()
-    letter = world.invite(world.founder)
-    ticket = Ticket(world.council.id, "Mill Lane", letter.id, letter.seed, letter.depth, 0, ())
+    invitation = world.invite(world.founder)
+    ticket = Ticket(world.council.id, "Mill Lane", invitation.id, invitation.seed, invitation.depth, 0, ())
     text = format_ticket(ticket)
     assert (
         browser.ask("POST", "/begin/invited", {"text": text[:-9]})
         .said["message"]
         .startswith("That is not an invitation")
     )
-    asked = request_to_join(BEN, browser.ask("POST", "/begin/invited", {"text": text}).said)
+    request = request_to_join(BEN, browser.ask("POST", "/begin/invited", {"text": text}).said)
     other = format_ticket(replace(ticket, invitation=bytes(32)))
-    assert browser.ask("POST", "/begin/join", {"text": other, "envelope": asked.hex()}).status == 403
+    assert browser.ask("POST", "/begin/join", {"text": other, "envelope": request.hex()}).status == 403
     assert browser.ask("POST", "/begin/join", {"text": text, "envelope": "no hex"}).status == 400
-    for _again in range(2):  # the answer was lost, and someone pressed again
-        assert browser.ask("POST", "/begin/join", {"text": text, "envelope": asked.hex()}).status == 200
+    for _again in range(2):  # The first response was lost, so the person presses again.
+        assert browser.ask("POST", "/begin/join", {"text": text, "envelope": request.hex()}).status == 200
     assert browser.ask("POST", "/begin/asked", {}).said == {"state": "waiting"}
     page = browser.ask("GET", "/").said
     assert "You have asked to join." in page
@@ -157,7 +158,7 @@ def test_an_applicant_cannot_found_a_second_council(empty: tuple[Running, Browse
 
 
 @needs_root
-def test_a_web_server_joins_nothing(empty: tuple[Running, Browser]) -> None:
+def test_another_unix_user_cannot_use_the_join_routes(empty: tuple[Running, Browser]) -> None:
     server = empty[1]._replace(user=STRANGER)
     for path in ("invited", "join", "asked", "taken-back"):
         assert server.ask("POST", f"/begin/{path}", {"text": "", "envelope": ""}).status == 403

@@ -16,10 +16,10 @@ pytestmark = pytest.mark.trio
 async def test_secret_votes_that_cannot_be_opened_have_to_be_held_again(
     tmp_path: Path, profile: str, lost: bool
 ) -> None:
-    """The key that decrypts the votes was on the old computer and is in no backup. Of three tellers, one may be
-    missing.
+    """The decryption key was on the old computer and is in no backup. Of three tellers, one may be missing.
 
-    profile: the kind of group that the tellers form. lost: whether the votes are lost.
+    profile: the kind of group that the tellers form.
+    lost: whether the votes can no longer be decrypted.
     """
     street = SecretCouncil("Ben", "Cleo", profile=profile)
     street.open({"rule": "majority-simple/1"})

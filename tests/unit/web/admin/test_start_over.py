@@ -1,4 +1,4 @@
-"""Tests: the only member of a council can start over. Nothing is deleted, and the node gets new keys."""
+"""Tests of starting over as the only member of a council: nothing is deleted, and the node gets new keys."""
 
 import os
 from contextlib import closing
@@ -17,7 +17,7 @@ ANA, BEN = Person("Ana"), Person("Ben")
 
 
 @pytest.mark.long
-def test_the_old_home_is_aside_and_the_node_has_new_keys(tmp_path: Path) -> None:
+def test_starting_over_keeps_the_old_home_and_creates_new_node_keys(tmp_path: Path) -> None:
     """Only the administrator can start over. The old data folder is kept under another name."""
     with computer(tmp_path / "home") as (node, browser):
         config = load_config(node.home)
@@ -28,7 +28,7 @@ def test_the_old_home_is_aside_and_the_node_has_new_keys(tmp_path: Path) -> None
         if not os.geteuid():
             assert browser._replace(user=STRANGER).ask("POST", "/keeper/again", {}).status == 403
         assert browser.ask("POST", "/keeper/again", {}).status == 200
-        node.ready()  # it has restarted
+        node.ready()  # Wait for the restart.
         assert "Start a council." in browser.ask("GET", "/").said
         assert read_node_key(config.home / "before-1/node.key") == first != read_node_key(config.node_key_path)
         assert load_config(node.home).settings.hall_help == "Ana"

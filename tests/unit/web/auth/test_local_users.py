@@ -1,7 +1,4 @@
-"""Tests of accounts on the node's computer: the kernel says which user sends a request.
-
-So they are told apart at each address of `localhost`.
-"""
+"""Tests of identifying the Unix user behind a local request, which the kernel reports at each `localhost` address."""
 
 import os
 import pwd
@@ -23,9 +20,7 @@ WAYS = {"IPv4": ("127.0.0.1", "127.0.0.1"), "IPv6": ("::1", "::1"), "IPv4 as IPv
 
 @pytest.fixture(params=WAYS)
 def line(request: pytest.FixtureRequest) -> Iterator[tuple[socket.socket, dict[str, Any]]]:
-    """A browser's socket, and the connection's data as the node gets them. request: says to which address of
-    `localhost` it connects.
-    """
+    """A browser's socket and the ASGI scope of its connection, once for each address of `localhost`."""
     host, asked = WAYS[request.param]
     with ExitStack() as stack:
         family = socket.AF_INET6 if ":" in host else socket.AF_INET
@@ -36,7 +31,7 @@ def line(request: pytest.FixtureRequest) -> Iterator[tuple[socket.socket, dict[s
         yield browser, {"client": client[:2], "server": ours.getsockname()[:2], "headers": []}
 
 
-def test_each_program_is_its_users(line: tuple[socket.socket, dict[str, Any]]) -> None:
+def test_a_local_connection_belongs_to_the_user_who_opened_it(line: tuple[socket.socket, dict[str, Any]]) -> None:
     assert find_request_user(line[1]) == os.geteuid()
 
 
@@ -65,31 +60,31 @@ def test_a_request_from_outside_the_computer_belongs_to_no_user() -> None:
     assert find_request_user({"client": ("192.0.2.1", 5), "server": ("192.0.2.2", 4749), "headers": []}) is None
 
 
-def account(number: int, shell: str = "/bin/bash") -> pwd.struct_passwd:
+def make_account(number: int, shell: str = "/bin/bash") -> pwd.struct_passwd:
     return pwd.struct_passwd(("ana", "x", number, number, "", "/home/ana", shell))
 
 
-def test_services_and_root_are_no_people(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_service_accounts_and_root_do_not_count_as_people(monkeypatch: pytest.MonkeyPatch) -> None:
     accounts = {
-        0: account(0),
-        33: account(33, "/usr/sbin/nologin"),
-        999: account(999),
-        1000: account(1000),
-        1001: account(1001, "/usr/sbin/nologin"),
-        61_184: account(61_184),
-        65_534: account(65_534),
-        1_234_567: account(1_234_567),
+        0: make_account(0),
+        33: make_account(33, "/usr/sbin/nologin"),
+        999: make_account(999),
+        1000: make_account(1000),
+        1001: make_account(1001, "/usr/sbin/nologin"),
+        61_184: make_account(61_184),
+        65_534: make_account(65_534),
+        1_234_567: make_account(1_234_567),
     }
-    monkeypatch.setattr(os, "geteuid", lambda: 4711)  # as in the package: a user of the node's own
+    monkeypatch.setattr(os, "geteuid", lambda: 4711)  # The packaged node runs under its own account.
     monkeypatch.setattr(pwd, "getpwuid", accounts.__getitem__)
     assert [user for user in [None, *accounts, 2000, 4711] if is_person(user)] == [1000, 1_234_567, 4711]
 
 
-def test_the_system_says_where_people_begin(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_lowest_uid_of_a_person_is_read_from_login_defs(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     rules = tmp_path / "login.defs"
     monkeypatch.setattr(local_users, "_LOGIN_DEFS", rules)
     monkeypatch.setattr(os, "geteuid", lambda: 4711)
-    monkeypatch.setattr(pwd, "getpwuid", account)
+    monkeypatch.setattr(pwd, "getpwuid", make_account)
     assert not is_person(500)
     rules.write_text("# UID_MIN 1\nUID_MIN\t\t  500\nSYS_UID_MIN 100\n")
     assert is_person(500)
@@ -102,7 +97,7 @@ def test_the_first_user_and_those_who_may_become_root_are_administrators(
     groups = {2000: [2000], 2001: [2001, 27], 2002: [2002, 99]}
     names = {27: "sudo"}
     monkeypatch.setattr(os, "geteuid", lambda: 4711)
-    monkeypatch.setattr(pwd, "getpwuid", account)
+    monkeypatch.setattr(pwd, "getpwuid", make_account)
     monkeypatch.setattr(os, "getgrouplist", lambda _, group: groups[group])
     monkeypatch.setattr(local_users.grp, "getgrgid", lambda group: type("Group", (), {"gr_name": names[group]}))
     assert [user for user in (0, 2000, 2001, 2002, 4711) if is_administrator(user, tmp_path)] == [2001, 4711]

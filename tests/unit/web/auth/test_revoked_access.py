@@ -1,6 +1,4 @@
-"""Tests: phones remember which devices were revoked, and tell this to a council's server that was restored from a
-backup.
-"""
+"""Tests of revocations that phones remember and report to a hall that was restored from a backup."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -25,36 +23,34 @@ ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 
 
 @asynccontextmanager
-async def hall(folder: Path, *, came_back: bool = True) -> AsyncIterator[Opened]:
+async def open_hall(folder: Path, *, is_restored: bool = True) -> AsyncIterator[Opened]:
     world = World(founder=ADA)
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    async with opened(folder / "home", world) as made:
-        await made.hears()
-        if came_back:
-            made.node.store.save_fact(RESTORE_FACT, b"%d %d" % (world.clock - 1000, world.clock))
-        yield made
+    async with opened(folder / "home", world) as house:
+        await house.hears()
+        if is_restored:
+            house.node.store.save_fact(RESTORE_FACT, b"%d %d" % (world.clock - 1000, world.clock))
+        yield house
 
 
-def visit(made: Opened, who: Person) -> Visit:
+def make_visit(house: Opened, who: Person) -> Visit:
     browser = SimpleNamespace(cookies={}, headers={})
-    me = Membership(membership(made.world, who))
-    return Visit(made.hall, browser, made.node.service.councils[made.world.council.id], me, who.device())
+    me = Membership(membership(house.world, who))
+    return Visit(house.hall, browser, house.node.service.councils[house.world.council.id], me, who.device())
 
 
-def lost(made: Opened, who: Person, by: Person) -> Revocation:
-    """Return the signed data with which a phone reports that a device of `who` was revoked. by: the person who signs
-    it.
-    """
-    where = membership(made.world, who)
-    grant = sign(by.seed, REVOCATION_DOMAIN, revocation_message(made.world.council.id, where, who.device()))
-    return Revocation("phone", format_operation_id(where), format_did_key(who.device()), grant.hex())
+def sign_revocation(house: Opened, who: Person, signer: Person) -> Revocation:
+    """Return the signed report that a device of `who` was revoked, as a phone sends it."""
+    member = membership(house.world, who)
+    grant = sign(signer.seed, REVOCATION_DOMAIN, revocation_message(house.world.council.id, member, who.device()))
+    return Revocation("phone", format_operation_id(member), format_did_key(who.device()), grant.hex())
 
 
 async def test_only_revocations_signed_by_the_owner_are_submitted_again(tmp_path: Path) -> None:
-    async with hall(tmp_path) as made:
-        ben = visit(made, BEN)
-        own, forged = lost(made, CLEO, CLEO), lost(made, CLEO, BEN)
+    async with open_hall(tmp_path) as house:
+        ben = make_visit(house, BEN)
+        own, forged = sign_revocation(house, CLEO, CLEO), sign_revocation(house, CLEO, BEN)
         assert submit_revocations.fn(ben, [own, forged]) == [own]
         assert (
             submit_revocations.fn(ben, [Revocation("phone", own.membership, format_did_key(BEN.device()), own.grant)])
@@ -66,24 +62,28 @@ async def test_only_revocations_signed_by_the_owner_are_submitted_again(tmp_path
 
 
 async def test_members_are_reminded_of_the_other_revocations(tmp_path: Path) -> None:
-    async with hall(tmp_path) as made:
-        ben = visit(made, BEN)
-        gone = format_operation_id(membership(made.world, CLEO))
+    async with open_hall(tmp_path) as house:
+        ben = make_visit(house, BEN)
+        gone = format_operation_id(membership(house.world, CLEO))
         assert (
             submit_revocations.fn(ben, [Revocation("left", gone), Revocation("left", format_operation_id(bytes(32)))])
             == []
         )
-        assert [(one.kind, one.who.membership) for one in list_reminders(visit(made, ADA))] == [("left", gone)]
-        made.world.clock += 8 * 86_400_000
+        assert [(one.kind, one.who.membership) for one in list_reminders(make_visit(house, ADA))] == [("left", gone)]
+        house.world.clock += 8 * 86_400_000
         assert list_reminders(ben) == [], "for a week"
 
 
 async def test_a_hall_that_was_not_restored_does_not_rely_on_phones(tmp_path: Path) -> None:
-    async with hall(tmp_path, came_back=False) as made:
-        ben = visit(made, BEN)
+    async with open_hall(tmp_path, is_restored=False) as house:
+        ben = make_visit(house, BEN)
         assert (
             submit_revocations.fn(
-                ben, [lost(made, CLEO, CLEO), Revocation("left", format_operation_id(membership(made.world, CLEO)))]
+                ben,
+                [
+                    sign_revocation(house, CLEO, CLEO),
+                    Revocation("left", format_operation_id(membership(house.world, CLEO))),
+                ],
             )
             == []
         )
@@ -91,11 +91,11 @@ async def test_a_hall_that_was_not_restored_does_not_rely_on_phones(tmp_path: Pa
 
 
 async def test_a_phone_gets_the_revocations_to_remember(tmp_path: Path) -> None:
-    async with hall(tmp_path) as made:
-        assert list_revocations.fn(visit(made, BEN)) == []
-        where, said = membership(made.world, CLEO), lost(made, CLEO, CLEO)
-        body = {"membership": where, "device": CLEO.device(), "grant": bytes.fromhex(said.grant)}
-        made.world.say(CLEO, "device.revoke", body)
-        assert made.world.epoch() is not None
-        await made.hears()
-        assert list_revocations.fn(visit(made, BEN)) == [said]
+    async with open_hall(tmp_path) as house:
+        assert list_revocations.fn(make_visit(house, BEN)) == []
+        member, revocation = membership(house.world, CLEO), sign_revocation(house, CLEO, CLEO)
+        body = {"membership": member, "device": CLEO.device(), "grant": bytes.fromhex(revocation.grant)}
+        house.world.say(CLEO, "device.revoke", body)
+        assert house.world.epoch() is not None
+        await house.hears()
+        assert list_revocations.fn(make_visit(house, BEN)) == [revocation]

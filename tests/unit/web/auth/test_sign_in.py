@@ -34,27 +34,26 @@ class Clock:
         return self.now
 
 
-def test_a_session_begins_with_a_fresh_answer_for_this_hall_alone() -> None:
+def test_sign_in_requires_a_fresh_signature_for_this_hall() -> None:
     clock = Clock()
     hall, other = Sessions("https://a.test", clock, clock), Sessions("https://b.test", clock, clock)
-    asked = hall.create_challenge()
+    challenge = hall.create_challenge()
 
     def answer(origin: str, domain: bytes = SESSION_DOMAIN) -> str:
-        return sign(BEN.device_seed(), domain, encode([origin, bytes.fromhex(asked)])).hex()
+        return sign(BEN.device_seed(), domain, encode([origin, bytes.fromhex(challenge)])).hex()
 
-    assert hall.is_valid_answer(BEN.device(), asked, answer("https://a.test"))
-    assert not hall.is_valid_answer(
-        BEN.device(), asked, answer("https://b.test")
-    )  # another hall passed our challenge on
-    assert not hall.is_valid_answer(BEN.device(), asked, answer("https://a.test", OPERATION_DOMAIN))
-    assert not hall.is_valid_answer(Person("Ada").device(), asked, answer("https://a.test"))
-    assert not other.is_valid_answer(BEN.device(), asked, answer("https://b.test"))  # it never asked that
+    assert hall.is_valid_answer(BEN.device(), challenge, answer("https://a.test"))
+    # Another hall has relayed this hall's challenge.
+    assert not hall.is_valid_answer(BEN.device(), challenge, answer("https://b.test"))
+    assert not hall.is_valid_answer(BEN.device(), challenge, answer("https://a.test", OPERATION_DOMAIN))
+    assert not hall.is_valid_answer(Person("Ada").device(), challenge, answer("https://a.test"))
+    assert not other.is_valid_answer(BEN.device(), challenge, answer("https://b.test"))  # Not its own challenge.
     assert not hall.is_valid_answer(BEN.device(), "no hex", answer("https://a.test"))
     clock.now += 61
-    assert not hall.is_valid_answer(BEN.device(), asked, answer("https://a.test"))
+    assert not hall.is_valid_answer(BEN.device(), challenge, answer("https://a.test"))
 
 
-def test_a_session_ends_by_itself_and_a_device_has_few() -> None:
+def test_sessions_expire_and_are_limited_per_device() -> None:
     clock = Clock()
     hall = Sessions("https://a.test", clock, clock)
     first, *others = [hall.create_session(BEN.device()) for _ in range(9)]
@@ -77,7 +76,7 @@ def test_a_session_on_a_shared_computer_ends_after_inactivity() -> None:
     assert hall.find_device(cookie) is None
 
 
-def test_sessions_outlive_a_process_that_sleeps_but_become_no_longer() -> None:
+def test_restored_sessions_stay_valid_but_are_not_extended() -> None:
     clock, steady = Clock(), Clock()
     before, after = Sessions("https://a.test", clock, steady), Sessions("https://a.test", clock, steady)
     cookie, shared = before.create_session(BEN.device()), before.create_session(BEN.device(), brief=True)
@@ -94,29 +93,29 @@ def test_sessions_outlive_a_process_that_sleeps_but_become_no_longer() -> None:
     assert after.find_device(cookie) is None
 
 
-def test_a_letter_for_new_keys_is_no_invitation_and_opens_once(tmp_path: Path) -> None:
+def test_key_renewal_code_is_not_an_invitation_and_works_once(tmp_path: Path) -> None:
     clock = Clock()
-    letters = InvitationCodes(tmp_path / "letters.json", clock)
-    digits = letters.add_key_renewal(b"c" * 32, b"m" * 32)
-    assert letters.add_key_renewal(b"c" * 32, b"m" * 32) == digits
-    assert not letters.has_invitation(b"")
-    letters.remove_key_renewal(b"m" * 32)
-    assert letters.find(digits) is None
+    codes = InvitationCodes(tmp_path / "letters.json", clock)
+    digits = codes.add_key_renewal(b"c" * 32, b"m" * 32)
+    assert codes.add_key_renewal(b"c" * 32, b"m" * 32) == digits
+    assert not codes.has_invitation(b"")
+    codes.remove_key_renewal(b"m" * 32)
+    assert codes.find(digits) is None
 
 
 @pytest.mark.parametrize("typed", ["482 913 705", "482-913-705", "٤٨٢ ٩١٣ ٧٠٥", "４８２９１３７０５"])
-def test_digits_are_read_as_people_type_them(typed: str) -> None:
+def test_codes_are_parsed_with_separators_and_in_any_script(typed: str) -> None:
     assert parse_digits(typed) == "482913705"
 
 
-def test_the_digits_of_a_phone_follow_from_its_key() -> None:
+def test_phone_codes_derive_from_the_key_expire_and_are_limited_in_number() -> None:
     clock = Clock()
     phones = PendingDevices(clock)
-    waits = phones.register(BEN.device())
-    assert phones.register(BEN.device()) is waits
+    pending = phones.register(BEN.device())
+    assert phones.register(BEN.device()) is pending
     digits = format_phone_code(BEN.device())
     assert len(digits) == 12
-    assert phones.find(digits) is waits
+    assert phones.find(digits) is pending
     assert format_phone_code(BEN.device(1)) != digits
     clock.now += 15 * 60
     assert phones.find(digits) is None
@@ -128,9 +127,9 @@ def test_the_digits_of_a_phone_follow_from_its_key() -> None:
 
 def test_invitation_code_expires_after_two_weeks(tmp_path: Path) -> None:
     clock = Clock()
-    letters = InvitationCodes(tmp_path / "letters.json", clock)
-    digits = letters.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32)
-    assert letters.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32) == digits
+    codes = InvitationCodes(tmp_path / "letters.json", clock)
+    digits = codes.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32)
+    assert codes.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32) == digits
     again = InvitationCodes(tmp_path / "letters.json", clock)  # the node was restarted
     found = again.find(digits)
     assert found is not None
@@ -142,16 +141,16 @@ def test_invitation_code_expires_after_two_weeks(tmp_path: Path) -> None:
 
 
 def test_invitation_code_expires_with_its_invitation(tmp_path: Path) -> None:
-    """People choose the time in their own request to join, so the council's server itself has to delete the code."""
+    """An applicant chooses the timestamp of the request to join, so the hall itself has to expire the code."""
     clock = Clock()
-    letters = InvitationCodes(tmp_path / "letters.json", clock)
-    digits = letters.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32, expires=round((clock.now + 86_400) * 1000))
-    assert letters.find(digits) is not None
+    codes = InvitationCodes(tmp_path / "letters.json", clock)
+    digits = codes.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32, expires=round((clock.now + 86_400) * 1000))
+    assert codes.find(digits) is not None
     clock.now += 86_400
-    assert letters.find(digits) is None
+    assert codes.find(digits) is None
 
 
-def test_digits_cannot_be_tried_out() -> None:
+def test_guessing_codes_is_rate_limited() -> None:
     clock = Clock()
     tries = AttemptLimit(clock)
     for _ in range(10):
@@ -162,7 +161,7 @@ def test_digits_cannot_be_tried_out() -> None:
     tries.check("192.0.2.2")
     clock.now += 3600
     tries.check("192.0.2.1")
-    for number in range(1_000):  # nor from many addresses together
+    for number in range(1_000):  # Attempts from many addresses share a limit too.
         tries.check(f"2001:db8::{number:x}")
         tries.record_failure(f"2001:db8::{number:x}")
     with pytest.raises(Refused, match="Try again in an hour"):
@@ -170,11 +169,7 @@ def test_digits_cannot_be_tried_out() -> None:
 
 
 def test_a_room_full_of_people_can_join_behind_a_gate_despite_other_attempts() -> None:
-    """Behind a gateway, a public server that forwards connections, all phones in one Wi-Fi look the same to the
-    council's server.
-
-    Anyone in the world can try invitation codes.
-    """
+    """Behind a gateway, all phones on one Wi-Fi look like one client, and anyone on the internet can guess codes."""
     tries = AttemptLimit(Clock())
     for _ in range(49):
         tries.record_failure("~room", "0" * 12)
@@ -182,25 +177,25 @@ def test_a_room_full_of_people_can_join_behind_a_gate_despite_other_attempts() -
     for number in range(2_000):
         tries.record_failure(f"~{number}", "0" * 9)
     tries.check("~room", "1" * 12)
-    with pytest.raises(Refused):  # nine digits could be found by many together
+    with pytest.raises(Refused):  # Many clients together could guess nine digits.
         tries.check("~room", "1" * 9)
     tries.record_failure("~room", "0" * 12)
     with pytest.raises(Refused):
         tries.check("~room", "1" * 12)
 
 
-def test_a_letter_gets_more_digits_once_the_hall_has_a_gate(tmp_path: Path) -> None:
-    long = [9]
-    letters = InvitationCodes(tmp_path / "letters.json", Clock(), lambda: long[0])
-    short = letters.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32)
-    long[0] = 12
-    digits = letters.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32)
+def test_invitation_code_gets_longer_once_the_hall_has_a_gateway(tmp_path: Path) -> None:
+    length = [9]
+    codes = InvitationCodes(tmp_path / "letters.json", Clock(), lambda: length[0])
+    short = codes.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32)
+    length[0] = 12
+    digits = codes.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32)
     assert (len(short), len(digits)) == (9, 12)
-    assert letters.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32) == digits
-    assert letters.find(short) == letters.find(digits)
+    assert codes.add_invitation(b"c" * 32, b"i" * 32, b"s" * 32) == digits
+    assert codes.find(short) == codes.find(digits)
 
 
-def test_only_one_new_phone_of_a_member_waits(tmp_path: Path) -> None:
+def test_only_the_latest_new_phone_of_a_member_is_kept(tmp_path: Path) -> None:
     phones = NewPhones(tmp_path / "phones.json")
     for number in range(3):
         phones.add_phone(NewPhone(b"m" * 32, BEN.device(number), b"", b""))
@@ -208,10 +203,7 @@ def test_only_one_new_phone_of_a_member_waits(tmp_path: Path) -> None:
 
 
 def test_admitting_one_phone_or_key_keeps_the_others_waiting(tmp_path: Path) -> None:
-    """Several new phones and keys of a member wait until someone admits them.
-
-    The admission may come from an outdated page, or from someone who helps with a paper vote.
-    """
+    """An outdated page, or a helper with a paper vote, may admit a phone or key other than the one that waits."""
     world = World()
     ben = world.admit(BEN, ADA)
     phones, renewals = NewPhones(tmp_path / "phones.json"), KeyRenewals(tmp_path / "renewals.json")
@@ -231,15 +223,13 @@ def test_admitting_one_phone_or_key_keeps_the_others_waiting(tmp_path: Path) -> 
     assert phones.list_waiting(world.council) == renewals.list_waiting(world.council) == []
 
 
-def test_a_revoked_phone_is_not_asked_about(tmp_path: Path) -> None:
-    """A new phone waited until members admit it. It was admitted elsewhere, and its owner has lost it since then, so it
-    can never return.
-    """
+def test_a_revoked_phone_is_not_listed_as_waiting(tmp_path: Path) -> None:
+    """The waiting phone was admitted elsewhere and then revoked, so it can never be admitted again."""
     world = World()
     ben = Membership(world.admit(BEN, ADA))
     phones = NewPhones(tmp_path / "phones.json")
     phones.add_phone(NewPhone(ben, BEN.device(1), b"", b""))
-    world.say(ADA, "device.enrol", {"membership": ben, **_proofs(ben)})
+    world.say(ADA, "device.enrol", {"membership": ben, **_build_enrolment_proofs(ben)})
     world.epoch()
     grant = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, ben, BEN.device(1)))
     world.say(ADA, "device.revoke", {"membership": ben, "device": BEN.device(1), "grant": grant})
@@ -248,7 +238,7 @@ def test_a_revoked_phone_is_not_asked_about(tmp_path: Path) -> None:
     assert phones.list_waiting(world.council) == []
 
 
-def _proofs(ben: bytes) -> dict[str, bytes]:
+def _build_enrolment_proofs(ben: bytes) -> dict[str, bytes]:
     return {name: value for name, value in BEN.enrolment(ben, 1).items() if name != "person"}
 
 
@@ -265,12 +255,12 @@ def test_markup_in_peoples_texts_has_no_effect(text: str) -> None:
 @pytest.mark.parametrize(
     "address", ["https://hall.test/open#123456789", "https://HALL.test:443/phone", "http://hall%2Etest./me"]
 )
-def test_no_link_leads_into_the_hall(address: str) -> None:
+def test_addresses_of_the_hall_itself_are_not_linked(address: str) -> None:
     assert "href" not in render_member_text(f"<{address}>", "https://hall.test")
     assert "href" in render_member_text(f"<{address}>", "https://other.test")
 
 
-def test_a_long_text_is_shown_to_its_end_and_one_without_end_as_far_as_people_read() -> None:
+def test_long_texts_are_rendered_in_full_up_to_a_limit() -> None:
     assert render_member_text("A rule. " * 20_000 + "The last rule.").endswith("The last rule.</p>")
     assert len(render_member_text("a" * 300_000)) < 200_010
     signs = "*a* https://a.test/b, <b>\n\n" * 3000
@@ -290,7 +280,7 @@ def test_a_long_text_is_shown_to_its_end_and_one_without_end_as_far_as_people_re
         ("Or write: ana@a.test.", "ana@a.test"),
     ],
 )
-def test_an_address_is_a_link_as_people_write_it(text: str, address: str) -> None:
+def test_addresses_in_running_text_are_linked(text: str, address: str) -> None:
     for shown in (render_member_text(text), link_addresses(text)):
         assert f">{address}</a>" in shown
         assert shown.count("href=") == 1
@@ -300,11 +290,11 @@ def test_an_address_is_a_link_as_people_write_it(text: str, address: str) -> Non
 
 
 @pytest.mark.parametrize("text", ["http://", "https://.", "xhttps://a.test", "javascript://a.test", "a: b"])
-def test_text_that_is_no_address_is_not_linked(text: str) -> None:
+def test_text_that_is_not_an_address_is_not_linked(text: str) -> None:
     assert "href" not in render_member_text(text) + link_addresses(text)
 
 
-def test_peoples_words_keep_their_lines_and_addresses() -> None:
+def test_member_text_keeps_its_line_breaks_and_addresses() -> None:
     assert render_member_text("a\nb\r\n  c\n \n\nd\n") == "<p>a<br>b<br>  c</p>\n<p>d</p>"
     assert render_member_text("1. Quiet at ten.\n4. No smoke.") == "<p>1. Quiet at ten.<br>4. No smoke.</p>"
     link = '<a href="https://a.test/x" rel="noopener noreferrer">https://a.test/x</a>'
@@ -318,12 +308,12 @@ def test_peoples_words_keep_their_lines_and_addresses() -> None:
     "text",
     ["< 50 €: anybody\n> 50 €: we decide together", "- 50 €\n+ 20 €\n* 3 €", "2 * 3 * 4 and *5", "\\* a \\> b", "&lt; &#62; &amp;"],
 )  # fmt: skip
-def test_every_sign_of_a_text_is_shown(text: str) -> None:
+def test_markup_characters_are_shown_literally(text: str) -> None:
     assert _read_text(render_member_text(text)) == text
 
 
 @given(st.text(st.sampled_from("<>&*_-+#`~\\[]()!.:/@ \n1a€|="), max_size=60))
-def test_every_sign_of_any_text_is_shown(text: str) -> None:
+def test_no_character_of_arbitrary_text_is_lost(text: str) -> None:
     shown = _read_text(render_member_text(text))
     assert "".join(shown.split()) == "".join(text.split())
 
@@ -350,7 +340,7 @@ def test_a_changed_text_is_marked_word_by_word() -> None:
         "https://bank.test\u200b.evil.test/",
     ],
 )
-def test_an_address_that_hides_where_it_leads_is_no_link(address: str) -> None:
+def test_an_address_that_disguises_its_host_is_not_linked(address: str) -> None:
     assert "href" not in render_member_text(address) + render_member_text(f"<{address}>") + link_addresses(address)
 
 

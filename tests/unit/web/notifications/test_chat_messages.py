@@ -1,4 +1,4 @@
-"""A day in the chat of a council: a few messages with titles and links, whatever happens in the hall."""
+"""Tests of what a hall posts to a council's chat: a few messages with titles and links, however busy the day is."""
 
 import re
 from collections.abc import AsyncIterator, Iterator
@@ -33,7 +33,7 @@ def server() -> Iterator[ChatServer]:
 
 
 class LocalConnector(ChatConnector):
-    """Fails the test before anything is sent to a server other than the test's own."""
+    """A connector that fails the test before anything is sent to a server other than the test's own."""
 
     async def send(self, request: ChatRequest) -> ChatAnswer:
         assert request.origin in self.listed
@@ -41,7 +41,7 @@ class LocalConnector(ChatConnector):
 
 
 @asynccontextmanager
-async def village(tmp_path: Path, server: ChatServer) -> AsyncIterator[Opened]:
+async def open_hall(tmp_path: Path, server: ChatServer) -> AsyncIterator[Opened]:
     charter = small_charter(durations={"notice": 3600})
     world = World(charter=charter, named=True, clock=NOON - 24 * HOUR)
     admitted(world, BEN, [ADA])
@@ -60,30 +60,30 @@ FORMS: dict[str, dict[str, Any]] = {
 }
 
 
-async def connect(house: Opened, server: ChatServer, service: str = "webhook", **more: str) -> tuple[int, Any]:
+async def connect_chat(house: Opened, server: ChatServer, service: str = "webhook", **more: str) -> tuple[int, Any]:
     filled = {name: text.replace("SERVER", server.origin) for name, text in FORMS[service].items()}
     return await house.press(ADA, "/chat", {"service": service, "language": "en", **filled, **more})
 
 
 async def wait_until(house: Opened, time: int) -> None:
-    """Let the time pass, and do what the hall does every ten minutes."""
+    """Advance the clock to `time`, and post the news every ten minutes as the hall does."""
     while house.world.clock < time:
         house.world.clock = min(time, house.world.clock + HOUR // 6)
-        await post(house)
+        await post_due_news(house)
 
 
-async def post(house: Opened) -> None:
+async def post_due_news(house: Opened) -> None:
     await house.hears()
     for id, room in house.hall.storage.chat_rooms.list_all():
         await post_news(house.hall, id, room)
 
 
-def read(body: dict[str, Any]) -> str:
+def read_text(body: dict[str, Any]) -> str:
     return str(body.get("text") or body["body"])
 
 
-def ask(world: World, title: str, hours: int) -> bytes:
-    """Let Ada open a vote that ends in some hours."""
+def open_vote(world: World, title: str, hours: int) -> bytes:
+    """Let Ada open a vote that ends after `hours`, and return its id."""
     teller = TellerTasks(world.council, world.teller.seed, OnTime())
     question = {"rule": "majority-simple/1"}
     terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + hours * HOUR}
@@ -93,18 +93,18 @@ def ask(world: World, title: str, hours: int) -> bytes:
 
 
 @pytest.mark.parametrize("service", FORMS)
-async def test_a_busy_day_has_three_messages_and_not_thirty(tmp_path: Path, server: ChatServer, service: str) -> None:
-    async with village(tmp_path, server) as house:
+async def test_a_busy_day_is_summarised_in_three_messages(tmp_path: Path, server: ChatServer, service: str) -> None:
+    async with open_hall(tmp_path, server) as house:
         world = house.world
-        assert await connect(house, server, service) == (200, {"done": True})
+        assert await connect_chat(house, server, service) == (200, {"done": True})
         for number in range(12):
             text = world.proposal(BEN, f"Proposal {number}")
             world.say(CYD, "comment.write", {"on": text, "text": 0}, (text,), texts=("Why?",))
             if number == 6:
-                ask(world, "A bonfire tonight?", 3)
+                open_vote(world, "A bonfire tonight?", 3)
             await wait_until(house, NOON + number * HOUR // 4)
         await wait_until(house, NOON + 18 * HOUR)
-        first, bonfire, evening = map(read, server.posted)
+        first, bonfire, evening = map(read_text, server.posted)
         assert "our hall posts here what there is to decide" in first
         assert "A bonfire tonight?" in bonfire
         assert "Proposal" not in bonfire
@@ -115,58 +115,58 @@ async def test_a_busy_day_has_three_messages_and_not_thirty(tmp_path: Path, serv
 
 
 async def test_the_evening_before_its_end_a_vote_is_mentioned_once_more(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server)
-        ask(house.world, "Do we buy a boat?", 72)
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server)
+        open_vote(house.world, "Do we buy a boat?", 72)
         await wait_until(house, NOON + 96 * HOUR)
-        evenings = [read(body) for body in server.posted[1:]]
+        evenings = [read_text(body) for body in server.posted[1:]]
         assert ["boat" in text for text in evenings] == [True, True]
         counted(house.world, "A bench?", "majority-simple/1", (), [(ADA, "yes"), (BEN, "yes")])
         await wait_until(house, house.world.clock + 24 * HOUR)
-        assert "Decided" in read(server.posted[-1])
-        assert "Approved, 2 to 0" in read(server.posted[-1])
+        assert "Decided" in read_text(server.posted[-1])
+        assert "Approved, 2 to 0" in read_text(server.posted[-1])
 
 
 async def test_news_after_a_quiet_day_waits_for_the_evening(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server)
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server)
         house.world.clock = NOON + 22 * HOUR
-        await post(house)
+        await post_due_news(house)
         house.world.proposal(BEN, "A bench")
-        await post(house)
+        await post_due_news(house)
         assert (len(server.posted), find_next_chat_time(house.hall)) == (1, NOON + 30 * HOUR)
         house.world.clock = NOON + 30 * HOUR
-        await post(house)
-        assert "A bench" in read(server.posted[1])
+        await post_due_news(house)
+        assert "A bench" in read_text(server.posted[1])
 
 
 async def test_a_sleeping_hall_wakes_for_a_second_vote_that_ends_soon(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server)
-        ask(house.world, "A bonfire tonight?", 2)
-        await post(house)
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server)
+        open_vote(house.world, "A bonfire tonight?", 2)
+        await post_due_news(house)
         first = house.world.clock
-        ask(house.world, "Soup at five?", 5)
-        await post(house)
+        open_vote(house.world, "Soup at five?", 5)
+        await post_due_news(house)
         assert len(server.posted) == 2
         house.world.clock = find_next_chat_time(house.hall)
         assert house.world.clock == first + 3 * HOUR
-        await post(house)
-        assert "Soup at five?" in read(server.posted[2])
+        await post_due_news(house)
+        assert "Soup at five?" in read_text(server.posted[2])
 
 
 async def test_a_council_that_its_server_has_closed_posts_nothing(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server)
-        ask(house.world, "A bonfire tonight?", 2)
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server)
+        open_vote(house.world, "A bonfire tonight?", 2)
         house.hall.room = HostedRoom("https://mill.valley.test", HostNotice("Valley"), closed="Stolen goods.")
-        await post(house)
+        await post_due_news(house)
         assert (len(server.posted), find_next_chat_time(house.hall)) == (1, None)
 
 
-async def test_messages_do_not_pile_up_while_the_chat_is_away(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server)
+async def test_messages_do_not_pile_up_while_the_chat_is_unreachable(tmp_path: Path, server: ChatServer) -> None:
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server)
         server.answers = [(503, {"message": "Down"})] * 1000
         for day in range(8):
             house.world.proposal(BEN, f"Proposal {day}")
@@ -179,29 +179,31 @@ async def test_messages_do_not_pile_up_while_the_chat_is_away(tmp_path: Path, se
         server.answers = []
         await wait_until(house, NOON + 11 * 24 * HOUR)
         assert len(server.posted) == 2
-        assert "3 more" in read(server.posted[1])
+        assert "3 more" in read_text(server.posted[1])
         assert list_unreachable_chats(house.hall) == []
 
 
-async def test_a_chat_of_a_member_who_left_waits_for_another_member(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server)
+async def test_chat_connected_by_a_former_member_pauses_until_a_member_resumes_it(
+    tmp_path: Path, server: ChatServer
+) -> None:
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server)
         remove = {"kind": "remove", "membership": house.world.council.head.persons()[ADA.key]}
         house.world.assent(CYD, house.world.move(BEN, remove))
         assert house.world.epoch(house.world.clock) is not None
         house.world.proposal(BEN, "A bench")
         await wait_until(house, NOON + 30 * HOUR)
-        assert "Ada connected this chat, and is no longer a member." in read(server.posted[1])
+        assert "Ada connected this chat, and is no longer a member." in read_text(server.posted[1])
         assert len(server.posted) == 2
         assert find_next_chat_time(house.hall) is None
         assert (await house.press(BEN, "/chat/continue", {}))[0] == 200
         await wait_until(house, NOON + 32 * HOUR)
-        assert "A bench" in read(server.posted[2])
+        assert "A bench" in read_text(server.posted[2])
 
 
-async def test_a_telegram_group_that_grows_keeps_its_news(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server, "telegram")
+async def test_messages_follow_a_telegram_group_to_its_new_id(tmp_path: Path, server: ChatServer) -> None:
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server, "telegram")
         moved = {"ok": False, "description": "Bad Request: upgraded", "parameters": {"migrate_to_chat_id": GROUP - 1}}
         server.answers = [(400, moved)]
         house.world.proposal(BEN, "A bench")
@@ -213,27 +215,27 @@ async def test_a_telegram_group_that_grows_keeps_its_news(tmp_path: Path, server
 
 
 async def test_the_chat_is_only_connected_if_it_accepts_the_first_message(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
+    async with open_hall(tmp_path, server) as house:
         rules = {
             "chat-address": {"address": "http://127.0.0.1:9/hooks/x"},
             "chat-refused": {"address": f"SERVER{HOOK}x"},
         }
-        for rule, more in rules.items():
-            status, told = await connect(
-                house, server, **{k: v.replace("SERVER", server.origin) for k, v in more.items()}
+        for rule, fields in rules.items():
+            status, reply = await connect_chat(
+                house, server, **{k: v.replace("SERVER", server.origin) for k, v in fields.items()}
             )
-            assert (status, told["rule"]) == (400, rule)
-        assert (await connect(house, server, "telegram", token="4711:wrong_token"))[1]["rule"] == "chat-token"
-        assert (await connect(house, server, "matrix", room="#hill:chat.test"))[1]["rule"] == "chat-refused"
+            assert (status, reply["rule"]) == (400, rule)
+        assert (await connect_chat(house, server, "telegram", token="4711:wrong_token"))[1]["rule"] == "chat-token"
+        assert (await connect_chat(house, server, "matrix", room="#hill:chat.test"))[1]["rule"] == "chat-refused"
         assert house.hall.storage.chat_rooms.list_all() == []
         for _ in range(16):
-            await connect(house, server, address="nothing")
-        assert (await connect(house, server))[1]["rule"] == "chat-often"
+            await connect_chat(house, server, address="nothing")
+        assert (await connect_chat(house, server))[1]["rule"] == "chat-often"
 
 
 async def test_no_page_shows_the_secret_and_one_press_deletes_it(tmp_path: Path, server: ChatServer) -> None:
-    async with village(tmp_path, server) as house:
-        await connect(house, server, "telegram")
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server, "telegram")
         file = house.hall.local.config.hall_path / "chat.json"
         assert TOKEN in file.read_text()
         assert file.stat().st_mode & 0o077 == 0

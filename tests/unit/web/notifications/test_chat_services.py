@@ -1,4 +1,4 @@
-"""Messages in the formats of the chats, in which members' titles stay text, and the servers to which they may go."""
+"""Tests of each chat service's message format, in which titles stay plain text, and of the allowed servers."""
 
 import html
 import random
@@ -15,14 +15,14 @@ from node.web.notifications.chat_connection import ChatAnswer, ChatConnector, Ch
 from node.web.notifications.chat_services import ChatAddress, ChatRefusal, Message, MessageLine, build_request
 from node.web.notifications.feeds import plain_line
 
-AT = "https://hall.example/c/mill/b/boat"
+VOTE_URL = "https://hall.example/c/mill/b/boat"
 ROOMS = {
     "matrix": ChatAddress("matrix", "https://matrix.example", "!mill:example", "secret"),
     "telegram": ChatAddress("telegram", "https://api.telegram.org", "-7", "secret"),
     "mattermost": ChatAddress("webhook", "https://chat.example", "/hooks/x"),
     "slack": ChatAddress("webhook", "https://hooks.slack.com", "/services/x"),
 }
-SIGNS = [
+SPECIAL_TEXTS = [
     *"<>&|*_~`[]()!#@\\\"'\n\0:/.-",
     "<!channel>",
     "@all",
@@ -36,7 +36,7 @@ SIGNS = [
 
 
 class Links(HTMLParser):
-    """The text of a message in HTML, and the addresses of its links."""
+    """A parser that collects the tags, link addresses and text of an HTML message."""
 
     def __init__(self, text: str) -> None:
         super().__init__()
@@ -51,32 +51,36 @@ class Links(HTMLParser):
         self.text += data
 
 
-def render(service: str, title: str) -> str:
-    message = Message("Mill Lane", (("Open votes", (MessageLine(title, "until noon", AT),)), "Answers do not count."))
+def render_message(service: str, title: str) -> str:
+    message = Message(
+        "Mill Lane", (("Open votes", (MessageLine(title, "until noon", VOTE_URL),)), "Answers do not count.")
+    )
     body = build_request(ROOMS[service], message, "1").body
     return str(body.get("formatted_body") or body["text"])
 
 
 def test_titles_never_become_links_mentions_or_formatting() -> None:
-    chance = random.Random(7)
+    rng = random.Random(7)
     for _ in range(2000):
-        title = "".join(chance.choices(SIGNS, k=chance.randint(1, 12)))
+        title = "".join(rng.choices(SPECIAL_TEXTS, k=rng.randint(1, 12)))
         for service in ("matrix", "telegram"):
-            shown = Links(render(service, title))
+            shown = Links(render_message(service, title))
             assert shown.tags <= {"a", "b", "br"}
-            assert shown.links == [AT]
+            assert shown.links == [VOTE_URL]
             assert re.search("@(?!\u200b)", shown.text) is None
-        slack = render("slack", title)
-        assert re.findall("<([^|>]*)", slack) == [AT]
+        slack = render_message("slack", title)
+        assert re.findall("<([^|>]*)", slack) == [VOTE_URL]
         assert re.search(r"@(?!\u200b)|<!", slack) is None
-        (line,) = (one for one in render("mattermost", title).split("\n") if one.startswith("•"))
-        text = line.removeprefix("• [").removesuffix(f"]({AT}) (until noon)")
+        (line,) = (one for one in render_message("mattermost", title).split("\n") if one.startswith("•"))
+        text = line.removeprefix("• [").removesuffix(f"]({VOTE_URL}) (until noon)")
         assert re.search(r"(?<!\\)(?:\\\\)*[\[\]()<>*_`~]", text) is None, "every sign is escaped"
 
 
 def test_an_ordinary_title_stays_readable() -> None:
     title = "Do we buy a boat, for 300 €?"
-    assert {service: title in html.unescape(render(service, title)) for service in ROOMS} == dict.fromkeys(ROOMS, True)
+    assert {service: title in html.unescape(render_message(service, title)) for service in ROOMS} == dict.fromkeys(
+        ROOMS, True
+    )
     assert plain_line(title) == title
 
 
@@ -100,7 +104,7 @@ def test_only_https_on_the_usual_port_is_accepted(address: str) -> None:
         parse_origin(address, ["http://chat.home.arpa:8065"])
 
 
-def test_the_administrator_can_allow_a_server_in_the_own_network() -> None:
+def test_the_administrator_can_allow_a_server_on_the_local_network() -> None:
     assert parse_origin("https://Chat.Example:443/hooks/x", []) == "https://chat.example"
     listed = ["http://chat.home.arpa:8065"]
     assert parse_origin("http://chat.home.arpa:8065/hooks/x", listed) == listed[0]
@@ -131,5 +135,5 @@ async def test_nothing_is_sent_to_this_computer_or_its_network(host: str, monkey
         ({"retry-after": "999999999"}, b'{"parameters": 3, "retry_after_ms": "x"}', 86_400),
     ],
 )
-def test_the_pause_that_a_chat_asks_for_is_kept(headers: dict[str, str], body: bytes, pause: float) -> None:
+def test_retry_delay_is_read_from_the_chats_response(headers: dict[str, str], body: bytes, pause: float) -> None:
     assert ChatRefusal(ChatAnswer(429, headers, body)).pause == pause

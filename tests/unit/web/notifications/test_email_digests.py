@@ -1,4 +1,4 @@
-"""Tests of emails about what waits for a member, and of the link in them that stops them from any device."""
+"""Tests of emails that list a member's pending items, and of their unsubscribe link, which works on any device."""
 
 import re
 from pathlib import Path
@@ -31,24 +31,24 @@ async def test_the_unsubscribe_address_works_without_signing_in(tmp_path: Path) 
             ((_, box),) = boxes.list_due()
             digest = build_digest(house.hall, "hall@mill.example", me, box)
             assert digest is not None
-            (end,) = re.findall(r"To stop it: (\S+)", digest[0].get_content())
-            assert digest[0]["List-Unsubscribe"] == f"<{end}>"
-            return f"/{end.removeprefix(house.hall.public_address.origin)}"
+            (stop_path,) = re.findall(r"To stop it: (\S+)", digest[0].get_content())
+            assert digest[0]["List-Unsubscribe"] == f"<{stop_path}>"
+            return f"/{stop_path.removeprefix(house.hall.public_address.origin)}"
 
-        end = turn_on()
-        for _ in range(2):  # a mail scanner opens it, too
-            asked = await house.page(None, end)
-            assert "Do you want to stop these emails?" in asked
-            assert "ben@home.example" in asked
+        stop_url = turn_on()
+        for _ in range(2):  # A mail scanner may open the link too.
+            page = await house.page(None, stop_url)
+            assert "Do you want to stop these emails?" in page
+            assert "ben@home.example" in page
         assert len(boxes.list_due()) == 1
-        for _ in range(2):  # the answer to the first press was lost
-            assert (await house.press(STRANGER, end, {}))[0] == 200
+        for _ in range(2):  # The response to the first press was lost.
+            assert (await house.press(STRANGER, stop_url, {}))[0] == 200
         assert boxes.list_due() == []
-        assert "You will get no more of these emails." in await house.page(None, end)
+        assert "You will get no more of these emails." in await house.page(None, stop_url)
 
-        assert turn_on() == end, "an older mail ends them, too"
-        assert turn_on("ben@new.example") != end, "but not those to another address"
-        for path in (end, "//mail/guessed", "//mail/%C3%A9"):
+        assert turn_on() == stop_url, "an older mail ends them, too"
+        assert turn_on("ben@new.example") != stop_url, "but not those to another address"
+        for path in (stop_url, "//mail/guessed", "//mail/%C3%A9"):
             assert (await house.asks(None, path))[0] == 403
             assert (await house.press(STRANGER, path, {}))[0] == 403
         assert len(boxes.list_due()) == 1

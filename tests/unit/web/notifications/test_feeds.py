@@ -1,6 +1,4 @@
-"""Tests of calendars, feeds and emails: whatever members wrote appears as the same text, on its own line, and not as a
-link.
-"""
+"""Tests of calendars, feeds and emails, in which members' text appears unchanged, on one line and never as a link."""
 
 import re
 import socketserver
@@ -41,8 +39,8 @@ def test_a_plain_line_has_no_line_breaks_and_no_links(text: str) -> None:
 
 @given(written, written)
 def test_a_calendar_preserves_titles_and_splits_no_character(name: str, title: str) -> None:
-    found = [CalendarEvent(b"b" * 32, "vote", title, at=NOW), CalendarEvent(b"p" * 32, "by", title, day="2026-12-31")]
-    data = build_calendar(name, found, "https://hall.example/c/x", NOW)
+    events = [CalendarEvent(b"b" * 32, "vote", title, at=NOW), CalendarEvent(b"p" * 32, "by", title, day="2026-12-31")]
+    data = build_calendar(name, events, "https://hall.example/c/x", NOW)
     physical = data.split(b"\r\n")
     assert max(map(len, physical)) <= 75
     for line in physical:
@@ -76,7 +74,7 @@ def test_a_feed_is_xml_with_the_same_titles(name: str, title: str) -> None:
     assert [(one.findtext(f"{ATOM}title") or "") for one in feed.iter(f"{ATOM}entry")] == [plain_line(title)]
 
 
-def test_a_feed_is_as_new_as_its_latest_entry() -> None:
+def test_a_feed_is_dated_by_its_latest_entry() -> None:
     entries = [
         FeedEntry(f"urn:x:{day}", "A vote", "https://hall.example/b", NOW - day * 86_400_000) for day in (3, 2, 5)
     ]
@@ -85,7 +83,7 @@ def test_a_feed_is_as_new_as_its_latest_entry() -> None:
 
 
 @given(written)
-def test_a_mail_has_the_headers_that_we_gave_it(title: str) -> None:
+def test_a_title_cannot_add_email_headers(title: str) -> None:
     message = build_email("hall@mill.example", "ben@home.example", f"{plain_line(title)}: one thing", plain_line(title))
     assert {name.lower() for name in message} == {
         "from", "to", "subject", "date", "message-id", "auto-submitted", "content-type", "content-transfer-encoding", "mime-version",
@@ -95,10 +93,8 @@ def test_a_mail_has_the_headers_that_we_gave_it(title: str) -> None:
 @pytest.mark.parametrize(
     "name", ["Association des habitants du quartier de l’Étoile", "Mill Street", "حيّ النخيل والزيتون والبرتقال"]
 )
-def test_a_subject_is_written_as_the_standard_asks(name: str) -> None:
-    """The subject of an email is sent in encoded words. White space separates two of them, and belongs to neither (RFC
-    2047, 2 and 6.2).
-    """
+def test_a_long_non_ascii_subject_follows_rfc_2047(name: str) -> None:
+    """Whitespace separates two encoded words of a subject and belongs to neither (RFC 2047, sections 2 and 6.2)."""
     subject = f"{name}: Zoé, trois choses attendent ta voix, et une autre attend celle de tes voisins"
     sent = build_email("hall@mill.example", "ben@home.example", subject, "x").as_bytes()
     head = sent.partition(b"\n\n")[0]
@@ -115,32 +111,35 @@ class Clock:
         return self.now
 
 
-class _Refusing(socketserver.StreamRequestHandler):
-    """A mail server without a mailbox for dead@. `server.knows`: whether it accepts the password of the council's
-    server.
+class _SmtpHandler(socketserver.StreamRequestHandler):
+    """An SMTP handler whose replies the test chooses through attributes of the server.
+
+    `knows` is whether it accepts the password, `says` the reply to RCPT, and `farewell` the reply to QUIT.
     """
 
     def handle(self) -> None:
         self.wfile.write(b"220 here\r\n")
         for line in self.rfile:
-            word = line.split()[0].upper()
-            self.server.heard.append(word)
-            if word == b"EHLO":
-                said = b"250-here\r\n250 AUTH LOGIN PLAIN CRAM-MD5\r\n"
-            elif word == b"AUTH":
-                said = b"235 well\r\n" if self.server.knows else b"535 no\r\n"
-            elif word == b"DATA":
+            command = line.split()[0].upper()
+            self.server.heard.append(command)
+            if command == b"EHLO":
+                reply = b"250-here\r\n250 AUTH LOGIN PLAIN CRAM-MD5\r\n"
+            elif command == b"AUTH":
+                reply = b"235 well\r\n" if self.server.knows else b"535 no\r\n"
+            elif command == b"DATA":
                 self.wfile.write(b"354 go on\r\n")
-                said = b"250 taken\r\n" if list(iter(self.rfile.readline, b".\r\n")) else b"554 empty\r\n"
+                reply = b"250 taken\r\n" if list(iter(self.rfile.readline, b".\r\n")) else b"554 empty\r\n"
             else:
-                said = {b"RCPT": self.server.says, b"QUIT": self.server.farewell}.get(word, b"250 well\r\n")
-            self.wfile.write(said)
+                reply = {b"RCPT": self.server.says, b"QUIT": self.server.farewell}.get(command, b"250 well\r\n")
+            self.wfile.write(reply)
 
 
 @contextmanager
-def refusing(knows: bool, says: bytes = b"250 well\r\n") -> Iterator[tuple[socketserver.TCPServer, MailServer, Clock]]:
-    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Refusing) as server:
-        server.daemon_threads, server.knows, server.says, server.heard = True, knows, says, []
+def run_smtp_server(
+    accepts_password: bool, rcpt_reply: bytes = b"250 well\r\n"
+) -> Iterator[tuple[socketserver.TCPServer, MailServer, Clock]]:
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), _SmtpHandler) as server:
+        server.daemon_threads, server.knows, server.says, server.heard = True, accepts_password, rcpt_reply, []
         server.farewell = b"221 bye\r\n"
         threading.Thread(target=server.serve_forever, daemon=True).start()
         clock = Clock()
@@ -154,7 +153,7 @@ def refusing(knows: bool, says: bytes = b"250 well\r\n") -> Iterator[tuple[socke
 
 @pytest.mark.trio
 async def test_a_wrong_password_is_tried_once_and_again_after_an_hour() -> None:
-    with refusing(knows=False) as (there, server, clock):
+    with run_smtp_server(accepts_password=False) as (smtp, server, clock):
         mail = build_email(server.sender, "ben@home.example", "One thing", "x")
         for span, tries in ((0, 1), (3599, 1), (1, 2), (7199, 2), (1, 3)):
             clock.now += span
@@ -162,7 +161,7 @@ async def test_a_wrong_password_is_tried_once_and_again_after_an_hour() -> None:
                 with pytest.raises(Refused) as refused:
                     await server.send(mail)
                 assert not isinstance(refused.value, UndeliveredMail)
-            assert there.heard.count(b"AUTH") == tries
+            assert smtp.heard.count(b"AUTH") == tries
 
 
 @pytest.mark.trio
@@ -174,8 +173,10 @@ async def test_a_wrong_password_is_tried_once_and_again_after_an_hour() -> None:
         (b"452 full\r\n", False, False, "mail-later"),
     ],
 )
-async def test_one_dead_mailbox_keeps_no_mail_from_others(says: bytes, for_good: bool, dead: bool, rule: str) -> None:
-    with refusing(knows=True, says=says) as (_, server, _clock):
+async def test_a_rejected_recipient_does_not_pause_the_mail_server(
+    says: bytes, for_good: bool, dead: bool, rule: str
+) -> None:
+    with run_smtp_server(accepts_password=True, rcpt_reply=says) as (_, server, _clock):
         with pytest.raises(UndeliveredMail) as refused:
             await server.send(build_email(server.sender, "dead@home.example", "One thing", "x"))
         assert (refused.value.for_good, refused.value.dead, refused.value.rule) == (for_good, dead, rule)
@@ -184,15 +185,15 @@ async def test_one_dead_mailbox_keeps_no_mail_from_others(says: bytes, for_good:
 
 @pytest.mark.trio
 @pytest.mark.parametrize("farewell", [b"221 bye\r\n", b"250 Bye\r\n", b"421 busy\r\n", b"?\r\n"])
-async def test_mail_that_was_taken_is_sent_whatever_the_server_says_last(farewell: bytes) -> None:
-    with refusing(knows=True) as (there, server, _clock):
-        there.farewell = farewell
+async def test_accepted_mail_counts_as_sent_whatever_the_reply_to_quit(farewell: bytes) -> None:
+    with run_smtp_server(accepts_password=True) as (smtp, server, _clock):
+        smtp.farewell = farewell
         await server.send(build_email(server.sender, "ben@home.example", "One thing", "x"))
-        assert (there.heard.count(b"DATA"), there.heard[-1]) == (1, b"QUIT")
+        assert (smtp.heard.count(b"DATA"), smtp.heard[-1]) == (1, b"QUIT")
         assert (server.is_paused, server.error) == (False, "")
 
 
-def test_an_address_that_takes_no_mail_is_given_up_after_three_days(tmp_path: Path) -> None:
+def test_an_undeliverable_address_is_given_up_after_three_days(tmp_path: Path) -> None:
     clock = Clock()
     boxes = Mailboxes(tmp_path / "mail.json", clock)
     boxes.verify_digits(b"m", boxes.start_verification(b"m", b"c", "ben@home.example", "en").digits)
@@ -234,18 +235,18 @@ def test_an_email_address_is_confirmed_before_other_messages_are_sent(tmp_path: 
         with pytest.raises(Refused):
             boxes.verify_digits(b"m", other)
     with pytest.raises(Refused):
-        boxes.verify_digits(b"m", box.digits)  # after five wrong codes the right one is refused too
+        boxes.verify_digits(b"m", box.digits)  # After five wrong codes, the right one is refused too.
     digits = boxes.start_verification(b"m", b"c", "ben@home.example", "en").digits
-    for _ in range(2):  # the answer to the first press was lost
+    for _ in range(2):  # The response to the first press was lost.
         boxes.verify_digits(b"m", digits)
     assert [member for member, _ in boxes.list_due()] == [b"m"]
 
 
-def test_mail_comes_once_a_day_at_most_and_three_addresses_are_tried(tmp_path: Path) -> None:
+def test_one_email_and_three_address_verifications_are_allowed_per_day(tmp_path: Path) -> None:
     clock = Clock()
     boxes = Mailboxes(tmp_path / "mail.json", clock)
     boxes.verify_digits(b"m", boxes.start_verification(b"m", b"c", "ben@home.example", "en").digits)
-    boxes.record_sent(b"m", "ben@old.example", ("vote 0",))  # it was on its way while he named a new address
+    boxes.record_sent(b"m", "ben@old.example", ("vote 0",))  # Ben changed his address while this was being sent.
     assert [member for member, _ in boxes.list_due()] == [b"m"]
     boxes.record_sent(b"m", "ben@home.example", ("vote 1",))
     clock.now += 86_399
@@ -266,7 +267,7 @@ def test_mail_comes_once_a_day_at_most_and_three_addresses_are_tried(tmp_path: P
     )
 
 
-def test_a_clock_that_was_years_ahead_for_a_while_stops_no_mail(tmp_path: Path) -> None:
+def test_mail_is_still_sent_after_the_clock_was_years_ahead(tmp_path: Path) -> None:
     clock = Clock()
     boxes = Mailboxes(tmp_path / "mail.json", clock)
     clock.now += 10**9

@@ -1,6 +1,4 @@
-"""Tests of notifications on phones whose pages are closed, sent by a push service on this computer: encrypted, without
-a subject.
-"""
+"""Tests of web push through a simulated local service: messages are encrypted and do not reveal their topic."""
 
 import json
 import threading
@@ -47,15 +45,15 @@ HOUR = 3_600_000
 ADDRESS = "https://fcm.googleapis.com/fcm/send/ben"
 
 
-def of(text: str) -> bytes:
+def decode_base64(text: str) -> bytes:
     return urlsafe_b64decode(text + "=" * (-len(text) % 4))
 
 
-def text(data: bytes) -> str:
+def encode_base64(data: bytes) -> str:
     return urlsafe_b64encode(data).rstrip(b"=").decode()
 
 
-def point(key: ec.EllipticCurvePrivateKey) -> bytes:
+def encode_point(key: ec.EllipticCurvePrivateKey) -> bytes:
     return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
 
 
@@ -68,7 +66,7 @@ class Phone:
     def opens(self, message: bytes) -> bytes:
         salt, sender, body = message[:16], message[21:86], message[86:]
         shared = self.key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), sender))
-        info = b"WebPush: info\0" + point(self.key) + sender
+        info = b"WebPush: info\0" + encode_point(self.key) + sender
         seed = HKDF(hashes.SHA256(), 32, self.secret, info).derive(shared)
         key, nonce = (
             HKDF(hashes.SHA256(), length, salt, b"Content-Encoding: " + what + b"\0").derive(seed)
@@ -79,45 +77,50 @@ class Phone:
         return opened
 
 
-def test_a_message_is_sealed_as_rfc_8291_shows_it() -> None:
-    # Its section 5 and appendix A.
-    own = ec.derive_private_key(int.from_bytes(of("yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw")), ec.SECP256R1())
-    phone = of("BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4")
+def test_encryption_matches_the_rfc_8291_example() -> None:
+    # The values are from section 5 and appendix A of the RFC.
+    own = ec.derive_private_key(
+        int.from_bytes(decode_base64("yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw")), ec.SECP256R1()
+    )
+    phone = decode_base64("BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4")
     made = encrypt_message(
-        b"When I grow up, I want to be a watermelon", phone, of("BTBZMqHH6r4Tts7J_aSIgg"), key=own, salt=of("DGv6ra1nlYgDCS1FRnbzlw")
+        b"When I grow up, I want to be a watermelon", phone, decode_base64("BTBZMqHH6r4Tts7J_aSIgg"), key=own, salt=decode_base64("DGv6ra1nlYgDCS1FRnbzlw")
     )  # fmt: skip
-    assert text(made) == (
+    assert encode_base64(made) == (
         "DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl"
         "7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN"
     )
 
 
-def test_messages_are_equally_long_and_no_two_alike() -> None:
+def test_encrypted_messages_have_equal_length_and_all_differ() -> None:
     phone = Phone()
-    made = [encrypt_message(said, point(phone.key), phone.secret, length=1024) for said in (b"a", b"a", b"b" * 900)]
-    assert {len(one) for one in made} == {86 + 1024 + 16}
-    assert len(set(made)) == 3
-    assert [phone.opens(one) for one in made] == [b"a", b"a", b"b" * 900]
+    messages = [
+        encrypt_message(plaintext, encode_point(phone.key), phone.secret, length=1024)
+        for plaintext in (b"a", b"a", b"b" * 900)
+    ]
+    assert {len(message) for message in messages} == {86 + 1024 + 16}
+    assert len(set(messages)) == 3
+    assert [phone.opens(message) for message in messages] == [b"a", b"a", b"b" * 900]
 
 
-def test_the_hall_signs_for_one_service_and_half_a_day_as_rfc_8292_asks() -> None:
+def test_vapid_token_is_valid_for_one_service_and_12_hours() -> None:
     sender = PushSender(b"seed")
     assert sender.public_key == PushSender(b"seed").public_key != PushSender(b"another").public_key
-    said = sender.sign_header("https://web.push.apple.com/abc?d", "https://hall.example", 1_000_000.5)
-    token, name = said.removeprefix("vapid t=").split(", k=")
+    header = sender.sign_header("https://web.push.apple.com/abc?d", "https://hall.example", 1_000_000.5)
+    token, public_key = header.removeprefix("vapid t=").split(", k=")
     head, claims, signature = token.split(".")
-    assert json.loads(of(head)) == {"typ": "JWT", "alg": "ES256"}
-    assert json.loads(of(claims)) == {
+    assert json.loads(decode_base64(head)) == {"typ": "JWT", "alg": "ES256"}
+    assert json.loads(decode_base64(claims)) == {
         "aud": "https://web.push.apple.com",
         "exp": 1_043_200,
         "sub": "https://hall.example",
     }
-    raw = of(signature)
+    raw = decode_base64(signature)
     proof = encode_dss_signature(int.from_bytes(raw[:32]), int.from_bytes(raw[32:]))
-    key = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), of(name))
-    key.verify(proof, f"{head}.{claims}".encode(), ec.ECDSA(hashes.SHA256()))  # it raises where that is none
-    here = of(sender.sign_header("https://web.push.apple.com/abc", "", 0).split(".")[1])
-    assert "sub" not in json.loads(here)
+    key = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), decode_base64(public_key))
+    key.verify(proof, f"{head}.{claims}".encode(), ec.ECDSA(hashes.SHA256()))  # Raises if the signature is invalid.
+    local_claims = decode_base64(sender.sign_header("https://web.push.apple.com/abc", "", 0).split(".")[1])
+    assert "sub" not in json.loads(local_claims)
 
 
 @pytest.mark.parametrize(
@@ -132,11 +135,11 @@ def test_the_hall_signs_for_one_service_and_half_a_day_as_rfc_8292_asks() -> Non
     ],
 )
 def test_push_services_named_by_browsers_are_accepted(tmp_path: Path, address: str) -> None:
-    phone, bells = Phone(), PushSubscriptions(tmp_path / "bells.json")
-    bells.subscribe(b"ben", address, text(point(phone.key)), text(phone.secret), "en")
+    phone, subscriptions = Phone(), PushSubscriptions(tmp_path / "bells.json")
+    subscriptions.subscribe(b"ben", address, encode_base64(encode_point(phone.key)), encode_base64(phone.secret), "en")
     kept = PushSubscriptions(tmp_path / "bells.json").find_subscription(b"ben")
     assert kept is not None
-    assert (kept.address, kept.point, kept.secret) == (address, point(phone.key), phone.secret)
+    assert (kept.address, kept.point, kept.secret) == (address, encode_point(phone.key), phone.secret)
 
 
 @pytest.mark.parametrize(
@@ -157,14 +160,17 @@ def test_push_services_named_by_browsers_are_accepted(tmp_path: Path, address: s
     ],
 )
 def test_a_hall_contacts_only_known_push_services(tmp_path: Path, address: str) -> None:
-    phone, bells = Phone(), PushSubscriptions(tmp_path / "bells.json")
+    phone, subscriptions = Phone(), PushSubscriptions(tmp_path / "bells.json")
     with pytest.raises(Refused):
-        bells.subscribe(b"ben", address, text(point(phone.key)), text(phone.secret), "en")
-    assert not bells.has_subscriptions
+        subscriptions.subscribe(
+            b"ben", address, encode_base64(encode_point(phone.key)), encode_base64(phone.secret), "en"
+        )
+    assert not subscriptions.has_subscriptions
 
 
 @pytest.mark.parametrize(
-    ("key", "secret"), [("", ""), ("é", "é"), ("a" * 86, "b" * 22), (text(bytes(65)), text(bytes(16)))]
+    ("key", "secret"),
+    [("", ""), ("é", "é"), ("a" * 86, "b" * 22), (encode_base64(bytes(65)), encode_base64(bytes(16)))],
 )
 def test_an_invalid_browser_key_is_refused_at_once(tmp_path: Path, key: str, secret: str) -> None:
     with pytest.raises(Refused):
@@ -172,7 +178,7 @@ def test_an_invalid_browser_key_is_refused_at_once(tmp_path: Path, key: str, sec
 
 
 class Service(ThreadingHTTPServer):
-    """A simulated push service on this computer. `came`: the notifications; `status`: its HTTP answer to each."""
+    """A simulated local push service, which records requests in `came` and answers each with `status`."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), _Post)
@@ -193,7 +199,7 @@ class _Post(BaseHTTPRequestHandler):
         self.server.came.append((self.path, {name.lower(): one for name, one in self.headers.items()}, body))
         self.server.first.set()
         self.send_response(self.server.status)
-        self.send_header("location", "http://127.0.0.1:1/elsewhere")  # no one follows it
+        self.send_header("location", "http://127.0.0.1:1/elsewhere")  # The hall must not follow it.
         if self.server.pause:
             self.send_header("retry-after", self.server.pause)
         self.send_header("content-length", "0")
@@ -211,24 +217,24 @@ def service() -> Iterator[Service]:
         made.shutdown()
 
 
-def street() -> World:
-    """Return a council of three people with names."""
+def create_council() -> World:
+    """Return a council of three named members."""
     world = World(ADA, named=True)
     world.admit(BEN, ADA)
     world.admit(CYD, ADA, BEN)
     return world
 
 
-def loses(world: World, who: Person) -> None:
-    """Let someone revoke their lost phone, and let the teller sign that."""
+def revoke_phone(world: World, who: Person) -> None:
+    """Revoke the phone of `who`, and let the teller sign the next epoch."""
     membership = world.council.head.persons()[who.key]
     grant = sign(who.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, membership, who.device()))
     world.say(ADA, "device.revoke", {"membership": membership, "device": who.device(), "grant": grant})
     world.epoch()
 
 
-class Rung:
-    """The phone of a member, by default Ben, with its subscription, and the notifications that it gets."""
+class Subscriber:
+    """A member's subscribed phone, by default Ben's, which receives and decrypts notifications."""
 
     def __init__(
         self, hall: Opened, service: Service, language: str = "en", who: Person = BEN, address: str = ADDRESS
@@ -236,7 +242,11 @@ class Rung:
         self.hall, self.service, self.phone, self.who = hall, service, Phone(), who
         hall.hall.push_subscriptions._now = lambda: hall.world.clock / 1000
         hall.hall.push_subscriptions.subscribe(
-            who.device(), address, text(point(self.phone.key)), text(self.phone.secret), language
+            who.device(),
+            address,
+            encode_base64(encode_point(self.phone.key)),
+            encode_base64(self.phone.secret),
+            language,
         )
 
     async def hears(self) -> list[dict[str, str]]:
@@ -250,55 +260,55 @@ class Rung:
 
 @pytest.mark.trio
 async def test_a_question_for_today_is_notified_at_once_without_its_subject(tmp_path: Path, service: Service) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
         assert await ben.hears() == []
         body = {"title": 0, "until": world.clock + 3 * HOUR, "answers": ["Pizza", "Soup"]}
         ask = world.say(ADA, "quick.ask", body, texts=("Who took the money?",))
-        (said,) = await ben.hears()
-        assert said["title"].startswith("Ada has a question, open until ")
-        assert (said["body"], said["path"]) == ("", f"/c/{format_operation_id(world.council.id)}")
-        assert "money" not in json.dumps(said)
-        assert "Pizza" not in json.dumps(said)
-        place, headers, body_ = service.came[0]
-        assert place == "/fcm/send/ben"
+        (message,) = await ben.hears()
+        assert message["title"].startswith("Ada has a question, open until ")
+        assert (message["body"], message["path"]) == ("", f"/c/{format_operation_id(world.council.id)}")
+        assert "money" not in json.dumps(message)
+        assert "Pizza" not in json.dumps(message)
+        path, headers, body_ = service.came[0]
+        assert path == "/fcm/send/ben"
         assert headers["content-encoding"] == "aes128gcm"
         assert headers["authorization"].startswith("vapid t=")
         assert b"Ada" not in body_
         assert await ben.hears() == [], "nothing is told twice"
         # The person who asked gets no notification, nor does anyone who has answered.
-        ada = Rung(hall, service, who=ADA)
+        ada = Subscriber(hall, service, who=ADA)
         assert await ada.hears() == []
         world.say(CYD, "quick.say", {"ask": ask, "says": [[1, "yes"]]}, (ask,))
-        assert await Rung(hall, service, who=CYD).hears() == []
+        assert await Subscriber(hall, service, who=CYD).hears() == []
 
 
 @pytest.mark.trio
 async def test_other_news_is_sent_once_a_day_in_the_phones_language(tmp_path: Path, service: Service) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben = Rung(hall, service, "de")
+        ben = Subscriber(hall, service, "de")
         for number, title in enumerate(("A bench", "A stove", "A well")):
             proposal = world.say(ADA, "proposal.open", {"title": 0, "text": 1}, texts=(title, "Of larch."))
             effect = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
             world.say(ADA, "motion.move", {"effect": effect}, (proposal,))
-            came = await ben.hears()
-            assert len(came) == (not number)
-            if came:
-                assert came[0]["title"].endswith("eine Sache braucht deine Stimme.")
-                assert title not in json.dumps(came)
+            messages = await ben.hears()
+            assert len(messages) == (not number)
+            if messages:
+                assert messages[0]["title"].endswith("eine Sache braucht deine Stimme.")
+                assert title not in json.dumps(messages)
         world.clock += 24 * HOUR
         assert len(await ben.hears()) == 1
 
 
 @pytest.mark.trio
-async def test_a_hall_that_sleeps_knows_when_the_next_message_is_due(tmp_path: Path, service: Service) -> None:
-    world = street()
+async def test_next_message_time_lets_a_sleeping_hall_wake_in_time(tmp_path: Path, service: Service) -> None:
+    world = create_council()
     world.clock = round(datetime(2027, 3, 1, 20, tzinfo=UTC).timestamp() * 1000)
     async with opened(tmp_path, world) as hall:
         assert find_next_message_time(hall.hall) is None
-        ben, times = Rung(hall, service), []
+        ben, times = Subscriber(hall, service), []
         tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
         end = world.clock + 75 * HOUR
         open_ballot(world, tellers, {"rule": "majority-simple/1"}, deadline=end)
@@ -317,26 +327,26 @@ async def test_a_hall_that_sleeps_knows_when_the_next_message_is_due(tmp_path: P
 
 @pytest.mark.trio
 async def test_members_learn_twice_that_a_host_will_delete_their_pages(tmp_path: Path, service: Service) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben, removal, came = Rung(hall, service), world.clock + 100 * 24 * HOUR, []
+        ben, removal, received = Subscriber(hall, service), world.clock + 100 * 24 * HOUR, []
         hall.hall.find_removal_time = lambda: removal
         while (due := find_next_message_time(hall.hall)) is not None and due < removal:
             world.clock = max(due, world.clock)
-            came += [(round((removal - world.clock) / 24 / HOUR), one) for one in await ben.hears()]
-        assert [days for days, _ in came] == [30, 7]
-        for _, said in came:
-            assert said["title"].startswith("The pages of your group will be deleted on ")
-            assert (said["body"], said["path"]) == ("", "/")
-        removal += 100 * 24 * HOUR  # someone has opened them
+            received += [(round((removal - world.clock) / 24 / HOUR), one) for one in await ben.hears()]
+        assert [days for days, _ in received] == [30, 7]
+        for _, message in received:
+            assert message["title"].startswith("The pages of your group will be deleted on ")
+            assert (message["body"], message["path"]) == ("", "/")
+        removal += 100 * 24 * HOUR  # A member has opened the pages, which postpones the removal.
         assert await ben.hears() == []
 
 
 @pytest.mark.trio
 async def test_a_message_expires_with_the_matter_that_it_announces(tmp_path: Path, service: Service) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
 
         def headers() -> tuple[int, str, str]:
             ((_, found, _),) = service.came
@@ -355,24 +365,24 @@ async def test_a_message_expires_with_the_matter_that_it_announces(tmp_path: Pat
 
 
 @pytest.mark.trio
-async def test_a_phone_that_was_off_all_night_reads_no_tomorrow(tmp_path: Path, service: Service) -> None:
-    world = street()
+async def test_notifications_give_a_date_instead_of_tomorrow(tmp_path: Path, service: Service) -> None:
+    world = create_council()
     async with opened(tmp_path, world) as hall:
         hall.hall.load_language = lambda code: load_language(code, UTC)
         world.clock = round(datetime(2027, 3, 1, 22, tzinfo=UTC).timestamp() * 1000)
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
         until = round(datetime(2027, 3, 2, 9, tzinfo=UTC).timestamp() * 1000)
         world.say(ADA, "quick.ask", {"title": 0, "until": until}, texts=("Breakfast?",))
-        (said,) = await ben.hears()
-        assert said["title"] == "Ada has a question, open until 9 am on 2 March."
+        (message,) = await ben.hears()
+        assert message["title"] == "Ada has a question, open until 9 am on 2 March."
 
 
 @pytest.mark.trio
 @pytest.mark.parametrize("status", [404, 410])
 async def test_an_ended_push_subscription_gets_no_more_messages(tmp_path: Path, service: Service, status: int) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         service.status = status
         assert len(await ben.hears()) == 1
@@ -385,11 +395,11 @@ async def test_an_ended_push_subscription_gets_no_more_messages(tmp_path: Path, 
     [
         (429, "", 1),
         (429, "3600", 4),
-        (406, "1800", 2),  # as Microsoft's says 429
+        (406, "1800", 2),  # Microsoft's service answers 406 instead of 429.
         (503, "{date}", 8),
         (503, "soon", 1),
         (500, "9" * 400, 96),
-        # It is no fault of the phone: the hall's clock may be wrong, or its program.
+        # These are not the phone's fault: the hall's clock or software may be wrong.
         (302, "", 96),
         (400, "", 96),
         (401, "", 96),
@@ -400,9 +410,9 @@ async def test_an_ended_push_subscription_gets_no_more_messages(tmp_path: Path, 
 async def test_notifications_refused_by_a_service_are_sent_again_when_it_asks(
     tmp_path: Path, service: Service, status: int, pause: str, quarters: int
 ) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 48 * HOUR}, texts=("Soup?",))
         at = datetime.fromtimestamp(world.clock / 1000, UTC) + timedelta(hours=2, minutes=15)
         service.status, service.pause = status, pause.format(date=format_datetime(at, usegmt=True))
@@ -416,13 +426,13 @@ async def test_notifications_refused_by_a_service_are_sent_again_when_it_asks(
 
 
 @pytest.mark.trio
-@pytest.mark.parametrize("ends", [leave, loses])
-async def test_notifications_end_with_leaving_and_with_the_phone(
+@pytest.mark.parametrize("ends", [leave, revoke_phone])
+async def test_subscription_ends_when_the_member_leaves_or_the_phone_is_revoked(
     tmp_path: Path, service: Service, ends: Callable[[World, Person], None]
 ) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
         ends(world, BEN)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         assert await ben.hears() == []
@@ -431,72 +441,80 @@ async def test_notifications_end_with_leaving_and_with_the_phone(
 
 @pytest.mark.trio
 async def test_an_unreachable_push_service_does_not_delay_others(tmp_path: Path, service: Service) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall:
-        cyd = Rung(hall, service, who=CYD, address="https://wns2-par02p.notify.windows.com/w/cyd")
-        ben = Rung(hall, service)
+        cyd = Subscriber(hall, service, who=CYD, address="https://wns2-par02p.notify.windows.com/w/cyd")
+        ben = Subscriber(hall, service)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         await hall.hears()
         world.clock += HOUR // 4
 
-        def broken(to: str) -> HTTPConnection:
+        def connect_except_windows(to: str) -> HTTPConnection:
             if "windows" in to:
                 raise ConnectionRefusedError
             return service.connect(to)
 
-        await send_push_messages(hall.hall, PushSender(b"seed"), broken)
-        assert [place for place, _, _ in service.came] == ["/fcm/send/ben"]
+        await send_push_messages(hall.hall, PushSender(b"seed"), connect_except_windows)
+        assert [path for path, _, _ in service.came] == ["/fcm/send/ben"]
         assert len(await cyd.hears()) == 1, "it comes once the line is back"
         assert await ben.hears() == []
 
 
 @pytest.mark.trio
 async def test_a_running_hall_notifies_new_subscribers(tmp_path: Path, service: Service) -> None:
-    world = street()
+    world = create_council()
     async with opened(tmp_path, world) as hall, trio.open_nursery() as nursery:
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         await hall.hears()
         nursery.start_soon(keep_sending_push_messages, hall.hall, service.connect)
-        ben = Rung(hall, service)
+        ben = Subscriber(hall, service)
         await trio.to_thread.run_sync(service.first.wait, 60)
         assert json.loads(ben.phone.opens(service.came[0][2]))["title"].startswith("Ada has a question, ")
         nursery.cancel_scope.cancel()
 
 
 @pytest.mark.trio
-async def test_apple_delivers_only_for_halls_with_a_contact(tmp_path: Path) -> None:
+async def test_apple_subscriptions_require_a_contact_address(tmp_path: Path) -> None:
     phone = Phone()
-    told = {"address": "https://web.push.apple.com/abc", "point": text(point(phone.key)), "secret": text(phone.secret)}
-    async with opened(tmp_path, street()) as hall:
+    subscription = {
+        "address": "https://web.push.apple.com/abc",
+        "point": encode_base64(encode_point(phone.key)),
+        "secret": encode_base64(phone.secret),
+    }
+    async with opened(tmp_path, create_council()) as hall:
         assert hall.hall.public_address.origin.startswith("http://")
-        status, why = await hall.press(BEN, "/bell", told)
-        assert (status, why["rule"]) == (400, "bell-contact")
+        status, error = await hall.press(BEN, "/bell", subscription)
+        assert (status, error["rule"]) == (400, "bell-contact")
         hall.hall.mail_server = MailServer("smtps://mill.example", "hall@mill.example")
         assert get_push_contact(hall.hall) == "mailto:hall@mill.example"
-        assert (await hall.press(BEN, "/bell", told))[0] == 200
+        assert (await hall.press(BEN, "/bell", subscription))[0] == 200
         hall.hall.public_address = HallAddress("hall.example")
         assert get_push_contact(hall.hall) == "https://hall.example"
 
 
 @pytest.mark.trio
 async def test_a_phone_is_notified_between_subscribing_and_unsubscribing(tmp_path: Path) -> None:
-    world, phone = street(), Phone()
-    told = {"address": ADDRESS, "point": text(point(phone.key)), "secret": text(phone.secret)}
+    world, phone = create_council(), Phone()
+    subscription = {
+        "address": ADDRESS,
+        "point": encode_base64(encode_point(phone.key)),
+        "secret": encode_base64(phone.secret),
+    }
     async with opened(tmp_path, world) as hall:
-        router = {**told, "address": "https://192.168.1.1/fcm/send/a"}
-        status, why = await hall.press(BEN, "/bell", router)
-        assert (status, why["rule"]) == (400, "bell")
-        status, why = await hall.press(BEN, "/bell", told, brief=True)
+        router = {**subscription, "address": "https://192.168.1.1/fcm/send/a"}
+        status, error = await hall.press(BEN, "/bell", router)
+        assert (status, error["rule"]) == (400, "bell")
+        status, error = await hall.press(BEN, "/bell", subscription, brief=True)
         assert status == 403, "the next one at this computer may be somebody else"
         assert not hall.hall.push_subscriptions.has_subscriptions
         assert "Turn on notifications" in await hall.page(BEN, "/me")
-        assert (await hall.press(BEN, "/bell", told))[0] == 200
+        assert (await hall.press(BEN, "/bell", subscription))[0] == 200
         assert "Turn off notifications" in await hall.page(BEN, "/me")
         assert "Turn on notifications" in await hall.page(ADA, "/me")
         assert (await hall.press(BEN, "/bell", {}))[0] == 200
         assert not hall.hall.push_subscriptions.has_subscriptions
         # A member who signs out gets no more notifications on this phone.
-        await hall.press(BEN, "/bell", told)
+        await hall.press(BEN, "/bell", subscription)
         assert hall.hall.push_subscriptions.has_subscriptions
         assert (await hall.press(BEN, "//done", {}))[0] == 200
         assert not hall.hall.push_subscriptions.has_subscriptions

@@ -21,7 +21,7 @@ from tests.table_tests import holds_for
         ("مقعد ٣٠٠", "مقعد", 300),
     ],
 )
-def test_the_amount_follows_the_answer(line: str, name: str, cost: int) -> None:
+def test_the_amount_after_an_answer_is_parsed_as_its_cost(line: str, name: str, cost: int) -> None:
     assert parse_budget(TypedBudget([line, "A lamp = 20"], "1000 €"), load_language()) == ParsedBudget(
         [name, "A lamp"], [cost, 20], 1000, name if cost > 1000 else None
     )

@@ -21,8 +21,11 @@ def world() -> World:
     return world
 
 
-def decide(world: World, title: str, rule: bool | None = None) -> bytes:
-    """Let Ada propose a text, and adopt it. Return the proposal's id. rule: whether the text is a rule, if she says so."""
+def adopt_text(world: World, title: str, rule: bool | None = None) -> bytes:
+    """Let Ada propose a text, adopt it, and return the proposal's id.
+
+    rule: whether Ada marks the text as a rule, or None to leave it unmarked.
+    """
     proposal = world.proposal(ADA, title)
     if rule is not None:
         world.say(ADA, "talk.rule", {"on": proposal, "rule": rule}, (proposal,))
@@ -35,24 +38,24 @@ def decide(world: World, title: str, rule: bool | None = None) -> bytes:
     return proposal
 
 
-async def read(hall: Opened, path: str = "/decided", who: Person = BEN) -> list[str]:
-    """Return the headings, links, lines and buttons of a page's main part, in their order. who: the reader."""
+async def read_texts(hall: Opened, path: str = "/decided", who: Person = BEN) -> list[str]:
+    """Return the headings, links, paragraphs and buttons that `who` sees in a page's main part, in order."""
     main = (await hall.page(who, path)).partition('<main id="main"')[2].partition("</main>")[0]
-    found = re.findall(r"<(?:h[12]|a|p|button|summary)\b[^>]*>(.*?)</(?:h[12]|a|p|button|summary)>", main, re.DOTALL)
-    return [text for one in found if (text := re.sub(r"<[^>]+>|\s+", " ", one).strip())]
+    elements = re.findall(r"<(?:h[12]|a|p|button|summary)\b[^>]*>(.*?)</(?:h[12]|a|p|button|summary)>", main, re.DOTALL)
+    return [text for element in elements if (text := re.sub(r"<[^>]+>|\s+", " ", element).strip())]
 
 
-async def test_decisions_are_listed_by_what_they_are(tmp_path: Path, world: World) -> None:
+async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, world: World) -> None:
     for title in ("Quiet from 10 pm", "Guests stay for a week"):
-        decide(world, title, rule=True)
-    light, stand = decide(world, "Repair the light", rule=False), decide(world, "A bike stand", rule=False)
-    decide(world, "We like trees")
+        adopt_text(world, title, rule=True)
+    light, stand = adopt_text(world, "Repair the light", rule=False), adopt_text(world, "A bike stand", rule=False)
+    adopt_text(world, "We like trees")
     world.say(BEN, "talk.deed", {"on": light, "does": True, "by": "2099-01-20"}, (light,))
     office = {"kind": "office", "office": "treasurer", "members": [world.council.head.persons()[ADA.key]]}
     world.assent(BEN, world.move(ADA, office))
     assert world.epoch(world.clock) is not None
     async with opened(tmp_path / "home", world) as hall:
-        assert await read(hall) == [
+        assert await read_texts(hall) == [
             "Decided",
             *("Our rules", "Guests stay for a week", "Quiet from 10 pm"),
             *("To do", "A bike stand", "No one yet", "I’ll do it"),
@@ -63,12 +66,16 @@ async def test_decisions_are_listed_by_what_they_are(tmp_path: Path, world: Worl
         world.say(BEN, "talk.deed", {"on": light, "stands": "done"}, (light,))
         world.say(ADA, "talk.deed", {"on": stand, "does": True}, (stand,))
         await hall.hears()
-        assert (await read(hall))[4:7] == ["To do", "A bike stand", "Ada"]
-        assert "We like trees" in await read(hall, "/decided/all")
+        assert (await read_texts(hall))[4:7] == ["To do", "A bike stand", "Ada"]
+        assert "We like trees" in await read_texts(hall, "/decided/all")
 
 
 async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World) -> None:
-    rule, task, other = decide(world, "Quiet", rule=True), decide(world, "A light", rule=False), decide(world, "Trees")
+    rule, task, other = (
+        adopt_text(world, "Quiet", rule=True),
+        adopt_text(world, "A light", rule=False),
+        adopt_text(world, "Trees"),
+    )
     async with opened(tmp_path / "home", world) as hall:
 
         async def section(proposal: bytes, who: Person) -> tuple[str, set[str]]:
@@ -86,13 +93,13 @@ async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World
         world.say(BEN, "talk.rule", {"on": other, "rule": True}, (other,))
         await hall.hears()
         assert (await section(other, BEN))[0] == ours
-        assert "Trees" in (await read(hall))[2:4]
+        assert "Trees" in (await read_texts(hall))[2:4]
 
 
 async def test_an_empty_page_suggests_a_first_rule(tmp_path: Path, world: World) -> None:
     async with opened(tmp_path / "home", world) as hall:
         first = ["Quiet at night", "Guests", "Something else"]
-        assert await read(hall) == ["Decided", "No rules yet. What should the first one be about?", *first]
+        assert await read_texts(hall) == ["Decided", "No rules yet. What should the first one be about?", *first]
         assert ">Guests</textarea>" in await hall.page(BEN, "/new?what=proposal&rule=guests")
 
 
@@ -110,6 +117,6 @@ async def test_adopted_rota_links_to_the_page_on_which_it_applies(tmp_path: Path
     assert world.epoch(world.clock) is not None
     assert list(world.council.without_effect) == []
     async with opened(tmp_path / "home", world) as hall:
-        found = await read(hall, f"/p/{format_operation_id(text)}")
-        assert found[found.index("Rota") + 1] == "A rule, or something to do?"
-        assert "To do" not in await read(hall)
+        texts = await read_texts(hall, f"/p/{format_operation_id(text)}")
+        assert texts[texts.index("Rota") + 1] == "A rule, or something to do?"
+        assert "To do" not in await read_texts(hall)

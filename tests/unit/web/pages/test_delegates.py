@@ -19,18 +19,18 @@ ADA = VALLEY[0]
 DAY = 86_400_000
 
 
-async def read(hall: Opened, path: str = "") -> str:
+async def read_communes(hall: Opened, path: str = "") -> str:
     await hall.hears()
     return read_part(await hall.page(ADA, path), "communes")
 
 
 def count_as_shown(valley: Delegations, ballot: bytes) -> None:
-    """Count a ballot, and check that exactly the votes count that the pages showed as counting before."""
+    """Count a ballot, and check that the votes shown as counting beforehand are exactly those counted."""
     council = valley.world.council
 
     def list_counted() -> dict[bytes, bytes | None]:
         votes = list_delegate_votes(council, council.box.ballots[ballot])
-        return {one.seat: None if one.counted is None else one.counted.id for one in votes}
+        return {vote.seat: None if vote.counted is None else vote.counted.id for vote in votes}
 
     before = list_counted()
     valley.count(ballot)
@@ -40,15 +40,15 @@ def count_as_shown(valley: Delegations, ballot: bytes) -> None:
 async def test_first_page_shows_each_instruction_and_vote(tmp_path: Path) -> None:
     valley = Delegations("Barn", "Dock", "Hill", "Mill", "Quay", "Weir")
     ferry = valley.open_vote()
-    for place, choice in ((0, "yes"), (1, "yes"), (3, "yes"), (4, "no")):
-        valley.vote(place, ferry, choice)
+    for index, choice in ((0, "yes"), (1, "yes"), (3, "yes"), (4, "no")):
+        valley.vote(index, ferry, choice)
     valley.answer(0, ferry, "yes")
     valley.answer(1, ferry, "no", why="<b>Herons</b>")
     valley.instruct(2, ferry, split=[[2, 3, "yes"], [1, 3, "no"]])
     valley.instruct(3, ferry, allowed=["no", "abstain"])
-    for place in (2, 3):
-        valley.deliver(place, ferry)
-    lasting = [
+    for index in (2, 3):
+        valley.deliver(index, ferry)
+    common_lines = [
         "Barn Instruction: Yes. The delegate voted as instructed.",
         "Dock Instruction: No. <b>Herons</b> The delegate voted: Yes. The instruction counts instead.",
         "Hill Instruction to split the vote: 2/3 Yes, 1/3 No. The instruction counts as its vote.",
@@ -56,16 +56,16 @@ async def test_first_page_shows_each_instruction_and_vote(tmp_path: Path) -> Non
         "Communes that have voted: 4 of 6. Instructions: 4. Delegates who voted against their instruction: 2.",
     ]
     async with valley.pages(tmp_path) as hall:
-        page = await read(hall)
-        assert [line for line in lasting if line not in page] == []
+        page = await read_communes(hall)
+        assert [line for line in common_lines if line not in page] == []
         assert "Quay No instruction yet. The delegate voted: No." in page
         assert "Weir No instruction yet. The delegate is free to choose, and has not voted yet." in page
         assert page.index("Mill") < page.index("Barn"), "delegates who were overruled come first"
         count_as_shown(valley, ferry)
-        assert "Nothing at the moment." in await read(hall)
+        assert "Nothing at the moment." in await read_communes(hall)
         assert "A ferry? This ended" in read_part(await hall.page(ADA, "/delegates"), "earlier")
         page = read_part(await hall.page(ADA, f"/delegates/{format_operation_id(ferry)}"))
-        assert [line for line in lasting if line not in page] == []
+        assert [line for line in common_lines if line not in page] == []
         assert "Weir No instruction. The delegate did not vote." in page
 
 
@@ -82,21 +82,21 @@ async def test_first_page_shows_each_instruction_and_vote(tmp_path: Path) -> Non
 async def test_recalled_delegates_and_communes_that_left_are_shown(rules: str, left: str, tmp_path: Path) -> None:
     valley = Delegations("Barn", "Dock", "Hill", "Mill", "Quay", rules=rules)
     ferry = valley.open_vote()
-    for place in range(4):
-        valley.vote(place, ferry, "yes")
+    for index in range(4):
+        valley.vote(index, ferry, "yes")
     valley.recall(0)
     valley.recall(1)
     valley.recall(1, who=1)
     hill = valley.below[2]
     hill.decide(mandate(hill.world, valley.world, hill.people[0], device=6))
-    for place in range(3):
-        valley.deliver(place, ferry)
+    for index in range(3):
+        valley.deliver(index, ferry)
     valley.vote(0, ferry, "no", who=1)
     valley.below[3].decide({"kind": "part", "parent": valley.id})
     valley.bring(3)
     recalled = "Its delegate was recalled or replaced during this vote. The earlier vote “Yes” no longer counts."
     async with valley.pages(tmp_path) as hall:
-        page = await read(hall)
+        page = await read_communes(hall)
         assert f"Barn No instruction yet. {recalled} The delegate voted: No." in page
         assert f"Dock No instruction yet. {recalled} It has no delegate in this vote." in page
         assert "Hill No instruction yet. The earlier vote “Yes” no longer counts. The delegate is free" in page
@@ -107,7 +107,7 @@ async def test_recalled_delegates_and_communes_that_left_are_shown(rules: str, l
         valley.recall(4)
         valley.instruct(4, ferry, split=[[1, 1, "no"]])
         valley.bring(4)
-        page = await read(hall, f"/delegates/{format_operation_id(ferry)}")
+        page = await read_communes(hall, f"/delegates/{format_operation_id(ferry)}")
         assert "Quay Its decision “No” did not reach this vote in time. The delegate did not vote." in page
         assert f"Barn No instruction. {recalled} The delegate voted: No." in page
 
@@ -120,24 +120,24 @@ async def test_hidden_votes_are_shown_only_after_the_count(tmp_path: Path) -> No
     valley.vote(1, ferry, "yes")
     valley.recall(1)
     valley.instruct(2, ferry, split=[[1, 1, "yes"]])
-    for place in (1, 2):
-        valley.bring(place)
+    for index in (1, 2):
+        valley.bring(index)
     async with valley.pages(tmp_path) as hall:
-        assert "Barn The delegate has voted. " in await read(hall)
+        assert "Barn The delegate has voted. " in await read_communes(hall)
         council = valley.world.council
         counted = {
-            one.seat: one.counted is not None for one in list_delegate_votes(council, council.box.ballots[ferry])
+            vote.seat: vote.counted is not None for vote in list_delegate_votes(council, council.box.ballots[ferry])
         }
-        for last_of in ("", "teller.close"):
-            if last_of:
-                tell(valley.world, valley.tellers, 1200, last_of)
+        for last_step in ("", "teller.close"):
+            if last_step:
+                tell(valley.world, valley.tellers, 1200, last_step)
                 assert council.box.ballots[ferry].opened, "the choices are in the log, but there is no result yet"
-            for page in (await read(hall), await read(hall, details)):
+            for page in (await read_communes(hall), await read_communes(hall, details)):
                 assert not {"Yes", "No"} & set(page.translate(dict.fromkeys(map(ord, ".“”"), " ")).split()), page
         valley.count(ferry)
-        assert "Barn The delegate voted: No." in await read(hall, details)
+        assert "Barn The delegate voted: No." in await read_communes(hall, details)
         assert counted == {
-            one.seat: one.counted is not None for one in list_delegate_votes(council, council.box.ballots[ferry])
+            vote.seat: vote.counted is not None for vote in list_delegate_votes(council, council.box.ballots[ferry])
         }
 
 
@@ -153,7 +153,7 @@ async def test_first_page_says_what_waits_for_a_sleeping_teller(tmp_path: Path) 
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
     world.say(ADA, "ballot.open", {"title": 0, **terms, "deadline": world.clock + DAY}, texts=("A bridge?",))
     async with valley.pages(tmp_path) as hall:
-        page = await read(hall)
+        page = await read_communes(hall)
         assert "Barn Its decision “No” is on its way" in page
         assert (
             "voted: Yes. The commune has recalled or replaced its delegate. The counting computer has yet to confirm this."
@@ -161,9 +161,9 @@ async def test_first_page_says_what_waits_for_a_sleeping_teller(tmp_path: Path) 
         )
         assert "A bridge? This has not started: it is waiting for the counting computer." in page
         world.clock += DAY // 2
-        assert "A ferry? This has ended, and is waiting to be counted." in await read(hall)
+        assert "A ferry? This has ended, and is waiting to be counted." in await read_communes(hall)
         world.clock += DAY
-        assert "A bridge?" not in await read(hall), "it can no longer start"
+        assert "A bridge?" not in await read_communes(hall), "it can no longer start"
 
 
 async def test_first_page_lists_three_questions_of_all_kinds_by_their_end(tmp_path: Path) -> None:
@@ -177,7 +177,7 @@ async def test_first_page_lists_three_questions_of_all_kinds_by_their_end(tmp_pa
         world.say(ADA, "survey.ask", body, texts=(title,))
     valley.open_vote(deadline=world.clock + 2 * DAY)
     async with valley.pages(tmp_path) as hall:
-        page = await read(hall)
+        page = await read_communes(hall)
         assert page.index("Heat the hall") < page.index("The bus") < page.index("A ferry?")
         assert "Answers: 1 of 1. Commune by commune Barn Its answer: No. Smoke. The bus" in page
         assert "Communes that have sent their answers: 0 of 2." in page
@@ -186,7 +186,7 @@ async def test_first_page_lists_three_questions_of_all_kinds_by_their_end(tmp_pa
         assert "The school" in read_part(await hall.page(ADA, "/delegates"), "open")
 
 
-async def test_many_communes_and_old_votes_are_one_press_away(tmp_path: Path) -> None:
+async def test_long_lists_of_communes_and_old_votes_are_on_separate_pages(tmp_path: Path) -> None:
     valley = Delegations(*(f"Farm {letter}" for letter in "ABCDEFG"))
     async with valley.pages(tmp_path) as hall:
         steps = []
@@ -198,14 +198,14 @@ async def test_many_communes_and_old_votes_are_one_press_away(tmp_path: Path) ->
             ferry = valley.open_vote()
             for place in range(7):
                 valley.vote(place, ferry, "yes")
-            page = await read(hall)
+            page = await read_communes(hall)
             with effort() as taken:
                 await hall.page(ADA)
             steps.append(taken.steps)
         assert steps[1] < 1.2 * steps[0], "earlier votes add little work"
         assert "7 of 7" in page
         assert "Farm" not in page
-        assert "Farm G" in await read(hall, f"/delegates/{format_operation_id(ferry)}")
+        assert "Farm G" in await read_communes(hall, f"/delegates/{format_operation_id(ferry)}")
         first, second = await hall.page(ADA, "/delegates"), await hall.page(ADA, "/delegates?skip=10")
         assert "delegates?skip=10" in first
         assert "skip=20" not in second

@@ -18,28 +18,28 @@ EARLIER = "If all of us vote before then, it ends ten minutes after the last vot
 async def test_the_page_announces_an_early_end_from_the_start_until_the_count(tmp_path: Path) -> None:
     world, teller = council()
     ballot = open_ballot(world, teller, {"rule": "majority-simple/1"}, deadline=world.clock + 86_400_000)
-    place = f"/b/{format_operation_id(ballot)}"
+    path = f"/b/{format_operation_id(ballot)}"
     async with opened(tmp_path, world) as hall:
-        assert EARLIER not in plain(await hall.page(BEN, place))
+        assert EARLIER not in plain(await hall.page(BEN, path))
         world.say(ADA, "ballot.early", {"ballot": ballot}, (ballot,))
         await hall.hears()
-        assert EARLIER not in plain(await hall.page(BEN, place)), "nobody has promised it yet"
+        assert EARLIER not in plain(await hall.page(BEN, path)), "nobody has promised it yet"
         tell(world, teller, 0, "teller.early")
         await hall.hears()
-        assert EARLIER in plain(await hall.page(BEN, place))
+        assert EARLIER in plain(await hall.page(BEN, path))
         for who in (ADA, BEN):
             cast_in(world, ballot, who, "yes")
         await hall.hears()
-        assert EARLIER in plain(await hall.page(BEN, place))
-        assert re.search(rf"Until [\w ,:]+\. {re.escape(EARLIER)}", plain(await hall.page(BEN, place)))
+        assert EARLIER in plain(await hall.page(BEN, path))
+        assert re.search(rf"Until [\w ,:]+\. {re.escape(EARLIER)}", plain(await hall.page(BEN, path)))
         cast_in(world, ballot, CYD, "no")
         await hall.hears()
-        page = await hall.page(BEN, place)
+        page = await hall.page(BEN, path)
         assert "All of us have voted." in plain(page)
         assert "Change my vote" in plain(page)
         tell(world, teller, 0, "teller.certify")
         await hall.hears()
-        page = plain(await hall.page(BEN, place))
+        page = plain(await hall.page(BEN, path))
         assert "All of us have voted." not in page
         assert "Approved, 2 to 1." in page
         assert f"Counted on {Language().date(world.clock, 0)} by" in page, "a day before its deadline"

@@ -16,15 +16,15 @@ HOUR = 3_600_000
 DAY = 24 * HOUR
 
 
-def missed(street: Street, ahead: int) -> bytes:
-    """Return the id of a vote of ten minutes in which Ada voted, and whose end the teller missed.
+def open_missed_vote(street: Street, ahead_ms: int) -> bytes:
+    """Return the id of a ten-minute vote in which Ada voted and whose end the teller missed.
 
-    ahead: by how many ms the teller's clock was fast in the meantime.
+    ahead_ms: how far the teller's clock was ahead in the meantime.
     """
     ballot = street.vote(None)
     street.say(ballot, "yes")
     now = street.world.clock
-    street.world.clock = now + ahead
+    street.world.clock = now + ahead_ms
     tell(street.world, street.duty, 60)
     street.world.clock = now + HOUR
     street.duty[0] = TellerTasks(street.world.council, street.world.teller.seed, OnTime())
@@ -34,7 +34,7 @@ def missed(street: Street, ahead: int) -> bytes:
 @pytest.mark.parametrize("rules", ["folkmoot/3", "folkmoot/5"])
 async def test_pages_say_why_a_vote_was_extended_and_until_when(tmp_path: Path, rules: str) -> None:
     street = Street("Ben", "Cyd", rules=[rules])
-    ballot = missed(street, HOUR)
+    ballot = open_missed_vote(street, HOUR)
     async with opened(tmp_path / "home", street.world) as hall:
         ada, ben, _ = street.people
         for who, path in (
@@ -49,7 +49,7 @@ async def test_pages_say_why_a_vote_was_extended_and_until_when(tmp_path: Path, 
 
 async def test_pages_do_not_show_an_end_set_by_a_wrong_clock(tmp_path: Path) -> None:
     street = Street("Ben", "Cyd", rules=["folkmoot/5"])
-    ballot = missed(street, 365 * DAY)
+    ballot = open_missed_vote(street, 365 * DAY)
     async with opened(tmp_path / "home", street.world) as hall:
         page = await hall.page(street.people[1], f"/b/{format_operation_id(ballot)}")
         assert "so voting continues until" in page

@@ -1,4 +1,4 @@
-"""Tests of pages in cases in which two features meet."""
+"""Tests of pages where two features interact."""
 
 from pathlib import Path
 from types import SimpleNamespace
@@ -32,14 +32,14 @@ DAN = Person("Dan")
 FARMERS = test_pledge_rounds.ADA, test_pledge_rounds.BEN, test_pledge_rounds.CYD
 
 
-async def agree(hall: Stage, effect: dict[str, Any], *who: Person, needs: tuple[bytes, ...] = ()) -> None:
+async def pass_motion(hall: Stage, effect: dict[str, Any], *who: Person, needs: tuple[bytes, ...] = ()) -> None:
     motion = hall.world.move(who[0], effect, needs)
     for person in who[1:]:
         hall.world.assent(person, motion)
     await hall.settle()
 
 
-def asked(hall: Stage, who: Person) -> list[str]:
+def list_inbox_kinds(hall: Stage, who: Person) -> list[str]:
     return [turn.kind for turn in list_inbox_items(hall.service, hall.council, membership(hall, who))]
 
 
@@ -69,9 +69,7 @@ async def test_commenters_see_the_later_changes_to_the_text(tmp_path: Path) -> N
 async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
     hall: Stage, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Cleo had helped Ben to vote on paper, with her phone, which was revoked since. Now Ada helps him, and her page
-    must not say that he has voted.
-    """
+    """Ben voted on paper through Cleo's phone, since revoked. Ada's page must not show that he has voted."""
     enrol(hall.world, BEN, BEN.device_seed(1))  # on Cleo's phone
     await hall.settle()
     ballot = await hall.open()
@@ -84,12 +82,12 @@ async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
     visit: Any = SimpleNamespace(
         council=hall.council, service=hall.service, names=PeopleNames(hall.service, hall.council)
     )
-    (one,) = paper_votes.show_paper_ballots.fn(visit, format_operation_id(membership(hall, BEN)))["papers"]
-    assert asked(hall, BEN) == ["vote-again"]
-    assert not one.voted
+    (paper,) = paper_votes.show_paper_ballots.fn(visit, format_operation_id(membership(hall, BEN)))["papers"]
+    assert list_inbox_kinds(hall, BEN) == ["vote-again"]
+    assert not paper.voted
 
 
-async def test_a_decision_keeps_its_name(hall: Stage) -> None:
+async def test_a_decision_keeps_its_title_after_the_author_erases_the_text(hall: Stage) -> None:
     """The council adopts Ada's proposal in Ben's wording. Its title is that of her first text, which she can erase."""
     bench = hall.world.proposal(ADA, "A bench")
     body = {"proposal": bench, "replaces": bench, "text": 0}
@@ -110,7 +108,7 @@ async def test_a_new_version_of_an_adopted_text_is_put_to_all_members(hall: Stag
     version = hall.world.say(BEN, "proposal.amend", body, (bench,), texts=("Two benches.",))
     hall.world.move(BEN, {"kind": "adopt", "proposal": bench, "version": version, "replaces": bench}, (version,))
     await hall.settle()
-    assert asked(hall, CLEO) != []
+    assert list_inbox_kinds(hall, CLEO) != []
 
 
 async def test_members_are_not_asked_to_vote_on_an_impossible_effect(hall: Stage) -> None:
@@ -118,19 +116,21 @@ async def test_members_are_not_asked_to_vote_on_an_impossible_effect(hall: Stage
     await hall.open(effect={"kind": "remove", "membership": membership(hall, DAN)})
     leave(hall.world, DAN)
     await hall.settle()
-    assert asked(hall, CLEO) == []
+    assert list_inbox_kinds(hall, CLEO) == []
 
 
 async def test_members_are_not_reminded_of_decisions_that_were_set_aside(hall: Stage) -> None:
     members = [membership(hall, ADA), membership(hall, BEN)]
-    await agree(hall, {"kind": "form", "committee": "Roads", "remit": "Repairs", "members": members}, ADA, BEN, CLEO)
+    await pass_motion(
+        hall, {"kind": "form", "committee": "Roads", "remit": "Repairs", "members": members}, ADA, BEN, CLEO
+    )
     ballot = await hall.open(committee="Roads")
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "yes")
     await hall.settle()
     await hall.end(ballot)
     say(hall, BEN, ballot, does=True, by=day(hall, 1))
-    await agree(hall, {"kind": "overrule", "ballot": ballot}, ADA, BEN, CLEO, needs=(ballot,))
+    await pass_motion(hall, {"kind": "overrule", "ballot": ballot}, ADA, BEN, CLEO, needs=(ballot,))
     hall.clock[0] += 2 * DAY
     assert waits(hall, BEN) == []
 
@@ -154,7 +154,7 @@ async def test_a_corrected_text_keeps_its_assigned_member(hall: Stage) -> None:
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(ADA, "proposal.amend", body, (bench,), texts=("A bench, painted.",))
     effect = {"kind": "adopt", "proposal": bench, "version": version, "replaces": bench}
-    await agree(hall, effect, ADA, BEN, needs=(version,))
+    await pass_motion(hall, effect, ADA, BEN, needs=(version,))
     assert hall.council.head.adopted[bench].version == version
     hall.clock[0] += 2 * DAY
     assert waits(hall, BEN) == [("deed", "A bench")]
@@ -180,8 +180,8 @@ async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: Stage) -> Non
     first = hall.cast(BEN, ballot, "no")
     await hall.settle()
     fresh = Person("Ben", 1)
-    await agree(hall, rekey(hall.world, BEN, fresh), ADA, CLEO)
-    assert asked(hall, fresh) == ["vote-again"]
+    await pass_motion(hall, rekey(hall.world, BEN, fresh), ADA, CLEO)
+    assert list_inbox_kinds(hall, fresh) == ["vote-again"]
     hall.cast(fresh, ballot, "yes", revision=1, replaces=first)
     await hall.settle()
     await hall.end(ballot)
@@ -198,17 +198,15 @@ async def test_hidden_comments_are_shown_only_on_request(hall: Stage) -> None:
         body = {"on": insult, "hidden": True, "reason": 0}
         hall.world.say(who, "talk.hide", body, (insult,), texts=("An insult.",))
     await hall.settle()
-    told = [
+    news = [
         one.text for one in list_news(hall.service, hall.council, membership(hall, ADA), 0) if one.kind == "answered"
     ]
-    found = [one.match for one in SearchIndex().search(hall.service, [hall.council], "fool")]
-    assert (told, found) in (([], []), ([None], []))
+    matches = [one.match for one in SearchIndex().search(hall.service, [hall.council], "fool")]
+    assert (news, matches) in (([], []), ([None], []))
 
 
 async def test_a_member_whose_scheduled_return_was_lost_is_asked_whether_they_are_back(hall: Stage) -> None:
-    """The member's lost phone had signed the return from the absence in advance. It has no effect any more, and no one
-    else can sign it.
-    """
+    """The lost phone had signed the return in advance. That signature is now void, and no one else can sign it."""
     world, ben = hall.world, membership(hall, BEN)
     enrol(world, BEN, BEN.device_seed(1))
     await hall.settle()
@@ -231,7 +229,7 @@ async def test_a_new_version_is_not_assigned_to_the_previous_member(hall: Stage)
     await hall.settle()
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(ADA, "proposal.amend", body, (bench,), texts=("Another bench.",))
-    await agree(
+    await pass_motion(
         hall, {"kind": "adopt", "proposal": bench, "version": version, "replaces": bench}, ADA, BEN, needs=(version,)
     )
     assert shown(hall, bench).deed is None
@@ -241,49 +239,53 @@ async def test_supporters_of_the_text_in_force_are_informed_of_a_change(hall: St
     bench = hall.world.proposal(ADA, "A bench")
     hall.world.assent(BEN, adopt(hall, ADA, bench))
     await hall.settle()
-    assert asked(hall, BEN) == asked(hall, CLEO) == []
+    assert list_inbox_kinds(hall, BEN) == list_inbox_kinds(hall, CLEO) == []
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(ADA, "proposal.amend", body, (bench,), texts=("Two benches.",))
     await hall.settle()
-    assert (asked(hall, ADA), asked(hall, BEN), asked(hall, CLEO)) == ([], ["changed"], ["proposal"])
+    assert (list_inbox_kinds(hall, ADA), list_inbox_kinds(hall, BEN), list_inbox_kinds(hall, CLEO)) == (
+        [],
+        ["changed"],
+        ["proposal"],
+    )
     hall.world.say(BEN, "comment.write", {"on": version, "text": 0}, (version,), texts=("✗ One is enough.",))
     await hall.settle()
-    assert asked(hall, BEN) == []
+    assert list_inbox_kinds(hall, BEN) == []
 
 
 async def test_members_are_not_asked_to_remove_a_departed_member(hall: Stage) -> None:
     await join(hall, DAN, ADA, BEN, CLEO)
     hall.world.move(ADA, {"kind": "remove", "membership": membership(hall, DAN)})
     await hall.settle()
-    assert asked(hall, CLEO) == ["motion"]
+    assert list_inbox_kinds(hall, CLEO) == ["motion"]
     leave(hall.world, DAN)
     await hall.settle()
-    assert asked(hall, CLEO) == []
+    assert list_inbox_kinds(hall, CLEO) == []
 
 
 async def test_a_vote_on_a_text_continues_after_its_author_withdraws_it(hall: Stage) -> None:
     bench = hall.world.proposal(ADA, "A bench")
     await hall.open(effect={"kind": "adopt", "proposal": bench, "version": bench}, pins=[bench])
-    assert asked(hall, CLEO) == ["vote"]
+    assert list_inbox_kinds(hall, CLEO) == ["vote"]
     hall.world.say(ADA, "proposal.withdraw", {"proposal": bench}, (bench,))
     await hall.settle()
-    assert asked(hall, CLEO) == ["vote"]  # a member who asks everyone cannot withdraw it alone
+    assert list_inbox_kinds(hall, CLEO) == ["vote"]  # Once it is put to a vote, the author cannot stop it alone.
 
 
-async def test_hidden_comments_and_departed_members_trigger_no_second_look(hall: Stage) -> None:
+async def test_hidden_comments_and_departed_members_do_not_prompt_voters_to_reconsider(hall: Stage) -> None:
     await join(hall, DAN, ADA, BEN, CLEO)
     ballot = await hall.open()
     hall.cast(CLEO, ballot, "yes")
     await hall.settle()
-    words = [
+    remarks = [
         hall.world.say(who, "talk.touch", {"on": ballot, "touched": True, "text": 0}, (ballot,), texts=("Idiots.",))
         for who in (BEN, DAN)
     ]
     await hall.settle()
-    assert asked(hall, CLEO) == ["touched"]
+    assert list_inbox_kinds(hall, CLEO) == ["touched"]
     leave(hall.world, DAN)
     for who in (ADA, CLEO):
-        body = {"on": words[0], "hidden": True, "reason": 0}
-        hall.world.say(who, "talk.hide", body, (words[0],), texts=("An insult.",))
+        body = {"on": remarks[0], "hidden": True, "reason": 0}
+        hall.world.say(who, "talk.hide", body, (remarks[0],), texts=("An insult.",))
     await hall.settle()
-    assert asked(hall, CLEO) == []
+    assert list_inbox_kinds(hall, CLEO) == []

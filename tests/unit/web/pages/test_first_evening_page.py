@@ -18,9 +18,7 @@ _HOUR = 3_600_000
 
 
 def vote_on_usual_rules(world: World, who: Person) -> bytes:
-    """Open the vote on replacing a new council's first rules by the usual ones, as the founder's browser does; return
-    its id.
-    """
+    """Open the vote to replace the founding rules with the usual ones, as the founder's browser does; return its id."""
     charter = world.council.charter
     body = {
         "epoch": world.council.head.digest,
@@ -79,7 +77,7 @@ async def test_a_group_is_asked_about_newcomers_until_it_has_the_usual_rules(tmp
         assert ASKS not in await hall.page(CLEO)
 
 
-async def test_recovery_words_wait_until_the_second_day(tmp_path: Path) -> None:
+async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: Path) -> None:
     world = World(named=True)
     async with opened(tmp_path / "home", world) as hall:
         assert "24 recovery words" not in await hall.page(ADA)

@@ -30,13 +30,13 @@ async def test_a_council_of_communes_invites_communes(tmp_path: Path) -> None:
         us = await hall.page(ADA, "/us")
         assert "Invite a commune" in us
         assert "/letters" not in us
-        asked = await hall.page(ADA, "/communes")
-        assert "Will you join us in The valley, to decide together what affects us all?" in asked
-        assert "to test" in asked
-        assert "only comes into force once enough of the communes agree" in asked
-        assert "mootway1" in asked
-        assert "Who would like to decide with us" not in asked
-        # Its computer has handed in an application.
+        question_page = await hall.page(ADA, "/communes")
+        assert "Will you join us in The valley, to decide together what affects us all?" in question_page
+        assert "to test" in question_page
+        assert "only comes into force once enough of the communes agree" in question_page
+        assert "mootway1" in question_page
+        assert "Who would like to decide with us" not in question_page
+        # The commune's node submits an application.
         service = hall.node.service
         await service.submit([wire(one) for one in child.said])
         paper = pack_application(build_application(service, service.get_council(child.council.id)))
@@ -67,37 +67,39 @@ async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: P
 async def test_one_question_covers_joining_a_parent_council_and_the_delegate(tmp_path: Path) -> None:
     world, people = commune("Hill", "Otto", "Nia", "Tom")
     above = parent_of(name="Long Valley")
-    way = CouncilAddress(above.council.id, "Long Valley", ((bytes(32), ()),)).text()
+    invitation = CouncilAddress(above.council.id, "Long Valley", ((bytes(32), ()),)).text()
     async with opened(tmp_path / "hall", world) as hall:
         assert "Someone has invited us" in await hall.page(people[0], "/together")
         assert "That is not an invitation" in await hall.page(people[0], "/together?text=Hello")
         ours = CouncilAddress(world.council.id, "Hill", ((bytes(32), ()),)).text()
         assert "That is our own invitation" in await hall.page(people[0], f"/together?text={ours}")
-        read = await hall.page(people[0], f"/together?text={quote(f'Come with us! {way}')}")
-        assert "Come with us!" in read
-        assert "We can leave at any time" in read
+        preview = await hall.page(people[0], f"/together?text={quote(f'Come with us! {invitation}')}")
+        assert "Come with us!" in preview
+        assert "We can leave at any time" in preview
         on = world.council.id
-        world.say(people[0], "comment.write", {"on": on, "text": 0}, (on,), texts=(way,))
-        joins = world.move(people[0], {"kind": "join", "parent": above.council.id})
-        place = f"/together/{format_operation_id(above.council.id)}"
+        world.say(people[0], "comment.write", {"on": on, "text": 0}, (on,), texts=(invitation,))
+        join_motion = world.move(people[0], {"kind": "join", "parent": above.council.id})
+        path = f"/together/{format_operation_id(above.council.id)}"
         await hall.hears()
-        assert "No one has offered to represent us there yet." in await hall.page(people[1], place)
-        assert "1 of us agrees. It is decided once 2 agree." in await hall.page(people[1], place)
-        speaks = world.move(people[0], mandate(world, above, people[0], people[1], since=world.clock))
+        assert "No one has offered to represent us there yet." in await hall.page(people[1], path)
+        assert "1 of us agrees. It is decided once 2 agree." in await hall.page(people[1], path)
+        mandate_motion = world.move(people[0], mandate(world, above, people[0], people[1], since=world.clock))
         await hall.hears()
-        now = await hall.page(people[2])
-        assert now.count("data-item=") == 1, "it is one question"
-        assert f'href="/c/{format_operation_id(on)}{place}"' in now
-        asked = await hall.page(people[2], place)
-        assert f'data-motions="{format_operation_id(joins)} {format_operation_id(speaks)}"' in asked
+        home = await hall.page(people[2])
+        assert home.count("data-item=") == 1, "it is one question"
+        assert f'href="/c/{format_operation_id(on)}{path}"' in home
+        question_page = await hall.page(people[2], path)
+        assert (
+            f'data-motions="{format_operation_id(join_motion)} {format_operation_id(mandate_motion)}"' in question_page
+        )
         # Opening the invitation a second time leads to the question.
-        assert "data-motions" in await hall.page(people[2], f"/together?text={way}")
-        for motion in (joins, speaks):
+        assert "data-motions" in await hall.page(people[2], f"/together?text={invitation}")
+        for motion in (join_motion, mandate_motion):
             world.assent(people[1], motion)
             world.assent(people[2], motion)
         assert world.epoch() is not None
         await hall.hears()
-        assert "has not let us in yet" in await hall.page(people[2], place)
+        assert "has not let us in yet" in await hall.page(people[2], path)
         assert "has not let us in yet" in await hall.page(people[2], "/us")
 
 
@@ -113,59 +115,61 @@ async def test_one_press_asks_the_communes_if_the_rules_set_no_period(tmp_path: 
         assert "They have been asked, and can answer" in await hall.page(ADA, f"/below/{format_operation_id(version)}")
 
 
-async def test_a_commune_without_a_delegate_reads_that_one_is_missing(tmp_path: Path) -> None:
+async def test_a_commune_without_a_delegate_is_told_that_it_needs_one(tmp_path: Path) -> None:
     (world, people), above = commune("Hill"), parent_of(name="Long Valley")
     decide(world, people, {"kind": "join", "parent": above.council.id})
-    place = f"/together/{format_operation_id(above.council.id)}"
+    path = f"/together/{format_operation_id(above.council.id)}"
     async with opened(tmp_path / "hall", world) as hall:
-        now = await hall.page(people[2])
-        assert "No one represents us in" in now
-        assert f'{place}"' in now, "there somebody offers to"
-        asked = await hall.page(people[2], place)
-        assert "will let us in once we have a delegate there." in asked
-        assert "hand in our application" not in asked
+        home = await hall.page(people[2])
+        assert "No one represents us in" in home
+        assert f'{path}"' in home, "there somebody offers to"
+        question_page = await hall.page(people[2], path)
+        assert "will let us in once we have a delegate there." in question_page
+        assert "hand in our application" not in question_page
         world.move(people[0], mandate(world, above, people[0]))
         await hall.hears()
         assert "No one represents us in" not in await hall.page(people[2]), "somebody has offered"
-        speaks = world.move(people[1], mandate(world, above, people[0], people[1]))
+        mandate_motion = world.move(people[1], mandate(world, above, people[0], people[1]))
         await hall.hears()
-        now = await hall.page(people[2])
-        assert now.count("data-item=") == 1, "who steps in is part of the question"
-        assert f'{place}" aria-describedby' in now
+        home = await hall.page(people[2])
+        assert home.count("data-item=") == 1, "who steps in is part of the question"
+        assert f'{path}" aria-describedby' in home
         for who in (people[0], people[2]):
-            world.assent(who, speaks)
+            world.assent(who, mandate_motion)
         assert world.epoch() is not None
         await hall.hears()
         assert "Nothing is waiting for you" in await hall.page(people[0]), "the first offer is settled, too"
         recall = {"kind": "recall", "parent": above.council.id, "person": people[0].key}
-        place = f"/m/{format_operation_id(world.move(people[1], recall))}"
+        path = f"/m/{format_operation_id(world.move(people[1], recall))}"
         await hall.hears()
-        asked = await hall.page(people[2], place)
-        assert "stop representing us in" in asked
-        assert "will then represent us there straight away." in asked
+        question_page = await hall.page(people[2], path)
+        assert "stop representing us in" in question_page
+        assert "will then represent us there straight away." in question_page
 
 
-async def test_the_founder_sees_its_open_items_in_their_own_commune_and_finally_leaves(tmp_path: Path) -> None:
+async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_over(tmp_path: Path) -> None:
     parent, (child, people) = parent_of(name="Long Valley"), commune("Hill", "Ada", "Nia", "Tom")
     parent.proposal(BEN)
     async with opened(tmp_path / "hall", parent) as hall:
         await hall.node.service.submit([wire(one) for one in child.said])
-        there = await hall.page(ADA)
-        assert "Hand over to the communes now?" not in there
-        own = await hall.page(people[0], f"//c/{format_operation_id(child.council.id)}")
-        assert "Nothing is waiting for you." in own
-        assert f'href="/c/{format_operation_id(parent.council.id)}"><strong dir="auto">Long Valley</strong>' in own
+        parent_home = await hall.page(ADA)
+        assert "Hand over to the communes now?" not in parent_home
+        child_home = await hall.page(people[0], f"//c/{format_operation_id(child.council.id)}")
+        assert "Nothing is waiting for you." in child_home
+        assert (
+            f'href="/c/{format_operation_id(parent.council.id)}"><strong dir="auto">Long Valley</strong>' in child_home
+        )
         assert "Long Valley</strong>" not in await hall.page(people[1], f"//c/{format_operation_id(child.council.id)}")
         decide(child, people, {"kind": "join", "parent": parent.council.id})
         decide(child, people, mandate(child, parent, people[1]))
-        asked = apply(parent, ADA, child)
-        decide(parent, VALLEY, {"kind": "seat", "application": asked}, asked)
+        application = apply(parent, ADA, child)
+        decide(parent, VALLEY, {"kind": "seat", "application": application}, application)
         await hall.hears()
         assert "Hand over to the communes now?" in await hall.page(ADA)
 
 
 @pytest.mark.parametrize("limited", [False, True])
-async def test_an_alternate_is_offered_where_that_costs_no_term(tmp_path: Path, limited: bool) -> None:
+async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, limited: bool) -> None:
     terms = {"term": 31_536_000, "terms": 2, "notice": 0, "petition": ["at_least", 1, 5]}
     parent, people = parent_of(name="Long Valley"), [Person("Otto"), Person("Nia"), Person("Tom")]
     otto, nia, tom = people
@@ -174,7 +178,7 @@ async def test_an_alternate_is_offered_where_that_costs_no_term(tmp_path: Path, 
     child.admit(tom, otto, nia)
     at, since = seat(parent, child, people), child.clock
     decide(child, people, mandate(child, parent, otto, since=since, until=since + 10**10))
-    before = _speaks_above(parent, child, at)
+    before = _sync_mandate(parent, child, at)
     place = f"/above/{format_operation_id(parent.council.id)}"
     async with opened(tmp_path / "hall", child) as hall:
         await hall.node.service.submit([wire(one) for one in parent.said])
@@ -188,34 +192,31 @@ async def test_an_alternate_is_offered_where_that_costs_no_term(tmp_path: Path, 
         (first,) = json.loads(re.search(r"data-others=\"(\[.*?\])\"", form)[1])
         signed = delegate(otto, child.council.id, parent.council.id)
         assert first == {name: getattr(signed, name).hex() for name in signed.__struct_fields__}
-        # As the page moves it: the same time, and Otto's own consent.
+        # These motions match what the page sends: the same term, and Otto's own consent.
         moved = child.move(nia, mandate(child, parent, otto, nia, since=since, until=since + 10**10))
         other = child.move(tom, mandate(child, parent, otto, tom, since=since, until=since + 10**10))
         await hall.hears()
-        asked = await hall.page(tom, f"/m/{format_operation_id(moved)}")
-        assert re.search("Should .+ stand in if Otto cannot represent us in Long Valley", asked)
-        assert "Otto continues to represent us for as long as we decided." in asked
-        assert re.search("If Otto cannot, .+ stands in.", asked)
+        question_page = await hall.page(tom, f"/m/{format_operation_id(moved)}")
+        assert re.search("Should .+ stand in if Otto cannot represent us in Long Valley", question_page)
+        assert "Otto continues to represent us for as long as we decided." in question_page
+        assert re.search("If Otto cannot, .+ stands in.", question_page)
         child.assent(otto, moved)
         assert child.epoch() is not None
-        assert _speaks_above(parent, child, at) == before, "nothing has changed for Otto"
+        assert _sync_mandate(parent, child, at) == before, "nothing has changed for Otto"
         await hall.hears()
         assert " would no longer stand in." in await hall.page(otto, f"/m/{format_operation_id(other)}")
         assert "I’d stand in" not in await hall.page(nia, place)
 
 
-def _speaks_above(parent: World, child: World, at: bytes) -> tuple[object, ...]:
-    """Deliver the latest signed state of the council `child` to its federation.
-
-    at: the id of its membership there. Return its delegate, the start and end of the term, and the devices.
-    """
-    carry_up(parent, ADA.device_seed(), at, shown(child, parent.council.head.seats[at].number + 1))
+def _sync_mandate(parent: World, child: World, seat_id: bytes) -> tuple[object, ...]:
+    """Deliver the latest epoch of `child` to `parent`; return its seat's delegate, term start and end, and devices."""
+    carry_up(parent, ADA.device_seed(), seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     assert parent.epoch() is not None
-    runs = parent.council.head.seats[at].mandates[parent.council.id]
-    return runs.delegates[0], runs.since, runs.until, parent.council.head.members[at].devices
+    current = parent.council.head.seats[seat_id].mandates[parent.council.id]
+    return current.delegates[0], current.since, current.until, parent.council.head.members[seat_id].devices
 
 
-async def test_the_parent_council_reads_that_a_commune_has_left(tmp_path: Path) -> None:
+async def test_the_parent_council_is_told_that_a_commune_has_left(tmp_path: Path) -> None:
     parent, (child, people) = parent_of(name="Long Valley"), commune("Hill")
     at = seat(parent, child, people)
     decide(child, people, {"kind": "part", "parent": parent.council.id})
@@ -229,12 +230,12 @@ async def test_the_parent_council_reads_that_a_commune_has_left(tmp_path: Path) 
 
 async def test_ballot_form_says_that_member_councils_are_asked_afterwards(tmp_path: Path) -> None:
     valley = assembly(hamlet("mill"), hamlet("barn"))
-    assert "The communes are then asked" in await _asking(tmp_path / "above", valley.world, ADA)
-    assert "The communes are then asked" not in await _asking(
+    assert "The communes are then asked" in await _read_proposal_form(tmp_path / "above", valley.world, ADA)
+    assert "The communes are then asked" not in await _read_proposal_form(
         tmp_path / "below", valley.below[0].world, valley.below[0].people[0]
     )
 
 
-async def _asking(home: Path, world: World, who: Person) -> str:
+async def _read_proposal_form(home: Path, world: World, who: Person) -> str:
     async with opened(home, world) as hall:
         return await hall.page(who, "/new?what=proposal")

@@ -1,4 +1,4 @@
-"""What people who are not members read of a public council: what was decided, and not who said what."""
+"""Tests of the guest pages of a public council, which show what was decided but not who said what."""
 
 import re
 from pathlib import Path
@@ -19,8 +19,8 @@ HOUR = 3_600_000
 CLOSED = "This page is for members."
 
 
-def village(visibility: str = "public") -> tuple[World, dict[str, str]]:
-    """Return a council with a history, and the pages of the things in it."""
+def create_council(visibility: str = "public") -> tuple[World, dict[str, str]]:
+    """Return a council with a proposal, two votes and a meeting, and the paths of their pages."""
     world = World(charter=small_charter(visibility=visibility), named=True)
     admitted(world, BEN, [ADA])
     text = world.proposal(BEN, "A bench", "It stands by the pond.")
@@ -38,13 +38,13 @@ def village(visibility: str = "public") -> tuple[World, dict[str, str]]:
     return world, {name: f"/{'b' if name == 'chair' else name}/{format_operation_id(id)}" for name, id in pages.items()}
 
 
-async def read(hall: Opened, path: str) -> tuple[int, str]:
+async def read_as_guest(hall: Opened, path: str) -> tuple[int, str]:
     status, html = await hall.asks(None, path)
     return status, " ".join(re.sub(r"<[^>]+>", " ", html.partition("<main")[2].partition("</main>")[0]).split())
 
 
 async def test_guests_read_texts_results_and_minutes_without_names(tmp_path: Path) -> None:
-    world, pages = village()
+    world, pages = create_council()
     async with opened(tmp_path / "home", world) as hall:
         for path, expected in {
             "": ("to test", "A bench", "A lamp for the yard?", "Approved, 2 to 0.", "Minutes of our meeting"),
@@ -54,22 +54,22 @@ async def test_guests_read_texts_results_and_minutes_without_names(tmp_path: Pat
             pages["meet"]: ("We met on", "2 of 2 members took part.", "The pond is frozen."),
             "//": ("A bench", "A lamp for the yard?"),
         }.items():
-            status, words = await read(hall, path)
+            status, text = await read_as_guest(hall, path)
             assert status == 200, path
-            assert [one for one in expected if one not in words] == [], path
-            assert [one for one in ("Ada", "Bernadette", "flat 2", "chair") if one in words] == [], path
+            assert [one for one in expected if one not in text] == [], path
+            assert [one for one in ("Ada", "Bernadette", "flat 2", "chair") if one in text] == [], path
             assert (await hall.page(BEN, path if path != "//" else "")).count('data-member="') == 1, (
                 "members get theirs"
             )
 
 
 async def test_other_pages_and_votes_about_people_stay_closed(tmp_path: Path) -> None:
-    world, pages = village()
+    world, pages = create_council()
     async with opened(tmp_path / "home", world) as hall:
         closed = ["/us", "/me", "/rules", "/hours", "/guests", "/decided/none", "/p/none", f"{pages['p']}/change"]
         for path in (*closed, pages["chair"], f"{pages['chair']}/proof", pages["b"].replace("/b/", "/p/")):
-            status, words = await read(hall, path)
-            assert (status in (403, 404), CLOSED in words) == (True, True), path
+            status, text = await read_as_guest(hall, path)
+            assert (status in (403, 404), CLOSED in text) == (True, True), path
         _, feed = await hall.asks(None, f"//public/{format_operation_id(world.council.id)}.xml")
         assert "A lamp for the yard?" in feed
         assert "chair" not in feed
@@ -77,16 +77,16 @@ async def test_other_pages_and_votes_about_people_stay_closed(tmp_path: Path) ->
 
 @pytest.mark.parametrize("visibility", ["members", "seats"])
 async def test_guests_read_nothing_of_a_council_that_is_not_public(tmp_path: Path, visibility: str) -> None:
-    world, pages = village(visibility)
+    world, pages = create_council(visibility)
     async with opened(tmp_path / "home", world) as hall:
         for path in ("", "/decided", "//", *pages.values(), f"{pages['b']}/proof"):
-            status, words = await read(hall, path)
-            assert (status, CLOSED in words, "bench" in words) == (403, True, False), path
+            status, text = await read_as_guest(hall, path)
+            assert (status, CLOSED in text, "bench" in text) == (403, True, False), path
         assert (await hall.asks(BEN, "/guests"))[0] == 403
 
 
 async def test_guests_get_a_proof_without_the_votes(tmp_path: Path) -> None:
-    world, pages = village()
+    world, pages = create_council()
     async with opened(tmp_path / "home", world) as hall:
         assert (await hall.asks(None, f"{pages['b']}/proof"))[0] == 200
         certificate = read_certificate(hall.data)
@@ -97,7 +97,7 @@ async def test_guests_get_a_proof_without_the_votes(tmp_path: Path) -> None:
 
 
 async def test_search_engines_list_the_pages_only_if_a_member_allows_it(tmp_path: Path) -> None:
-    world, _ = village()
+    world, _ = create_council()
     async with opened(tmp_path / "home", world) as hall:
         assert "We ask search engines not to list these pages." in await hall.page(BEN, "/guests")
         await hall.page(None)

@@ -1,6 +1,4 @@
-"""Tests of the cards on the first page: each item that waits has one, with its own buttons or a link to the page that
-has them.
-"""
+"""Tests of the home page's cards: each pending item has one, with its buttons or a link to the page that has them."""
 
 import re
 from datetime import timedelta
@@ -20,14 +18,17 @@ pytestmark = pytest.mark.trio
 ADOPTED = "Ada propose; Ben agree 1; Cyd agree 1"
 
 
-async def cards(home: Path, c: Commune, name: str) -> list[str]:
-    """Return the cards on the first page of the member `name` of a simulated commune. home: a folder for the node."""
-    async with the_hall(home, c) as hall:
-        html = await hall.page(c.people[name].person, device=c.people[name].device)
-    found = re.findall(r'<details class="lamp turn"[^>]* data-item=.*?</details>', html, re.DOTALL)
-    ids = [re.search(r' id="(\S+)"', one)[1] for one in found]
+async def read_cards(home: Path, commune: Commune, name: str) -> list[str]:
+    """Return the HTML of the cards on the home page of the member `name`.
+
+    home: a data folder for the node.
+    """
+    async with the_hall(home, commune) as hall:
+        html = await hall.page(commune.people[name].person, device=commune.people[name].device)
+    cards = re.findall(r'<details class="lamp turn"[^>]* data-item=.*?</details>', html, re.DOTALL)
+    ids = [re.search(r' id="(\S+)"', card)[1] for card in cards]
     assert len(ids) == len(set(ids))
-    return found
+    return cards
 
 
 @pytest.mark.parametrize(
@@ -41,7 +42,7 @@ async def cards(home: Path, c: Commune, name: str) -> list[str]:
     ids=["a task that is due", "a decision to look at again", "a refused text", "a rota for someone who left"],
 )
 async def test_a_card_asks_for_agreement_only_to_open_proposals(tmp_path: Path, steps: str, address: str) -> None:
-    (card,) = await cards(tmp_path, after(steps), "Ada")
+    (card,) = await read_cards(tmp_path, after(steps), "Ada")
     assert "<form" not in card
     assert f"/{address}" in card
 
@@ -51,7 +52,7 @@ async def test_a_decision_with_two_requests_has_two_cards(tmp_path: Path) -> Non
     day = (c.day + timedelta(days=3)).isoformat()
     c.say("Ada", "talk.deed", {"on": c.made[1], "does": True, "by": day, "again": day}, c.made[1])
     c.pass_by(4 * 86_400_000)
-    assert len(await cards(tmp_path, c, "Ada")) == 2
+    assert len(await read_cards(tmp_path, c, "Ada")) == 2
 
 
 async def test_questions_of_a_reviewing_council_have_a_card(tmp_path: Path) -> None:

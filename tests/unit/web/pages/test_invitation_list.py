@@ -15,54 +15,54 @@ ADA = Person("Ada")
 DAY = 86_400_000
 
 
-async def invite(hall: Opened, name: str, days: int = 14) -> bytes:
-    """Create an invitation as the page's script does. name: that of the invited person. days: how long it is valid."""
-    made = hall.world.invite(ADA, expires=hall.world.clock + days * DAY)
+async def invite_person(hall: Opened, name: str, days: int = 14) -> bytes:
+    """Create an invitation for `name` that is valid for `days`, as the page's script does, and return its id."""
+    invitation = hall.world.invite(ADA, expires=hall.world.clock + days * DAY)
     await hall.hears()
-    said = {"invitation": format_operation_id(made.id), "seed": made.seed.hex(), "whom": name}
-    status, _ = await hall.press(ADA, "/letters", said)
+    body = {"invitation": format_operation_id(invitation.id), "seed": invitation.seed.hex(), "whom": name}
+    status, _ = await hall.press(ADA, "/letters", body)
     assert status == 200
-    return made.id
+    return invitation.id
 
 
-def missing(page: str) -> list[str]:
+def list_missing_names(page: str) -> list[str]:
     _, _, part = page.partition('id="missing"')
     return re.findall(r'<li dir="auto">([^<]+?)(?: <|</)', part.partition("</section>")[0])
 
 
-async def test_a_list_says_who_has_not_come_yet(tmp_path: Path) -> None:
+async def test_the_list_shows_who_has_not_joined_yet(tmp_path: Path) -> None:
     world = World(named=True)
     async with opened(tmp_path / "home", world) as hall:
         _, plan = await hall.press(
             ADA, "/letters/list", {"text": "ada\nUma Lind\n\n- Vic <vic@example.org>\nUma  Lind"}
         )
         assert plan == {"names": ["Uma Lind", "Vic"], "others": ["ada"]}
-        uma, _ = [await invite(hall, name) for name in plan["names"]]
-        assert missing(await hall.page(ADA, "/letters")) == ["Uma Lind", "Vic"]
+        uma, _ = [await invite_person(hall, name) for name in plan["names"]]
+        assert list_missing_names(await hall.page(ADA, "/letters")) == ["Uma Lind", "Vic"]
         status, known = await hall.press(ADA, "/letters/list", {"text": "Ada\nVic"})
         assert (status, known["rule"]) == (400, "invite-known")
         world.clock += 20 * DAY
         page = await hall.page(ADA, "/letters")
-        assert missing(page) == ["Uma Lind", "Vic"], "the names stay when the invitations have expired"
+        assert list_missing_names(page) == ["Uma Lind", "Vic"], "the names stay when the invitations have expired"
         assert 'data-names="Uma Lind\nVic"' in page
-        await invite(hall, "Vic")
+        await invite_person(hall, "Vic")
         assert 'data-names="Uma Lind"' in await hall.page(ADA, "/letters")
         world.say(ADA, "council.uninvite", {"invitation": uma}, (uma,))
         await hall.hears()
-        assert missing(await hall.page(ADA, "/letters")) == ["Vic"]
+        assert list_missing_names(await hall.page(ADA, "/letters")) == ["Vic"]
 
 
-async def test_lists_that_no_one_can_be_invited_from_are_refused(tmp_path: Path) -> None:
+async def test_empty_overlong_and_unreadable_lists_are_refused(tmp_path: Path) -> None:
     world = World(named=True)
     async with opened(tmp_path / "home", world) as hall:
         for text, rule in (
             ("", "invite-none"),
             ("12", "invite-none"),
-            ("\n".join(f"Person {chr(65 + place)}" for place in range(26)), "invite-many"),
+            ("\n".join(f"Person {chr(65 + index)}" for index in range(26)), "invite-many"),
         ):
-            status, why = await hall.press(ADA, "/letters/list", {"text": text})
-            assert (status, why["rule"]) == (400, rule)
+            status, error = await hall.press(ADA, "/letters/list", {"text": text})
+            assert (status, error["rule"]) == (400, rule)
         status, read = await hall.press(ADA, "/letters/names", b"Name;Flat\nUma;1\n")
         assert (status, read) == (200, {"text": "Uma"})
-        status, why = await hall.press(ADA, "/letters/names", b"\x89PNG\r\n\x1a\n\0\0")
+        status, error = await hall.press(ADA, "/letters/names", b"\x89PNG\r\n\x1a\n\0\0")
         assert status == 400

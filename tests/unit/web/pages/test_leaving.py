@@ -1,6 +1,4 @@
-"""Tests of the page for members who leave: what is open between them and the others, and the message that the others
-read.
-"""
+"""Tests of the page for leaving a council: the member's unsettled matters, and the farewell that the others read."""
 
 from pathlib import Path
 
@@ -45,18 +43,18 @@ async def test_a_leaving_member_sees_open_matters_with_the_others(tmp_path: Path
         assert "These will lose your agreement or your vote A bench" in page
         page = await hall.page(BEN, "/leaving")
         assert f"/orders/{format_operation_id(order)}" in page
-        asked = page.partition("<div data-unkept>")[2].partition("</div>")[0]
-        assert "Your 24 recovery words" in asked, "a phone that keeps them asks for none"
+        recovery_part = page.partition("<div data-unkept>")[2].partition("</div>")[0]
+        assert "Your 24 recovery words" in recovery_part, "a phone that keeps them asks for none"
         assert "You have left {council}." in await hall.page(None, "//left")
-        hers = plain(await hall.page(ADA, "/leaving"))
-        assert "owes you €10.00." in hers
-        assert "You asked for something from this order: Rice" in hers
+        ada_page = plain(await hall.page(ADA, "/leaving"))
+        assert "owes you €10.00." in ada_page
+        assert "You asked for something from this order: Rice" in ada_page
 
         leave(world, BEN)
         world.epoch()
         await hall.hears()
-        now = plain(await hall.page(ADA))
-        assert "has left, and no one else can place this order. If you still want it, open a new one." in now
+        home = plain(await hall.page(ADA))
+        assert "has left, and no one else can place this order. If you still want it, open a new one." in home
         assert "You owe" not in plain(await hall.page(ADA, "/leaving"))
 
 
@@ -85,9 +83,9 @@ async def test_the_others_read_a_departed_members_farewell(hall: Stage) -> None:
     hall.world.say(BEN, "comment.write", {"on": ben, "text": 0}, (ben,), texts=("👋 I move to Hamburg.",))
     leave(hall.world, BEN)
     await hall.settle()
-    (told,) = list_news(hall.service, hall.council, member(hall, ADA), since)
-    assert (told.kind, told.text) == ("gone", "I move to Hamburg.")
-    assert status.describe_news(told, Reader(hall.clock[0])).endswith(" left.")
+    (news,) = list_news(hall.service, hall.council, member(hall, ADA), since)
+    assert (news.kind, news.text) == ("gone", "I move to Hamburg.")
+    assert status.describe_news(news, Reader(hall.clock[0])).endswith(" left.")
 
 
 async def test_a_departed_members_vote_is_not_shown_as_counting(hall: Stage) -> None:
@@ -97,10 +95,10 @@ async def test_a_departed_members_vote_is_not_shown_as_counting(hall: Stage) -> 
         hall.cast(who, ballot, "yes")
     leave(hall.world, BEN)
     await hall.settle()
-    found = shown_vote(hall.service, hall.council, hall.council.box.ballots[ballot])
-    (his,) = [one for one in found.votes if one.voter.membership == ben]
-    assert his.cast is not None
-    assert (his.cast.lost, status.describe_vote_status(found, his.cast, Reader(0).language)) == (
+    result = shown_vote(hall.service, hall.council, hall.council.box.ballots[ballot])
+    (ben_vote,) = [one for one in result.votes if one.voter.membership == ben]
+    assert ben_vote.cast is not None
+    assert (ben_vote.cast.lost, status.describe_vote_status(result, ben_vote.cast, Reader(0).language)) == (
         True,
         "has left, does not count",
     )

@@ -23,14 +23,14 @@ DAY = 86_400_000
 
 
 @asynccontextmanager
-async def commune_pages(home: Path, valley: Delegations) -> AsyncIterator[Opened]:
+async def open_commune_pages(home: Path, valley: Delegations) -> AsyncIterator[Opened]:
     """Serve the pages of the federation's first commune, from a node that has both logs."""
     async with opened(home, valley.below[0].world) as hall:
-        await hear(hall, valley)
+        await sync_logs(hall, valley)
         yield hall
 
 
-async def hear(hall: Opened, valley: Delegations) -> None:
+async def sync_logs(hall: Opened, valley: Delegations) -> None:
     await hall.hears()
     await hall.node.service.submit([wire(one) for one in valley.world.said])
 
@@ -39,8 +39,8 @@ def hand_up(valley: Delegations, matter: str, *, handed: bool = True) -> dict[st
     return {"kind": "hand-up", "parent": valley.id, "matter": matter, "handed": handed}
 
 
-def enact(valley: Delegations, matter: str) -> bytes:
-    """Adopt a text on a subject, which the first commune endorses; return the id of the ballot that asked it."""
+def enact_text(valley: Delegations, matter: str) -> bytes:
+    """Adopt a text on `matter`, let the first commune endorse it, and return the id of the endorsement ballot."""
     ballot = valley.ask(valley.adopt(matter=matter)[1])
     valley.answer(0, ballot, "yes")
     valley.count(ballot)
@@ -52,10 +52,10 @@ async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> N
     barn = valley.below[0]
     valley.hand_up(0, "heat")
     valley.hand_up(1, "ferries")
-    asked = f"/asked/{format_operation_id(enact(valley, 'heat'))}"
+    ballot_path = f"/asked/{format_operation_id(enact_text(valley, 'heat'))}"
     barn.decide(hand_up(valley, "<i>roads</i>"))
-    barn.decide(hand_up(valley, "schools", handed=False))  # only certifies that it was never handed up
-    async with commune_pages(tmp_path, valley) as hall:
+    barn.decide(hand_up(valley, "schools", handed=False))  # This was never handed up, so nothing changes.
+    async with open_commune_pages(tmp_path, valley) as hall:
         who = barn.people[1]
         page = read_part(await hall.page(who, "/matters"))
         today = page.partition("heat Since ")[2].partition(".")[0]
@@ -63,7 +63,7 @@ async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> N
         assert f"heat Since {today}. In force on this subject: “Heat the hall”." in page
         assert "Other communes have handed over: ferries." in page
         assert "schools" not in page
-        assert "here too" in await hall.page(who, asked)
+        assert "here too" in await hall.page(who, ballot_path)
         barn.world.clock += 3 * DAY
         barn.decide(hand_up(valley, "heat", handed=False))
         await hall.hears()
@@ -74,9 +74,9 @@ async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> N
         assert back.count(today) == 1
         assert "has not recorded this yet" in back
         valley.bring(0)
-        await hear(hall, valley)
+        await sync_logs(hall, valley)
         assert "has not recorded" not in await hall.page(who, "/matters")
-        for path in (asked, f"/above/{format_operation_id(valley.id)}"):
+        for path in (ballot_path, f"/above/{format_operation_id(valley.id)}"):
             page = read_part(await hall.page(who, path))
             assert "This does not apply here: the subject “heat” was taken back from The valley." in page
             assert "here too" not in page
@@ -99,11 +99,11 @@ async def test_requests_are_asked_as_questions_with_their_consequences(tmp_path:
     valley = Delegations("Barn")
     barn = valley.below[0]
     valley.hand_up(0, "heat")
-    enact(valley, "heat")
+    enact_text(valley, "heat")
     first, second = barn.people
     back = barn.world.move(first, hand_up(valley, "heat", handed=False))
     barn.world.move(first, hand_up(valley, "roads"))
-    async with commune_pages(tmp_path, valley) as hall:
+    async with open_commune_pages(tmp_path, valley) as hall:
         for path, part in (("", "turns"), ("/matters", "above1-requests")):
             page = read_part(await hall.page(second, path), part)
             assert "Should we let The valley decide on “roads” for us?" in page
@@ -123,7 +123,7 @@ async def test_request_uses_known_spellings_and_refuses_what_changes_nothing(tmp
     valley.hand_up(0, "heat")
     valley.hand_up(1, "Country roads")
     moved = format_operation_id(barn.world.move(barn.people[0], hand_up(valley, "Wells")))
-    async with commune_pages(tmp_path, valley) as hall:
+    async with open_commune_pages(tmp_path, valley) as hall:
 
         async def draft(matter: str, handed: bool = True, parent: bytes = valley.id) -> Any:
             path = f"/matters/{format_operation_id(parent)}"
@@ -146,7 +146,7 @@ async def test_common_council_sees_which_communes_handed_up_what(tmp_path: Path)
         assert 'name="matter"' not in await hall.page(ADA, "/new?what=proposal")
         for place, matter in ((0, "heat"), (0, "roads"), (1, "roads"), (2, "roads")):
             valley.hand_up(place, matter)
-        enact(valley, "heat")
+        enact_text(valley, "heat")
         valley.hand_up(0, "heat", handed=False)
         valley.below[2].decide({"kind": "part", "parent": valley.id})
         valley.bring(2)
@@ -178,10 +178,10 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
         )
         assert (await agree(version))["effect"]["matter"] == "roads"
         assert not (await agree(version, matter=""))["effect"].get("matter")
-        named = format_operation_id(text)
-        assert scope in read_part(await hall.page(BEN, f"/p/{named}"))
-        assert '<option value="roads" selected>' in await hall.page(BEN, f"/p/{named}/change")
-        assert 'data-matter="roads"' in await hall.page(BEN, f"/new?about={named}")
+        text_id = format_operation_id(text)
+        assert scope in read_part(await hall.page(BEN, f"/p/{text_id}"))
+        assert '<option value="roads" selected>' in await hall.page(BEN, f"/p/{text_id}/change")
+        assert 'data-matter="roads"' in await hall.page(BEN, f"/new?about={text_id}")
         ballot = valley.open_vote(
             needs=(text, version), proposal=text, pins=[version], effect={**adopt, "version": version}
         )
@@ -189,7 +189,7 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
         assert scope in read_part(await hall.page(BEN, f"/b/{format_operation_id(ballot)}"))
     dock = valley.below[1]
     async with opened(tmp_path / "dock", dock.world) as hall:
-        await hear(hall, valley)
+        await sync_logs(hall, valley)
         page = await hall.page(dock.people[1], f"/asked/{format_operation_id(ballot)}")
         assert "We decide on it ourselves, so this text does not apply to us." in page
 

@@ -20,7 +20,7 @@ __all__ = ["founded"]
 pytestmark = pytest.mark.trio
 
 
-def says(world: World, who: Person, on: bytes, words: str) -> bytes:
+def write_comment(world: World, who: Person, on: bytes, words: str) -> bytes:
     return world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
 
@@ -29,50 +29,50 @@ async def test_a_members_contributions_are_listed_latest_first_without_erased_on
     bench = world.proposal(BEN, "A bench")
     lamp = world.proposal(BEN, "A lamp")
     world.say(BEN, "proposal.withdraw", {"proposal": lamp}, (lamp,))
-    said = says(world, BEN, bench, "Of\n oak.")
-    gone = says(world, BEN, bench, "Of gold.")
-    world.say(BEN, "talk.erase", {"operation": gone, "attachments": [0]}, (gone,))
-    no = says(world, BEN, bench, "✗ Not in the shade.")
-    says(world, BEN, ben, "☎ The second bell")
-    says(world, CLEO, bench, "Mine.")
+    comment = write_comment(world, BEN, bench, "Of\n oak.")
+    erased = write_comment(world, BEN, bench, "Of gold.")
+    world.say(BEN, "talk.erase", {"operation": erased, "attachments": [0]}, (erased,))
+    objection = write_comment(world, BEN, bench, "✗ Not in the shade.")
+    write_comment(world, BEN, ben, "☎ The second bell")
+    write_comment(world, CLEO, bench, "Mine.")
     await founded.settle()
-    found = list_contributions(founded.service, founded.council, ben, 9)
-    assert [(one.kind, one.id, one.title, one.text) for one in found] == [
-        ("said", no, "A bench", "Not in the shade."),
-        ("said", said, "A bench", "Of oak."),
+    entries = list_contributions(founded.service, founded.council, ben, 9)
+    assert [(one.kind, one.id, one.title, one.text) for one in entries] == [
+        ("said", objection, "A bench", "Not in the shade."),
+        ("said", comment, "A bench", "Of oak."),
         ("proposed", bench, "A bench", None),
     ]
-    assert list_contributions(founded.service, founded.council, ben, 1) == found[:1]
+    assert list_contributions(founded.service, founded.council, ben, 1) == entries[:1]
 
 
-async def test_only_she_herself_writes_how_to_reach_her_and_takes_it_away(founded: Stage) -> None:
+async def test_only_the_member_can_set_and_erase_their_contact_details(founded: Stage) -> None:
     world = founded.world
     # The founder has no request to join: she became a member by founding the council.
     for who in (ADA, BEN):
         own = membership(founded, who)
-        says(world, CLEO, own, "☎ Ring at Cleo’s")
+        write_comment(world, CLEO, own, "☎ Ring at Cleo’s")
         await founded.settle()
         assert find_contact_details(founded.service, founded.council, own) is None
-        says(world, who, own, "☎ 1")
-        second = says(world, who, own, "☎️ The second bell")
+        write_comment(world, who, own, "☎ 1")
+        second = write_comment(world, who, own, "☎️ The second bell")
         await founded.settle()
-        found = find_contact_details(founded.service, founded.council, own)
-        assert found is not None
-        assert (found.words, found.comment) == ("The second bell", format_operation_id(second))
-        for one in [id for id, remark in world.council.talk.remarks.items() if remark.author == own]:
-            world.say(who, "talk.erase", {"operation": one, "attachments": [0]}, (one,))
+        details = find_contact_details(founded.service, founded.council, own)
+        assert details is not None
+        assert (details.words, details.comment) == ("The second bell", format_operation_id(second))
+        for remark_id in [id for id, remark in world.council.talk.remarks.items() if remark.author == own]:
+            world.say(who, "talk.erase", {"operation": remark_id, "attachments": [0]}, (remark_id,))
         await founded.settle()
         assert find_contact_details(founded.service, founded.council, own) is None
 
 
-async def test_a_name_links_to_a_person_and_tasks_to_the_choice_of_another(tmp_path: Path) -> None:
+async def test_member_and_role_pages_show_their_parts_in_order(tmp_path: Path) -> None:
     world = World(named=True)
     admitted(world, BEN, [ADA])
     own = world.council.head.persons()[BEN.key]
     world.assent(ADA, world.move(BEN, {"kind": "office", "office": "Keys & bells", "members": [own]}))
     assert world.epoch() is not None
     world.proposal(BEN, "A bench")
-    says(world, BEN, own, "☎ The second bell")
+    write_comment(world, BEN, own, "☎ The second bell")
     async with opened(tmp_path / "home", world) as hall:
         page = await hall.page(ADA, f"/us/{format_operation_id(own)}")
         order = ["Keys &amp; bells", "The second bell", "A bench", "Is something wrong?", "Ben has lost their phone", "Ben should leave"]  # fmt: skip
@@ -86,9 +86,9 @@ async def test_a_name_links_to_a_person_and_tasks_to_the_choice_of_another(tmp_p
         assert "A proposal is decided when 2 of us agree." in us
         assert "It takes <b>2 of 2</b> of us to" in await hall.page(ADA, "/rules")
         assert "/tasks?task=Keys%20%26%20bells" in await hall.page(ADA, "/tasks")
-        given = await hall.page(ADA, "/tasks?task=Keys%20%26%20bells")
-        assert '<input type="hidden" name="task" value="Keys &amp; bells">' in given
-        assert 'id="task"' not in given
+        form = await hall.page(ADA, "/tasks?task=Keys%20%26%20bells")
+        assert '<input type="hidden" name="task" value="Keys &amp; bells">' in form
+        assert 'id="task"' not in form
         assert 'id="task"' in await hall.page(ADA, "/tasks?task=Bells")
 
 
@@ -113,17 +113,16 @@ async def test_invitations_show_their_recipient_author_and_outcome(tmp_path: Pat
             "Ben From Ada. Used",
         ]
         assert page.count('data-act="uninvite"') == 1
-        assert 'data-act="uninvite"' not in await hall.page(ADA, "/letters")  # she did not write it
+        assert 'data-act="uninvite"' not in await hall.page(ADA, "/letters")  # Ada did not create it.
         letter = await hall.page(BEN, f"/letters/{digits[2]}")
         assert "For Yusuf &amp; Leyla" in letter
         assert "<b>From Ben</b>" in letter
         first, second, third = (digits[2][place : place + 3] for place in (0, 3, 6))
         arabic = await hall.page(BEN, f"/letters/{digits[2]}", "ar")
-        assert (
-            f'dir="ltr" id="digits">{first} {second} {third}' in arabic
-        )  # otherwise its groups would be in the reverse order
-        given = hall.hall.build_invitation_cookie(digits[2], 60)
-        hello = await hall.page(None, "//hello", **{given.key: given.value or ""})
+        # Without `dir`, the groups of digits would appear in reverse order.
+        assert f'dir="ltr" id="digits">{first} {second} {third}' in arabic
+        cookie = hall.hall.build_invitation_cookie(digits[2], 60)
+        hello = await hall.page(None, "//hello", **{cookie.key: cookie.value or ""})
         assert "For Yusuf &amp; Leyla" in hello
         assert "Ben invited you." in hello
 
@@ -135,7 +134,7 @@ async def test_a_council_that_cannot_vote_yet_says_why(tmp_path: Path) -> None:
         assert "We can vote once" not in await hall.page(ADA, "/new?what=proposal")
 
 
-async def test_a_founder_has_one_task_and_newcomers_are_welcomed_once(tmp_path: Path) -> None:
+async def test_a_founder_is_asked_to_invite_and_newcomers_are_welcomed_once(tmp_path: Path) -> None:
     world = World(named=True)
     async with opened(tmp_path / "home", world) as hall:
         alone = await hall.page(ADA)
@@ -149,7 +148,7 @@ async def test_a_founder_has_one_task_and_newcomers_are_welcomed_once(tmp_path: 
         assert "Expecting more people? Wait" in page
         asked(world, CLEO)
         await hall.hears()
-        assert "Expecting more people? Wait" not in await hall.page(ADA)  # now they join together
+        assert "Expecting more people? Wait" not in await hall.page(ADA)  # Now the two can join together.
         requests = list(world.council.pending().requests)
         for request in requests:
             world.move(ADA, {"kind": "admit", "request": request}, (request,))
@@ -159,17 +158,17 @@ async def test_a_founder_has_one_task_and_newcomers_are_welcomed_once(tmp_path: 
         first = await hall.page(BEN)
         assert "Welcome, Ben." in first
         assert "There are 3 of us. Nothing has been decided yet" in first
-        assert "Welcome" not in await hall.page(BEN, **hall.given)  # with the cookies that came with it
-        await say_yes(hall, world, world.proposal(BEN, "A bench"))
+        assert "Welcome" not in await hall.page(BEN, **hall.given)  # With the cookies from the first visit.
+        await adopt_proposal(hall, world, world.proposal(BEN, "A bench"))
         assert "<summary>Our latest decisions</summary>" in (page := await hall.page(CLEO))
         assert 0 < page.find("Welcome, Cleo.") < page.find("A bench") < page.find("<h1>")
         world.clock += 8 * 86_400_000
-        assert "Welcome" not in await hall.page(CLEO)  # another phone, after a while
+        assert "Welcome" not in await hall.page(CLEO)  # Not even on a new phone, eight days later.
 
 
-async def say_yes(hall: Opened, world: World, bench: bytes) -> None:
-    """Let Ben and Cleo adopt a text. bench: the id of the proposal."""
-    motion = world.move(BEN, {"kind": "adopt", "proposal": bench, "version": bench}, (bench,))
+async def adopt_proposal(hall: Opened, world: World, proposal: bytes) -> None:
+    """Let Ben and Cleo adopt a proposal."""
+    motion = world.move(BEN, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.assent(CLEO, motion)
     assert world.epoch(world.clock) is not None
     await hall.hears()
@@ -193,7 +192,7 @@ async def test_a_decided_motion_is_no_longer_a_question(tmp_path: Path) -> None:
         assert "Ben takes on the role “keys to the hall”.</h1>" in page
 
 
-async def test_decisions_are_found_by_their_month(tmp_path: Path) -> None:
+async def test_decisions_are_grouped_and_searchable_by_month(tmp_path: Path) -> None:
     world = World(named=True)
     for task in ("waters the lime", "sweeps the stairs", "feeds the cat"):
         world.move(ADA, {"kind": "office", "office": task, "members": [world.council.head.persons()[ADA.key]]})

@@ -17,23 +17,23 @@ pytestmark = pytest.mark.trio
 async def test_a_delegate_shares_bills_with_communes_and_reads_texts_for_delegates(tmp_path: Path) -> None:
     mill, dock = hamlet("Mill"), hamlet("Dock")
     valley = Assembly(parent_of(name="The valley"), VALLEY, [mill, dock])
-    for place, child in enumerate(valley.below):
+    for index, child in enumerate(valley.below):
         decide(child.world, child.people, mandate(child.world, valley.world, child.people[0]))
-        valley.bring(place)
-    speaker, there = mill.people[0], f"//c/{format_operation_id(valley.id)}"
+        valley.bring(index)
+    delegate, parent_path = mill.people[0], f"//c/{format_operation_id(valley.id)}"
     async with opened(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in valley.world.said])
-        # Her own people read what they lose with her.
-        me = mill.world.council.head.persons()[speaker.key]
+        # Her commune's members read that no one would replace her as their delegate.
+        me = mill.world.council.head.persons()[delegate.key]
         page = await hall.page(mill.people[1], f"/us/{format_operation_id(me)}")
         assert "represents us in The valley. No one would take over until we choose someone." in page
-        page = await hall.page(speaker, f"{there}/money", device=5)
+        page = await hall.page(delegate, f"{parent_path}/money", device=5)
         assert all(format_operation_id(seat) in page for seat in valley.seats)
-        # If no one sees the votes before the end, the members she represents cannot instruct her: the page says so.
+        # The form warns that her commune cannot instruct her if the votes are hidden until the end.
         assert "can only answer if everyone sees the votes straight away" in await hall.page(
-            speaker, f"{there}/new?what=vote", device=5
+            delegate, f"{parent_path}/new?what=vote", device=5
         )
-        # A council above this one, too, knows her by the key of her 24 words, and not by her commune's name.
-        way = CouncilAddress(mill.id, "The lake", ((bytes(32), ()),))
-        page = await hall.page(speaker, f"{there}/together?text={way.text()}", device=5)
-        assert f'data-person="{format_did_key(speaker.key)}"' in page
+        # A council further up also identifies her by her personal key, not by her commune's name.
+        address = CouncilAddress(mill.id, "The lake", ((bytes(32), ()),))
+        page = await hall.page(delegate, f"{parent_path}/together?text={address.text()}", device=5)
+        assert f'data-person="{format_did_key(delegate.key)}"' in page

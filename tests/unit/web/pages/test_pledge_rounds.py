@@ -1,6 +1,4 @@
-"""Tests of the pages that ask everyone how much they can give, and of their text when the round is over, without a
-browser.
-"""
+"""Tests of the pages of a pledge round, which asks everyone how much they can give, and of its result."""
 
 import re
 from pathlib import Path
@@ -38,9 +36,10 @@ def council(**changed: Any) -> tuple[World, list[TellerTasks]]:
 
 
 def over(world: World, teller: list[TellerTasks], votes: list[list[int]], question: Any = QUESTION, **more: Any) -> str:
-    """Hold a vote on how much people can give to its end, and return its state as the page shows it.
+    """Hold a pledge round until it is counted, and return the path of its page.
 
-    votes: the answers of Ada, Ben and Cyd. more: other fields of the ballot.
+    votes: the answers of Ada, Ben and Cyd.
+    more: other fields of the ballot.
     """
     ballot = open_ballot(world, teller, question, **more)
     for who, choice in zip((ADA, BEN, CYD), votes, strict=False):
@@ -54,13 +53,13 @@ def over(world: World, teller: list[TellerTasks], votes: list[list[int]], questi
 
 async def test_a_round_without_answers_can_be_repeated(tmp_path: Path) -> None:
     world, teller = council()
-    silent = over(world, teller, [])
+    path = over(world, teller, [])
     async with opened(tmp_path, world) as hall:
-        page = await hall.page(BEN, silent)
+        page = await hall.page(BEN, path)
         assert "No one voted, but at least 2 had to." in plain(page)
-        asked = re.search(r'href="([^"]+/needed\?after=[^"]+)"', page)
-        assert asked is not None, "it can be asked once more"
-        once_more = await hall.page(BEN, asked[1].partition("/c/")[2].partition("/")[2].join(("/", "")))
+        link = re.search(r'href="([^"]+/needed\?after=[^"]+)"', page)
+        assert link is not None, "it can be asked once more"
+        once_more = await hall.page(BEN, link[1].partition("/c/")[2].partition("/")[2].join(("/", "")))
         assert 'value="225"' in once_more
 
 
@@ -77,17 +76,19 @@ async def test_an_election_is_never_shown_as_a_round(tmp_path: Path) -> None:
 
 async def test_voters_read_who_will_see_the_amount_before_typing_it(tmp_path: Path) -> None:
     world, teller = council()
-    told = {
+    ballots = {
         "with your name.": open_ballot(world, teller, QUESTION),
         "after the end, with your name.": open_ballot(world, teller, QUESTION, hidden=True),
     }
     async with opened(tmp_path, world) as hall:
-        for words, ballot in told.items():
+        for notice, ballot in ballots.items():
             page = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
-            assert 0 < page.find(words) < page.find('inputmode="numeric"') < page.find("People who have less give less")
+            assert (
+                0 < page.find(notice) < page.find('inputmode="numeric"') < page.find("People who have less give less")
+            )
 
 
-async def test_amounts_are_never_open_by_default(tmp_path: Path) -> None:
+async def test_amounts_are_never_visible_by_default(tmp_path: Path) -> None:
     world, _ = council()
     checked = re.compile(r'name="sees" value="(\w+)"[^>]* checked')
     async with opened(tmp_path / "plain", world) as hall:
@@ -104,7 +105,7 @@ async def test_amounts_are_never_open_by_default(tmp_path: Path) -> None:
         assert page.count('name="sees"') == page.count(" required", page.find('class="sees"')) == 3
 
 
-async def test_no_round_where_votes_weigh(tmp_path: Path) -> None:
+async def test_rounds_are_not_offered_when_votes_are_weighted(tmp_path: Path) -> None:
     world, _ = council()
     halves = [
         {"name": "a", "members": [format_operation_id(membership(world, ADA))], "share": [1, 2]},
@@ -127,7 +128,7 @@ async def test_a_rounds_result_shows_totals_and_hides_unused_amounts(tmp_path: P
     enough = over(world, teller, [[50, 0, 0], [60, 15, 5], [75, 25, 50]])
     nearly = over(world, teller, [[74, 5, 0], [75, 0, 0], [75, 0, 0]])
     short = over(world, teller, [[0, 0, 0], [10, 0, 0], [15, 0, 0]])
-    joker = over(world, teller, [[0, 0, 0], [10, 0, 0], [215, 0, 0]])
+    one_large = over(world, teller, [[0, 0, 0], [10, 0, 0], [215, 0, 0]])
     async with opened(tmp_path, world) as hall:
         page = plain(await hall.page(BEN, enough))
         assert "There is enough: 225 of 225. Everyone gives the second amount they offered." in page
@@ -144,7 +145,7 @@ async def test_a_rounds_result_shows_totals_and_hides_unused_amounts(tmp_path: P
         assert "Ask once more" in page
         text = plain(await hall.page(BEN, f"/new?what=proposal&after={short[3:]}"))
         assert "Anyone who can gives more: we are 200 short." in text
-        assert "Without the largest amount, we would be 215 short." in plain(await hall.page(BEN, joker))
+        assert "Without the largest amount, we would be 215 short." in plain(await hall.page(BEN, one_large))
 
 
 async def test_departed_members_contribute_nothing(tmp_path: Path) -> None:
@@ -182,7 +183,7 @@ async def test_several_things_are_asked_for_in_one_vote(tmp_path: Path) -> None:
         assert "Euros a month : There is enough: 300 of 300." in page.replace("month:", "month :")
 
 
-async def test_the_sheet_for_the_wall_says_how_much_is_needed(tmp_path: Path) -> None:
+async def test_the_poster_says_how_much_is_needed(tmp_path: Path) -> None:
     world, teller = council()
     ballot = open_ballot(world, teller, QUESTION)
     async with opened(tmp_path, world) as hall:

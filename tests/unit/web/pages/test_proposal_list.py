@@ -1,4 +1,4 @@
-"""Tests of the page with everything that is open: what ends first comes first, and each person is a dot."""
+"""Tests of the list of open items: they are sorted by deadline, and each member is shown as a dot."""
 
 import re
 from pathlib import Path
@@ -19,11 +19,11 @@ _DOTS = {' class="on"': "●", ' class="you"': "?", "": "○", ' class="spare"':
 
 
 async def read_rows(hall: Opened, who: Person) -> list[tuple[str, str, str]]:
-    """Return the title, the dots and the words of each row of the page with everything that is open."""
+    """Return the title, the dots and the status text of each row in the list of open items."""
     page = await hall.page(who, "/proposals")
     rows = re.findall(r'<li><a [^>]*>([^<]+)</a><p>(.*?)<span dir="auto">([^<]*)</span></p></li>', page, re.DOTALL)
     return [
-        (title, "".join(_DOTS[one] for one in re.findall("<i([^>]*)>", dots)), words) for title, dots, words in rows
+        (title, "".join(_DOTS[one] for one in re.findall("<i([^>]*)>", dots)), status) for title, dots, status in rows
     ]
 
 
@@ -33,7 +33,7 @@ def build_street() -> World:
     return world
 
 
-async def test_what_is_open_is_listed_by_its_end_and_then_by_its_age(tmp_path: Path) -> None:
+async def test_open_items_are_sorted_by_deadline_and_then_by_age(tmp_path: Path) -> None:
     world = build_street()
     teller, votes = TellerTasks(world.council, world.teller.seed, OnTime()), []
     for number in (3, 1):
@@ -61,7 +61,7 @@ async def test_what_is_open_is_listed_by_its_end_and_then_by_its_age(tmp_path: P
         assert (await read_rows(hall, ADA))[4] == ("A lamp", "●?", "1 more needed")
 
 
-async def test_what_no_one_touches_for_a_month_is_folded_at_the_end(tmp_path: Path) -> None:
+async def test_items_inactive_for_a_month_are_collapsed_at_the_end(tmp_path: Path) -> None:
     world = build_street()
     old, discussed, agreed = (world.proposal(ADA, name) for name in ("Old", "Discussed", "Agreed"))
     world.clock += 31 * DAY

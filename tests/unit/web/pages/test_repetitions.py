@@ -1,4 +1,4 @@
-"""Tests of asking or proposing the same as last year: the form contains what the earlier one had."""
+"""Tests of repeating an earlier vote or proposal: the form is filled in with the earlier values."""
 
 import html
 import re
@@ -16,13 +16,13 @@ pytestmark = pytest.mark.trio
 
 
 def find_form(page: str, link: str) -> str:
-    """Return the address of the link with this text, below the council's address."""
-    found = re.search(rf'<a(?: class="do quiet")? href="/c/[^/]+(/[^"]+)">{link}</a>', page)
-    assert found is not None, plain(page)
-    return html.unescape(found[1])
+    """Return the target of the link whose text is `link`, relative to the council's address."""
+    match = re.search(rf'<a(?: class="do quiet")? href="/c/[^/]+(/[^"]+)">{link}</a>', page)
+    assert match is not None, plain(page)
+    return html.unescape(match[1])
 
 
-async def test_a_vote_is_asked_again(tmp_path: Path) -> None:
+async def test_repeating_a_vote_prefills_the_form(tmp_path: Path) -> None:
     world, teller = council()
     question = {"rule": "schulze-winning/1", "options": ["Lake", "Hills"]}
     camp = over(world, teller, [[[0], [1]], [[0], [1]], [[1], [0]]], question, hidden=True)
@@ -36,16 +36,16 @@ async def test_a_vote_is_asked_again(tmp_path: Path) -> None:
     assert 'value="all" required>' in form
 
 
-async def test_a_proposal_is_made_again(tmp_path: Path) -> None:
+async def test_repeating_a_proposal_prefills_the_form(tmp_path: Path) -> None:
     world, _ = council()
     body = {"title": 0, "text": 1, "files": [2]}
     camp = world.say(ADA, "proposal.open", body, texts=("A camp", "By the lake.", "a map"))
-    place = f"/p/{format_operation_id(camp)}"
+    path = f"/p/{format_operation_id(camp)}"
     async with opened(tmp_path, world) as hall:
-        assert "Propose the same again" not in await hall.page(BEN, place), "it is still open"
+        assert "Propose the same again" not in await hall.page(BEN, path), "it is still open"
         world.say(ADA, "proposal.withdraw", {"proposal": camp}, (camp,))
         await hall.hears()
-        form = await hall.page(BEN, find_form(await hall.page(BEN, place), "Propose the same again"))
+        form = await hall.page(BEN, find_form(await hall.page(BEN, path), "Propose the same again"))
     assert ">A camp</textarea>" in form
     assert ">By the lake.</textarea>" in form
     assert f"/operations/{format_operation_id(camp)}/contents/2" in form
@@ -53,16 +53,16 @@ async def test_a_proposal_is_made_again(tmp_path: Path) -> None:
 
 async def test_a_rule_in_force_is_not_proposed_again(tmp_path: Path) -> None:
     c = after("Ada propose; Ben agree 1; Cyd agree 1")
-    place = f"/p/{format_operation_id(c.made[1])}"
+    path = f"/p/{format_operation_id(c.made[1])}"
     async with the_hall(tmp_path, c) as hall:
         ada = c.people["Ada"]
-        assert "Propose the same again" in await hall.page(ada.person, place, device=ada.device)
+        assert "Propose the same again" in await hall.page(ada.person, path, device=ada.device)
         c.say("Ada", "talk.rule", {"on": c.made[1], "rule": True}, c.made[1])
         await hall.hears()
-        assert "Propose the same again" not in await hall.page(ada.person, place, device=ada.device)
+        assert "Propose the same again" not in await hall.page(ada.person, path, device=ada.device)
 
 
-async def test_a_rota_is_made_again_from_the_tasks(tmp_path: Path) -> None:
+async def test_an_adopted_rota_links_to_making_the_next_one(tmp_path: Path) -> None:
     c = after("Ada task; Ada list_; Ben agree 2; Cyd agree 2")
     texts = [plan.on for _, plan in c.council.rota.lists()]
     async with the_hall(tmp_path, c) as hall:

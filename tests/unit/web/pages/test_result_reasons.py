@@ -1,4 +1,4 @@
-"""Tests of the page of a result: it says why the vote ended like this, and what can happen next."""
+"""Tests of the result page, which explains the outcome of a vote and what can happen next."""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -52,7 +52,7 @@ CASES: Sequence[tuple[str, str, Sequence[str], Any, Mapping[str, Any], Sequence[
 )  # fmt: skip
 
 
-async def test_results_explain_themselves(tmp_path: Path) -> None:
+async def test_each_result_page_explains_its_outcome(tmp_path: Path) -> None:
     world = World(named=True)
     for who in (BEN, CLEO):
         admitted(world, who, [ADA, BEN][: len(world.council.head.members)])
@@ -75,7 +75,7 @@ async def test_results_explain_themselves(tmp_path: Path) -> None:
         assert 'value="1200"' in again
 
 
-async def test_a_text_that_too_few_voted_on_is_put_to_a_vote_again(tmp_path: Path) -> None:
+async def test_a_vote_on_a_text_without_a_quorum_can_be_repeated(tmp_path: Path) -> None:
     world = World(charter=small_charter(durations={"discussion": 0, "notice": 0}))
     for who in (BEN, CLEO):
         admitted(world, who, [ADA, BEN][: len(world.council.head.members)])

@@ -1,6 +1,4 @@
-"""Tests of the pages about votes that ask only present members, under version 4 of the rules, which older councils can
-adopt.
-"""
+"""Tests of the pages under rules version 4, where members who have left no longer count, and of upgrading the rules."""
 
 from pathlib import Path
 
@@ -23,38 +21,41 @@ async def test_a_result_says_how_many_have_left_since(tmp_path: Path) -> None:
     ballot = street.vote(None, rule="majority-absolute/1")
     street.say(ballot, "yes", "yes", "no")
     async with opened(tmp_path / "home", street.world) as hall:
-        falls = "These will lose your agreement or your vote"
-        assert falls in await hall.page(cyd, "/leaving")
+        warning = "These will lose your agreement or your vote"
+        assert warning in await hall.page(cyd, "/leaving")
         leave(street.world, cyd)
         street.end(ballot)
         await hall.hears()
         assert "3 were asked; 1 has left since." in await hall.page(ben, f"/b/{format_operation_id(ballot)}")
-        assert falls not in await hall.page(ada, "/leaving")
+        assert warning not in await hall.page(ada, "/leaving")
 
 
 async def test_a_council_is_offered_the_newest_rules_once_all_its_computers_know_them(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    words, knows = "If the counting computer is off when voting ends, voting is extended once", tuple(sorted(KNOWN))
+    notice, known_rules = (
+        "If the counting computer is off when voting ends, voting is extended once",
+        tuple(sorted(KNOWN)),
+    )
     older = "People who have left are no longer counted, either for or against."
     for number, (rules, ready) in enumerate((("folkmoot/3", True), ("folkmoot/4", True), ("folkmoot/5", False))):
         street = Street("Ben", "Cyd", rules=[rules])
         async with opened(tmp_path / str(number), street.world) as hall:
-            assert words not in await hall.page(street.people[0], "/rules")
+            assert notice not in await hall.page(street.people[0], "/rules")
             nodes = [key for one in street.world.council.head.members.values() for key in one.nodes]
-            met = [KnownPeer(key, (), "heard", True, None, None, knows) for key in nodes]
+            met = [KnownPeer(key, (), "heard", True, None, None, known_rules) for key in nodes]
             monkeypatch.setattr(hall.hall.local.network, "list_known_peers", lambda met=met: met)
             page = await hall.page(street.people[0], "/rules")
-            assert (words in page) == ready
+            assert (notice in page) == ready
             assert (older in page) == (rules == "folkmoot/3")
             effect = page.partition('id="better" data-act="allow" data-effect="')[2].partition('"')[0]
             assert (b"folkmoot/5" in bytes.fromhex(effect)) == ready
 
 
 async def test_the_member_to_be_removed_counts_as_not_agreeing(tmp_path: Path) -> None:
-    words = "All the others together are always enough."
-    for number, (charter, said) in enumerate(((RULES, True), ({}, False))):
+    notice = "All the others together are always enough."
+    for number, (charter, is_shown) in enumerate(((RULES, True), ({}, False))):
         street = Street("Ben", "Cyd", **charter)
         moved = street.decide(1, {"kind": "remove", "membership": street.ids["Cyd"]})
         async with opened(tmp_path / str(number), street.world) as hall:
-            assert (words in await hall.page(street.people[1], f"/m/{format_operation_id(moved)}")) == said
+            assert (notice in await hall.page(street.people[1], f"/m/{format_operation_id(moved)}")) == is_shown

@@ -1,6 +1,4 @@
-"""Tests: a node reads the texts of all years that pages need in advance, so the first person who searches does not wait
-for them.
-"""
+"""Tests of loading a council's texts in advance, so that the first search does not wait for the disk."""
 
 from typing import Any
 
@@ -18,23 +16,23 @@ __all__ = ["hall"]
 pytestmark = pytest.mark.trio
 
 
-async def test_no_search_reads_texts_itself(
+async def test_searches_read_no_texts_from_disk_once_the_cache_is_warm(
     hall: Stage, autojump_clock: MockClock, monkeypatch: pytest.MonkeyPatch, nursery: Any
 ) -> None:
     index, service = SearchIndex(), hall.service
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     await hall.settle()
 
-    def found(words: str) -> list[bytes]:
-        """Search the texts, and return the ids of those that were found. No text may be read from disk for it."""
-        with monkeypatch.context() as blind:
-            blind.setattr(service, "list_texts", lambda *_: pytest.fail("somebody waits while texts are read"))
-            return [one.id for one in index.search(service, [hall.council], words)]
+    def search(query: str) -> list[bytes]:
+        """Return the ids of the matching texts, and fail if the search reads any text from disk."""
+        with monkeypatch.context() as patch:
+            patch.setattr(service, "list_texts", lambda *_: pytest.fail("somebody waits while texts are read"))
+            return [one.id for one in index.search(service, [hall.council], query)]
 
     nursery.start_soon(keep_caches_warm, service, index)
     await trio.sleep(10)
-    assert found("door") == [bins]
+    assert search("door") == [bins]
     hall.world.say(BEN, "comment.write", {"on": bins, "text": 0}, (bins,), texts=("Behind the door, too.",))
     await hall.settle()
     await trio.sleep(10)
-    assert len(found("door")) == 2
+    assert len(search("door")) == 2

@@ -1,6 +1,4 @@
-"""Tests of the requests that a council's web server refuses, in the words of its pages, and of how long it waits for
-slow clients.
-"""
+"""Tests of the requests that the web server refuses, the messages it shows, and its timeouts for slow clients."""
 
 import json
 import re
@@ -21,8 +19,8 @@ ROOT = Path(__file__).resolve().parents[4]
 
 
 @pytest.mark.trio
-async def test_an_incomplete_request_is_ended(autojump_clock: trio.testing.MockClock) -> None:
-    said: list[Any] = []
+async def test_an_incomplete_request_times_out(autojump_clock: trio.testing.MockClock) -> None:
+    sent: list[Any] = []
     parts = iter([{"type": "http.request", "body": b"{", "more_body": True}])
 
     async def app(scope: Any, receive: Any, send: Any) -> None:
@@ -33,19 +31,19 @@ async def test_an_incomplete_request_is_ended(autojump_clock: trio.testing.MockC
         return next(parts, None) or await trio.sleep_forever()
 
     async def send(message: Any) -> None:
-        said.append(message)
+        sent.append(message)
 
     headers = [(b"host", b"hall.test"), (b"origin", b"https://hall.test")]
     await RequestGuard(app, HallAddress("hall.test"))(
         {"type": "http", "method": "POST", "headers": headers}, receive, send
     )
-    assert said[0]["status"] == 408
-    assert json.loads(said[1]["body"])["message"].startswith("Only part of what you sent arrived.")
+    assert sent[0]["status"] == 408
+    assert json.loads(sent[1]["body"])["message"].startswith("Only part of what you sent arrived.")
 
 
 @pytest.mark.trio
-async def test_a_client_that_follows_a_page_is_waited_for(autojump_clock: trio.testing.MockClock) -> None:
-    said: list[Any] = []
+async def test_a_client_waiting_for_updates_does_not_time_out(autojump_clock: trio.testing.MockClock) -> None:
+    statuses: list[Any] = []
 
     async def app(scope: Any, receive: Any, send: Any) -> None:
         assert (await receive())["type"] == "http.request"
@@ -60,59 +58,53 @@ async def test_a_client_that_follows_a_page_is_waited_for(autojump_clock: trio.t
         return message
 
     async def send(message: Any) -> None:
-        said.append(message["status"])
+        statuses.append(message["status"])
 
     scope = {"type": "http", "method": "GET", "headers": [(b"host", b"hall.test")]}
     await RequestGuard(app, HallAddress("hall.test"))(scope, receive, send)
-    assert said == [200]
+    assert statuses == [200]
 
 
-async def _asked(
-    place: HallAddress, sort: str = "http", method: str = "GET", *headers: tuple[bytes, bytes]
+async def _send_request(
+    address: HallAddress, scope_type: str = "http", method: str = "GET", *headers: tuple[bytes, bytes]
 ) -> list[Any]:
-    """Return the messages with which the web server answers a request for an existing page.
-
-    place: the server's address. sort: the type of the connection.
-    """
-    said: list[Any] = []
+    """Return the ASGI messages with which the guard answers a request for an existing page."""
+    sent: list[Any] = []
 
     async def app(scope: Any, receive: Any, send: Any) -> None:
         await send({"type": "http.response.start", "status": 200, "headers": []})
 
     async def send(message: Any) -> None:
-        said.append(message)
+        sent.append(message)
 
-    scope = {"type": sort, "method": method, "headers": [(b"host", place.host.encode()), *headers]}
-    await RequestGuard(app, place)(scope, trio.sleep_forever, send)
-    return said
+    scope = {"type": scope_type, "method": method, "headers": [(b"host", address.host.encode()), *headers]}
+    await RequestGuard(app, address)(scope, trio.sleep_forever, send)
+    return sent
 
 
 @pytest.mark.trio
-async def test_the_hall_answers_to_one_name_and_its_own_pages() -> None:
-    place, own = HallAddress("hall.test"), (b"origin", b"https://hall.test")
-    wanted: list[tuple[int, str, list[tuple[bytes, bytes]]]] = [
+async def test_requests_need_one_host_header_and_the_halls_own_origin() -> None:
+    address, own = HallAddress("hall.test"), (b"origin", b"https://hall.test")
+    cases: list[tuple[int, str, list[tuple[bytes, bytes]]]] = [
         (200, "GET", []),
         (200, "POST", [own]),
-        (421, "GET", [(b"host", b"hall.test")]),  # named twice, even if twice the same
+        (421, "GET", [(b"host", b"hall.test")]),  # Two host headers are refused, even if they are equal.
         (403, "POST", [own, own]),
         (403, "DELETE", []),
         (403, "POST", [(b"origin", b"http://hall.test")]),
-        (
-            403,
-            "POST",
-            [(b"origin", b"https://lane.test")],
-        ),  # a neighbour's hall below the same name, which browsers take for one site
+        # Browsers treat another hall under the same domain as the same site.
+        (403, "POST", [(b"origin", b"https://lane.test")]),
     ]
-    for status, method, headers in wanted:
-        answer, *_ = await _asked(place, "http", method, *headers)
+    for status, method, headers in cases:
+        answer, *_ = await _send_request(address, "http", method, *headers)
         assert answer["status"] == status, (method, headers)
         assert (b"strict-transport-security", b"max-age=31536000") in answer["headers"]
-    (here,) = await _asked(HallAddress("localhost:8080", secure=False))
-    assert b"strict-transport-security" not in dict(here["headers"])
-    assert await _asked(place, "websocket") == [{"type": "websocket.close"}]
+    (local_answer,) = await _send_request(HallAddress("localhost:8080", secure=False))
+    assert b"strict-transport-security" not in dict(local_answer["headers"])
+    assert await _send_request(address, "websocket") == [{"type": "websocket.close"}]
 
 
-def test_every_rule_that_pages_explain_is_one() -> None:
+def test_every_explained_refusal_rule_is_used_in_the_source() -> None:
     source = "".join(path.read_text() for room in ("protocol", "node") for path in (ROOT / room).rglob("*.py"))
     explained = {rule: source.count(f'"{rule}": ') for rule in get_refusal_messages()}
     assert [rule for rule, times in explained.items() if source.count(f'"{rule}"') == times] == []
@@ -130,7 +122,7 @@ def test_pages_mention_commands_only_to_people_who_typed_one() -> None:
     ("request_", "place"),
     [(b"GET /open?x=1 HTTP/1.1\r\nhost: hall.test\r\n\r\n", "/open?x=1"), (b"GET /a\rb HTTP/1.1\r\n", "/"), (b"", "/")],
 )
-def test_port_80_sends_on_to_the_same_page_by_https(request_: bytes, place: str) -> None:
+def test_port_80_redirects_to_the_same_page_over_https(request_: bytes, place: str) -> None:
     head, _, page = build_https_redirect("https://hall.test", request_).partition(b"\r\n\r\n")
     assert head.startswith(b"HTTP/1.1 308 ")
     assert f"\r\nlocation: https://hall.test{place}\r\n".encode() in head

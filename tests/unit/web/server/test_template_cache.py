@@ -1,4 +1,4 @@
-"""Tests: compiled templates of pages are stored and used again."""
+"""Tests of storing compiled page templates and reusing them after a restart."""
 
 import sys
 from pathlib import Path
@@ -9,7 +9,7 @@ from jinja2 import Environment, FileSystemLoader
 from node.web.server.template_cache import TemplateCache
 
 
-class Counting(Environment):
+class CountingEnvironment(Environment):
     """A template environment that counts how many templates it compiles."""
 
     compiled = 0
@@ -21,26 +21,28 @@ class Counting(Environment):
 
 def test_compiled_templates_are_reused_by_the_next_start(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
-    page, way = tmp_path / "page.html", tmp_path / "way.py"
+    page, setup_file = tmp_path / "page.html", tmp_path / "way.py"
     page.write_text("Good {{ time }}")
-    way.write_text("")
+    setup_file.write_text("")
 
     def start() -> tuple[str, int]:
-        made = Counting(loader=FileSystemLoader(tmp_path), bytecode_cache=TemplateCache(tmp_path, way))
-        return made.get_template("page.html").render(time="evening"), made.compiled
+        environment = CountingEnvironment(
+            loader=FileSystemLoader(tmp_path), bytecode_cache=TemplateCache(tmp_path, setup_file)
+        )
+        return environment.get_template("page.html").render(time="evening"), environment.compiled
 
     assert [start(), start()] == [("Good evening", 1), ("Good evening", 0)]
-    (kept,) = (tmp_path / "__pycache__").iterdir()
-    kept.write_bytes(kept.read_bytes()[:-9])  # the power went while it was written
+    (cache_file,) = (tmp_path / "__pycache__").iterdir()
+    cache_file.write_bytes(cache_file.read_bytes()[:-9])  # Simulate a power cut during the write.
     assert [start(), start()] == [("Good evening", 1), ("Good evening", 0)]
     page.write_text("Bad {{ time }}")
     assert [start(), start()] == [("Bad evening", 1), ("Bad evening", 0)]
-    way.write_text("trim_blocks = True")
+    setup_file.write_text("trim_blocks = True")
     assert [start(), start()] == [("Bad evening", 1), ("Bad evening", 0)]
 
 
 def test_without_write_access_each_start_compiles_templates(tmp_path: Path) -> None:
     (tmp_path / "page.html").write_text("Good evening")
     (tmp_path / "__pycache__").write_text("no folder")
-    made = Environment(loader=FileSystemLoader(tmp_path), bytecode_cache=TemplateCache(tmp_path, Path(__file__)))
-    assert made.get_template("page.html").render() == "Good evening"
+    environment = Environment(loader=FileSystemLoader(tmp_path), bytecode_cache=TemplateCache(tmp_path, Path(__file__)))
+    assert environment.get_template("page.html").render() == "Good evening"
