@@ -15,7 +15,7 @@ _ODF = "urn:oasis:names:tc:opendocument:xmlns"
 
 
 def packed(parts: dict[str, str]) -> bytes:
-    """Return a ZIP archive. parts: the path of each file in it, and its text."""
+    """Return a ZIP archive of these texts, given by their paths in it."""
     data = BytesIO()
     with ZipFile(data, "w", ZIP_DEFLATED) as file:
         for name, text in parts.items():
@@ -41,8 +41,9 @@ def sheet(rows: list[list[str | float]]) -> str:
 
 
 def xlsx(*sheets: str, hidden: tuple[int, ...] = (), before: str = "") -> bytes:
-    """Return an .xlsx file with these sheets, as written by `sheet`. hidden: the numbers of hidden sheets, from 1.
+    """Return an .xlsx file with these sheets, as written by `sheet`.
 
+    hidden: the numbers of the hidden sheets, counted from 1.
     before: text to put before the XML of the first sheet.
     """
     kind = "application/vnd.openxmlformats-officedocument.spreadsheetml"
@@ -78,9 +79,7 @@ def xlsx(*sheets: str, hidden: tuple[int, ...] = (), before: str = "") -> bytes:
 
 
 def table(rows: list[list[str | float]]) -> str:
-    """Return the XML of the rows of an .ods sheet, with the empty rows that LibreOffice adds up to the end of the
-    sheet.
-    """
+    """Return the XML of an .ods sheet's rows, followed by the empty rows that LibreOffice adds."""
     lines = []
     for row in rows:
         cells = []

@@ -1,6 +1,4 @@
-"""Build the test vectors of a council with accounts: hours, a bill, a common fund, two reports, and operations without
-effect.
-"""
+"""Build the accounting vectors: hours, a bill, a common fund, two reports, and operations without effect."""
 
 from collections import Counter
 from typing import Any
@@ -28,43 +26,45 @@ TILL, KITCHEN, FLAT = (PLACE_ACCOUNT, "till"), (COMMON_ACCOUNT, "Kitchen"), (HOU
 
 def book() -> dict[str, Any]:
     """Return the test vector of a council with accounts, and the final state of these accounts."""
-    founding, said = _story()
+    founding, envelopes = _story()
     what = "A council that keeps a book (chapter 5): every kind, with and without effect. `book` is how it stands in the end."
-    vector = told(what, founding, said)
+    vector = told(what, founding, envelopes)
     council = Council.found(founding)
     assert isinstance(council, Council)
-    for envelope in said:
+    for envelope in envelopes:
         council.insert(envelope)
-    return {**vector, "book": _standing(council)}
+    return {**vector, "book": _describe_book(council)}
 
 
 def silence() -> dict[str, Any]:
     """Return the test vector of a council whose members leave accounting entries unconfirmed."""
-    founding, said = _quiet_story()
+    founding, envelopes = _build_unconfirmed_history()
     what = (
         "A council with the rules `folkmoot/5` (chapter 5), in which entries count that no one disputes for three days. "
         "`book` is how it stands in the end; `unconfirmed` are the entries that count only because of that."
     )
-    vector = told(what, founding, said)
+    vector = told(what, founding, envelopes)
     council = Council.found(founding)
     assert isinstance(council, Council)
-    for envelope in said:
+    for envelope in envelopes:
         council.insert(envelope)
     unconfirmed = [one.id.hex() for one in council.book.entries() if council.book.is_unconfirmed(one.id)]
-    return {**vector, "book": {**_standing(council), "unconfirmed": unconfirmed}}
+    return {**vector, "book": {**_describe_book(council), "unconfirmed": unconfirmed}}
 
 
-def _standing(council: Council) -> dict[str, Any]:
-    found = council.book
+def _describe_book(council: Council) -> dict[str, Any]:
+    ledger = council.book
     return {
-        "balances": _balances({unit: Counter(found.balances(unit)) for unit in found.units()}),
-        "missing": {one.id.hex(): [_called(who) for who in sorted(found.missing(one.id))] for one in found.entries()},
-        "gifts": [one.id.hex() for one in found.entries() if found.is_gift(one)],
-        "unread": found.unread(),
-        "keepers": [who.hex() for who in sorted(found.keepers())],
-        "bills": {one.id.hex(): [part.id.hex() for part in found.parts(one)] for one in found.bills()},
-        "marks": {mark.hex(): sorted(id.hex() for id in ids) for mark, ids in sorted(found.marks().items())},
-        "evens": {one.id.hex(): sorted(id.hex() for id in found.settled(one)) for one in found.evens()},
+        "balances": _balances({unit: Counter(ledger.balances(unit)) for unit in ledger.units()}),
+        "missing": {
+            entry.id.hex(): [_called(who) for who in sorted(ledger.missing(entry.id))] for entry in ledger.entries()
+        },
+        "gifts": [entry.id.hex() for entry in ledger.entries() if ledger.is_gift(entry)],
+        "unread": ledger.unread(),
+        "keepers": [who.hex() for who in sorted(ledger.keepers())],
+        "bills": {bill.id.hex(): [part.id.hex() for part in ledger.parts(bill)] for bill in ledger.bills()},
+        "marks": {mark.hex(): sorted(id.hex() for id in ids) for mark, ids in sorted(ledger.marks().items())},
+        "evens": {plan.id.hex(): sorted(id.hex() for id in ledger.settled(plan)) for plan in ledger.evens()},
         "periods": [
             {
                 "close": (period.close or b"").hex(),
@@ -73,17 +73,19 @@ def _standing(council: Council) -> dict[str, Any]:
                 "balances": _balances(period.balances),
                 "digest": compute_balances_digest(period.balances).hex(),
             }
-            for period in found.periods()
+            for period in ledger.periods()
         ],
     }
 
 
 def _balances(balances: Balances) -> list[list[Any]]:
-    return sorted([unit, *_called(one), amount] for unit, some in balances.items() for one, amount in some.items())
+    return sorted(
+        [unit, *_called(owner), amount] for unit, amounts in balances.items() for owner, amount in amounts.items()
+    )
 
 
-def _called(one: Account) -> list[str]:
-    return [one.sort, one.name.hex()]
+def _called(owner: Account) -> list[str]:
+    return [owner.sort, owner.name.hex()]
 
 
 def _story() -> tuple[Envelope, list[Envelope]]:
@@ -95,8 +97,8 @@ def _story() -> tuple[Envelope, list[Envelope]]:
         return world.say(ada, f"book.{kind}", body, needs, texts=texts)
 
     def close(text: bytes, *entries: bytes, **more: Any) -> bytes:
-        kept = world.council.book
-        body = {"on": text, "balances": compute_balances_digest(kept.closing(entries).balances), **more}
+        ledger = world.council.book
+        body = {"on": text, "balances": compute_balances_digest(ledger.closing(entries).balances), **more}
         return say("close", body | ({"entries": list(entries)} if entries else {}), text, *entries)
 
     def adopt(text: bytes) -> None:
@@ -139,28 +141,27 @@ def _story() -> tuple[Envelope, list[Envelope]]:
     people.remove(dov)
     world.epoch()
     wrong = world.proposal(ada)
-    close(wrong)  # it does not follow the first
+    close(wrong)  # This one does not name the first close as its predecessor.
     adopt(wrong)
     sign(world, cyd, fee)
     second = world.proposal(ada)
     close(second, after=closed)
     adopt(second)
-    _without_effect(world, shelves)
+    _write_invalid_operations(world, shelves)
     return world.said[0], world.said[1:]
 
 
-def _quiet_story() -> tuple[Envelope, list[Envelope]]:
-    """Return the operations of a council, the founding one apart, in which accounting entries stay unanswered or are
-    disputed.
+def _build_unconfirmed_history() -> tuple[Envelope, list[Envelope]]:
+    """Return the founding operation and the others of a council whose entries are left unanswered or are disputed.
 
-    They are disputed in time or too late, while a period is closed.
+    Some disputes come in time and some too late, and a period is closed in the meantime.
     """
     at_once = {"discussion": 0, "notice": 0}
     world, people = founded("Ben", "Cyd", "Dov", durations=at_once, rules=["folkmoot/4"])
     ada, ben, cyd, dov = people
     day = 86_400_000
 
-    def seen(at: float, *entries: bytes) -> None:
+    def confirm_seen(at: float, *entries: bytes) -> None:
         body = {"entries": sorted(entries), "at": round(at * day)}
         world.insert(world.draft(world.teller.seed, "teller.entries", body, entries))
 
@@ -174,39 +175,42 @@ def _quiet_story() -> tuple[Envelope, list[Envelope]]:
     fee = write(world, ada, (KITCHEN, 2000), (ben, -2000), unit="EUR")
     common = write(world, ben, (ben, 30), (None, -30))
     into_till = write(world, cyd, (TILL, 400), (ben, -400), unit="EUR")
-    every = old, quiet, paid, disputed, away, fee, common, into_till
-    seen(100, *every)
-    seen(101, *every)
+    all_entries = old, quiet, paid, disputed, away, fee, common, into_till
+    confirm_seen(100, *all_entries)
+    confirm_seen(101, *all_entries)
     sign(world, ben, disputed, no=True)
     world.say(dov, "member.absent", {})
     world.epoch()
-    seen(3000, *every)  # the clock leaps ahead: one more day
-    seen(102, *every)  # and is set right: none
+    confirm_seen(3000, *all_entries)  # The clock jumps ahead, which counts as one day.
+    confirm_seen(102, *all_entries)  # The clock is corrected, which counts as no time.
     late = write(world, dov, (dov, 45), (ben, -45))
-    seen(102.5, late, *every)
+    confirm_seen(102.5, late, *all_entries)
     before = tuple(world.council.heads())
-    seen(103, late, *every)
+    confirm_seen(103, late, *all_entries)
     sign(world, ben, quiet, no=True)  # too late
     sign(world, ben, quiet, no=True, deps=tuple(sorted({*before, quiet})))
     text = world.proposal(ada)
     balances = compute_balances_digest(world.council.book.closing().balances)
     world.say(ada, "book.close", {"on": text, "balances": balances}, (text,))
     for at in (104, 105, 106):
-        seen(at, late, away)
+        confirm_seen(at, late, away)
     decide(world, people, {"kind": "adopt", "proposal": text, "version": text}, (text,))
     world.epoch()
     world.say(dov, "member.return", {})
     world.epoch()
     sign(world, cyd, paid)
-    seen(120, away)
+    confirm_seen(120, away)
     world.say(ben, "teller.entries", {"entries": [late], "at": 0}, (late,))
     leave(world, cyd)
     world.epoch()
     return world.said[0], world.said[1:]
 
 
-def _without_effect(world: World, entry: bytes) -> None:
-    """Write accounting operations without effect, one for each possible reason. entry: a valid entry to refer to."""
+def _write_invalid_operations(world: World, entry: bytes) -> None:
+    """Write one accounting operation without effect for each possible reason.
+
+    entry: a valid entry to refer to.
+    """
     ada, before = world.founder, tuple(world.council.heads())
     lines = [[*account(world, ada), -60], [COMMON_ACCOUNT, b"", 60]]
     good = {"day": "2027-03-01", "unit": "min", "lines": lines}

@@ -21,20 +21,28 @@ def agreement_rules() -> dict[str, Any]:
     charter = small_charter(tellers="4", rules=["folkmoot/5"], durations={"extensions": 1})
     cases = RuleCases(charter=charter, tellers=FOUR_TELLERS)
     cases.gather(BEN, CYD, DAN)
-    for story in (_lists, _openings, _messages, _epoch_messages, _extensions, _effects, _other_tellers):
-        story(cases)
+    for add_cases in (
+        _add_list_cases,
+        _add_opening_cases,
+        _add_message_cases,
+        _add_epoch_message_cases,
+        _add_extension_cases,
+        _add_effect_cases,
+        _add_later_teller_case,
+    ):
+        add_cases(cases)
     return cases.vector(
         "Lists of votes, messages of tellers and certificates (10.2 and 10.3). `breaks` names the one rule that each of them breaks."
     )
 
 
-def _rewrite(cases: RuleCases, breaks: str, *parts: bytes, deps: Any = None, **fields: Any) -> None:
-    """Write the latest valid operation again as the first teller, with other parts, deps or fields."""
+def _write_variant(cases: RuleCases, breaks: str, *parts: bytes, deps: Any = None, **fields: Any) -> None:
+    """Repeat the latest valid operation as the first teller, with different parts, dependencies or fields."""
     valid = next(one.operation for one in reversed(cases.received) if one.operation.id not in cases.broken)
     cases.write(_ONE, valid.kind, {**valid.body, **fields}, deps or valid.deps, parts=parts, breaks=breaks)
 
 
-def _lists(cases: RuleCases) -> None:
+def _add_list_cases(cases: RuleCases) -> None:
     ballot = cases.open()
     casts, unknown = sorted(cases.cast(who, ballot, "yes") for who in (ADA, BEN)), cases.cast(CYD, ballot, "yes")
     lists = {
@@ -47,27 +55,27 @@ def _lists(cases: RuleCases) -> None:
     }
     cases.write(_ONE, "teller.seen", {"ballot": ballot, "casts": 0}, [ballot, *casts], parts=[encode(casts)])
     for fault, listed in lists.items():
-        _rewrite(cases, f"10.2: the list of a receipt {fault}", encode(listed))
+        _write_variant(cases, f"10.2: the list of a receipt {fault}", encode(listed))
     cases.close(_ONE, ballot, casts)
     for fault, listed in lists.items():
-        _rewrite(cases, f"10.2: the list of a close {fault}", encode([listed, []]))
-    _rewrite(cases, "10.2: the list of a close is not canonical", encode([casts, []]) + b"\0")
+        _write_variant(cases, f"10.2: the list of a close {fault}", encode([listed, []]))
+    _write_variant(cases, "10.2: the list of a close is not canonical", encode([casts, []]) + b"\0")
     for fault, part in {
         "is no array": {"0": casts, "1": []},
         "is one list": casts,
         "has three lists": [casts, [], []],
     }.items():
-        _rewrite(cases, f"7.7: the part `casts` {fault}", encode(part))
-    _rewrite(cases, "10.2: a close without an accept", encode([casts, []]), deps=casts)
+        _write_variant(cases, f"7.7: the part `casts` {fault}", encode(part))
+    _write_variant(cases, "10.2: a close without an accept", encode([casts, []]), deps=casts)
 
 
-def _openings(cases: RuleCases) -> None:
+def _add_opening_cases(cases: RuleCases) -> None:
     ballot = cases.open(hidden=True)
     hidden = {"boxes": 0, "commitment": compute_commitment(_SALT, "yes")}
     casts = sorted(cases.cast(who, ballot, None, parts=[encode([])], **hidden) for who in (ADA, BEN, CYD, DAN))
     openings = [[cast, _SALT, "yes"] for cast in casts]
     cases.close(_ONE, ballot, casts, openings=openings)
-    for fault, false in {
+    for fault, invalid in {
         "are no array": {},
         "have one that is no array": [casts[0]],
         "have one with a fourth element": [[*openings[0], 0]],
@@ -77,13 +85,13 @@ def _openings(cases: RuleCases) -> None:
         "are in descending order": openings[::-1],
         "open a vote twice": openings[:1] * 2,
     }.items():
-        _rewrite(cases, f"10.2: the openings {fault}", encode([casts, []]), encode(false))
+        _write_variant(cases, f"10.2: the openings {fault}", encode([casts, []]), encode(invalid))
     opened = [*openings[:2], openings[3]]
     assert read_decision(cases.count(ballot, casts[:3], openings=opened))["voted"] == 2
     cases.show("10.2: a hidden vote only counts if it is listed and opened", cases.received[-1].operation.id)
 
 
-def _messages(cases: RuleCases) -> None:
+def _add_message_cases(cases: RuleCases) -> None:
     ballot = cases.open()
     closes = sorted(cases.close(teller, ballot) for teller in FOUR_TELLERS[:3])
     proposer, again = cases.proposer(ballot), cases.close(_ONE, ballot)
@@ -144,7 +152,7 @@ def _messages(cases: RuleCases) -> None:
     )
 
 
-def _epoch_messages(cases: RuleCases) -> None:
+def _add_epoch_message_cases(cases: RuleCases) -> None:
     of, record = cases.council.head.digest, encode({})
     first, value = int.from_bytes(digest(of), "big") % 4, digest(encode({}))
     body = {"of": of, "instance": 0, "round": 0, "valid_round": -1, "record": 0}
@@ -170,7 +178,7 @@ def _epoch_messages(cases: RuleCases) -> None:
         cases.send(_ONE, "precommit", of, named, breaks, value=value, signature=signature)
 
 
-def _extensions(cases: RuleCases) -> None:
+def _add_extension_cases(cases: RuleCases) -> None:
     ballot = cases.open()
     casts, deadline = [cases.cast(who, ballot, "yes") for who in (ADA, BEN)], cases.ballot(ballot).body.deadline
     closes = [
@@ -205,7 +213,7 @@ def _extensions(cases: RuleCases) -> None:
     cases.epoch()
 
 
-def _effects(cases: RuleCases) -> None:
+def _add_effect_cases(cases: RuleCases) -> None:
     def settle(shows: str, ballot: bytes, choices: list[Any], effect: str) -> None:
         cases.settle(ballot, choices)
         cases.expect(f"10.2: {shows}", effect)
@@ -255,7 +263,7 @@ def _effects(cases: RuleCases) -> None:
     settle("an admission needs no threshold of the charter if f is 1", cases.ask({"kind": "admit", "request": request}), ["yes"] * 2, "admit")  # fmt: skip
 
 
-def _other_tellers(cases: RuleCases) -> None:
+def _add_later_teller_case(cases: RuleCases) -> None:
     ballot, barn = cases.open(), Teller("shed")
     cases.replace_tellers("1", (barn,), ADA, BEN, CYD)
     body = {"ballot": ballot, "commitment": bytes(32)}

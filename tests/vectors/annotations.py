@@ -1,6 +1,4 @@
-"""Build the history of a council for test vectors, in which people write operations that do not change its state, such
-as remarks.
-"""
+"""Build a council's history for the vectors of annotations, which are operations that do not change its state."""
 
 from typing import Any
 
@@ -14,21 +12,20 @@ __all__ = ["beside"]
 
 
 def beside() -> tuple[Envelope, list[Envelope]]:
-    """Return a history with each kind of operation that does not change the council's state, and a counted ballot at
-    the end.
+    """Return a history with every kind of annotation, and a counted ballot.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
     world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
-    hall = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
 
     def say(who: Person, word: str, on: bytes, *also: bytes, words: str | None = None, **body: Any) -> bytes:
         texts = () if words is None else (words,)
         return world.say(who, f"talk.{word}", {"on": on, **body}, (on, *also), texts=texts)
 
     yard, bench = world.proposal(ben), world.proposal(cyd)
-    ballot = open_ballot(world, hall, {"rule": "majority-simple/1"}, (yard,), proposal=yard, pins=[yard])
-    lots = open_ballot(world, hall, {"rule": "sortition/1", "options": ["Ada", "Ben"]})
+    ballot = open_ballot(world, tellers, {"rule": "majority-simple/1"}, (yard,), proposal=yard, pins=[yard])
+    lots = open_ballot(world, tellers, {"rule": "sortition/1", "options": ["Ada", "Ben"]})
     cast_in(world, ballot, ada, "yes")
     say(cyd, "touch", yard, touched=True)
     touched = say(cyd, "touch", ballot, touched=True, text=0, words="Below my window.")
@@ -66,13 +63,13 @@ def beside() -> tuple[Envelope, list[Envelope]]:
     world.insert(world.draft(world.teller.seed, "talk.touch", {"on": yard, "touched": True}, (yard,)))
     world.say(cyd, "talk.erase", {"operation": touched, "attachments": [0]}, (touched,))
     cast_in(world, ballot, ben, "yes")
-    tell(world, hall, 700)
-    _app(world, ben, cyd)
+    tell(world, tellers, 700)
+    _write_app_entries(world, ben, cyd)
     return world.said[0], world.said[1:]
 
 
-def _app(world: World, ben: Person, cyd: Person) -> None:
-    """Attach an app, an HTML file, to Ben's proposal, and write entries in it, of which some have no effect."""
+def _write_app_entries(world: World, ben: Person, cyd: Person) -> None:
+    """Write a proposal that stands for an app, and entries in that app, some of which have no effect."""
     app, bench = world.proposal(ben), world.proposal(cyd)
     better = {"proposal": app, "replaces": app, "text": 0}
     newer = world.say(ben, "proposal.amend", better, (app,), texts=("With a better app.",))

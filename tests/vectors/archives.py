@@ -10,14 +10,12 @@ __all__ = ["archived"]
 
 
 def archived() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about archives, with an effect and without one for
-    every reason.
-    """
+    """Return a history with every kind of archive operation, both valid and without effect for each possible reason."""
     world, (ada, ben, _) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
     def add(who: Person, on: bytes, pages: Sequence[tuple[int, int, str | None]], texts: int = 0) -> bytes:
-        written = tuple(f"text {place}" for place in range(texts or len(pages)))
-        body = {"on": on, "texts": list(range(len(written))), "pages": [list(one) for one in pages]}
+        written = tuple(f"text {index}" for index in range(texts or len(pages)))
+        body = {"on": on, "texts": list(range(len(written))), "pages": [list(page) for page in pages]}
         return world.say(who, "archive.add", body, (on,), texts=written)
 
     minutes = world.say(ada, "archive.open", {"title": 0}, texts=("Minutes",))

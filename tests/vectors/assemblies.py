@@ -1,4 +1,4 @@
-"""General assemblies, for vectors: whole evenings, what has no effect, charters and certificates."""
+"""Build the vectors of general assemblies: whole meetings, operations without effect, charters and certificates."""
 
 from typing import Any, Final
 
@@ -75,14 +75,14 @@ HOUSE: Final = (
 )
 
 
-def _log(evening: Evening) -> tuple[Envelope, list[Envelope]]:
+def _split_log(evening: Evening) -> tuple[Envelope, list[Envelope]]:
     first, *others = map(decode_envelope, evening["street"].log)
     return first, others
 
 
 def assembly() -> tuple[Envelope, list[Envelope]]:
     """Return the history of an assembly with a second call, proxies, a changed text, a secret election and a power cut."""
-    return _log(Evening(EVENING, "3-absence"))
+    return _split_log(Evening(EVENING, "3-absence"))
 
 
 def shares() -> tuple[Envelope, list[Envelope]]:
@@ -90,7 +90,7 @@ def shares() -> tuple[Envelope, list[Envelope]]:
     evening = Evening(HOUSE, shares=0)
     evening.happen("4 10:00 Tom calls garden=ordinary")
     test_notice.confirm(evening)
-    return _log(evening)
+    return _split_log(evening)
 
 
 def invalid_assembly() -> tuple[Envelope, list[Envelope]]:
@@ -98,20 +98,20 @@ def invalid_assembly() -> tuple[Envelope, list[Envelope]]:
     evening = test_refusals.begin()
     test_refusals.test_what_has_no_effect_is_refused_for_its_rule(evening)
     test_refusals.test_a_close_lists_who_may_vote_for_whom(evening)
-    return _log(evening)
+    return _split_log(evening)
 
 
 def assembly_charters() -> dict[str, Any]:
     """Return charters that allow assemblies, and others that break a rule about them."""
     names = [LASTING_RULES, ASSEMBLY_RULES]
     shared = {"rules": [*names, SHARES_RULES], "assembly": SHARED_RULES, "shares": 0}
-    made = [
+    charters = [
         create_charter("commune", "Mill Lane", "to meet", rules=names, assembly=RULES),
         create_charter("commune", "Mill Lane", "to own a house", **shared),
     ]
-    plain, others = [charter.data() for charter in made]
+    plain, others = [charter.data() for charter in charters]
     assembly, second = plain["assembly"], plain["assembly"]["second"]
-    most = {"base": "decided", "threshold": ["more_than", 1, 2]}
+    majority = {"base": "decided", "threshold": ["more_than", 1, 2]}
     classes = {
         "by": "each",
         "of": [{"name": "users"}, {"name": "workers", "members": [format_operation_id(bytes(32))]}],
@@ -122,18 +122,18 @@ def assembly_charters() -> dict[str, Any]:
         ("a vote of less than a minute", {"vote": 59}),
         ("votes for 21 others", {"proxies": 21}),
         ("a field too many", {"motto": "onwards"}),
-        ("a majority of everybody who is missing", {"majorities": [["ordinary", {**most, "base": "missing"}]]}),
+        ("a majority of everybody who is missing", {"majorities": [["ordinary", {**majority, "base": "missing"}]]}),
         ("no majorities", {"majorities": []}),
         ("a quorum above everybody", {"quorum": ["at_least", 4, 3]}),
         ("a quorum above everybody after a second call", {"second": {**second, "quorum": ["more_than", 1, 1]}}),
-        ("a majority twice", {"majorities": [["ordinary", most]] * 2}),
-        ("majorities out of order", {"majorities": [["statutes", most], ["ordinary", most]]}),
-        ("a majority with a blank name", {"majorities": [[" ", most]]}),
-        ("a majority with the name of a counting rule", {"majorities": [["irv/1", most]]}),
-        ("a majority of half", {"majorities": [["ordinary", {**most, "threshold": ["at_least", 1, 2]}]]}),
-        ("a majority above everybody", {"majorities": [["ordinary", {**most, "threshold": ["more_than", 1, 1]}]]}),
+        ("a majority twice", {"majorities": [["ordinary", majority]] * 2}),
+        ("majorities out of order", {"majorities": [["statutes", majority], ["ordinary", majority]]}),
+        ("a majority with a blank name", {"majorities": [[" ", majority]]}),
+        ("a majority with the name of a counting rule", {"majorities": [["irv/1", majority]]}),
+        ("a majority of half", {"majorities": [["ordinary", {**majority, "threshold": ["at_least", 1, 2]}]]}),
+        ("a majority above everybody", {"majorities": [["ordinary", {**majority, "threshold": ["more_than", 1, 1]}]]}),
         ("a quorum of shares where there are none", {"of": "shares"}),
-        ("a majority of shares where there are none", {"majorities": [["ordinary", {**most, "of": "both"}]]}),
+        ("a majority of shares where there are none", {"majorities": [["ordinary", {**majority, "of": "both"}]]}),
     ]
     whole: list[tuple[str, dict[str, Any]]] = [
         ("no rules for assemblies", {**plain, "assembly": None}),
@@ -150,51 +150,65 @@ def assembly_charters() -> dict[str, Any]:
     return {
         "what": "Charters with assemblies (chapter 18), as in `charter.json`.",
         "charters": [
-            {"charter": jsonable(one.data()), "encoded": one.encode().hex(), "digest": one.digest().hex()}
-            for one in made
+            {"charter": jsonable(charter.data()), "encoded": charter.encode().hex(), "digest": charter.digest().hex()}
+            for charter in charters
         ],
-        "refused": [_refuse(why, data) for why, data in bad],
+        "refused": [_describe_refused_charter(why, data) for why, data in bad],
         "needed": [],
     }
 
 
-def _refuse(why: str, data: dict[str, Any]) -> dict[str, str]:
-    """Return a charter that must be refused. Fields that are None are left out."""
-    given = {name: value for name, value in data.items() if value is not None}
-    if isinstance(given.get("assembly"), dict):
-        given["assembly"] = {name: value for name, value in given["assembly"].items() if value is not None}
+def _describe_refused_charter(why: str, data: dict[str, Any]) -> dict[str, str]:
+    """Return the vector entry for a charter that must be refused. Fields that are None are left out."""
+    fields = {name: value for name, value in data.items() if value is not None}
+    if isinstance(fields.get("assembly"), dict):
+        fields["assembly"] = {name: value for name, value in fields["assembly"].items() if value is not None}
     try:
-        parse_charter(given)
+        parse_charter(fields)
     except Malformed as fault:
-        return {"why": why, "encoded": encode(given).hex(), "rule": fault.rule}
+        return {"why": why, "encoded": encode(fields).hex(), "rule": fault.rule}
     raise AssertionError(f"taken for a charter: {why}")
 
 
 def assembly_certificates() -> dict[str, Any]:
     """Return the certificates of an assembly and of a house, and others that must be refused."""
     evening, house = Evening(EVENING, "3-absence"), Evening(HOUSE, shares=0)
-    made = [certify(evening, name) for name in ("accounts", "party", "laws", "money")]
-    made += [certify(evening, "party", casts=False), *[certify(house, name) for name in ("roof", "lift", "accounts")]]
-    again, law = made[0], made[2]
-    assert again.assembly is not None
+    certificates = [certify(evening, name) for name in ("accounts", "party", "laws", "money")]
+    certificates += [
+        certify(evening, "party", casts=False),
+        *[certify(house, name) for name in ("roof", "lift", "accounts")],
+    ]
+    second_call, law = certificates[0], certificates[2]
+    assert second_call.assembly is not None
     assert law.assembly is not None
     bad: list[tuple[str, Certificate]] = [
-        ("another title than on the agenda, signed by all", forge(evening, made[4], "Ana", title="Sell the house")),
-        ("an invitation that came late, signed by all", forge(evening, made[4], "Ana", late=8 * DAY)),
+        (
+            "another title than on the agenda, signed by all",
+            forge(evening, certificates[4], "Ana", title="Sell the house"),
+        ),
+        ("an invitation that came late, signed by all", forge(evening, certificates[4], "Ana", late=8 * DAY)),
         ("no invitation", replace(law, assembly=None)),
         ("the invitation to something else", replace(law, assembly=replace(law.assembly, call=law.opening))),
         ("a confirmation less", replace(law, assembly=replace(law.assembly, noticed=law.assembly.noticed[1:]))),
-        ("a second call without the first", replace(again, assembly=replace(again.assembly, first=None))),
-        ("a proxy left out", replace(again, assembly=replace(again.assembly, gives=[]))),
-        ("other shares", replace(made[5], shares=[(who, 1) for who, _ in made[5].shares or []])),
-        ("no shares", replace(made[5], shares=None)),
+        ("a second call without the first", replace(second_call, assembly=replace(second_call.assembly, first=None))),
+        ("a proxy left out", replace(second_call, assembly=replace(second_call.assembly, gives=[]))),
+        ("other shares", replace(certificates[5], shares=[(who, 1) for who, _ in certificates[5].shares or []])),
+        ("no shares", replace(certificates[5], shares=None)),
         ("shares where there are none", replace(law, shares=[])),
     ]
     return {
         "what": "Certificates of votes at assemblies (18.8, 18.9), as in `certificates.json`.",
-        "certificates": [show_certificate("council-shares" if one.shares else "council-assembly", one) for one in made],
+        "certificates": [
+            show_certificate("council-shares" if certificate.shares else "council-assembly", certificate)
+            for certificate in certificates
+        ],
         "refused": [
-            {"why": why, "rule": refused_by(one.encode()), "counting": holds(one.encode()), "file": one.encode().hex()}
-            for why, one in bad
+            {
+                "why": why,
+                "rule": refused_by(certificate.encode()),
+                "counting": holds(certificate.encode()),
+                "file": certificate.encode().hex(),
+            }
+            for why, certificate in bad
         ],
     }

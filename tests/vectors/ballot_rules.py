@@ -25,15 +25,24 @@ def ballot_rules() -> dict[str, Any]:
     cases = RuleCases(charter=small_charter(tellers="4", rules=["folkmoot/4"]), tellers=FOUR_TELLERS)
     for number, who in enumerate((BEN, CYD, DAN), 1):
         cases.admit(who, *(ADA, BEN, CYD)[:number])
-    for story in (_questions, _openings, _casts, _hidden_casts, _lists, _counting, _agreement, _epoch_agreement):
-        story(cases)
-    _weights_and_people(cases)
+    for add_cases in (
+        _add_question_cases,
+        _add_opening_cases,
+        _add_cast_cases,
+        _add_hidden_cast_cases,
+        _add_list_cases,
+        _add_counting_case,
+        _add_agreement_cases,
+        _add_epoch_cases,
+    ):
+        add_cases(cases)
+    _add_weight_and_roll_cases(cases)
     return cases.vector(
         "Openings, votes, messages of tellers and certificates (chapter 10). `breaks` names the one rule that each of them breaks."
     )
 
 
-def _questions(cases: RuleCases) -> None:
+def _add_question_cases(cases: RuleCases) -> None:
     half = ["at_least", 1, 2]
     pool = {"classes": ["old", "new"], "shares": [["new", 1, 2], ["old", 1, 2]]}
     cases.open({**_LOT, "settings": pool})
@@ -55,7 +64,7 @@ def _questions(cases: RuleCases) -> None:
         cases.open(question, breaks=f"10.4: {breaks}")
 
 
-def _openings(cases: RuleCases) -> None:
+def _add_opening_cases(cases: RuleCases) -> None:
     ben = cases.membership(BEN)
 
     def divide(by: str, member: str) -> dict[str, Any]:
@@ -67,7 +76,7 @@ def _openings(cases: RuleCases) -> None:
     stranger = format_operation_id(seed("stranger"))
     cases.open(classes=divide("shares", stranger), breaks="10.1: a class with a share is empty")
     cases.open(classes=divide("each", stranger))
-    cases.open(classes=divide("each", "Ben"))  # a text that is no id names no one
+    cases.open(classes=divide("each", "Ben"))  # A text that is not an id matches no member.
     elect = {"kind": "elect", "office": "Cook", "candidates": [ben, None]}
     cases.open(_APPROVAL, effect=elect)
     cases.open(_APPROVAL, effect={**elect, "term": 1}, breaks="10.1: an election has an unknown field")
@@ -98,7 +107,7 @@ def _openings(cases: RuleCases) -> None:
         cases.write(_ONE, kind, named, [ballot, early], parts=parts)
 
 
-def _casts(cases: RuleCases) -> None:
+def _add_cast_cases(cases: RuleCases) -> None:
     void = cases.open(weights=[[bytes(32), 1, 1]], breaks="10.1: a weight for a stranger")
     cases.cast(BEN, void, "yes", breaks="10.1: the opening has no effect")
     approval, ranking = cases.open(_APPROVAL), cases.open({"rule": "irv/1", "options": _OPTIONS})
@@ -127,7 +136,7 @@ def _casts(cases: RuleCases) -> None:
     cases.cast(BEN, ballot, "no", revision=64, replaces=last, breaks="10.1: the revision is not below the share")
 
 
-def _hidden_casts(cases: RuleCases) -> None:
+def _add_hidden_cast_cases(cases: RuleCases) -> None:
     ballot = cases.open(hidden=True)
     boxes = [[teller.key, bytes(BOX_SIZE)] for teller in FOUR_TELLERS[:2]]
     cases.cast(BEN, ballot, None, boxes=0, parts=[encode(boxes)], breaks="10.1: a hidden vote without a commitment")
@@ -141,7 +150,7 @@ def _hidden_casts(cases: RuleCases) -> None:
     assert read_decision(cases.count(ballot, [cast for cast, *_ in openings], openings=openings))["voted"] == 2
 
 
-def _lists(cases: RuleCases) -> None:
+def _add_list_cases(cases: RuleCases) -> None:
     ballot, other = cases.open(), cases.open()
     accept = cases.accept(_ONE, ballot)
     for breaks, listed in (
@@ -158,13 +167,13 @@ def _lists(cases: RuleCases) -> None:
     cases.close(_ONE, ballot, deps=[accept], people=[bytes(32)], breaks="7.7: a stranger is said to have joined")
 
 
-def _counting(cases: RuleCases) -> None:
-    """Certify a ballot whose record depends on each rule for which vote of a voter counts."""
+def _add_counting_case(cases: RuleCases) -> None:
+    """Certify a ballot whose result depends on every rule that selects which of a voter's votes counts."""
     ballot = cases.open()
     first = cases.cast(ADA, ballot, "no")
-    cases.clock -= 60_000  # the higher revision counts, although its time is earlier
+    cases.clock -= 60_000  # The higher revision counts, although its time is earlier.
     casts = [first, cases.cast(ADA, ballot, "yes", revision=1, replaces=first), cases.cast(BEN, ballot, "no")]
-    cases.clock -= 1000  # the same time, so that the lower id counts
+    cases.clock -= 1000  # The times are equal, so the lower id counts.
     casts += [cases.cast(BEN, ballot, "yes"), cases.cast(CYD, ballot, "no"), cases.cast(CYD, ballot, "yes")]
     cases.clock += 60_000
     late = cases.cast(DAN, ballot, "no")  # only one close lists it
@@ -174,11 +183,11 @@ def _counting(cases: RuleCases) -> None:
     cases.certify(ballot, agreed.record, agreed.precommits)
 
 
-def _agreement(cases: RuleCases) -> None:
+def _add_agreement_cases(cases: RuleCases) -> None:
     ballot, other = cases.open(), cases.open()
     agreed = cases.agree(ballot, [cases.close(teller, ballot) for teller in FOUR_TELLERS[:3]])
     extended = cases.agree(other, [cases.close(teller, other, attended=False) for teller in FOUR_TELLERS[:3]])
-    _justifications(cases, agreed, extended)
+    _add_justification_cases(cases, agreed, extended)
     record, precommits = agreed.record, agreed.precommits
     stranger = pack_signatures(0, cases.sign_record(record, 0, ADA.device_seed()))
     cases.certify(ballot, record, precommits, stranger, breaks="10.2: a member has signed it too")
@@ -187,8 +196,8 @@ def _agreement(cases: RuleCases) -> None:
     later = pack_signatures(1, cases.sign_record(record, 1))
     cases.certify(ballot, record, precommits, later, breaks="10.2: valid signatures of another round")
     cases.certify(ballot, record, precommits, round=1, breaks="10.2: precommits of another round")
-    false = encode({**read_decision(record), "voted": 1})
-    cases.certify(ballot, false, precommits, breaks="10.2: a record that does not follow from the value")
+    wrong_record = encode({**read_decision(record), "voted": 1})
+    cases.certify(ballot, wrong_record, precommits, breaks="10.2: a record that does not follow from the value")
     third = cases.open()
     cases.certify(third, record, [third, *precommits], breaks="10.2: the record and precommits of another ballot")
     cases.certify(ballot, record, precommits)
@@ -207,8 +216,11 @@ def _agreement(cases: RuleCases) -> None:
     cases.send(_ONE, "prevote", other, named, "V1: precommits of another instance", instance=1, round=1, value=b"")
 
 
-def _justifications(cases: RuleCases, agreed: Agreed, other: Agreed) -> None:
-    """Send messages that each lack one part of their justification. other: the agreement about another ballot."""
+def _add_justification_cases(cases: RuleCases, agreed: Agreed, other: Agreed) -> None:
+    """Send messages that each lack one part of their justification.
+
+    other: the agreement about another ballot.
+    """
     ballot, closes, value = agreed.ballot, agreed.closes, agreed.value
 
     def vote(sort: str, deps: list[bytes], breaks: str = "", teller: Any = _ONE, **fields: Any) -> bytes:
@@ -246,7 +258,7 @@ def _justifications(cases: RuleCases, agreed: Agreed, other: Agreed) -> None:
     vote("precommit", [*agreed.prevotes, *agreed.precommits], "V4: prevotes of another round", **signed)
 
 
-def _epoch_agreement(cases: RuleCases) -> None:
+def _add_epoch_cases(cases: RuleCases) -> None:
     of = cases.council.head.digest
     proposer = FOUR_TELLERS[int.from_bytes(digest(of), "big") % 4]
     body = {"of": of, "instance": 0, "round": 0, "valid_round": -1}
@@ -260,7 +272,7 @@ def _epoch_agreement(cases: RuleCases) -> None:
     cases.send(BEN, "prevote", of, [], "10.3: not signed by a teller", value=b"")
 
 
-def _weights_and_people(cases: RuleCases) -> None:
+def _add_weight_and_roll_cases(cases: RuleCases) -> None:
     """Certify a ballot that only its opener's weights adopt, and one in which only one close says that Eva joined."""
     effect = {"kind": "office", "office": "Cook", "members": [cases.membership(ADA)]}
     ballot = cases.open(MAJORITY, effect=effect, weights=[[cases.membership(ADA), 5, 1]])

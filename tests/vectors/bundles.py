@@ -1,6 +1,4 @@
-"""Build the test vectors of bundles, which are files with a part of a council's log: what they contain, and files that
-a reader must refuse.
-"""
+"""Build the vectors of bundles (files with part of a council's log): valid ones, and ones that must be refused."""
 
 from typing import Any
 
@@ -28,20 +26,20 @@ def bundles() -> dict[str, Any]:
     )
     world.insert(envelope)
     items = [pack_header(BundleHeader(world.council.id, 2, tuple(world.council.heads())))]
-    for said in world.said:
-        # An attachment that fits into its envelope may also lie next to it; larger ones must.
-        items.append(pack_envelope(Envelope(said.operation, (None,) * len(said.contents))))
+    for written in world.said:
+        # A small attachment may be stored outside its envelope; a large one must be.
+        items.append(pack_envelope(Envelope(written.operation, (None,) * len(written.contents))))
     large = [*items, pack_content(0, text)]
     head = {"format": "folkmoot bundle", "version": 1, "council": world.council.id, "operations": 2, "heads": world.council.heads()}  # fmt: skip
     refused = [
-        ("another version", [_item({**head, "version": 2}), *items[1:]]),
-        ("a field too many", [_item({**head, "more": 1}), *items[1:]]),
-        ("a head that is no id", [_item({**head, "heads": [b"x"]}), *items[1:]]),
-        ("another council", [_item({**head, "council": bytes(32)}), *items[1:]]),
+        ("another version", [_pack_item({**head, "version": 2}), *items[1:]]),
+        ("a field too many", [_pack_item({**head, "more": 1}), *items[1:]]),
+        ("a head that is no id", [_pack_item({**head, "heads": [b"x"]}), *items[1:]]),
+        ("another council", [_pack_item({**head, "council": bytes(32)}), *items[1:]]),
         ("out of order", [items[0], items[2], items[1]]),
         ("an operation twice", [*items[:2], items[1]]),
         ("cut off", items[:2]),
-        ("an operation too many", [_item({**head, "operations": 1}), *items[1:]]),
+        ("an operation too many", [_pack_item({**head, "operations": 1}), *items[1:]]),
         ("an attachment of nothing", [items[0], pack_content(0, text)]),
         ("another attachment", [*items, pack_content(0, Content(text.salt, b"Buy two."))]),
         ("an attachment twice", [*items, pack_content(0, text), pack_content(0, text)]),
@@ -52,7 +50,7 @@ def bundles() -> dict[str, Any]:
     return {
         "what": "Bundles (chapter 12): files and the ids of the operations read from them, the index and hash of each attachment beside "
         "its envelope, a slip, what a node has; and files that must be refused, with this program's name for why.",
-        "files": [_read(b"".join(items)), _read(b"".join(large))],
+        "files": [_describe_bundle(b"".join(items)), _describe_bundle(b"".join(large))],
         "slip": format_slip(b"".join(items)),
         "have": {
             "council": world.council.id.hex(),
@@ -60,29 +58,29 @@ def bundles() -> dict[str, Any]:
             "text": HeldHeads.from_council(world.council).text(),
         },
         "refused": [
-            {"why": why, "data": b"".join(given).hex(), "rule": _rule(b"".join(given))} for why, given in refused
+            {"why": why, "data": b"".join(parts).hex(), "rule": _rule(b"".join(parts))} for why, parts in refused
         ],
     }
 
 
-def _item(value: dict[str, Any]) -> bytes:
+def _pack_item(value: dict[str, Any]) -> bytes:
     return encode(encode(value))
 
 
-def _read(data: bytes) -> dict[str, Any]:
+def _describe_bundle(data: bytes) -> dict[str, Any]:
     bundle = Bundle()
-    found = list(bundle.feed(data))
+    items = list(bundle.feed(data))
     bundle.finish()
     assert bundle.head is not None
     return {
         "data": data.hex(),
         "council": bundle.head.council.hex(),
         "heads": [id.hex() for id in bundle.head.heads],
-        "operations": [one.operation.id.hex() for one in found if isinstance(one, Envelope)],
+        "operations": [item.operation.id.hex() for item in items if isinstance(item, Envelope)],
         "beside": [
-            {"operation": one.operation.hex(), "index": one.index, "hash": one.content.reference().hash.hex()}
-            for one in found
-            if isinstance(one, LargeAttachment)
+            {"operation": item.operation.hex(), "index": item.index, "hash": item.content.reference().hash.hex()}
+            for item in items
+            if isinstance(item, LargeAttachment)
         ],
     }
 

@@ -1,6 +1,4 @@
-"""Build the test vectors of texts that people carry from one computer to another (chapter 12), except invitation codes
-and log files.
-"""
+"""Build the vectors of texts that people copy between computers (chapter 12), except tickets and bundles."""
 
 from typing import Any
 
@@ -18,9 +16,7 @@ __all__ = ["papers"]
 
 
 def papers() -> dict[str, Any]:
-    """Return the test vector of texts that people carry between computers, with what they contain, and some that a
-    reader must refuse.
-    """
+    """Return the vector of texts that people copy between computers: valid ones with their values, and invalid ones."""
     ana, council, membership = Person("Ada"), seed("council"), seed("membership")
     nodes = ((ana.node, ("/ip4/192.0.2.7/tcp/4747", "/dns/mill.example/tcp/4747")),)
     listing = ana.listing(membership)

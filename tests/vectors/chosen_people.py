@@ -1,4 +1,4 @@
-"""Build the history of a group whose founder chose its members, and helpers with which people choose and answer."""
+"""Build the history of a group whose members choose newcomers, with helpers for choosing and accepting."""
 
 from protocol.council.charter import GROUP_RULES, LASTING_RULES
 from protocol.council.operations.kinds import enrolment_message
@@ -13,7 +13,7 @@ ELSEWHERE = seed("the invitation with which someone joined another council")
 
 
 def found_group(most: int = 4, founder: str = "Ada") -> World:
-    """Found a group in which members can choose people. most: the highest number of members."""
+    """Found a group whose members can choose newcomers."""
     size = {"min": 1, "max": most, "reason": "a test"}
     return World(founder=Person(founder), charter=small_charter(rules=[LASTING_RULES, GROUP_RULES], size=size))
 
@@ -26,10 +26,11 @@ def choose(world: World, by: Person, who: Person, deps: tuple[bytes, ...] | None
 def answer(
     world: World, choice: bytes, who: Person, author: Person | None = None, device: int = 0, **changed: object
 ) -> Envelope:
-    """Return someone's signed answer to having been chosen. The grant is the one for another council.
+    """Return the signed `council.accept` with which `who` accepts being chosen. Its grant is from another council.
 
-    author: who signs it, if it is someone else. device: the number of the person's device. changed: other fields of the
-    operation.
+    author: who signs it, if not the chosen person.
+    device: the number of the person's device.
+    changed: fields of the body to override.
     """
     key = who.device_seed(device)
     possession = sign(key, POSSESSION_DOMAIN, enrolment_message(choice, who.key, who.device(device)))

@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, with committees, which let some of its members decide on a subject."""
+"""Build a council's history for the vector of committees, in which some members decide alone on one subject."""
 
 from typing import Any
 
@@ -13,33 +13,31 @@ __all__ = ["committees"]
 PLAIN = {"rule": "majority-simple/1"}
 
 
-def _ask(world: World, duty: list[TellerTasks], who: Person, committee: str, **terms: Any) -> bytes:
-    """Open a ballot for the members of a committee as `who`, and let the teller answer; return the ballot's id.
+def _ask(world: World, tellers: list[TellerTasks], who: Person, committee: str, **terms: Any) -> bytes:
+    """Open a committee's ballot as `who`, let the teller accept or decline it, and return its id.
 
-    duty: the teller's tasks. terms: other fields of the ballot.
+    terms: other fields of the ballot.
     """
     opened = {"epoch": world.council.head.digest, "question": PLAIN, "deadline": world.clock + 600_000}
     ballot = world.say(who, "ballot.open", {"title": 0, **opened, "committee": committee, **terms}, texts=("Gravel?",))
-    tell(world, duty, 0, "teller.accept")
+    tell(world, tellers, 0, "teller.accept")
     return ballot
 
 
 def committees() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council in which committees are formed, changed, overruled and dissolved, hold ballots,
-    and exceed their limits.
-    """
+    """Return a history in which committees are formed, changed, overruled and dissolved, and exceed their powers."""
     world, people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
     ada, ben, cyd, dov = people
-    duty = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
     ids = {person.name: membership(world, person) for person in people}
 
-    def decided(*effects: dict[str, Any]) -> None:
+    def enact(*effects: dict[str, Any]) -> None:
         for effect in effects:
             decide(world, people, effect)
-        tell(world, duty, 1)
+        tell(world, tellers, 1)
 
     roads = {"kind": "form", "committee": "Roads", "remit": "Repairs of the lane.", "members": [ids["Ben"], ids["Cyd"]]}
-    decided(roads, {**roads, "committee": "Brücken", "members": [ids["Dov"], bytes(32)]})
+    enact(roads, {**roads, "committee": "Brücken", "members": [ids["Dov"], bytes(32)]})
     for wrong in (
         {**roads, "committee": "\u2003"},
         {**roads, "committee": "Walls", "remit": "\n"},
@@ -48,7 +46,7 @@ def committees() -> tuple[Envelope, list[Envelope]]:
         {"kind": "reform", "committee": "Roads"},
     ):
         world.move(ada, wrong)
-    decided(
+    enact(
         {**roads, "members": [ids["Ada"]]},
         {**roads, "committee": "Walls", "members": [bytes(32)]},
         {"kind": "reform", "committee": "Roads", "members": [bytes(32)]},
@@ -59,33 +57,33 @@ def committees() -> tuple[Envelope, list[Envelope]]:
 
     # The charter requires three supporters and the chair as opener, but only for the council's own ballots.
     ballots = {**world.council.charter.data()["ballots"], "supporters": 3, "openers": "Chair"}
-    decided({"kind": "office", "office": "Chair", "members": [ids["Ada"]]}, charter_change(world, ballots=ballots))
-    first = _ask(world, duty, ben, "Roads")
+    enact({"kind": "office", "office": "Chair", "members": [ids["Ada"]]}, charter_change(world, ballots=ballots))
+    first = _ask(world, tellers, ben, "Roads")
     for person, choice in ((ben, "yes"), (ada, "no"), (cyd, "abstain")):
         cast_in(world, first, person, choice)
-    tell(world, duty, 700)
-    _ask(world, duty, ada, "Roads")
-    _ask(world, duty, ben, "Walls")
-    _ask(world, duty, ben, "Roads", effect={"kind": "office", "office": "Chair", "members": [ids["Ben"]]})
-    _ask(world, duty, ben, "Roads", weights=[[ids["Ada"], 2, 1]])
-    decided({"kind": "overrule", "ballot": first})
-    decided({"kind": "overrule", "ballot": first})
+    tell(world, tellers, 700)
+    _ask(world, tellers, ada, "Roads")
+    _ask(world, tellers, ben, "Walls")
+    _ask(world, tellers, ben, "Roads", effect={"kind": "office", "office": "Chair", "members": [ids["Ben"]]})
+    _ask(world, tellers, ben, "Roads", weights=[[ids["Ada"], 2, 1]])
+    enact({"kind": "overrule", "ballot": first})
+    enact({"kind": "overrule", "ballot": first})
 
     # The members may change during a ballot, but not the remit.
-    second = _ask(world, duty, ben, "Roads", weights=[[ids["Ben"], 1, 2]])
+    second = _ask(world, tellers, ben, "Roads", weights=[[ids["Ben"], 1, 2]])
     cast_in(world, second, cyd, "yes")
-    decided(
+    enact(
         {"kind": "reform", "committee": "Roads", "remit": "Repairs of the lane.", "members": [ids["Dov"], ids["Cyd"]]}
     )
-    tell(world, duty, 700)
-    third = _ask(world, duty, dov, "Roads")
+    tell(world, tellers, 700)
+    third = _ask(world, tellers, dov, "Roads")
     cast_in(world, third, dov, "yes")
-    decided({"kind": "reform", "committee": "Roads", "remit": "The lane's north side."})
-    tell(world, duty, 700)
-    fourth = _ask(world, duty, cyd, "Roads")
+    enact({"kind": "reform", "committee": "Roads", "remit": "The lane's north side."})
+    tell(world, tellers, 700)
+    fourth = _ask(world, tellers, cyd, "Roads")
     cast_in(world, fourth, cyd, "yes")
-    decided({"kind": "dissolve", "committee": "Roads"})
-    tell(world, duty, 700)
-    leave(world, dov)  # and the other one has no members left
-    tell(world, duty, 1)
+    enact({"kind": "dissolve", "committee": "Roads"})
+    tell(world, tellers, 700)
+    leave(world, dov)  # This leaves the other committee without members.
+    tell(world, tellers, 1)
     return world.said[0], world.said[1:]

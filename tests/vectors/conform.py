@@ -20,48 +20,51 @@ from tests.vectors.requirements import list_cases, list_requirements
 
 __all__ = ["main"]
 
-_TITLES = {
+_CHAPTER_TITLES = {
     1: "Canonical CBOR", 2: "Keys and names", 3: "Operations", 4: "The log", 5: "Bodies", 6: "The charter", 7: "Epochs",
     10: "Ballots", 12: "Tickets, files, certificates", 15: "Councils of councils", 16: "Committees", 17: "Secret ballots",
     18: "Assemblies",
 }  # fmt: skip
-_LISTS = ("outcomes", "effects", "epochs", "fits", "accepted")
+_LIST_FIELDS = ("outcomes", "effects", "epochs", "fits", "accepted")
 """The fields of answers that are compared item by item."""
-_MOST = 5
+_MAX_DIFFERENCES = 5
 """How many differences are listed for one question."""
 
 
 def compare_answers(question: Question, answer: dict[str, Any]) -> list[str]:
     """Return a sentence for each difference between an answer and the correct one. Missing fields count as wrong."""
     faults = []
-    for name, right in question.right.items():
-        given = answer.get(name)
-        if isinstance(right, list) and isinstance(given, list) and name in _LISTS:
-            faults += _compare_lists(name, right, given, () if name == "epochs" else question.notes)
-        elif given != right:
-            faults.append(f"{name}: expected {json.dumps(right)[:100]}, got {json.dumps(given)[:100]}")
+    for name, expected in question.right.items():
+        actual = answer.get(name)
+        if isinstance(expected, list) and isinstance(actual, list) and name in _LIST_FIELDS:
+            faults += _compare_lists(name, expected, actual, () if name == "epochs" else question.notes)
+        elif actual != expected:
+            faults.append(f"{name}: expected {json.dumps(expected)[:100]}, got {json.dumps(actual)[:100]}")
             if name == "state":
                 faults[-1] += ". It is the digest of `state` in that file."
     return faults
 
 
-def _compare_lists(name: str, right: list[Any], given: list[Any], notes: tuple[str, ...]) -> Iterator[str]:
-    if len(right) != len(given):
-        yield f"{name}: expected {len(right)} items, got {len(given)}"
-    for place, (expected, found) in enumerate(zip(right, given, strict=False)):
-        if expected is not None and expected != found:
-            note = f" ({notes[place]})" if notes and notes[place] else ""
-            yield f"{name}[{place}]{note}: expected {json.dumps(expected)}, got {json.dumps(found)}"
+def _compare_lists(
+    name: str, expected_items: list[Any], actual_items: list[Any], notes: tuple[str, ...]
+) -> Iterator[str]:
+    if len(expected_items) != len(actual_items):
+        yield f"{name}: expected {len(expected_items)} items, got {len(actual_items)}"
+    for index, (expected, actual) in enumerate(zip(expected_items, actual_items, strict=False)):
+        if expected is not None and expected != actual:
+            note = f" ({notes[index]})" if notes and notes[index] else ""
+            yield f"{name}[{index}]{note}: expected {json.dumps(expected)}, got {json.dumps(actual)}"
 
 
 def _ask(program: subprocess.Popen[str], question: Question) -> dict[str, Any] | None:
-    """Return the program's answer. Raises `ValueError` if the program has ended, or does not answer with an object or
-    null.
+    """Send a question to the program and return its answer.
+
+    Raises `ValueError` if the program has ended, or answers with something other than an object or null.
     """
     to_program, from_program = program.stdin, program.stdout
     assert to_program is not None
     assert from_program is not None
-    asked = f"The question was `{question.asked['ask']}`, chapter {question.chapter}: {question.about}"
+    context = f"The question was `{question.asked['ask']}`, chapter {question.chapter}: {question.about}"
     try:
         to_program.write(json.dumps(question.asked, ensure_ascii=False) + "\n")
         to_program.flush()
@@ -69,22 +72,22 @@ def _ask(program: subprocess.Popen[str], question: Question) -> dict[str, Any] |
     except BrokenPipeError:
         line = ""
     if not line:
-        with suppress(BrokenPipeError):  # closing tries again to send the question
+        with suppress(BrokenPipeError):  # Closing flushes the unsent question again.
             to_program.close()
-        raise ValueError(f"The program ended before it had answered all questions. {asked}")
+        raise ValueError(f"The program ended before it had answered all questions. {context}")
     try:
         answer = json.loads(line)
     except ValueError:
         answer = line
     if answer is not None and not isinstance(answer, dict):
-        raise ValueError(f"The answer is neither a JSON object nor null: {line.strip()[:100]}\n{asked}")
+        raise ValueError(f"The answer is neither a JSON object nor null: {line.strip()[:100]}\n{context}")
     return answer
 
 
 def check(program: subprocess.Popen[str], questions: Iterable[Question], out: IO[str]) -> bool:
-    """Ask another program all questions about the test vectors, and print what it got wrong and how much it answered.
+    """Ask a program all questions, and print its wrong answers and the totals of each chapter to `out`.
 
-    Return whether it answered something, and nothing wrong. out: where to print.
+    Return whether it gave at least one answer and no wrong one.
     """
     counts: dict[int, list[int]] = {}  # chapter -> right, wrong, not answered
     for question in questions:
@@ -93,27 +96,27 @@ def check(program: subprocess.Popen[str], questions: Iterable[Question], out: IO
         counts.setdefault(question.chapter, [0, 0, 0])[2 if answer is None else 1 if faults else 0] += 1
         if faults:
             print(f"WRONG, chapter {question.chapter}: {question.about}", file=out)
-            for fault in faults[:_MOST]:
+            for fault in faults[:_MAX_DIFFERENCES]:
                 print(f"    {fault}", file=out)
-            if len(faults) > _MOST:
-                print(f"    and {len(faults) - _MOST} more", file=out)
+            if len(faults) > _MAX_DIFFERENCES:
+                print(f"    and {len(faults) - _MAX_DIFFERENCES} more", file=out)
     print(f"{'chapter':<34}{'right':>6}{'wrong':>7}{'not answered':>14}", file=out)
-    for chapter, (right, wrong, silent) in counts.items():
-        print(f"{chapter:>2}  {_TITLES[chapter]:<30}{right:>6}{wrong:>7}{silent:>14}", file=out)
-    conforming = [str(chapter) for chapter, (_, wrong, silent) in counts.items() if not wrong and not silent]
+    for chapter, (right, wrong, unanswered) in counts.items():
+        print(f"{chapter:>2}  {_CHAPTER_TITLES[chapter]:<30}{right:>6}{wrong:>7}{unanswered:>14}", file=out)
+    conforming = [str(chapter) for chapter, (_, wrong, unanswered) in counts.items() if not wrong and not unanswered]
     print(f"The program conforms to these chapters: {', '.join(conforming) or 'none'}.", file=out)
     return not any(wrong for _, wrong, _ in counts.values()) and any(right for right, *_ in counts.values())
 
 
 def print_checklist(questions: Iterable[Question], out: IO[str]) -> None:
-    """Print what each question is about, and below a council each rule that an operation breaks or depends on."""
+    """Print the topic of each question and, for a council, each rule that an operation breaks or depends on."""
     for question in questions:
         refused = " (must be refused)" if question.right.get("valid") is False else ""
         print(f"chapter {question.chapter}: {question.about}{refused}", file=out)
-        for place, outcome in enumerate(question.right.get("outcomes", ())):
-            if question.notes[place]:
-                result = {True: "valid", False: "without effect", None: outcome}[question.right["effects"][place]]
-                print(f"    steps[{place}], {result}: {question.notes[place]}", file=out)
+        for index, outcome in enumerate(question.right.get("outcomes", ())):
+            if question.notes[index]:
+                result = {True: "valid", False: "without effect", None: outcome}[question.right["effects"][index]]
+                print(f"    steps[{index}], {result}: {question.notes[index]}", file=out)
 
 
 def print_requirements(chapters: Container[int], out: IO[str]) -> None:
@@ -126,9 +129,9 @@ def print_requirements(chapters: Container[int], out: IO[str]) -> None:
         if reason:
             print(f"    no vector. {reason}", file=out)
         for selector in selectors:
-            found = [case for case in cases if selector in case.name]
-            more = f", and {len(found) - 1} similar" if len(found) > 1 else ""
-            print(f"    {found[0].name} ({found[0].place}){more}", file=out)
+            matches = [case for case in cases if selector in case.name]
+            more = f", and {len(matches) - 1} similar" if len(matches) > 1 else ""
+            print(f"    {matches[0].name} ({matches[0].place}){more}", file=out)
 
 
 def main(arguments: list[str]) -> int:
@@ -137,21 +140,21 @@ def main(arguments: list[str]) -> int:
         prog="python -m tests.vectors.conform",
         description="Check a program against the test vectors. Chapter 14 of docs/protocol.md lists the questions.",
     )
-    parser.add_argument("--chapter", type=int, choices=_TITLES, action="append", metavar="N", help="ask only about this chapter; can be repeated")  # fmt: skip
+    parser.add_argument("--chapter", type=int, choices=_CHAPTER_TITLES, action="append", metavar="N", help="ask only about this chapter; can be repeated")  # fmt: skip
     parser.add_argument("--list", action="store_true", help="print the checklist, and run no program")
     parser.add_argument("command", nargs=argparse.REMAINDER, metavar="COMMAND", help="the program, with its arguments")
-    given = parser.parse_args(arguments)
-    questions = [question for question in list_questions() if question.chapter in (given.chapter or _TITLES)]
-    if given.list:
+    options = parser.parse_args(arguments)
+    questions = [question for question in list_questions() if question.chapter in (options.chapter or _CHAPTER_TITLES)]
+    if options.list:
         print_checklist(questions, sys.stdout)
-        print_requirements(given.chapter or _TITLES, sys.stdout)
+        print_requirements(options.chapter or _CHAPTER_TITLES, sys.stdout)
         return 0
-    if not given.command:
+    if not options.command:
         parser.print_usage(sys.stderr)
         return 2
     try:
         with subprocess.Popen(
-            given.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, encoding="utf-8"
+            options.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, encoding="utf-8"
         ) as program:
             return 0 if check(program, questions, sys.stdout) else 1
     except (OSError, ValueError) as error:

@@ -22,15 +22,16 @@ _CHAPTERS = {
     5: "archives beside book ideas lists meetings orders quick references rota signups silence surveys",
     4: "group programs records refused",
 }
-"""Chapter -> the words in the names of the files with councils that are about it. The first chapter that fits counts."""
+"""For each chapter, the words that assign a council's vector to it by file name. The first match counts."""
 
 
 class Question(NamedTuple):
     """A question to another program, and the correct answer.
 
-    chapter: that of the specification. about: a description for people. notes: for each item of an answer that is a
-    list, such as the operations of a council, the rule that it breaks or on which it depends, or an empty text.
-    lapses: for a council, each reason why something lapses there, with the number of the last such epoch.
+    chapter: the chapter of the specification.
+    about: a description for people.
+    notes: for each item of a list in the answer, the rule that it breaks or depends on, or an empty string.
+    lapses: for a council, each reason why an effect lapses, with the number of the last epoch in which one does.
     """
 
     chapter: int
@@ -43,102 +44,106 @@ class Question(NamedTuple):
 
 def list_questions() -> list[Question]:
     """Return all questions to other programs, in the order of the specification's chapters."""
-    found = [
-        *_codec(_read("codec")),
-        *_names(_read("ids")),
-        *_signatures(_read("keys")),
-        *_operations(_read("operations")),
-        *_foundings(_read("foundings")),
-        *_bodies(5, _read("shapes")),
-        *_bodies(18, _read("shapes-assembly")),
-        *_charters(6, _read("charter")),
-        *_charters(18, _read("charter-assembly")),
-        *_councils(),
-        *_counts(_read("counting")),
-        *_carried_texts(_read("tickets"), _read("papers")),
-        *_files("certificate", 12, _read("certificates"), "certificates", "file"),
-        *_files("certificate", 18, _read("certificates-assembly"), "certificates", "file"),
-        *_files("bundle", 12, _read("bundles"), "files", "data"),
-        *_light_clients(_read("seats")),
-        *_files("trace", 15, _read("traces"), "traces", "data"),
-        *_secret_ballots(_read("secret")),
+    questions = [
+        *_ask_about_codec(_load_vector("codec")),
+        *_ask_about_names(_load_vector("ids")),
+        *_ask_about_signatures(_load_vector("keys")),
+        *_ask_about_operations(_load_vector("operations")),
+        *_ask_about_foundings(_load_vector("foundings")),
+        *_ask_about_bodies(5, _load_vector("shapes")),
+        *_ask_about_bodies(18, _load_vector("shapes-assembly")),
+        *_ask_about_charters(6, _load_vector("charter")),
+        *_ask_about_charters(18, _load_vector("charter-assembly")),
+        *_ask_about_councils(),
+        *_ask_about_counts(_load_vector("counting")),
+        *_ask_about_texts(_load_vector("tickets"), _load_vector("papers")),
+        *_ask_about_files("certificate", 12, _load_vector("certificates"), "certificates", "file"),
+        *_ask_about_files("certificate", 18, _load_vector("certificates-assembly"), "certificates", "file"),
+        *_ask_about_files("bundle", 12, _load_vector("bundles"), "files", "data"),
+        *_ask_about_light_clients(_load_vector("seats")),
+        *_ask_about_files("trace", 15, _load_vector("traces"), "traces", "data"),
+        *_ask_about_secret_ballots(_load_vector("secret")),
     ]
-    return sorted(found, key=lambda question: question.chapter)
+    return sorted(questions, key=lambda question: question.chapter)
 
 
 def list_council_files() -> list[Path]:
     """Return the test vectors that are whole councils."""
     return [
-        file for sort in ("council", "federation", "limits", "rules") for file in sorted(_FOLDER.glob(f"{sort}*.json"))
+        file
+        for prefix in ("council", "federation", "limits", "rules")
+        for file in sorted(_FOLDER.glob(f"{prefix}*.json"))
     ]
 
 
-def _read(name: str) -> dict[str, Any]:
-    read: dict[str, Any] = json.loads((_FOLDER / f"{name}.json").read_text())
-    return read
+def _load_vector(name: str) -> dict[str, Any]:
+    vector: dict[str, Any] = json.loads((_FOLDER / f"{name}.json").read_text())
+    return vector
 
 
-def _codec(vector: dict[str, Any]) -> Iterator[Question]:
-    for one in vector["values"]:
-        asked = {"ask": "encode", "value": one["value"]}
-        yield Question(1, f"encode {json.dumps(one['value'])[:60]}", asked, {"encoded": one["encoded"]})
-        yield Question(1, f"decode {one['encoded'][:60]}", {"ask": "decode", "data": one["encoded"]}, {"valid": True})
-    for one in vector["refused"]:
-        yield Question(1, f"decode {one['data'][:60]}: {one['rule']}", {"ask": "decode", "data": one["data"]}, _REFUSED)
+def _ask_about_codec(vector: dict[str, Any]) -> Iterator[Question]:
+    for case in vector["values"]:
+        asked = {"ask": "encode", "value": case["value"]}
+        yield Question(1, f"encode {json.dumps(case['value'])[:60]}", asked, {"encoded": case["encoded"]})
+        yield Question(1, f"decode {case['encoded'][:60]}", {"ask": "decode", "data": case["encoded"]}, {"valid": True})
+    for case in vector["refused"]:
+        yield Question(
+            1, f"decode {case['data'][:60]}: {case['rule']}", {"ask": "decode", "data": case["data"]}, _REFUSED
+        )
 
 
-def _names(vector: dict[str, Any]) -> Iterator[Question]:
-    for one in vector["ids"]:
-        right = {name: one[name] for name in ("operation", "person", "peer")}
-        yield Question(2, f"the text forms of {one['id'][:16]}", {"ask": "names", "id": one["id"]}, right)
+def _ask_about_names(vector: dict[str, Any]) -> Iterator[Question]:
+    for case in vector["ids"]:
+        right = {name: case[name] for name in ("operation", "person", "peer")}
+        yield Question(2, f"the text forms of {case['id'][:16]}", {"ask": "names", "id": case["id"]}, right)
 
 
-def _signatures(vector: dict[str, Any]) -> Iterator[Question]:
-    for one in (*vector["cases"], *vector["odd"]):
-        given = {"key": vector["key"], "message": vector["message"], **one}
-        asked = {"ask": "signature", **{name: given[name] for name in ("domain", "key", "message", "signature")}}
-        yield Question(2, f"signature: {one.get('why', one['domain'])}", asked, {"valid": one["valid"]})
+def _ask_about_signatures(vector: dict[str, Any]) -> Iterator[Question]:
+    for case in (*vector["cases"], *vector["odd"]):
+        fields = {"key": vector["key"], "message": vector["message"], **case}
+        asked = {"ask": "signature", **{name: fields[name] for name in ("domain", "key", "message", "signature")}}
+        yield Question(2, f"signature: {case.get('why', case['domain'])}", asked, {"valid": case["valid"]})
 
 
-def _operations(vector: dict[str, Any]) -> Iterator[Question]:
-    for one in vector["accepted"]:
-        right = {"valid": True, **{name: one[name] for name in ("id", "author", "depth", "deps", "kind")}}
+def _ask_about_operations(vector: dict[str, Any]) -> Iterator[Question]:
+    for case in vector["accepted"]:
+        right = {"valid": True, **{name: case[name] for name in ("id", "author", "depth", "deps", "kind")}}
         for form in ("envelope", "bare"):
-            yield Question(3, f"{one['kind']}, {form}", {"ask": "envelope", "envelope": one[form]}, right)
-    for one in vector["refused"]:
-        yield Question(3, f"envelope: {one['why']}", {"ask": "envelope", "envelope": one["envelope"]}, _REFUSED)
+            yield Question(3, f"{case['kind']}, {form}", {"ask": "envelope", "envelope": case[form]}, right)
+    for case in vector["refused"]:
+        yield Question(3, f"envelope: {case['why']}", {"ask": "envelope", "envelope": case["envelope"]}, _REFUSED)
 
 
-def _foundings(vector: dict[str, Any]) -> Iterator[Question]:
-    for one in vector["accepted"]:
-        right = {"valid": True, "council": one["council"]}
-        yield Question(5, "a founding", {"ask": "founding", "envelope": one["envelope"]}, right)
-    for one in vector["refused"]:
-        yield Question(5, f"founding: {one['why']}", {"ask": "founding", "envelope": one["envelope"]}, _REFUSED)
+def _ask_about_foundings(vector: dict[str, Any]) -> Iterator[Question]:
+    for case in vector["accepted"]:
+        right = {"valid": True, "council": case["council"]}
+        yield Question(5, "a founding", {"ask": "founding", "envelope": case["envelope"]}, right)
+    for case in vector["refused"]:
+        yield Question(5, f"founding: {case['why']}", {"ask": "founding", "envelope": case["envelope"]}, _REFUSED)
 
 
-def _bodies(chapter: int, vector: dict[str, Any]) -> Iterator[Question]:
-    for kind, told in vector["kinds"].items():
+def _ask_about_bodies(chapter: int, vector: dict[str, Any]) -> Iterator[Question]:
+    for kind, shape in vector["kinds"].items():
         if not kind.startswith("effect "):
-            right = {"fits": [case[-1] for case in told["cases"]]}
-            notes = tuple(f"{case[0]}: {json.dumps(case[1:-1])[:60]}" for case in told["cases"])
-            cases = [case[:-1] for case in told["cases"]]
-            asked = {"ask": "body", "kind": kind, "body": told["body"], "cases": cases}
+            right = {"fits": [case[-1] for case in shape["cases"]]}
+            notes = tuple(f"{case[0]}: {json.dumps(case[1:-1])[:60]}" for case in shape["cases"])
+            cases = [case[:-1] for case in shape["cases"]]
+            asked = {"ask": "body", "kind": kind, "body": shape["body"], "cases": cases}
             yield Question(chapter, f"the body of {kind}", asked, right, notes)
 
 
-def _charters(chapter: int, vector: dict[str, Any]) -> Iterator[Question]:
-    for one in vector["charters"]:
-        right = {"valid": True, "digest": one["digest"]}
+def _ask_about_charters(chapter: int, vector: dict[str, Any]) -> Iterator[Question]:
+    for case in vector["charters"]:
+        right = {"valid": True, "digest": case["digest"]}
         yield Question(
-            chapter, f"charter: {one['charter']['purpose']}", {"ask": "charter", "data": one["encoded"]}, right
+            chapter, f"charter: {case['charter']['purpose']}", {"ask": "charter", "data": case["encoded"]}, right
         )
-    for one in vector["refused"]:
-        right = {"valid": False, "rule": one["rule"]}
-        yield Question(chapter, f"charter: {one['why']}", {"ask": "charter", "data": one["encoded"]}, right)
+    for case in vector["refused"]:
+        right = {"valid": False, "rule": case["rule"]}
+        yield Question(chapter, f"charter: {case['why']}", {"ask": "charter", "data": case["encoded"]}, right)
 
 
-def _councils() -> Iterator[Question]:
+def _ask_about_councils() -> Iterator[Question]:
     for file in list_council_files():
         vector = json.loads(file.read_text())
         steps = vector["steps"]
@@ -157,30 +162,27 @@ def _councils() -> Iterator[Question]:
             for effect in epoch["effects"]
             if effect["kind"] == "lapse"
         }
-        yield Question(_chapter_of(file.stem), file.name, asked, right, notes, tuple(lapses.items()))
+        yield Question(_find_chapter(file.stem), file.name, asked, right, notes, tuple(lapses.items()))
 
 
 def _has_effect(step: dict[str, Any]) -> bool | None:
-    """Return whether an operation of a test vector has an effect, or None if the answer is not checked for that.
-
-    step: the operation's data in the vector.
-    """
+    """Return whether the operation in a vector's step has an effect, or None if that is not checked."""
     return "without_effect" not in step if step["outcome"] == "inserted" and step.get("kept", True) else None
 
 
-def _chapter_of(name: str) -> int:
-    """Return the chapter that the test vector of a council is about. name: that of its file."""
+def _find_chapter(name: str) -> int:
+    """Return the chapter that a council's vector belongs to, given its file name."""
     return next((chapter for chapter, words in _CHAPTERS.items() if any(word in name for word in words.split())), 7)
 
 
-def _counts(vector: dict[str, Any]) -> Iterator[Question]:
-    for place, one in enumerate(vector["counts"]):
-        asked = {"ask": "count", **{name: one[name] for name in ("question", "votes", "roll", "seed")}}
-        about = f"count by {one['question']['rule']}; its result is counts[{place}] in counting.json"
-        yield Question(10, about, asked, {"digest": one["digest"]})
+def _ask_about_counts(vector: dict[str, Any]) -> Iterator[Question]:
+    for index, case in enumerate(vector["counts"]):
+        asked = {"ask": "count", **{name: case[name] for name in ("question", "votes", "roll", "seed")}}
+        about = f"count by {case['question']['rule']}; its result is counts[{index}] in counting.json"
+        yield Question(10, about, asked, {"digest": case["digest"]})
 
 
-def _carried_texts(tickets: dict[str, Any], papers: dict[str, Any]) -> Iterator[Question]:
+def _ask_about_texts(tickets: dict[str, Any], papers: dict[str, Any]) -> Iterator[Question]:
     texts = [tickets["text"], tickets["newer"]["text"], *tickets["also"]]
     for text in texts:
         data = tickets["newer"]["data"] if text == tickets["newer"]["text"] else tickets["data"]
@@ -193,22 +195,22 @@ def _carried_texts(tickets: dict[str, Any], papers: dict[str, Any]) -> Iterator[
         yield Question(12, f"damaged text {text[:30]!r}", {"ask": "text", "text": text}, _REFUSED)
 
 
-def _files(ask: str, chapter: int, vector: dict[str, Any], good: str, field: str) -> Iterator[Question]:
-    """Yield questions to another program about files: whether each is valid, and what a file that proves a ballot's
-    result says.
+def _ask_about_files(ask: str, chapter: int, vector: dict[str, Any], good: str, field: str) -> Iterator[Question]:
+    """Yield questions on whether each file is valid and, for a certificate, on the result that it states.
 
-    ask: the type of the question. good, field: the names of the vector's list of valid files, and of the field with the
-    file.
+    ask: the type of the question.
+    good: the key of the vector's list of valid files.
+    field: the key under which each entry has its file.
     """
-    for one in (*vector[good], *vector.get("also", ())):
-        says = {name: one[name] for name in ("ballot", "outcome", "voted", "elected") if name in one}
-        about = f"{ask}: {one.get('from', 'a valid one')}"
-        yield Question(chapter, about, {"ask": ask, "data": one[field]}, {"valid": True, **says})
-    for one in vector["refused"]:
-        yield Question(chapter, f"{ask}: {one['why']}", {"ask": ask, "data": one[field]}, _REFUSED)
+    for case in (*vector[good], *vector.get("also", ())):
+        result = {name: case[name] for name in ("ballot", "outcome", "voted", "elected") if name in case}
+        about = f"{ask}: {case.get('from', 'a valid one')}"
+        yield Question(chapter, about, {"ask": ask, "data": case[field]}, {"valid": True, **result})
+    for case in vector["refused"]:
+        yield Question(chapter, f"{ask}: {case['why']}", {"ask": ask, "data": case[field]}, _REFUSED)
 
 
-def _light_clients(vector: dict[str, Any]) -> Iterator[Question]:
+def _ask_about_light_clients(vector: dict[str, Any]) -> Iterator[Question]:
     for chain in vector["chains"]:
         steps = [{name: value for name, value in step.items() if name != "refused"} for step in chain["steps"]]
         right = {"accepted": ["refused" not in step for step in chain["steps"]]}
@@ -217,14 +219,14 @@ def _light_clients(vector: dict[str, Any]) -> Iterator[Question]:
         yield Question(15, "epochs of another council", asked, right, notes)
 
 
-def _secret_ballots(vector: dict[str, Any]) -> Iterator[Question]:
-    for why, one in (*(("valid", one) for one in vector["keys"]), *vector["refused keys"].items()):
-        yield Question(17, f"ballot key: {why}", {"ask": "ballot key", **one}, {"valid": why == "valid"})
-    for why, one in (*(("valid", one) for one in vector["votes"]), *vector["refused"].items()):
-        asked = {"ask": "secret vote", "keys": vector["keys"], "q": 2, **one}
+def _ask_about_secret_ballots(vector: dict[str, Any]) -> Iterator[Question]:
+    for why, case in (*(("valid", case) for case in vector["keys"]), *vector["refused keys"].items()):
+        yield Question(17, f"ballot key: {why}", {"ask": "ballot key", **case}, {"valid": why == "valid"})
+    for why, case in (*(("valid", case) for case in vector["votes"]), *vector["refused"].items()):
+        asked = {"ask": "secret vote", "keys": vector["keys"], "q": 2, **case}
         yield Question(17, f"secret vote: {why}", asked, {"valid": why == "valid"})
-    for why, one in vector["refused openings"].items():
-        yield Question(17, f"a turn: {why}", {"ask": "open votes", "keys": vector["keys"], "q": 2, **one}, _REFUSED)
+    for why, case in vector["refused openings"].items():
+        yield Question(17, f"a turn: {why}", {"ask": "open votes", "keys": vector["keys"], "q": 2, **case}, _REFUSED)
     before: list[dict[str, Any]] = []
     shared = {"ask": "open votes", "keys": vector["keys"], "q": 2, "quorum": vector["quorum"], "votes": vector["votes"]}
     for turn in vector["turns"]:

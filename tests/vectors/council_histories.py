@@ -30,10 +30,9 @@ __all__ = [
 
 
 def decide(world: World, people: list[Person], effect: dict[str, Any], needs: tuple[bytes, ...] = ()) -> bytes:
-    """Write a motion for a change of the council, and everyone's assents; return the motion's id. The teller has not
-    signed the change yet.
+    """Write a motion and the assents of all `people`, and return the motion's id. No epoch is signed yet.
 
-    effect: the change. needs: the operations to which it refers.
+    needs: the operations to which the effect refers.
     """
     motion = world.move(people[0], effect, needs)
     for person in people[1:]:
@@ -59,18 +58,18 @@ def list_node(world: World, person: Person, *addresses: str) -> bytes:
     return world.say(person, "node.enrol", body)
 
 
-def _rekey(world: World, person: Person, fresh: Person, **changed: bytes) -> dict[str, Any]:
+def _build_rekey_effect(world: World, person: Person, fresh: Person, **changed: bytes) -> dict[str, Any]:
     who = membership(world, person)
     return {"kind": "rekey", "membership": who, **fresh.enrolment(who), "replaces": person.key, **changed}
 
 
-def _possession(world: World, person: Person) -> bytes:
+def _prove_possession(world: World, person: Person) -> bytes:
     """Return a signature that proves possession of a device's key, in the form that is used for tellers' keys."""
     message = teller_message(world.council.id, person.device(), person.node)
     return sign(person.device_seed(), TELLER_DOMAIN, message)
 
 
-def _tellers(world: World, profile: str, *tellers: Teller) -> dict[str, Any]:
+def _build_tellers_effect(world: World, profile: str, *tellers: Teller) -> dict[str, Any]:
     keys = [teller.keys(world.council.id) for teller in tellers]
     return {"kind": "tellers", "profile": profile, "tellers": keys, "replaces": world.council.head.tellers_digest()}
 
@@ -81,7 +80,7 @@ def charter_change(world: World, **changed: Any) -> dict[str, Any]:
 
 
 def replace_tellers(world: World, people: list[Person], *tellers: Teller, profile: str = "1") -> None:
-    """Let the members replace the council's tellers, which the members sign themselves.
+    """Replace the tellers by an epoch that the members sign themselves.
 
     profile: the kind of group that the new tellers form.
     """
@@ -103,9 +102,7 @@ def replace_tellers(world: World, people: list[Person], *tellers: Teller, profil
 
 
 def changes() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with all changes that need no ballot, with forks, and with a removed member who
-    continues to write.
-    """
+    """Return a history with every change that needs no ballot, forks, and a removed member who keeps writing."""
     world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov", limits={"devices": 2})
     fork = tuple(world.council.heads())
     # Devices: one too many, one that is revoked before its enrolment arrives, and one enrolled twice.
@@ -142,8 +139,12 @@ def changes() -> tuple[Envelope, list[Envelope]]:
     again = Person("Dov", 1)
     world.admit(again, ada, ben)
     fresh = Person("Cyd", 1)
-    decide(world, [ada, ben], _rekey(world, cyd, fresh))
-    decide(world, [ada, ben, again], _tellers(world, "3-absence", *(Teller(name) for name in ("hall", "barn", "mill"))))
+    decide(world, [ada, ben], _build_rekey_effect(world, cyd, fresh))
+    decide(
+        world,
+        [ada, ben, again],
+        _build_tellers_effect(world, "3-absence", *(Teller(name) for name in ("hall", "barn", "mill"))),
+    )
     world.epoch()
     world.tellers = tuple(Teller(name) for name in ("hall", "barn", "mill"))
     proposal = world.proposal(ben)
@@ -151,8 +152,13 @@ def changes() -> tuple[Envelope, list[Envelope]]:
         fresh, "proposal.amend", {"proposal": proposal, "replaces": proposal, "text": 0}, (proposal,), texts=("Two.",)
     )
     for named in (proposal, version):
-        now = world.council.head.adopted.get(proposal)
-        effect = {"kind": "adopt", "proposal": proposal, "version": named, **({"replaces": now.version} if now else {})}
+        adopted = world.council.head.adopted.get(proposal)
+        effect = {
+            "kind": "adopt",
+            "proposal": proposal,
+            "version": named,
+            **({"replaces": adopted.version} if adopted else {}),
+        }
         decide(world, [ada, ben, again], effect, (named,))
         world.epoch()
     world.say(ben, "talk.erase", {"operation": proposal, "attachments": [0, 1]}, (proposal,))
@@ -167,31 +173,31 @@ def changes() -> tuple[Envelope, list[Envelope]]:
 
 
 def lapses() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with motions that were agreed on, but can no longer take effect, one for each
-    possible reason.
-    """
+    """Return a history in which an agreed motion lapses for each possible reason."""
     world, (ada, ben, cyd) = founded(
         "Ben", "Cyd", size={"min": 1, "max": 4, "reason": "a test"}, durations={"motion_epochs": 2}
     )
     people = [ada, ben, cyd]
-    world.move(ada, {"kind": "remove", "membership": membership(world, cyd)})  # until it is too old
+    world.move(
+        ada, {"kind": "remove", "membership": membership(world, cyd)}
+    )  # This motion stays open until it is too old.
 
-    def admission(person: Person, invitation: Any, time: int | None = None) -> bytes:
+    def admit(person: Person, invitation: Any, time: int | None = None) -> bytes:
         request = world.request(invitation, person, time)
         decide(world, people, {"kind": "admit", "request": request}, (request,))
         return request
 
     once, twice = world.invite(ada, uses=1), world.invite(ada, uses=5)
     gone, late = world.invite(ben), world.invite(ben, expires=world.clock)
-    dov = admission(Person("Dov"), once)
+    dov = admit(Person("Dov"), once)
     world.epoch()
     decide(world, people, {"kind": "admit", "request": dov}, (dov,))
-    admission(Person("Eva"), once)
-    admission(Person("Ben"), twice)
-    admission(Person("Gil"), twice)
-    admission(Person("Hal"), gone)
+    admit(Person("Eva"), once)
+    admit(Person("Ben"), twice)
+    admit(Person("Gil"), twice)
+    admit(Person("Hal"), gone)
     world.say(ben, "council.uninvite", {"invitation": gone.id}, (gone.id,))
-    admission(Person("Ida"), late, world.clock + 1)
+    admit(Person("Ida"), late, world.clock + 1)
     world.epoch()
     leave(world, Person("Dov"))
     world.epoch()
@@ -199,10 +205,10 @@ def lapses() -> tuple[Envelope, list[Envelope]]:
     decide(world, people, {"kind": "admit", "request": back}, (back,))
     world.epoch()
     # Keys, the charter and the tellers.
-    decide(world, [ada, ben], _rekey(world, cyd, Person("Cyd", 1), grant=bytes(64)))
-    decide(world, [ada, ben], _rekey(world, cyd, ada))
-    decide(world, [ada, ben], _rekey(world, cyd, Person("Cyd", 2)))
-    decide(world, [ada, ben], _rekey(world, cyd, Person("Cyd", 3)))
+    decide(world, [ada, ben], _build_rekey_effect(world, cyd, Person("Cyd", 1), grant=bytes(64)))
+    decide(world, [ada, ben], _build_rekey_effect(world, cyd, ada))
+    decide(world, [ada, ben], _build_rekey_effect(world, cyd, Person("Cyd", 2)))
+    decide(world, [ada, ben], _build_rekey_effect(world, cyd, Person("Cyd", 3)))
     world.epoch()
     people = [ada, ben, Person("Cyd", max(n for n in (2, 3) if Person("Cyd", n).key in world.council.head.persons()))]
     size = world.council.charter.data()["size"]
@@ -219,14 +225,19 @@ def lapses() -> tuple[Envelope, list[Envelope]]:
     for purpose in ("one", "two"):
         decide(world, people, charter_change(world, purpose=purpose))
     world.epoch()
-    stranger = {**_tellers(world, "1", three[1]), "tellers": [three[1].keys(seed("elsewhere"))]}
-    device = {"key": ada.device(), "node": ada.node, "possession": _possession(world, ada)}
-    member = {**_tellers(world, "1", three[0]), "tellers": [device]}
-    for effect in (_tellers(world, "3-absence", *three[:2]), _tellers(world, "5", *three), stranger, member):
+    stranger = {**_build_tellers_effect(world, "1", three[1]), "tellers": [three[1].keys(seed("elsewhere"))]}
+    device = {"key": ada.device(), "node": ada.node, "possession": _prove_possession(world, ada)}
+    member = {**_build_tellers_effect(world, "1", three[0]), "tellers": [device]}
+    for effect in (
+        _build_tellers_effect(world, "3-absence", *three[:2]),
+        _build_tellers_effect(world, "5", *three),
+        stranger,
+        member,
+    ):
         decide(world, people, effect)
     world.epoch()
     for teller in three[1:]:
-        decide(world, people, _tellers(world, "1", teller))
+        decide(world, people, _build_tellers_effect(world, "1", teller))
     world.epoch()
     world.tellers = tuple(t for t in three if t.key in {teller.key for teller in world.council.head.tellers})
     proposal, other, third = (world.proposal(ada, f"Title {n}", f"Text {n}") for n in range(3))
@@ -248,9 +259,7 @@ def lapses() -> tuple[Envelope, list[Envelope]]:
 
 
 class OnTime:
-    """A stand-in for the node of a simulated teller: it received every operation in time, and is in contact with all
-    other tellers.
-    """
+    """A stand-in for a teller's node that received every operation in time and is in contact with all other tellers."""
 
     def received(self, operation: bytes) -> int | None:
         return 0
@@ -263,22 +272,25 @@ class OnTime:
 
 
 def tell(world: World, tellers: list[TellerTasks], until: int, last_of: str = "") -> None:
-    """Let these tellers of a test's council do their tasks for `until` seconds. last_of: stop earlier, after an
-    operation of this kind.
+    """Run the tellers' tasks for `until` seconds of simulated time.
+
+    last_of: stop as soon as an operation of this kind has been written.
     """
     now, last = world.clock, world.clock + 1000 * until
     while now <= last:
-        deeds = [(teller, teller.poll(now)) for teller in tellers]
-        for teller, deed in deeds:
-            if deed is not None:
-                contents = tuple(Content(b"", part) for part in deed.parts)
-                deps = deed.needs if deed.alone else None
-                envelope = world.draft(teller.seed, deed.kind, deed.body, deed.needs, contents=contents, deps=deps)
+        actions = [(teller, teller.poll(now)) for teller in tellers]
+        for teller, action in actions:
+            if action is not None:
+                contents = tuple(Content(b"", part) for part in action.parts)
+                deps = action.needs if action.alone else None
+                envelope = world.draft(
+                    teller.seed, action.kind, action.body, action.needs, contents=contents, deps=deps
+                )
                 outcome = world.insert(envelope)
                 assert isinstance(outcome, InsertedOperation | RivalEpoch), outcome
-                if deed.kind == last_of:
+                if action.kind == last_of:
                     return
-        if not any(deed for _, deed in deeds):
+        if not any(action for _, action in actions):
             now = min(
                 [teller.wake for teller in tellers if teller.wake is not None and teller.wake > now], default=last + 1
             )
@@ -293,9 +305,10 @@ def open_ballot(
     title: str = "Shall we?",
     **more: Any,
 ) -> bytes:
-    """Open a ballot of ten minutes as the founder, and let the tellers agree or refuse to count it; return its id.
+    """Open a ten-minute ballot as the founder, let the tellers accept or decline it, and return its id.
 
-    needs: the operations to which it refers. more: other fields of `ballot.open`.
+    needs: the operations to which it refers.
+    more: other fields of `ballot.open`.
     """
     terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + 600_000}
     ballot = world.say(world.founder, "ballot.open", {"title": 0, **terms, **more}, needs, texts=(title,))
@@ -317,7 +330,7 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
     durations = {"discussion": 0, "notice": 0, "extension": 3600, "extensions": 1}
     world, (ada, ben, cyd) = founded("Ben", "Cyd", halls=halls, durations=durations)
     assert isinstance(world, Hall)
-    duties = [TellerTasks(world.council, teller.seed, OnTime()) for teller in halls]
+    tellers = [TellerTasks(world.council, teller.seed, OnTime()) for teller in halls]
 
     proposal = world.proposal(ben)
     support = world.say(cyd, "ballot.support", {"proposal": proposal}, (proposal,))
@@ -325,7 +338,7 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
     plain = {"rule": "majority-simple/1"}
     first = open_ballot(
         world,
-        duties[:3],
+        tellers[:3],
         plain,
         (proposal, support),
         proposal=proposal,
@@ -338,30 +351,30 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
     cast_in(world, first, ben, "yes", revision=1, replaces=early)
     cast_in(world, first, ben, "no", revision=1, replaces=early)  # same revision, but replaces the first
     cast_in(world, first, cyd, "abstain")
-    for choice in ("yes", "no"):  # on other devices, which had not received it: the latest counts
+    for choice in ("yes", "no"):  # These conflict with her first vote; the latest counts.
         body = {"ballot": first, "revision": 0, "choice": choice}
         world.insert(world.draft(cyd.device_seed(), "ballot.cast", body, deps=(first,)))
     cast_in(world, first, cyd, "perhaps")
-    tell(world, duties[:3], 700)
+    tell(world, tellers[:3], 700)
     weights = [[membership(world, ada), 3, 2], [membership(world, ben), 0, 1]]
     qualified = {
         "rule": "majority-qualified/1",
         "settings": {"threshold": ["at_least", 2, 3], "base": "cast", "quorum": ["at_least", 1, 3]},
     }
-    second = open_ballot(world, duties[:3], qualified, weights=weights)
+    second = open_ballot(world, tellers[:3], qualified, weights=weights)
     for person, choice in ((ada, "yes"), (ben, "no"), (cyd, "yes")):
         cast_in(world, second, person, choice)
-    tell(world, duties[:3], 700)
+    tell(world, tellers[:3], 700)
     third = open_ballot(
-        world, duties[:3], {"rule": "consent/1"}, effect={"kind": "remove", "membership": membership(world, cyd)}
+        world, tellers[:3], {"rule": "consent/1"}, effect={"kind": "remove", "membership": membership(world, cyd)}
     )
     for person, choice in ((ada, "agree"), (ben, "agree"), (cyd, "block")):
         cast_in(world, third, person, choice)
-    tell(world, duties[:3], 700)
-    open_ballot(world, duties[:3], plain)  # no one votes
-    tell(world, duties[:3], 700)
+    tell(world, tellers[:3], 700)
+    open_ballot(world, tellers[:3], plain)  # no one votes
+    tell(world, tellers[:3], 700)
     fifth = open_ballot(
-        world, duties[:3], {"rule": "majority-absolute/1"}, hidden=True, effect=charter_change(world, purpose="hidden")
+        world, tellers[:3], {"rule": "majority-absolute/1"}, hidden=True, effect=charter_change(world, purpose="hidden")
     )
     for person, choice in ((ada, "yes"), (ben, "yes"), (cyd, "no")):
         salt = seed("salt", person.name)[:16]
@@ -375,13 +388,13 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
         }
         envelope = world.draft(person.device_seed(), "ballot.cast", body, (fifth,), contents=(boxes,))
         assert isinstance(world.insert(envelope), InsertedOperation)
-    tell(world, duties[:3], 700)
+    tell(world, tellers[:3], 700)
     # The tellers are late twice, so the ballot is extended, and then lapses.
-    sixth = open_ballot(world, duties[:3], plain)
+    sixth = open_ballot(world, tellers[:3], plain)
     cast_in(world, sixth, ada, "yes")
     for late in (800_000, 4_000_000):
         world.clock += late
-        tell(world, duties[:3], 120)
+        tell(world, tellers[:3], 120)
     return world.said[0], world.said[1:]
 
 
@@ -414,8 +427,9 @@ def withdrawals() -> tuple[Envelope, list[Envelope]]:
 
 
 def turnover() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council in which tellers are replaced during ballots: a former teller finishes one, and
-    others have no result.
+    """Return a history in which the tellers are replaced during ballots.
+
+    A former teller finishes one of the ballots, and others have no result.
     """
     world, (ada, ben, cyd) = founded("Ben", "Cyd", size={"min": 3}, durations={"discussion": 0, "notice": 0})
     halls = [Teller(name) for name in ("hall", "barn", "mill")]
@@ -431,7 +445,7 @@ def turnover() -> tuple[Envelope, list[Envelope]]:
         return named
 
     ballot(hall)
-    decide(world, [ada, ben, cyd], _tellers(world, "1", halls[1]))
+    decide(world, [ada, ben, cyd], _build_tellers_effect(world, "1", halls[1]))
     tell(world, hall, 0, "council.epoch")
     tell(world, hall, 700, "teller.certify")
     tell(world, barn, 0, "council.epoch")

@@ -38,8 +38,9 @@ def told(
 ) -> dict[str, Any]:
     """Return the test vector of a council that receives `envelopes` in this order.
 
-    what: a sentence that describes it. broken: for operations that must not enter the log, the rule that each of them
-    breaks, by id. shown: for valid operations, the rule on which each of them depends.
+    what: a sentence that describes the vector.
+    broken: the rule that each invalid operation breaks, by id.
+    shown: the rule that each valid operation depends on, by id.
     """
     council = Council.found(founding)
     assert isinstance(council, Council)
@@ -47,7 +48,7 @@ def told(
     for envelope in envelopes:
         id = envelope.operation.id
         notes = {name: rules[id] for name, rules in (("breaks", broken), ("shows", shown)) if rules and id in rules}
-        steps.append(_step(council, envelope) | notes)
+        steps.append(_insert_and_describe(council, envelope) | notes)
     return {
         "what": what,
         "council": council.id.hex(),
@@ -64,7 +65,7 @@ def told(
     }
 
 
-def _step(council: Council, envelope: Envelope) -> dict[str, Any]:
+def _insert_and_describe(council: Council, envelope: Envelope) -> dict[str, Any]:
     outcome = council.insert(envelope)
     step: dict[str, Any] = {"envelope": envelope.encode().hex()}
     if isinstance(outcome, InsertedOperation):

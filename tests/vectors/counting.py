@@ -28,87 +28,88 @@ _QUESTIONS: list[tuple[str, dict[str, Any]]] = [
 _NAMES = ["Ash", "Birch", "Cedar", "Däle", "Elm", "Fir", "水"]
 
 
-def _weight(chance: Random, weighed: bool) -> Fraction:
-    return Fraction(chance.randrange(7), chance.randrange(1, 5)) if weighed else Fraction(1)
+def _draw_weight(rng: Random, is_weighted: bool) -> Fraction:
+    return Fraction(rng.randrange(7), rng.randrange(1, 5)) if is_weighted else Fraction(1)
 
 
-def _ranking(chance: Random, options: int) -> list[list[int]]:
-    order = chance.sample(range(options), options)
+def _draw_ranking(rng: Random, options: int) -> list[list[int]]:
+    order = rng.sample(range(options), options)
     tiers: list[list[int]] = []
-    for option in order[: chance.randrange(options + 1)]:
-        if tiers and chance.random() < 0.2:
+    for option in order[: rng.randrange(options + 1)]:
+        if tiers and rng.random() < 0.2:
             tiers[-1] = sorted([*tiers[-1], option])
         else:
             tiers.append([option])
     return tiers
 
 
-def _choice(rule: str, chance: Random, question: BallotQuestion) -> Any:
+def _draw_choice(rule: str, rng: Random, question: BallotQuestion) -> Any:
     takes, options = COUNTING_RULES[rule].takes.__name__, len(question.options)
     if takes == "QuestionElection":
-        return chance.choice(COUNTING_RULES[rule].answers)
+        return rng.choice(COUNTING_RULES[rule].answers)
     if takes == "RankedElection":
-        return _ranking(chance, options)
+        return _draw_ranking(rng, options)
     if takes == "ApprovalElection":
-        return [option for option in range(options) if chance.random() < 0.5]
+        return [option for option in range(options) if rng.random() < 0.5]
     if takes == "ScoreElection":
-        return [chance.choice([None, 0, 1, 2, 3]) for _ in range(options)]
-    most = 4 if "points" in rule else 2
-    return [[option, chance.randrange(1, most)] for option in range(options) if chance.random() < 0.5]
+        return [rng.choice([None, 0, 1, 2, 3]) for _ in range(options)]
+    limit = 4 if "points" in rule else 2
+    return [[option, rng.randrange(1, limit)] for option in range(options) if rng.random() < 0.5]
 
 
-def _questions() -> list[tuple[BallotQuestion, int, bool]]:
+def _list_questions() -> list[tuple[BallotQuestion, int, bool]]:
     """Return questions for the counts, each with the number of votes to draw and whether these have different weights."""
-    out = [(BallotQuestion(rule, [], 1, settings), 9, n % 2 == 1) for n, (rule, settings) in enumerate(_QUESTIONS)]
+    questions = [
+        (BallotQuestion(rule, [], 1, settings), 9, n % 2 == 1) for n, (rule, settings) in enumerate(_QUESTIONS)
+    ]
     options = _NAMES[:5]
     for rule in sorted(COUNTING_RULES):
         takes = COUNTING_RULES[rule].takes.__name__
         if takes in ("RankedElection", "ApprovalElection"):
             seats = (1, 1, 1) if rule == "irv/1" else (1, 2, 3)
-            out += [
+            questions += [
                 (BallotQuestion(rule, options, n, {}), votes, n == 3)
                 for n, votes in zip(seats, (4, 30, 17), strict=True)
             ]
         elif takes == "ScoreElection":
-            out += [(BallotQuestion(rule, options, n, {"best": 3}), 4 * n, n == 3) for n in (1, 2, 3)]
+            questions += [(BallotQuestion(rule, options, n, {"best": 3}), 4 * n, n == 3) for n in (1, 2, 3)]
         elif takes == "BudgetElection":
             costs: dict[str, Any] = {"budget": 1000, "costs": [300, 300, 450, 200, 700]}
-            out += [(BallotQuestion(rule, options, 1, costs), votes, votes == 11) for votes in (4, 12, 11)]
+            questions += [(BallotQuestion(rule, options, 1, costs), votes, votes == 11) for votes in (4, 12, 11)]
             if "add1" in rule:
                 finer = {"budget": 10_000, "costs": [cost * 10 + 1 for cost in costs["costs"]]}
-                out.append((BallotQuestion(rule, options, 1, finer), 12, False))
+                questions.append((BallotQuestion(rule, options, 1, finer), 12, False))
         if rule.startswith("schulze"):
-            out += [
+            questions += [
                 (BallotQuestion(rule, options, 1, {"status_quo": 4}), 12, False),
                 (BallotQuestion(rule, options, 2, {"status_quo": 0, "threshold": ["at_least", 2, 3]}), 12, True),
             ]
     thirds = {"classes": ["a", "b", "ü"] * 2, "shares": [["ü", 1, 3], ["a", 1, 3], ["b", 1, 3]]}
-    out += [(BallotQuestion("sortition/1", _NAMES, seats, {}), 0, False) for seats in (1, 3, 7)]
-    out += [(BallotQuestion("sortition/1", _NAMES[:6], seats, thirds), 0, False) for seats in (2, 3, 4)]
+    questions += [(BallotQuestion("sortition/1", _NAMES, seats, {}), 0, False) for seats in (1, 3, 7)]
+    questions += [(BallotQuestion("sortition/1", _NAMES[:6], seats, thirds), 0, False) for seats in (2, 3, 4)]
     # Whole numbers on both sides of 2^63, above which results contain them as text.
     huge: dict[str, Any] = {"budget": 2**64 - 1, "costs": [2**62, 2**63 - 1, 2**63]}
-    out.append((BallotQuestion("equal-shares-cost/1", options[:3], 1, huge), 2, False))
-    return out
+    questions.append((BallotQuestion("equal-shares-cost/1", options[:3], 1, huge), 2, False))
+    return questions
 
 
-def _case(question: BallotQuestion, votes: int, weighed: bool, chance: Random, lots: bytes) -> dict[str, Any]:
-    """Return the test vector of one count: random votes, and their result.
-
-    votes: how many. weighed: whether they have different weights. lots: the random bytes with which ties are resolved.
-    """
+def _build_random_case(
+    question: BallotQuestion, votes: int, is_weighted: bool, rng: Random, tie_seed: bytes
+) -> dict[str, Any]:
+    """Return the vector entry for one count of `votes` random votes."""
     assert check_question(question, 10) is None, question
     cast = [
-        (_weight(chance, weighed), _choice(question.rule, chance, question))
+        (_draw_weight(rng, is_weighted), _draw_choice(question.rule, rng, question))
         for _ in range(0 if COUNTING_RULES[question.rule].takes is Pool else votes)
     ]
-    return _count(question, cast, lots)
+    return _count(question, cast, tie_seed)
 
 
-def _count(question: BallotQuestion, cast: list[tuple[Fraction, Any]], lots: bytes) -> dict[str, Any]:
-    """Return the test vector of one count of these votes, each a weight and a choice. lots: the seed for ties."""
+def _count(question: BallotQuestion, cast: list[tuple[Fraction, Any]], tie_seed: bytes) -> dict[str, Any]:
+    """Return the vector entry for one count of these votes, each a weight and a choice."""
     assert all(check_choice(question, choice) is None for _, choice in cast)
     roll = sum((weight for weight, _ in cast), Fraction(0)) + 1
-    result = tally_votes(question, cast, roll, len(cast) + 1, lots)
+    result = tally_votes(question, cast, roll, len(cast) + 1, tie_seed)
     assert not isinstance(result, Refusal), (question, result)
     return {
         "question": {
@@ -119,7 +120,7 @@ def _count(question: BallotQuestion, cast: list[tuple[Fraction, Any]], lots: byt
         },
         "votes": [[str(weight), choice] for weight, choice in cast],
         "roll": str(roll),
-        "seed": lots.hex(),
+        "seed": tie_seed.hex(),
         "result": result,
         "digest": digest(encode(result)).hex(),
     }
@@ -128,22 +129,22 @@ def _count(question: BallotQuestion, cast: list[tuple[Fraction, Any]], lots: byt
 def at_random(number: int) -> dict[str, Any]:
     """Return one random count by each voting rule, different for every `number`."""
     cases = []
-    for place, (question, _, _) in enumerate(_questions()):
-        chance = Random(f"{number} {place}")
+    for index, (question, _, _) in enumerate(_list_questions()):
+        rng = Random(f"{number} {index}")
         if "costs" in question.settings:
-            costs = [chance.randrange(40) for _ in question.options]
-            settings = {"budget": chance.randrange(1, 60), "costs": costs}
+            costs = [rng.randrange(40) for _ in question.options]
+            settings = {"budget": rng.randrange(1, 60), "costs": costs}
             question = BallotQuestion(question.rule, question.options, question.seats, settings)
-        lots = seed("at random", number, place)
-        cases.append(_case(question, chance.randrange(40), chance.random() < 0.5, chance, lots))
+        tie_seed = seed("at random", number, index)
+        cases.append(_build_random_case(question, rng.randrange(40), rng.random() < 0.5, rng, tie_seed))
     return {"counts": cases}
 
 
 def counting() -> dict[str, Any]:
     """Return the test vector with counts by each voting rule."""
     cases = [
-        _case(question, votes, weighed, Random(number), seed("lots", number))
-        for number, (question, votes, weighed) in enumerate(_questions())
+        _build_random_case(question, votes, is_weighted, Random(number), seed("lots", number))
+        for number, (question, votes, is_weighted) in enumerate(_list_questions())
     ]
     many = BallotQuestion("irv/1", tuple(map(str, range(100))), 1, {})
     votes = [(Fraction(10**9 + option, 7), [[option]]) for option in range(100)]

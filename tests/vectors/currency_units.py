@@ -6,19 +6,17 @@ from protocol.council.accounting.units import get_decimal_places
 
 __all__ = ["units"]
 
-_SOME = (
+_CURRENCIES = (
     "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF BHD IQD JOD KWD LYD OMR TND "
     "CHF COP CZK DKK EUR GBP HUF IDR INR MGA MRU MXN PLN SEK TRY TWD USD ZAR ZZZ"
 )
 
 
 def units() -> dict[str, Any]:
-    """Return the test vector of currencies: all that do not have two decimal places, some that do, and some texts that
-    are no currency.
-    """
+    """Return the vector of currencies: all without two decimal places, some with two, and some invalid codes."""
     return {
         "what": "How many places an amount of money has after the point (chapter 5); `null` for a unit that is no money.",
         "digits": {
-            unit: get_decimal_places(unit) for unit in [*_SOME.split(), "min", "eur", "EURO", "E2R", "ÄÖÜ", "AU"]
+            unit: get_decimal_places(unit) for unit in [*_CURRENCIES.split(), "min", "eur", "EURO", "E2R", "ÄÖÜ", "AU"]
         },
     }

@@ -19,8 +19,17 @@ def decision_rules() -> dict[str, Any]:
     charter = small_charter(rules=["folkmoot/1"], limits={"devices": 2, "nodes": 1}, durations={"motion_epochs": 2})
     cases = RuleCases(charter=charter)
     cases.gather(BEN, CYD, DAN)
-    for story in (_acts, _assents, _age, _order, _lapses, _certificates, _minimum, _forming):
-        story(cases)
+    for add_cases in (
+        _add_act_cases,
+        _add_assent_cases,
+        _add_age_cases,
+        _add_order_cases,
+        _add_lapse_cases,
+        _add_certificate_cases,
+        _add_minimum_cases,
+        _add_forming_cases,
+    ):
+        add_cases(cases)
     return cases.vector(
         "Own acts, motions and certified ballots (7.2). `shows` names the rule on which an epoch depends."
     )
@@ -30,7 +39,7 @@ def _enrol(cases: RuleCases, who: Person, device: int) -> None:
     cases.say(ADA, "device.enrol", cases.prove_device(who, who.device_seed(device)))
 
 
-def _acts(cases: RuleCases) -> None:
+def _add_act_cases(cases: RuleCases) -> None:
     _enrol(cases, BEN, 1)
     _enrol(cases, BEN, 2)
     cases.expect("7.2: an act that exceeds `limits.devices` is dropped", "enrol-device")
@@ -67,7 +76,7 @@ def _acts(cases: RuleCases) -> None:
     cases.expect("7.2: an act about a membership that is not on the roll is dropped")
 
 
-def _assents(cases: RuleCases) -> None:
+def _add_assent_cases(cases: RuleCases) -> None:
     motion = cases.decide(office("Cook"), ADA, BEN)
     cases.assent(BEN, motion)
     cases.expect("7.2: each person counts once")
@@ -99,8 +108,8 @@ def _assents(cases: RuleCases) -> None:
     cases.expect("7.2: the assent of the person whom a motion concerns does not count")
 
 
-def _age(cases: RuleCases) -> None:
-    """Let two motions reach the age of two epochs with decisions. The two that `_assents` left get too old as well."""
+def _add_age_cases(cases: RuleCases) -> None:
+    """Let two motions age by two epochs with decisions. The two that `_add_assent_cases` left open expire as well."""
     first, second = (cases.decide(office(name), ADA, BEN) for name in ("Miller", "Tailor"))
     cases.decide(office("Cook"), *_ALL)
     cases.epoch()
@@ -120,7 +129,7 @@ def _age(cases: RuleCases) -> None:
     cases.expect("7.2: a motion that is too old is not due, and lapses", "enrol-node", *["too old"] * 3)
 
 
-def _order(cases: RuleCases) -> None:
+def _add_order_cases(cases: RuleCases) -> None:
     eva = Person("Eva", 1)
     leaving, proposal = cases.admit(eva, *_ALL), cases.proposal(ADA)
     ada, fay = cases.membership(ADA), cases.request(cases.invite(ADA), Person("Fay"))
@@ -161,7 +170,7 @@ def _order(cases: RuleCases) -> None:
     cases.expect("7.2: a committee without members no longer exists", "there is no such committee any more")
 
 
-def _lapses(cases: RuleCases) -> None:
+def _add_lapse_cases(cases: RuleCases) -> None:
     def lapse(shows: str, effect: dict[str, Any], why: str) -> None:
         cases.decide(effect, *_ALL)
         cases.expect(f"7.2: {shows}", why)
@@ -211,7 +220,7 @@ def _prove_for(person: Person, membership: bytes, device: bytes) -> dict[str, by
     return {"person": person.key, "device": public_key(device), "grant": grant, "possession": possession}
 
 
-def _certificates(cases: RuleCases) -> None:
+def _add_certificate_cases(cases: RuleCases) -> None:
     ballots = [cases.ask(office(name)) for name in ("Cook", "Baker", "Smith")]
     for ballot in ballots:
         record = cases.settle(ballot, ["yes"] * 3)
@@ -223,7 +232,7 @@ def _certificates(cases: RuleCases) -> None:
     cases.expect("7.2: a ballot is decided only once")
 
 
-def _minimum(cases: RuleCases) -> None:
+def _add_minimum_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(rules=["folkmoot/2"]), *_ALL)
     for who in (CYD, DAN):
         cases.say(who, "member.absent", {})
@@ -240,7 +249,7 @@ def _minimum(cases: RuleCases) -> None:
     cases.expect("7.2: three of four reach the minimum", "return", "return", "charter", "tellers")
 
 
-def _forming(cases: RuleCases) -> None:
+def _add_forming_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(size={"min": 4}, durations={"motion_epochs": 9}), *_ALL)
     cases.decide({"kind": "form", "committee": "Garden", "remit": "Seeds", "members": [cases.membership(ADA)]}, *_ALL)
     cases.epoch()

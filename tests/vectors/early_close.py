@@ -9,24 +9,22 @@ __all__ = ["early_ends"]
 
 
 def early_ends() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with a ballot that ends early, and with requests to end early that have no
-    effect.
-    """
+    """Return a history with a ballot that ends early, and with requests to end early that have no effect."""
     world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
-    hall = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
     question = {"rule": "majority-simple/1"}
-    first = open_ballot(world, hall, question, deadline=world.clock + 86_400_000)
+    first = open_ballot(world, tellers, question, deadline=world.clock + 86_400_000)
     world.say(ben, "ballot.early", {"ballot": first}, (first,))
-    word = world.say(ada, "ballot.early", {"ballot": first}, (first,))
-    tell(world, hall, 20, "teller.early")
+    request = world.say(ada, "ballot.early", {"ballot": first}, (first,))
+    tell(world, tellers, 20, "teller.early")
     for who in (ada, ben, cyd):
         cast_in(world, first, who, "yes")
     world.say(ada, "ballot.early", {"ballot": first}, (first,))
-    second = open_ballot(world, hall, question, hidden=True)
+    second = open_ballot(world, tellers, question, hidden=True)
     world.say(ada, "ballot.early", {"ballot": second}, (second,))
     world.say(ada, "ballot.early", {"ballot": second}, deps=(first,))
-    world.insert(world.draft(world.teller.seed, "teller.early", {"ballot": second}, (second, word)))
+    world.insert(world.draft(world.teller.seed, "teller.early", {"ballot": second}, (second, request)))
     world.insert(world.draft(world.teller.seed, "ballot.early", {"ballot": first}, (first,)))
-    tell(world, hall, 20, "teller.certify")
+    tell(world, tellers, 20, "teller.certify")
     assert world.council.box.ballots[first].certified
     return world.said[0], world.said[1:]

@@ -13,9 +13,7 @@ __all__ = ["operations"]
 
 
 def operations() -> dict[str, Any]:
-    """Return the test vector of encoded operations: valid ones, and damaged ones with the rule by which each is
-    refused.
-    """
+    """Return the vector of envelopes: valid ones, and invalid ones with a description of each fault."""
     world = World(charter=small_charter(rules=[FIRST_RULES]))
     world.proposal(world.founder)
     world.say(world.founder, "merge", {})
@@ -176,21 +174,26 @@ def _build_largest(world: World) -> Envelope:
 
 
 def _with_place(header: bytes, signature: bytes, sort: int, salt: bytes) -> bytes:
-    """Return an encoded operation with one attachment, whose hash in the header is right. header, signature: those of
-    another operation. sort, salt: those of the attachment.
+    """Return an envelope with one content whose hash in the header is correct.
+
+    header, signature: those of another operation.
+    sort: 0 for an attachment, 1 for a part.
     """
     described = [[sort, sha256(salt + b"x").digest(), 1]]
     return encode([_changed(header, 8, described), signature, [[salt, b"x"]]])
 
 
 def _with_contents(header: bytes, signature: bytes, salts: list[bytes], size: int) -> list[Any]:
-    """Return an encoded operation whose attachments have `size` bytes each. salts: one for each attachment."""
+    """Return the elements of an envelope whose contents have `size` bytes each.
+
+    salts: one for each content; an empty salt makes it a part instead of an attachment.
+    """
     contents = [Content(salt, bytes(size)) for salt in salts]
     named = [[0 if salt else 1, content.reference().hash, size] for salt, content in zip(salts, contents, strict=True)]
     return [_changed(header, 8, named), signature, [[content.salt, content.data] for content in contents]]
 
 
-def _changed(header: bytes, place: int, value: Any) -> bytes:
+def _changed(header: bytes, index: int, value: Any) -> bytes:
     fields = decode(header, len(header))
-    fields[place] = value
+    fields[index] = value
     return encode(fields)

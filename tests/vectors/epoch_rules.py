@@ -18,12 +18,12 @@ from tests.vectors.secret_ballot_rules import prove_ballot_key
 
 __all__ = ["epoch_rules", "group_rules", "order_rules"]
 
-_FALSE = bytes(64)
+_BAD_SIGNATURE = bytes(64)
 _SIZE = {"min": 3, "max": 24, "reason": "a test"}
 
 
 def _list_kinds(record: ComposedEpoch | None) -> list[str]:
-    """Return the kinds of an epoch's effects, or nothing if there was no epoch."""
+    """Return the kinds of an epoch's effects, or an empty list if there was no epoch."""
     return [] if record is None else [effect["kind"] for effect in decode(record.data, 1 << 17)["effects"]]
 
 
@@ -41,35 +41,35 @@ def _change_rules(cases: RuleCases, rules: str, *by: Person) -> None:
 def epoch_rules() -> dict[str, Any]:
     """Return the test vector of a council under `folkmoot/1` in which each rule of 7.1, 7.2 and 7.5 matters once."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"], size=_SIZE, limits={"nodes": 1}))
-    cases.say(ADA, "member.absent", {})  # this and the motion wait while the council is forming
+    cases.say(ADA, "member.absent", {})  # This and the motion wait while the council is forming.
     cases.say(ADA, "member.return", {})
     cases.move(ADA, office("Cook", cases.council.id))
     cases.admit(BEN, ADA)
     cases.admit(CYD, ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["absent", "return"]
-    for story in (
-        _requests,
-        _references,
-        _own_acts,
-        _motions,
-        _false_epochs,
-        _former_tellers,
-        _longest_charter,
-        _unkept_requests,
+    for add_cases in (
+        _add_request_cases,
+        _add_reference_cases,
+        _add_own_act_cases,
+        _add_motion_cases,
+        _add_false_epoch_cases,
+        _add_former_teller_cases,
+        _add_longest_charter_case,
+        _add_unkept_request_cases,
     ):
-        story(cases)
+        add_cases(cases)
     return cases.vector(
         "Requests, own acts, motions and epochs under `folkmoot/1` (chapters 4 to 8). `breaks` names the one rule that an operation breaks; the epochs leave out the acts that are dropped."
     )
 
 
-def _requests(cases: RuleCases) -> None:
+def _add_request_cases(cases: RuleCases) -> None:
     invitation = cases.invite(ADA, uses=9)
     valid = {**DAN.enrolment(invitation.id), **DAN.listing(invitation.id)}
     for breaks, body in {
-        "the grant is not valid": {**valid, "grant": _FALSE},
-        "the proof of possession is not valid": {**valid, "possession": _FALSE},
-        "the node's proof is not valid": {**valid, "node_possession": _FALSE},
+        "the grant is not valid": {**valid, "grant": _BAD_SIGNATURE},
+        "the proof of possession is not valid": {**valid, "possession": _BAD_SIGNATURE},
+        "the node's proof is not valid": {**valid, "node_possession": _BAD_SIGNATURE},
         "a node without its proof": {**valid, "node_possession": None},
     }.items():
         request = cases.draft(invitation.seed, "council.request", body, deps=(invitation.id,))
@@ -78,7 +78,7 @@ def _requests(cases: RuleCases) -> None:
         cases.broken[request.operation.id] = f"5: {breaks}"
 
 
-def _references(cases: RuleCases) -> None:
+def _add_reference_cases(cases: RuleCases) -> None:
     proposal, other, invitation = cases.proposal(BEN), cases.proposal(BEN, "Another"), cases.invite(BEN)
     request, motion = cases.request(invitation, DAN), cases.move(BEN, office("Baker"))
     later = cases.say(BEN, "merge", {})
@@ -118,7 +118,7 @@ def _references(cases: RuleCases) -> None:
     cases.write(cases.teller, "teller.key", body, breaks="17: the rules do not allow secret ballots")
 
 
-def _own_acts(cases: RuleCases) -> None:
+def _add_own_act_cases(cases: RuleCases) -> None:
     """Write acts that are each dropped for one reason, and then one more act than an epoch has room for."""
     cyd, enrol = cases.membership(CYD), cases.prove_device(CYD, CYD.device_seed(1))
 
@@ -127,12 +127,12 @@ def _own_acts(cases: RuleCases) -> None:
         return {"node": public_key(node), "possession": possession, "addresses": []}
 
     for kind, body in (
-        ("device.enrol", {**enrol, "grant": _FALSE}),
-        ("device.enrol", {**enrol, "possession": _FALSE}),
+        ("device.enrol", {**enrol, "grant": _BAD_SIGNATURE}),
+        ("device.enrol", {**enrol, "possession": _BAD_SIGNATURE}),
         ("device.enrol", cases.prove_device(CYD, BEN.device_seed())),
         ("device.enrol", cases.prove_device(CYD, cases.teller.seed)),
-        ("device.revoke", {"membership": cyd, "device": CYD.device(), "grant": _FALSE}),
-        ("node.enrol", {**enrol_node(CYD.node_seed), "possession": _FALSE}),
+        ("device.revoke", {"membership": cyd, "device": CYD.device(), "grant": _BAD_SIGNATURE}),
+        ("node.enrol", {**enrol_node(CYD.node_seed), "possession": _BAD_SIGNATURE}),
         ("node.enrol", enrol_node(seed("a second node"))),
         ("node.revoke", {"node": BEN.node}),
     ):
@@ -142,19 +142,19 @@ def _own_acts(cases: RuleCases) -> None:
     assert [len(_list_kinds(cases.epoch())) for _ in range(2)] == [48, 2]
 
 
-def _motions(cases: RuleCases) -> None:
+def _add_motion_cases(cases: RuleCases) -> None:
     """Decide motions that take effect in the order of their assents, and new keys that lapse."""
     for number in range(3):
         cases.decide(office(f"Gardener {number}"), ADA, BEN)
         cases.decide(office(f"Driver {number}"), ADA, BEN, CYD)
     cyd = cases.membership(CYD)
     rekey = {"kind": "rekey", "membership": cyd, "replaces": CYD.key}
-    cases.decide({**rekey, **Person("Cyd", 1).enrolment(cyd), "possession": _FALSE}, ADA, BEN)
+    cases.decide({**rekey, **Person("Cyd", 1).enrolment(cyd), "possession": _BAD_SIGNATURE}, ADA, BEN)
     cases.decide({**rekey, **BEN.enrolment(cyd, 1)}, ADA, BEN)
     assert _list_kinds(cases.epoch())[:2] == ["lapse", "lapse"]
 
 
-def _false_epochs(cases: RuleCases) -> None:
+def _add_false_epoch_cases(cases: RuleCases) -> None:
     def publish(record: bytes, **more: Any) -> Envelope:
         fields = decode(record, 1 << 17)
         signatures = [[cases.teller.key, sign_epoch(cases.teller.seed, digest(record))]]
@@ -171,7 +171,7 @@ def _false_epochs(cases: RuleCases) -> None:
     cases.epoch()
 
 
-def _former_tellers(cases: RuleCases) -> None:
+def _add_former_teller_cases(cases: RuleCases) -> None:
     ballot = cases.open()
     cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (ADA, BEN)])
     first, three = cases.teller, tuple(map(Teller, ("barn", "mill", "forge")))
@@ -188,8 +188,8 @@ def _former_tellers(cases: RuleCases) -> None:
     cases.refuse("7.5: a former teller whom the members replaced", cases.draft(well.seed, "merge", {}))
 
 
-def _longest_charter(cases: RuleCases) -> None:
-    """Adopt a charter of 8,192 bytes, so that tellers lapse whose profile has a longer name."""
+def _add_longest_charter_case(cases: RuleCases) -> None:
+    """Adopt a charter of the maximum 8,192 bytes, so that a teller profile with a longer name no longer fits."""
     charter = {**cases.council.charter.data(), "purpose": "🌳" * 1500}
     trees, dots = divmod(8192 - len(encode(charter)), 4)
     charter["purpose"] += "🌳" * trees + "." * dots
@@ -201,7 +201,7 @@ def _longest_charter(cases: RuleCases) -> None:
     cases.tellers = tellers
 
 
-def _unkept_requests(cases: RuleCases) -> None:
+def _add_unkept_request_cases(cases: RuleCases) -> None:
     """Write more requests than an invitation has uses, and one on an invitation that a former member wrote too late."""
     before = cases.base
     cases.leave(CYD)
@@ -209,8 +209,8 @@ def _unkept_requests(cases: RuleCases) -> None:
     invitation = cases.invite(ADA)
     late = cases.say(CYD, "council.invite", {"key": public_key(invitation.seed), "uses": 1}, deps=(before,))
     depth = cases.council.dag.depth[cases.council.dag.rows[late]]
-    for one, who in ((invitation, DAN), (invitation, EVA), (replace(invitation, id=late, depth=depth), DAN)):
-        cases.request(one, who)
+    for used, who in ((invitation, DAN), (invitation, EVA), (replace(invitation, id=late, depth=depth), DAN)):
+        cases.request(used, who)
 
 
 # --- folkmoot/3 to folkmoot/5 ---------------------------------------------------------------------
@@ -225,12 +225,12 @@ def order_rules() -> dict[str, Any]:
     cases.decide(office("Cook"), ADA, BEN)
     _request_admission(cases, CYD, ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["admit", "absent", "return", "office"]
-    for story in (_assents, _admissions):
-        story(cases)
+    for add_cases in (_add_assent_cases, _add_admission_cases):
+        add_cases(cases)
     _change_rules(cases, "folkmoot/4", ADA, BEN, CYD, DAN, EVA)
-    _people_who_left(cases)
+    _add_former_member_cases(cases)
     _change_rules(cases, "folkmoot/5", ADA, BEN, CYD)
-    _programs(cases)
+    _add_program_cases(cases)
     return cases.vector(
         "A council under `folkmoot/3`, `folkmoot/4` and `folkmoot/5` (7.6 to 7.8), in which each epoch depends on one rule. `breaks` names the one rule that an operation breaks."
     )
@@ -243,8 +243,9 @@ def _request_admission(cases: RuleCases, who: Person, mover: Person, *others: Pe
         cases.assent(other, motion)
 
 
-def _assents(cases: RuleCases) -> None:
-    motion = cases.move(ADA, office("Baker"))  # its withdrawal comes first, although it is deeper than the assent
+def _add_assent_cases(cases: RuleCases) -> None:
+    # The withdrawal of this motion is applied first, although it is deeper in the log than the assent.
+    motion = cases.move(ADA, office("Baker"))
     cases.write(BEN, "motion.assent", {"motion": motion}, [motion])
     cases.write(ADA, "motion.withdraw", {"assent": motion}, [motion, cases.write(ADA, "merge", {}, [motion])])
     cases.decide(office("Cook"), CYD, ADA)
@@ -263,7 +264,7 @@ def _assents(cases: RuleCases) -> None:
         cases.write(ADA, "motion.assent", {"motion": motion}, [motion])
 
 
-def _admissions(cases: RuleCases) -> None:
+def _add_admission_cases(cases: RuleCases) -> None:
     ballot = cases.open()
     _request_admission(cases, DAN, ADA, BEN)
     _request_admission(cases, EVA, ADA, BEN)  # two of three, because Dan does not count yet
@@ -289,7 +290,7 @@ def _admit_again(cases: RuleCases, who: Person, device: int) -> bytes:
     return request.operation.id
 
 
-def _people_who_left(cases: RuleCases) -> None:
+def _add_former_member_cases(cases: RuleCases) -> None:
     ballot, proposal = cases.open(), cases.proposal(EVA)
     first = cases.cast(EVA, ballot, "no")
     casts = [first, cases.cast(EVA, ballot, "no", revision=1, replaces=first)]
@@ -298,7 +299,7 @@ def _people_who_left(cases: RuleCases) -> None:
     cases.say(EVA, "proposal.withdraw", {"proposal": proposal}, (proposal,))
     cases.epoch()
     meanwhile, request = cases.open(), _admit_again(cases, EVA, 1)
-    vote = {"ballot": ballot, "revision": 0, "choice": "yes"}  # that of the later membership counts
+    vote = {"ballot": ballot, "revision": 0, "choice": "yes"}  # The vote of the later membership counts.
     casts += [cases.say(EVA, "ballot.cast", vote, (ballot,), device=1), *(cases.cast(who, ballot, "yes") for who in (ADA, BEN))]  # fmt: skip
     cases.close(cases.teller, ballot, people=[request], breaks="7.7: someone who returned is said to have joined")
     cases.count(ballot, casts)
@@ -319,9 +320,11 @@ def _people_who_left(cases: RuleCases) -> None:
     assert _list_kinds(cases.epoch()) == ["office"]  # three votes are more than the two supporters who are left
 
 
-def _programs(cases: RuleCases) -> None:
+def _add_program_cases(cases: RuleCases) -> None:
     for field in ("grant", "possession"):
-        cases.say(BEN, "program.enrol", {**cases.prove_device(BEN, seed("program"), ["comment.write"]), field: _FALSE})
+        cases.say(
+            BEN, "program.enrol", {**cases.prove_device(BEN, seed("program"), ["comment.write"]), field: _BAD_SIGNATURE}
+        )
     cases.say(BEN, "program.enrol", cases.prove_device(BEN, seed("another program"), ["comment.write"]))
     assert _list_kinds(cases.epoch()) == ["enrol-program"]
 
@@ -340,9 +343,9 @@ def group_rules() -> dict[str, Any]:
     for breaks, envelope in {
         "another person was chosen": answer(cases, choice, CYD),
         "its author is not the device": answer(cases, choice, BEN, author=CYD),
-        "the grant is not valid": answer(cases, choice, BEN, grant=_FALSE),
-        "the proof of possession is not valid": answer(cases, choice, BEN, possession=_FALSE),
-        "the node's proof is not valid": answer(cases, choice, BEN, node=BEN.node, node_possession=_FALSE),
+        "the grant is not valid": answer(cases, choice, BEN, grant=_BAD_SIGNATURE),
+        "the proof of possession is not valid": answer(cases, choice, BEN, possession=_BAD_SIGNATURE),
+        "the node's proof is not valid": answer(cases, choice, BEN, node=BEN.node, node_possession=_BAD_SIGNATURE),
         "a node without its proof": answer(cases, choice, BEN, node=BEN.node),
         "the body has an unknown field": answer(cases, choice, BEN, more=1),
         "the choice has no effect": answer(cases, by_teller, BEN),

@@ -40,7 +40,11 @@ class _Forger:
         self.valid = build_certificate(ballot, ballot.certified[0], by_id.__getitem__, casts=True)
 
     def sign(self, record: dict[str, Any], teller: Teller | None = None, **fields: Any) -> bytes:
-        """Return a certificate without evidence. record, fields: other fields of its record, and of the file."""
+        """Return a signed certificate without evidence.
+
+        record: fields of its record to override.
+        fields: fields of the file to override.
+        """
         teller, data = teller or self.cases.teller, encode(read_decision(self.valid.record) | record)
         signatures = [(teller.key, sign(teller.seed, DECISION_DOMAIN, decision_message(data, 0)))]
         bare = dict.fromkeys(("roll", "closes", "casts", "devices"))

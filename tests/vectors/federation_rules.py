@@ -1,6 +1,4 @@
-"""Build the test vectors of the rules in chapters 4, 7, 10 and 17 that concern other councils: those to which a council
-belongs, and those that have a seat in it.
-"""
+"""Build the vectors of the rules in chapters 4, 7, 10 and 17 that concern parent councils and seats."""
 
 from typing import Any
 
@@ -32,21 +30,24 @@ def parent_rules() -> dict[str, Any]:
     """Return the test vector of a council that joins others, and gives mandates and instructions."""
     mandates = {"term": 1, "terms": 2, "notice": 0, "petition": ["at_least", 1, 5]}
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"], mandates=mandates, durations={"motion_epochs": 1000}))
-    _most_parents_and_matters(cases)
+    _add_limit_cases(cases)
     cases.gather(BEN, CYD, DAN)
-    for story in (_parent_lapses, _mandates, _parent_subjects):
-        story(cases)
+    for add_cases in (_add_parent_lapse_cases, _add_mandate_cases, _add_subject_cases):
+        add_cases(cases)
     return cases.vector("A council that belongs to others: each effect about them, and why it lapses (7.2 and 7.6).")
 
 
-def _about(kind: str, **fields: Any) -> dict[str, Any]:
+def _build_effect(kind: str, **fields: Any) -> dict[str, Any]:
     return {"kind": kind, "parent": _PARENT, **fields}
 
 
 def _mandate(cases: RuleCases, *people: Person, **fields: Any) -> dict[str, Any]:
-    """Return a mandate of one second for these people. fields: other fields of the effect."""
+    """Return the effect that gives `people` a mandate of one second.
+
+    fields: fields of the effect to override.
+    """
     delegates = [msgspec.structs.asdict(delegate(who, cases.council.id, _PARENT)) for who in people]
-    return _about("mandate", delegates=delegates, since=0, until=1000) | fields
+    return _build_effect("mandate", delegates=delegates, since=0, until=1000) | fields
 
 
 def _decide(cases: RuleCases, shows: str, effect: dict[str, Any], *effects: str) -> None:
@@ -55,32 +56,39 @@ def _decide(cases: RuleCases, shows: str, effect: dict[str, Any], *effects: str)
     cases.expect(f"7.2: {shows}", *effects)
 
 
-def _most_parents_and_matters(cases: RuleCases) -> None:
+def _add_limit_cases(cases: RuleCases) -> None:
     for shows, effects, why in (
-        ("64 parents", [_about("join"), *({"kind": "join", "parent": seed("parent", n)} for n in range(64))], "the council belongs to as many others as it can"),
-        ("64 matters", [_about("hand-up", matter=str(n), handed=True) for n in range(65)], "the council handed up as many matters as it can"),
+        ("64 parents", [_build_effect("join"), *({"kind": "join", "parent": seed("parent", n)} for n in range(64))], "the council belongs to as many others as it can"),
+        ("64 matters", [_build_effect("hand-up", matter=str(n), handed=True) for n in range(65)], "the council handed up as many matters as it can"),
     ):  # fmt: skip
-        for some in (effects[:48], effects[48:64]):
-            for effect in some:
+        for batch in (effects[:48], effects[48:64]):
+            for effect in batch:
                 cases.move(ADA, effect)
             cases.epoch()
         cases.move(ADA, effects[64])
         cases.expect(f"7.2: there is room for {shows}", why)
 
 
-def _parent_lapses(cases: RuleCases) -> None:
-    _decide(cases, "`part` ends the matters", _about("part"), "part")
-    text, handed = {"subject": bytes(32), "text": "Why?"}, _about("hand-up", matter="0", handed=True)
-    instruction = _about("instruct", ballot=bytes(32), split=[[1, 1, "yes"]], allowed=[], why="")
-    effects = [_about("part"), _mandate(cases, BEN), instruction, handed, _about("ask", **text), _about("stay", **text)]
+def _add_parent_lapse_cases(cases: RuleCases) -> None:
+    _decide(cases, "`part` ends the matters", _build_effect("part"), "part")
+    text, handed = {"subject": bytes(32), "text": "Why?"}, _build_effect("hand-up", matter="0", handed=True)
+    instruction = _build_effect("instruct", ballot=bytes(32), split=[[1, 1, "yes"]], allowed=[], why="")
+    effects = [
+        _build_effect("part"),
+        _mandate(cases, BEN),
+        instruction,
+        handed,
+        _build_effect("ask", **text),
+        _build_effect("stay", **text),
+    ]
     for effect in effects:
         _decide(cases, f"`{effect['kind']}` about a council to which this one does not belong", effect, _NO_PARENT)
     _decide(
         cases, "it joins itself", {"kind": "join", "parent": cases.council.id}, "a council does not belong to itself"
     )
-    _decide(cases, "it joins again", _about("join"), "join")
-    _decide(cases, "it joins twice", _about("join"), "the council belongs to that one already")
-    for effect in [*effects[:0:-1], _about("recall", person=BEN.key)]:
+    _decide(cases, "it joins again", _build_effect("join"), "join")
+    _decide(cases, "it joins twice", _build_effect("join"), "the council belongs to that one already")
+    for effect in [*effects[:0:-1], _build_effect("recall", person=BEN.key)]:
         cases.decide(effect, *_ALL)
     cases.expect("7.2: the order of effects about a parent", "mandate", "recall", "instruct", "hand-up", "ask", "stay")
     _decide(cases, "it hands up a matter twice", handed, "the matter was handed up already")
@@ -106,7 +114,7 @@ def _parent_lapses(cases: RuleCases) -> None:
     cases.open(effect=_mandate(cases, BEN, since=1 << 62), breaks="15.3: the mandate begins after the ballot")
 
 
-def _mandates(cases: RuleCases) -> None:
+def _add_mandate_cases(cases: RuleCases) -> None:
     (ben,) = _mandate(cases, BEN)["delegates"]
     for shows, effect, why in (
         ("a mandate ends when it begins", _mandate(cases, BEN, until=0), "the mandate would end before it begins"),
@@ -115,11 +123,11 @@ def _mandates(cases: RuleCases) -> None:
         ("a delegate's grant is not valid", _mandate(cases, delegates=[{**ben, "grant": bytes(64)}]), _NO_DELEGATE),
         ("a delegate's device is not proven", _mandate(cases, delegates=[{**ben, "possession": bytes(64)}]), _NO_DELEGATE),
         ("a delegate is named twice", _mandate(cases, BEN, BEN), _NO_DELEGATE),
-        ("no one has a mandate to recall", _about("recall", person=BEN.key), "the person has no mandate there"),
+        ("no one has a mandate to recall", _build_effect("recall", person=BEN.key), "the person has no mandate there"),
         ("a second term, without the delegate who is no member", _mandate(cases, EVA, BEN, CYD), "mandate"),
-        ("someone who is no delegate is recalled", _about("recall", person=DAN.key), "the person has no mandate there"),
+        ("someone who is no delegate is recalled", _build_effect("recall", person=DAN.key), "the person has no mandate there"),
         ("a third term, as a substitute", _mandate(cases, CYD, BEN), _TERMS),
-        ("a substitute takes over", _about("recall", person=BEN.key), "recall"),
+        ("a substitute takes over", _build_effect("recall", person=BEN.key), "recall"),
         ("a second term after taking over", _mandate(cases, CYD), "mandate"),
         ("a third term after taking over", _mandate(cases, CYD), _TERMS),
     ):  # fmt: skip
@@ -130,7 +138,7 @@ def _mandates(cases: RuleCases) -> None:
     _decide(cases, "mandates end after all other effects", office("Cook"), "leave", "office", "recall")
 
 
-def _parent_subjects(cases: RuleCases) -> None:
+def _add_subject_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(rules=["folkmoot/3"], mandates={"terms": 100}), *_ALL)
     fay = Person("Fay")
     cases.admit(fay, *_ALL)
@@ -138,8 +146,8 @@ def _parent_subjects(cases: RuleCases) -> None:
     cases.leave(fay)
     cases.decide(office("Cook"), *_ALL)
     cases.expect("7.6: a mandate ends right after the effect that ends it", "mandate", "leave", "recall", "office")
-    yes, no = (_about("instruct", ballot=bytes(32), allowed=[answer]) for answer in ("yes", "no"))
-    roads, recall = _about("hand-up", matter="Roads", handed=True), _about("recall", person=BEN.key)
+    yes, no = (_build_effect("instruct", ballot=bytes(32), allowed=[answer]) for answer in ("yes", "no"))
+    roads, recall = _build_effect("hand-up", matter="Roads", handed=True), _build_effect("recall", person=BEN.key)
     for shows, waiting, decided, effects in (
         ("`mandate` decides who represents the council", _mandate(cases, CYD), _mandate(cases, BEN), ["mandate"]),
         ("`mandate` decides about each delegate", recall, _mandate(cases, BEN, CYD), ["mandate"]),
@@ -147,8 +155,8 @@ def _parent_subjects(cases: RuleCases) -> None:
         ("`instruct` decides about that ballot", yes, no, ["instruct"]),
         ("another ballot is another subject", {**yes, "ballot": _PARENT}, no, ["instruct", "instruct"]),
         ("`hand-up` decides about that matter", {**roads, "handed": False}, roads, ["hand-up"]),
-        ("`part` decides about that parent", _about("join"), _about("part"), ["part"]),
-        ("`join` decides about that parent", _about("part"), _about("join"), ["join"]),
+        ("`part` decides about that parent", _build_effect("join"), _build_effect("part"), ["part"]),
+        ("`join` decides about that parent", _build_effect("part"), _build_effect("join"), ["join"]),
     ):
         motion = cases.decide(waiting, ADA, BEN)
         cases.decide(decided, *_ALL)
@@ -167,7 +175,7 @@ def _parent_subjects(cases: RuleCases) -> None:
 # --- a council in which others have seats ---------------------------------------------------------
 
 
-class _Seats(RuleCases):
+class _SeatCases(RuleCases):
     """A council of four people, in which a commune called the mill has a seat and a delegate."""
 
     def start(self) -> None:
@@ -207,22 +215,28 @@ def seat_rules() -> dict[str, Any]:
         size={"min": 1, "max": 6, "reason": "a test"},
         durations={"motion_epochs": 1000, "extensions": 0},
     )
-    cases = _Seats(charter=charter)
+    cases = _SeatCases(charter=charter)
     cases.start()
-    for story in (_seating, _carriers, _suspension, _support, _endorsements):
-        story(cases)
+    for add_cases in (
+        _add_seating_cases,
+        _add_carrier_cases,
+        _add_suspension_cases,
+        _add_support_cases,
+        _add_endorsement_cases,
+    ):
+        add_cases(cases)
     return cases.vector(
         "A council in which another has a seat: carriers (chapter 4), lapses (7.2), and ballots (7.7, 10 and 17.1)."
     )
 
 
-def _seating(cases: _Seats) -> None:
+def _add_seating_cases(cases: _SeatCases) -> None:
     def grant(shows: str, child: World, effect: str) -> bytes:
         application = apply(cases, ADA, child)
         _decide(cases, shows, {"kind": "seat", "application": application}, effect)
         return application
 
-    cases.decide(_about("join"), *_ALL)
+    cases.decide(_build_effect("join"), *_ALL)
     cases.epoch()
     decide(cases.mill, [cases.miller], {"kind": "join", "parent": _PARENT})
     grant("the applicant has not decided to join", cases.mill, "the council has not decided to belong to this one")
@@ -262,17 +276,17 @@ def _seating(cases: _Seats) -> None:
     cases.write(ADA, "ballot.early", {"ballot": ballot}, [ballot], breaks="10.1: a ballot with a seat cannot end early")
 
 
-def _carriers(cases: _Seats) -> None:
+def _add_carrier_cases(cases: _SeatCases) -> None:
     node, ballot = seed("node", "mill 0"), cases.open()
     cases.refuse("4, standing: a carrier writes another kind", cases.draft(node, "merge", {}))
     body = {"ballot": ballot, "seat": cases.seat}
     early = cases.draft(node, "seat.tell", body, deps=(cases.council.id,))
     cases.refuse("4, standing: a carrier on an epoch before its council had a seat", early)
     cases.refuse("4, standing: `seat.tell` by a stranger", cases.draft(seed("stranger"), "seat.tell", body, (ballot,)))
-    told = cases.draft(node, "seat.tell", body, (ballot,))
-    cases.insert(told)
-    cases.show("4, standing: a carrier writes `seat.tell`", told.operation.id)
-    cases.write(ADA, "seat.tell", body, [told.operation.id], breaks="3: `ballot` of seat.tell is not a dep")
+    answer = cases.draft(node, "seat.tell", body, (ballot,))
+    cases.insert(answer)
+    cases.show("4, standing: a carrier writes `seat.tell`", answer.operation.id)
+    cases.write(ADA, "seat.tell", body, [answer.operation.id], breaks="3: `ballot` of seat.tell is not a dep")
     cases.write(ADA, "seat.tell", {**body, "seat": cases.council.id}, [ballot], breaks="15.4: `seat` is a person")
     hidden = cases.open(hidden=True)
     cases.write(ADA, "seat.tell", {**body, "ballot": hidden}, [hidden], breaks="15.4: the ballot is hidden")
@@ -294,7 +308,7 @@ def _carriers(cases: _Seats) -> None:
     _decide(cases, "a seat gets no new keys", rekey, "the membership does not have the key that was to be replaced")
 
 
-def _suspension(cases: _Seats) -> None:
+def _add_suspension_cases(cases: _SeatCases) -> None:
     suspend = {"kind": "suspend", "seat": cases.seat, "suspended": True}
     motion = cases.decide(suspend, ADA, BEN)
     cases.assent(cases.miller, motion, device=5)
@@ -317,7 +331,7 @@ def _suspension(cases: _Seats) -> None:
     _decide(cases, "the suspension ends", {**suspend, "suspended": False}, "suspend")
 
 
-def _support(cases: _Seats) -> None:
+def _add_support_cases(cases: _SeatCases) -> None:
     """Let the mill support a proposal, under a charter that requires two supporters, and then suspend its seat."""
     proposal = cases.proposal(ADA, "A pump")
     support = cases.say(cases.miller, "ballot.support", {"proposal": proposal}, (proposal,), device=5)
@@ -334,7 +348,7 @@ def _support(cases: _Seats) -> None:
         cases.open(breaks="10.1: its only supporter is a suspended seat" if suspended else "", **backed)
 
 
-def _endorsements(cases: _Seats) -> None:
+def _add_endorsement_cases(cases: _SeatCases) -> None:
     def adopt_text(title: str) -> bytes:
         text = cases.proposal(BEN, title)
         cases.decide(adopt(text), *_ALL)
@@ -392,7 +406,7 @@ def _endorsements(cases: _Seats) -> None:
     _decide(
         cases,
         "a council whose seats were not asked instructs alone",
-        _about("instruct", ballot=text, allowed=["no"]),
+        _build_effect("instruct", ballot=text, allowed=["no"]),
         "instruct",
     )
     change = cases.amend(size={"min": 5})

@@ -1,4 +1,4 @@
-"""Build the test vectors of founding operations: some that found a council, and others that found none."""
+"""Build the vector of valid and invalid founding operations."""
 
 from typing import Any
 
@@ -13,7 +13,7 @@ __all__ = ["foundings"]
 
 _NONCE = seed("nonce", "Ada")
 _THREE = small_charter(tellers="3-absence").data()
-_WRONG: list[tuple[str, dict[str, Any]]] = [
+_FAULTS: list[tuple[str, dict[str, Any]]] = [
     ("another kind", {"kind": "merge"}),
     ("a field too many", {"body": {"more": 1}}),
     ("a charter without a name", {"body": {"charter": {**small_charter().data(), "name": " "}}}),
@@ -33,9 +33,7 @@ _WRONG: list[tuple[str, dict[str, Any]]] = [
 
 
 def foundings() -> dict[str, Any]:
-    """Return the test vector of founding operations, some of which are invalid in different ways, with the outcome of
-    each.
-    """
+    """Return the vector of founding operations: valid ones with their council's id, invalid ones with their rule."""
     good = [
         World().said[0],
         World(charter=small_charter(tellers="3-absence"), tellers=tuple(map(Teller, "abc"))).said[0],
@@ -44,7 +42,7 @@ def foundings() -> dict[str, Any]:
     valid = founding()
     signature = sign(Person("Ben").device_seed(), OPERATION_DOMAIN, valid.operation.header)
     forged = Envelope(_with_signature(valid, signature), valid.contents)
-    wrong = [("the signature of another key", forged), *((why, founding(**changes)) for why, changes in _WRONG)]
+    wrong = [("the signature of another key", forged), *((why, founding(**changes)) for why, changes in _FAULTS)]
     return {
         "what": "Founding operations (chapter 5): those that found a council, with its id, and those that found none.",
         "accepted": [{"envelope": one.encode().hex(), "council": one.operation.id.hex()} for one in good],

@@ -1,4 +1,4 @@
-"""Build the histories for test vectors of a council in which everyone adds ideas to questions, and of one with surveys."""
+"""Build the histories for the vectors of idea questions and of surveys."""
 
 from typing import Any
 
@@ -10,7 +10,7 @@ __all__ = ["ideas", "surveys"]
 
 
 def ideas() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about questions to which everyone adds ideas.
+    """Return a history with every kind of operation about idea questions, to which all members add ideas.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
@@ -46,7 +46,7 @@ def ideas() -> tuple[Envelope, list[Envelope]]:
         rows = [[id, "yes"] for id in wrong]
         world.say(dov, "topic.mark", {"ask": noise, "marks": rows}, (noise, felt, rugs))
     world.say(dov, "topic.mark", {"ask": felt, "marks": [[felt, "yes"]]}, (felt,))
-    # Cyd makes one idea of three: it replaces only her own. Two others replace each other in turn, and one of them is erased.
+    # Cyd merges three ideas, which replaces only her own. Ada replaces an idea twice, and erases the middle one.
     both = add(cyd, noise, felt, rugs, music)
     add(cyd, noise, foreign)
     first = add(ada, noise)

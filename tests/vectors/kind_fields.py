@@ -1,4 +1,4 @@
-"""The fields of each kind of operation in one line each: `kinds.txt`, which only ever gets new lines."""
+"""Record the fields of each kind of operation in `kinds.txt`, one kind per line. The file is append-only."""
 
 import re
 import typing
@@ -16,12 +16,15 @@ RECORDED: Final = Path(__file__).parents[1] / "unit" / "council" / "operations" 
 
 def list_kind_fields() -> dict[str, str]:
     """Return the fields of every kind of operation and effect, as this program reads them."""
-    sorts = {**OPERATION_KINDS, **{f"effect {sort.__struct_config__.tag}": sort for sort in typing.get_args(Effect)}}
-    return {kind: _describe(inspect.type_info(sort)) for kind, sort in sorts.items()}
+    types = {
+        **OPERATION_KINDS,
+        **{f"effect {struct.__struct_config__.tag}": struct for struct in typing.get_args(Effect)},
+    }
+    return {kind: _describe_type(inspect.type_info(struct)) for kind, struct in types.items()}
 
 
 def read_recorded_fields() -> dict[str, str]:
-    """Return the recorded fields of each kind of operation: the kind -> a description of its fields."""
+    """Return the recorded description of the fields of each kind of operation, by kind."""
     return dict(line.split(": ", 1) for line in RECORDED.read_text().splitlines())
 
 
@@ -33,22 +36,25 @@ def add_new_kinds() -> None:
         file.writelines(new)
 
 
-def _describe(of: inspect.Type) -> str:
-    """Describe what fits a type in one line: `name?` may be left out."""
-    if isinstance(of, inspect.StructType):
-        fields = [f"{one.encode_name}{'' if one.required else '?'}: {_describe(one.type)}" for one in of.fields]
+def _describe_type(type_info: inspect.Type) -> str:
+    """Describe a type in one line, in which `name?` marks an optional field."""
+    if isinstance(type_info, inspect.StructType):
+        fields = [
+            f"{field.encode_name}{'' if field.required else '?'}: {_describe_type(field.type)}"
+            for field in type_info.fields
+        ]
         return f"{{{', '.join(fields)}}}"
-    if isinstance(of, inspect.UnionType):
-        if all(isinstance(one, inspect.StructType) for one in of.types):
+    if isinstance(type_info, inspect.UnionType):
+        if all(isinstance(member, inspect.StructType) for member in type_info.types):
             return "any effect"
-        return " or ".join(map(_describe, of.types))
-    name = type(of).__name__.removesuffix("Type").lower()
-    inner = [getattr(of, part) for part in ("item_type", "key_type", "value_type") if hasattr(of, part)]
-    inner += getattr(of, "item_types", ())
+        return " or ".join(map(_describe_type, type_info.types))
+    name = type(type_info).__name__.removesuffix("Type").lower()
+    inner = [getattr(type_info, part) for part in ("item_type", "key_type", "value_type") if hasattr(type_info, part)]
+    inner += getattr(type_info, "item_types", ())
     limits = [
         f"{limit}={value!r}"
         for limit in ("ge", "gt", "le", "lt", "min_length", "max_length", "pattern", "values")
-        if (value := getattr(of, limit, None)) is not None
+        if (value := getattr(type_info, limit, None)) is not None
     ]
-    told = f"{name}({', '.join([*map(_describe, inner), *limits])})" if inner or limits else name
-    return re.sub(r"min_length=(\d+), max_length=\1\b", r"length=\1", told)
+    text = f"{name}({', '.join([*map(_describe_type, inner), *limits])})" if inner or limits else name
+    return re.sub(r"min_length=(\d+), max_length=\1\b", r"length=\1", text)

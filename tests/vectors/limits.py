@@ -1,5 +1,6 @@
-"""Build the test vectors of limits that take hundreds of operations to reach: the room in an epoch, the age of a
-promised ballot, and the ballots of a large council.
+"""Build the vectors of limits that take hundreds of operations to reach.
+
+They cover the capacity of an epoch, the age of a promised ballot, and the ballots of a large council.
 """
 
 from typing import Any
@@ -67,14 +68,14 @@ def long_promise() -> dict[str, Any]:
     cases.accept(former, cases.open())
     cases.replace_tellers("1", (Teller("barn"),), ADA)
 
-    def go_on(number: int) -> None:
+    def advance_to(number: int) -> None:
         while cases.council.head.number < number:
             cases.say(ADA, "member.absent" if cases.council.head.number % 2 else "member.return", {})
             cases.epoch()
 
-    go_on(256)
+    advance_to(256)
     cases.show("7.5: a ballot is promised 256 epochs after its own", cases.write(former, "merge", {}))
-    go_on(257)
+    advance_to(257)
     cases.refuse("7.5: a former teller 257 epochs after the ballot's own", cases.draft(former.seed, "merge", {}))
     return cases.vector("A former teller keeps its standing for 256 epochs (7.5).")
 
@@ -144,13 +145,11 @@ def room_in_turn() -> dict[str, Any]:
 
 
 def _pad_tellers(cases: RuleCases, size: int) -> dict[str, Any]:
-    """Return an effect that appoints the present teller again, and has `size` bytes in a record, or 12,000 if that is
-    less. The teller's addresses make it so long.
-    """
+    """Return an effect that reappoints the teller, padded with addresses to `size` bytes (at most 12,000)."""
 
-    def build(letters: int) -> dict[str, Any]:
-        # each address has at least 256 bytes, so that its head has a fixed length
-        sizes = [256 + letters // 16 + (number < letters % 16) for number in range(16)]
+    def build(padding: int) -> dict[str, Any]:
+        # Each address has at least 256 bytes, so that its CBOR head has a fixed length.
+        sizes = [256 + padding // 16 + (number < padding % 16) for number in range(16)]
         addresses = ["🌳" * (length // 4) + "." * (length % 4) for length in sizes]
         return {**cases.appoint("1"), "tellers": [{**cases.teller.keys(cases.council.id), "addresses": addresses}]}
 

@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, with a shopping list and a list of things to borrow."""
+"""Build a council's history for the vector of shared lists: a shopping list and a lending list."""
 
 from protocol.log.operation import Envelope
 from tests.attacks.councils import founded
@@ -8,7 +8,7 @@ __all__ = ["listed"]
 
 
 def listed() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about shared lists, such as a shopping list.
+    """Return a history with every kind of operation about shared lists.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """

@@ -87,11 +87,11 @@ def codec() -> dict[str, Any]:
     return {
         "what": "Values and their canonical encoding (chapter 1), and bytes that must be refused; `rule` is this program's name for why.",
         "values": [{"value": jsonable(value), "encoded": encode(value).hex()} for value in values],
-        "refused": [{"data": data, "rule": _rule(bytes.fromhex(data))} for data in refused],
+        "refused": [{"data": data, "rule": _find_refusal_rule(bytes.fromhex(data))} for data in refused],
     }
 
 
-def _rule(data: bytes) -> str:
+def _find_refusal_rule(data: bytes) -> str:
     try:
         value = decode(data, 1000)
     except Malformed as error:
@@ -218,7 +218,7 @@ _REFUSED_CHARTERS: list[tuple[str, dict[str, Any]]] = [
 ]  # fmt: skip
 
 
-def _refused_charter(plain: dict[str, Any], why: str, **changed: Any) -> dict[str, str]:
+def _describe_refused_charter(plain: dict[str, Any], why: str, **changed: Any) -> dict[str, str]:
     data = {**plain}
     for name, value in changed.items():
         field, _, inner = name.partition(".")
@@ -231,34 +231,34 @@ def _refused_charter(plain: dict[str, Any], why: str, **changed: Any) -> dict[st
 
 
 def charters() -> dict[str, Any]:
-    """Return the test vector of the charter templates that are part of the program."""
-    made = [create_charter(kind, "Mill Lane", "to decide together") for kind in TEMPLATES]
-    made += [
+    """Return the vector of charters: the templates and variants of them, invalid charters, and thresholds."""
+    valid = [create_charter(kind, "Mill Lane", "to decide together") for kind in TEMPLATES]
+    valid += [
         create_charter("commune", "Mill Lane", "to decide in classes", ballots={"classes": classes})
         for classes in _CLASSES
     ]
-    made.append(create_charter("commune", "Mill Lane", "to send delegates", mandates=_MANDATES))
+    valid.append(create_charter("commune", "Mill Lane", "to send delegates", mandates=_MANDATES))
     endorsement = {"threshold": ["more_than", 1, 2], "notice": 1_209_600}
-    made.append(create_charter("federation", "The valley", "to agree", endorsement=endorsement))
-    made.append(create_charter("federation", "The valley", "to be checked", endorsement=endorsement, check=_CHECK))
+    valid.append(create_charter("federation", "The valley", "to agree", endorsement=endorsement))
+    valid.append(create_charter("federation", "The valley", "to be checked", endorsement=endorsement, check=_CHECK))
     thresholds = [Threshold("at_least", 2, 3), Threshold("more_than", 1, 2), Threshold("at_least", 1, 1)]
-    plain = made[0].data()
-    refused = [_refused_charter(plain, why, **changed) for why, changed in _REFUSED_CHARTERS]
+    plain = valid[0].data()
+    refused = [_describe_refused_charter(plain, why, **changed) for why, changed in _REFUSED_CHARTERS]
     return {
         "what": "Charters (chapter 6) with their encoding and digest; charters that are refused, and `rule`, the first that they break; and how many are needed of how many.",
         "charters": [
-            {"charter": jsonable(c.data()), "encoded": c.encode().hex(), "digest": c.digest().hex()} for c in made
+            {"charter": jsonable(c.data()), "encoded": c.encode().hex(), "digest": c.digest().hex()} for c in valid
         ],
         "refused": refused,
         "needed": [
-            {"threshold": [t.sort, t.a, t.b], "of": of, "needed": t.needed(of)}
+            {"threshold": [t.sort, t.a, t.b], "of": total, "needed": t.needed(total)}
             for t in thresholds
-            for of in (1, 2, 3, 25, 50)
+            for total in (1, 2, 3, 25, 50)
         ],
     }
 
 
-def _story() -> tuple[World, list[tuple[str, Envelope]]]:
+def _build_history() -> tuple[World, list[tuple[str, Envelope]]]:
     """Return a council with a long history, and operations that must not enter its log, each with a description."""
     world = World(charter=small_charter(rules=[FIRST_RULES]))
     ada, ben, cyd, dan = world.founder, Person("Ben"), Person("Cyd"), Person("Dan")
@@ -288,21 +288,21 @@ def _story() -> tuple[World, list[tuple[str, Envelope]]]:
     refused = [
         world.draft(seed("a stranger"), "merge", {}),
         world.draft(cyd.device_seed(), "merge", {}),
-        _unsigned_epoch(world),
+        _build_unsigned_epoch(world),
     ]
     return world, [
         *[("refused", envelope) for envelope in refused],
-        ("waiting", world.draft(ada.device_seed(), "merge", {}, deps=(_elsewhere(world),))),
+        ("waiting", world.draft(ada.device_seed(), "merge", {}, deps=(_write_missing_operation(world),))),
     ]
 
 
-def _elsewhere(world: World) -> bytes:
-    """Return the id of an operation that readers of the test vector do not have."""
+def _write_missing_operation(world: World) -> bytes:
+    """Write an operation that is left out of the vector, and return its id."""
     return world.say(world.founder, "merge", {})
 
 
-def _unsigned_epoch(world: World) -> Envelope:
-    """Return the operation that publishes the council's next state, without a teller's signature."""
+def _build_unsigned_epoch(world: World) -> Envelope:
+    """Return the operation that publishes the next epoch, with an invalid teller's signature."""
     motion = world.move(world.founder, {"kind": "remove", "membership": world.council.id})
     world.assent(Person("Ben"), motion)
     world.assent(Person("Dan"), motion)
@@ -313,22 +313,22 @@ def _unsigned_epoch(world: World) -> Envelope:
 
 def council() -> dict[str, Any]:
     """Return the test vector of a whole council, with the outcome of each operation."""
-    world, others = _story()
+    world, others = _build_history()
     hidden = set(others[-1][1].operation.deps)
     queue = [("inserted", envelope) for envelope in world.said[1:] if envelope.operation.id not in hidden]
-    made = told(
+    vector = told(
         "A council (chapters 4 to 9): its operations in an order in which they can come, and what becomes of each. Signatures in proofs that are all zero are invalid on purpose.",
         world.said[0],
         [envelope for _, envelope in [*queue, *others]],
     )
-    for (wanted, _), step in zip([*queue, *others], made["steps"][1:], strict=True):
-        assert step["outcome"] == wanted, (wanted, step)
-    return made
+    for (expected, _), step in zip([*queue, *others], vector["steps"][1:], strict=True):
+        assert step["outcome"] == expected, (expected, step)
+    return vector
 
 
 def stories() -> dict[str, dict[str, Any]]:
     """Return the test vectors of councils with long histories, by subject."""
-    made: dict[str, tuple[str, Callable[[], tuple[Envelope, list[Envelope]]]]] = {
+    histories: dict[str, tuple[str, Callable[[], tuple[Envelope, list[Envelope]]]]] = {
         "changes": ("Every way in which members change a council (chapters 5 to 9), forks, and who was removed and writes on.", changes),
         "lapses": ("What is due and does not fit any more: every reason why an effect lapses (chapter 7).", lapses),
         "ballots": ("Ballots of several tellers (chapter 10): open, hidden, weighed, with effects, extended, lapsed.", balloting),
@@ -359,17 +359,17 @@ def stories() -> dict[str, dict[str, Any]]:
         "shares": ("A house whose owners have different shares (18.9): majorities of people, of shares and of both.", shares),
         "turnover": ("Ballots whose tellers change meanwhile, or whose council (chapters 7 and 10).", turnover),
     }  # fmt: skip
-    return {f"council-{name}": told(what, *story()) for name, (what, story) in made.items()}
+    return {f"council-{name}": told(what, *story()) for name, (what, story) in histories.items()}
 
 
 def refused() -> dict[str, Any]:
-    """Return the test vector of a council that receives operations which must not enter its log."""
+    """Return the vector of a council that receives operations that must not enter its log."""
     what = "Operations that are refused for ever, and a rival epoch (chapters 3, 4, 5 and 7). `breaks` names the one rule that each of them breaks."
     return told(what, *refusals())
 
 
 def programs() -> dict[str, Any]:
-    """Return the test vector of a council that receives operations by members' programs which may not write them."""
+    """Return the vector of a council that receives operations from members' programs that may not write them."""
     what = "Operations by members' programs (7.8) that are refused for ever. `breaks` names the one rule that each of them breaks."
     return told(what, *refused_programs())
 
@@ -388,8 +388,8 @@ def tickets() -> dict[str, Any]:
     )
     newer = replace(ticket, version=NEWER_RULES_VERSION)
     text = format_ticket(ticket)
-    place = next(i for i in range(40, 80) if text[i] != text[i + 1])
-    swapped = text[:place] + text[place + 1] + text[place] + text[place + 2 :]
+    index = next(i for i in range(40, 80) if text[i] != text[i + 1])
+    swapped = text[:index] + text[index + 1] + text[index] + text[index + 2 :]
     return {
         "what": "A ticket (chapter 12), its data and its text, the same to a council with newer rules, other ways to write the text, and texts that must be refused.",
         "data": ticket.encode().hex(),
@@ -401,11 +401,7 @@ def tickets() -> dict[str, Any]:
 
 
 def seats() -> dict[str, Any]:
-    """Return the test vector of light clients, which follow a council without its log: the signed states that they
-    receive.
-
-    It includes the outcome of each.
-    """
+    """Return the vector of light clients, which follow a council by its epochs alone, with each epoch's outcome."""
     return {
         "what": "A light client of a council (chapter 15): its founding, then what is carried to it, in this order, with the roll that comes along, and the rule that refuses it, if one does; `decided` where the one who follows has decided to believe members that replaced the tellers. In the end the epochs that are held, and the rivals. `rolls`: on which other councils sit, with how many people that makes, or null where it is no roll.",
         "chains": [carried_up(), replaced(), false_records()],
@@ -414,14 +410,9 @@ def seats() -> dict[str, Any]:
 
 
 def federation() -> dict[str, Any]:
-    """Return the test vector of a federation whose member councils join, send their signed states, lie, are suspended
-    and leave.
-    """
-    order = Random(23)
-    acts = [
-        (order.randrange(len(ACTS)), order.randrange(256), order.randrange(256), order.randrange(256))
-        for _ in range(30)
-    ]
+    """Return the vector of a federation whose member councils join, send epochs, lie, are suspended and leave."""
+    rng = Random(23)
+    acts = [(rng.randrange(len(ACTS)), rng.randrange(256), rng.randrange(256), rng.randrange(256)) for _ in range(30)]
     valley = happen(
         [
             (0, 0, 0, 0),
@@ -440,9 +431,7 @@ def federation() -> dict[str, Any]:
 
 
 def instructions() -> dict[str, Any]:
-    """Return the test vector of a federation's ballot in which a council decides against its delegate's vote, and
-    recalls her.
-    """
+    """Return the vector of a federation's ballot in which a council overrules its delegate and recalls her."""
     sitting = Sitting()
     sitting.says("no")
     sitting.instruct(allowed=["yes", "abstain"])
@@ -458,9 +447,7 @@ def instructions() -> dict[str, Any]:
 
 
 def check() -> dict[str, Any]:
-    """Return the test vector of a federation whose decisions a coalition reviews, with what the coalition can and
-    cannot do.
-    """
+    """Return the vector of a federation whose decisions a coalition reviews, including the limits of that review."""
     what = "A council that a coalition checks (15.8): questions, one too many; a second reading, and another that is none; a text that was in force before anything was said of it; a charter that names the coalition no more, and waits for its answer too."
     return told(what, *checked())
 
@@ -473,14 +460,14 @@ def endorsement() -> dict[str, Any]:
 
 def files() -> dict[str, str]:
     """Return the text of each file with test vectors, by file name."""
-    made = {
+    builders = {
         "codec": codec, "ids": ids, "keys": signatures, "operations": operations, "charter": charters,
         "council": council, "tickets": tickets, "seats": seats, "federation": federation, "federation-ballot": instructions, "federation-endorsement": endorsement, "federation-check": check, "counting": counting, "bundles": bundles,
         "traces": traces, "papers": papers, "shapes": shapes, "secret": secret_ballot, "units": units, "council-book": book, "council-silence": silence, "council-refused": refused, "council-programs": programs, "foundings": foundings,
         "council-ballot-rules": ballot_rules, "council-secret-rules": secret_ballot_rules, "council-epoch-rules": epoch_rules, "council-order-rules": order_rules, "council-group": group_rules,
         "shapes-assembly": assembly_shapes, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
     }  # fmt: skip
-    vectors = {name: make() for name, make in (made | RULE_COUNCILS).items()} | stories()
+    vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | stories()
     vectors["certificates"] = certificates(vectors)
     return {f"{name}.json": _to_json(vector) for name, vector in vectors.items()}
 

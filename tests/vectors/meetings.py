@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, which holds meetings."""
+"""Build a council's history for the vector of meetings."""
 
 from typing import Any
 
@@ -11,8 +11,9 @@ __all__ = ["meetings"]
 
 
 def meetings() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about meetings, with an effect and without one for
-    every reason.
+    """Return a history with every kind of operation about meetings.
+
+    Each kind occurs with an effect, and without one for every possible reason.
     """
     world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
@@ -41,7 +42,8 @@ def meetings() -> tuple[Envelope, list[Envelope]]:
     say(ben, "attest", call, held, on=call, held=held, saw=saw)
     say(ben, "attest", other, held, on=other, held=held, saw=saw)
     world.insert(world.draft(world.teller.seed, "meet.note", {"on": call, "about": point}, (call, point)))
-    # Two say when another evening ended, one of a day on which no one was called together; what holds is what most were there for.
+    # Two members report different ends of another meeting, and one report is for a day without a call.
+    # The report that most members attest counts.
     say(cyd, "point", title=0)
     evening = say(ben, "call", at=1_900_000_000_000, title=0)
     say(ben, "call", evening, on=evening, at=1_900_600_000_000, title=0)
@@ -51,20 +53,20 @@ def meetings() -> tuple[Envelope, list[Envelope]]:
     first, second = (
         say(who, "hold", evening, **begun, ended=1_900_601_000_000 + at) for at, who in enumerate((ben, cyd))
     )
-    told = say(ada, "note", evening, on=evening, text=0)
-    bare = say(ada, "note", evening, point, on=evening, about=point)
+    text_note = say(ada, "note", evening, on=evening, text=0)
+    empty_note = say(ada, "note", evening, point, on=evening, about=point)
     saw = compute_minutes_digest(world.council.meetings.meeting(evening).notes)
     for who, held in ((ada, first), (ben, second), (cyd, second)):
-        say(who, "attest", evening, held, told, bare, on=evening, held=held, saw=saw)
-    leave(world, cyd)  # she attended all the same
+        say(who, "attest", evening, held, text_note, empty_note, on=evening, held=held, saw=saw)
+    leave(world, cyd)  # Her attendance still counts.
     world.epoch()
-    for on in (told, evening):
+    for on in (text_note, evening):
         world.say(ben, "talk.hide", {"on": on, "hidden": True, "reason": 0}, (on,), texts=("Rude.",))
     # Ben says twice whether he comes, and once more after the meeting has moved.
     late = say(ben, "call", at=1_900_800_000_000)
     for who, says in ((ben, "yes"), (ada, "no"), (ben, "from home")):
         say(who, "say", late, on=late, at=1_900_800_000_000, says=says)
-    say(ada, "say", told, on=told, at=1_900_800_000_000, says="yes")
+    say(ada, "say", text_note, on=text_note, at=1_900_800_000_000, says="yes")
     moved = say(ben, "call", at=1_900_800_000_000)
     say(ben, "say", moved, on=moved, at=1_900_800_000_000, says="yes")
     say(ben, "call", moved, on=moved, at=1_900_900_000_000)

@@ -1,6 +1,4 @@
-"""Build the history of a council for test vectors, with classes of members, which elects people to offices and draws
-lots.
-"""
+"""Build a council's history for the vector of member classes, elections to offices, and lots."""
 
 from typing import Any
 
@@ -17,9 +15,10 @@ __all__ = ["divisions"]
 def certified(
     world: World, tellers: list[TellerTasks], question: dict[str, Any], choices: dict[str, Any], **more: Any
 ) -> bytes:
-    """Hold a ballot from its opening until its result takes effect; return its id.
+    """Hold a ballot until its result takes effect, and return its id.
 
-    choices: the vote of each person, by name. more: other fields of the ballot.
+    choices: the vote of each person, by name.
+    more: other fields of the ballot.
     """
     ballot = open_ballot(world, tellers, question, **more)
     for name, choice in choices.items():
@@ -28,19 +27,17 @@ def certified(
     return ballot
 
 
-def _decide_openers(world: World, people: list[Person], duty: list[TellerTasks], office: str) -> None:
+def _decide_openers(world: World, people: list[Person], tellers: list[TellerTasks], office: str) -> None:
     ballots = {**world.council.charter.data()["ballots"], "openers": office}
     decide(world, people, charter_change(world, ballots=ballots))
-    tell(world, duty, 1)
+    tell(world, tellers, 1)
 
 
 def divisions() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with ballots whose votes are counted by classes of members, with elections to
-    offices, and with lots.
-    """
+    """Return a history with ballots counted by classes of members, elections to offices, and lots."""
     world, people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
     ada, ben, cyd, dov = people
-    duty = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
     ids = {person.name: membership(world, person) for person in people}
     members = sorted(format_operation_id(ids[name]) for name in ("Ada", "Ben"))
     plain = {"rule": "majority-simple/1"}
@@ -50,8 +47,8 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
     each = {"by": "each", "of": [{"name": "users"}, {"name": "workers", "members": members}]}
     yes_in_one = {"Ada": "no", "Ben": "no", "Cyd": "yes", "Dov": "yes"}
     yes_in_both = {"Ada": "yes", "Cyd": "yes", "Ben": "abstain"}
-    certified(world, duty, plain, {**yes_in_one, "Ada": "yes", "Ben": "abstain"}, classes=each, effect=treasurer)
-    certified(world, duty, plain, {**yes_in_one, "Ben": "yes"}, classes=each, effect=treasurer)
+    certified(world, tellers, plain, {**yes_in_one, "Ada": "yes", "Ben": "abstain"}, classes=each, effect=treasurer)
+    certified(world, tellers, plain, {**yes_in_one, "Ben": "yes"}, classes=each, effect=treasurer)
     thirds = {
         "by": "shares",
         "of": [
@@ -60,7 +57,7 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
             {"name": "workers", "members": members[:1], "share": [1, 3]},
         ],
     }
-    certified(world, duty, plain, {"Cyd": "yes", "Dov": "yes", "Ada": "no", "Ben": "no"}, classes=thirds)
+    certified(world, tellers, plain, {"Cyd": "yes", "Dov": "yes", "Ada": "no", "Ben": "no"}, classes=thirds)
     wrong: list[dict[str, Any]] = [
         {"classes": {"by": "each", "of": [{"name": "others"}, {"name": "users"}]}},
         {"classes": {"by": "each", "of": [{"name": "a"}, {"name": "b", "members": members}, {"name": "b"}]}},
@@ -79,46 +76,46 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
         {"question": {"rule": "irv/1", "options": ["Ada"]}, "effect": {"kind": "elect", "office": " ", "candidates": [ids["Ada"]]}},
     ]  # fmt: skip
     for terms in wrong:
-        open_ballot(world, duty, **{"question": plain, **terms})
+        open_ballot(world, tellers, **{"question": plain, **terms})
 
     # Classes set by the charter: its weighting decides, and newcomers are in the class that names no one.
     decide(world, people, charter_change(world, ballots={**ballots, "classes": thirds}))
-    tell(world, duty, 1)
-    certified(world, duty, plain, {"Ada": "no", "Ben": "yes", "Cyd": "yes", "Dov": "yes"}, effect=treasurer)
-    open_ballot(world, duty, plain, classes=each)
-    open_ballot(world, duty, plain, weights=[[ids["Ada"], 2, 1]])
+    tell(world, tellers, 1)
+    certified(world, tellers, plain, {"Ada": "no", "Ben": "yes", "Cyd": "yes", "Dov": "yes"}, effect=treasurer)
+    open_ballot(world, tellers, plain, classes=each)
+    open_ballot(world, tellers, plain, weights=[[ids["Ada"], 2, 1]])
     decide(world, people, charter_change(world, ballots={**ballots, "classes": each}))
-    tell(world, duty, 1)
-    certified(world, duty, plain, yes_in_both, effect=treasurer)
+    tell(world, tellers, 1)
+    certified(world, tellers, plain, yes_in_both, effect=treasurer)
     board = {"kind": "elect", "office": "Board", "candidates": [ids["Ada"], ids["Ben"], None, ids["Dov"]]}
     question = {"rule": "approval/1", "options": ["Ada", "Ben", "Nobody", "Dov"], "seats": 2}
-    certified(world, duty, question, {"Ada": [1, 2], "Ben": [2, 3], "Cyd": [1], "Dov": [2]}, effect=board)
+    certified(world, tellers, question, {"Ada": [1, 2], "Ben": [2, 3], "Cyd": [1], "Dov": [2]}, effect=board)
     jury = {"kind": "elect", "office": "Jury", "candidates": [ids["Cyd"], ids["Ada"], ids["Dov"]]}
     lots = {"classes": ["users", "workers", "users"], "shares": [["users", 1, 2], ["workers", 1, 2]]}
     drawn = {"rule": "sortition/1", "options": ["Cyd", "Ada", "Dov"], "seats": 2, "settings": lots}
-    certified(world, duty, drawn, {"Ada": "yes"}, effect=jury)
+    certified(world, tellers, drawn, {"Ada": "yes"}, effect=jury)
     decide(world, people, charter_change(world, ballots=ballots))
-    tell(world, duty, 1)
+    tell(world, tellers, 1)
     weights = [[ids["Ada"], 5, 1]]
     chair = {"kind": "elect", "office": "Chair", "candidates": [ids["Ada"], ids["Ben"]]}
     irv = {"rule": "irv/1", "options": ["Ada", "Ben"]}
-    for ben_too in ([[1], [0]], [[0], [1]]):
-        choices = {"Ada": [[0], [1]], "Ben": [[1], [0]], "Cyd": ben_too}
-        certified(world, duty, irv, choices, effect=chair, weights=weights)
-    certified(world, duty, {"rule": "irv/1", "options": ["Nobody", "Ben"]}, {"Ada": [[0]], "Cyd": [[0]]}, effect={"kind": "elect", "office": "Chair", "candidates": [None, ids["Ben"]]})  # fmt: skip
+    for cyd_ranking in ([[1], [0]], [[0], [1]]):
+        choices = {"Ada": [[0], [1]], "Ben": [[1], [0]], "Cyd": cyd_ranking}
+        certified(world, tellers, irv, choices, effect=chair, weights=weights)
+    certified(world, tellers, {"rule": "irv/1", "options": ["Nobody", "Ben"]}, {"Ada": [[0]], "Cyd": [[0]]}, effect={"kind": "elect", "office": "Chair", "candidates": [None, ids["Ben"]]})  # fmt: skip
 
     # Ballots can be opened by the holders of an office, or by everyone while no one holds it.
-    _decide_openers(world, people, duty, "Chair")
-    open_ballot(world, duty, plain)  # by Ada, who holds the office
-    _decide_openers(world, people, duty, "Board")
-    open_ballot(world, duty, plain)  # only by Dov
-    _decide_openers(world, people, duty, "Nobody's")
-    open_ballot(world, duty, plain)
+    _decide_openers(world, people, tellers, "Chair")
+    open_ballot(world, tellers, plain)  # by Ada, who holds the office
+    _decide_openers(world, people, tellers, "Board")
+    open_ballot(world, tellers, plain)  # Without effect: Ada does not hold this office.
+    _decide_openers(world, people, tellers, "Nobody's")
+    open_ballot(world, tellers, plain)
 
     # A member who leaves the roll no longer holds any office.
     leave(world, dov)
-    tell(world, duty, 1)
-    for members_of in ([ids["Ada"], ids["Ada"]], [ids["Dov"]], []):
-        decide(world, [ada, ben, cyd], {"kind": "office", "office": "Treasurer", "members": members_of})
-        tell(world, duty, 1)
+    tell(world, tellers, 1)
+    for holders in ([ids["Ada"], ids["Ada"]], [ids["Dov"]], []):
+        decide(world, [ada, ben, cyd], {"kind": "office", "office": "Treasurer", "members": holders})
+        tell(world, tellers, 1)
     return world.said[0], world.said[1:]

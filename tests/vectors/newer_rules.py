@@ -14,7 +14,7 @@ __all__ = ["newer_rules"]
 _ALL = (ADA, BEN, CYD, DAN, EVA)
 _THREE = (ADA, BEN, CYD)
 _FAY, _GUS = Person("Fay"), Person("Gus")
-_DECIDING = (
+_DECIDING_PREFIXES = (
     "ballot",
     "book",
     "council",
@@ -33,15 +33,24 @@ _DECIDING = (
 def newer_rules() -> dict[str, Any]:
     """Return the test vector of a group under `folkmoot/4` and `folkmoot/5` whose steps each depend on one rule."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/4", GROUP_RULES], size={"min": 1, "max": 3, "reason": "a test"}, limits={"devices": 2}))  # fmt: skip
-    for story in (_chosen, _motions, _removals, _people, _missed_ends, _erasures, _programs, _forming):
-        story(cases)
+    for add_cases in (
+        _add_chosen_cases,
+        _add_motion_cases,
+        _add_removal_cases,
+        _add_roll_change_cases,
+        _add_missed_end_cases,
+        _add_erasure_cases,
+        _add_program_cases,
+        _add_forming_case,
+    ):
+        add_cases(cases)
     return cases.vector(
         "A group under `folkmoot/4` and `folkmoot/5` (7.7 to 7.9). `shows` names the rule on which a step depends."
     )
 
 
 def _admit(cases: RuleCases, who: Person, *by: Person, device: int = 0) -> bytes:
-    """Let members decide to admit someone with her device of this number, without an epoch. Return her membership."""
+    """Decide to admit `who` with the device of this number, without signing an epoch; return the membership's id."""
     invitation = cases.invite(ADA)
     body = who.enrolment(invitation.id, device)
     request = cases.draft(invitation.seed, "council.request", body, deps=(invitation.id,))
@@ -50,7 +59,7 @@ def _admit(cases: RuleCases, who: Person, *by: Person, device: int = 0) -> bytes
     return request.operation.id
 
 
-def _chosen(cases: RuleCases) -> None:
+def _add_chosen_cases(cases: RuleCases) -> None:
     choices = [cases.write(ADA, "council.choose", {"person": who.key}) for who in (BEN, CYD, DAN, EVA)]
     cases.say(ADA, "council.uninvite", {"invitation": choices[3]}, (choices[3],))
     cases.enrol_node(ADA)
@@ -69,7 +78,7 @@ def _chosen(cases: RuleCases) -> None:
     cases.admit(EVA, *_THREE)
 
 
-def _motions(cases: RuleCases) -> None:
+def _add_motion_cases(cases: RuleCases) -> None:
     _admit(cases, _FAY, *_THREE)
     cases.decide(office("Cook"), *_THREE)
     cases.decide(cases.appoint("1", cases.teller), *_THREE)
@@ -94,7 +103,7 @@ def _motions(cases: RuleCases) -> None:
     cases.expect("7.7: a vote against `adopt` ends assents whatever `matter` they name")
 
 
-def _removals(cases: RuleCases) -> None:
+def _add_removal_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(thresholds={"removal": ["at_least", 1, 1]}), *_ALL)
     gus = _admit(cases, _GUS, *_THREE)
     cases.epoch()
@@ -110,7 +119,7 @@ def _removals(cases: RuleCases) -> None:
     cases.expect("7.7: the assents of all others remove someone", "remove")
 
 
-def _people(cases: RuleCases) -> None:
+def _add_roll_change_cases(cases: RuleCases) -> None:
     hal, ida = Person("Hal"), Person("Ida")
     first = cases.admit(hal, *_THREE)
     guests = {"name": "guests", "members": [format_operation_id(first)], "share": [1, 2]}
@@ -153,7 +162,7 @@ def _people(cases: RuleCases) -> None:
     cases.epoch()
 
 
-def _miss(cases: RuleCases, shows: str, ballot: bytes, *outcomes: str) -> None:
+def _miss_deadline(cases: RuleCases, shows: str, ballot: bytes, *outcomes: str) -> None:
     """Let the teller miss the end of a ballot once for each of these outcomes, and certify the last one."""
     casts, precommits = [cases.cast(who, ballot, "yes") for who in _THREE], list[bytes]()
     accept = cases.accept(cases.teller, ballot)
@@ -165,7 +174,7 @@ def _miss(cases: RuleCases, shows: str, ballot: bytes, *outcomes: str) -> None:
     cases.show(shows, cases.certify(ballot, agreed.record, precommits, instance=instance))
 
 
-def _missed_ends(cases: RuleCases) -> None:
+def _add_missed_end_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(durations={"extensions": 2}), *_ALL)
     cases.epoch()
     older = cases.open()
@@ -173,15 +182,19 @@ def _missed_ends(cases: RuleCases) -> None:
     cases.decide(office("Cook"), *_THREE)
     cases.expect("7.8: an epoch decides nothing after the charter by which these rules begin", "charter")
     cases.expect("7.8: what waited follows under the new rules", "office")
-    _miss(cases, "7.8: a ballot follows the charter on which it was opened", older, "extended", "extended", "lapsed")
-    _miss(cases, "7.8: a ballot is extended at most once, and then counted", cases.open(), "extended", "decided")
+    _miss_deadline(
+        cases, "7.8: a ballot follows the charter on which it was opened", older, "extended", "extended", "lapsed"
+    )
+    _miss_deadline(
+        cases, "7.8: a ballot is extended at most once, and then counted", cases.open(), "extended", "decided"
+    )
     cases.decide(cases.amend(durations={"extensions": 0}), *_ALL)
     cases.epoch()
-    _miss(cases, "7.8: a ballot is never extended if `extensions` is 0", cases.open(), "decided")
+    _miss_deadline(cases, "7.8: a ballot is never extended if `extensions` is 0", cases.open(), "decided")
     cases.epoch()
 
 
-def _erasures(cases: RuleCases) -> None:
+def _add_erasure_cases(cases: RuleCases) -> None:
     other = cases.proposal(DAN, "Another")
     for shows, same, knows, effect in (
         ("an erasure that comes after the last assent, without knowing it, counts", True, False, "the text was erased"),
@@ -196,12 +209,12 @@ def _erasures(cases: RuleCases) -> None:
         cases.expect(f"7.8: {shows}", effect)
 
 
-def _programs(cases: RuleCases) -> None:
+def _add_program_cases(cases: RuleCases) -> None:
     def enrol(who: Person, name: str, kinds: list[str], breaks: str = "") -> None:
         body = cases.prove_device(who, seed("program", name), kinds)
         cases.write(who, "program.enrol", body, cases.council.heads(), breaks=breaks)
 
-    for kind in ("proposal.withdraw", "talk.erase", "ballot", *(f"{word}.note" for word in _DECIDING)):
+    for kind in ("proposal.withdraw", "talk.erase", "ballot", *(f"{word}.note" for word in _DECIDING_PREFIXES)):
         enrol(
             BEN,
             kind,
@@ -232,7 +245,7 @@ def _programs(cases: RuleCases) -> None:
     cases.show("7.8: a program outlasts the new keys of another member", written.operation.id)
 
 
-def _forming(cases: RuleCases) -> None:
+def _add_forming_case(cases: RuleCases) -> None:
     cases.decide(cases.amend(size={"min": 5}, durations={"motion_epochs": 3}), ADA, BEN, CYD, EVA)
     cases.leave(EVA)
     cases.epoch()

@@ -31,7 +31,7 @@ def _pool(*shares: Any, classes: Any = ("old", "new")) -> dict[str, Any]:
 _BUDGET = _question("equal-shares-points", budget=2, costs=[1, 1])
 _LOT = _question("sortition")
 _APPROVAL = _question("approval")
-_FALSE_QUESTIONS = {
+_INVALID_QUESTIONS = {
     "an unknown rule": _question("loudest"),
     "a rule of another version": {"rule": "majority-simple/2"},
     "options in a question that is adopted": {**MAJORITY, "options": _OPTIONS},
@@ -108,20 +108,29 @@ _CHOICES: list[tuple[dict[str, Any], Any, dict[str, Any]]] = [
         "points that are text": [[0, "1"]], "projects in descending order": [[1, 1], [0, 1]], "a project twice": [[0, 1], [0, 1]],
     }),
 ]  # fmt: skip
-"""Questions, each with a choice that it accepts, and with others that it does not, by their fault."""
+"""Questions, each with one valid choice and with invalid choices keyed by their fault."""
 
 
 def opening_rules() -> dict[str, Any]:
     """Return the test vector of a council under `folkmoot/1` whose openings and votes each break one rule."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"]))
     cases.gather(BEN, CYD)
-    for story in (_questions, _terms, _elections, _classes, _casts, _hidden_casts, _endings, _charter):
-        story(cases)
+    for add_cases in (
+        _add_question_cases,
+        _add_term_cases,
+        _add_election_cases,
+        _add_class_cases,
+        _add_cast_cases,
+        _add_hidden_cast_cases,
+        _add_ending_cases,
+        _add_charter_cases,
+    ):
+        add_cases(cases)
     return cases.vector("Openings and votes (10.1 and 10.4). `breaks` names the one rule that each of them breaks.")
 
 
-def _questions(cases: RuleCases) -> None:
-    for breaks, question in _FALSE_QUESTIONS.items():
+def _add_question_cases(cases: RuleCases) -> None:
+    for breaks, question in _INVALID_QUESTIONS.items():
         cases.open(question, breaks=f"10.4: {breaks}")
     for shows, question in _VALID_QUESTIONS.items():
         cases.show(f"10.4: {shows}", cases.open(question))
@@ -133,7 +142,7 @@ def _questions(cases: RuleCases) -> None:
     cases.cast(BEN, cases.open(_LOT), [], breaks="10.4: a vote in a lot")
 
 
-def _terms(cases: RuleCases) -> None:
+def _add_term_cases(cases: RuleCases) -> None:
     ben = cases.membership(BEN)
     cases.open(epoch=cases.council.id, breaks="10.1: `epoch` is an earlier one")
     cases.open(weights=[[ben, 1, 1]] * 2, breaks="10.1: two weights for one member")
@@ -149,7 +158,7 @@ def _terms(cases: RuleCases) -> None:
     cases.open(secret=[cases.base], breaks="17: `secret` under rules that do not allow it")
 
 
-def _elections(cases: RuleCases) -> None:
+def _add_election_cases(cases: RuleCases) -> None:
     ben = cases.membership(BEN)
     elect = {"kind": "elect", "office": "Cook", "candidates": [ben, None]}
     cases.write(ADA, "motion.move", {"effect": elect}, breaks="10.1: a motion for an election")
@@ -175,13 +184,16 @@ def _elections(cases: RuleCases) -> None:
 
 
 def _divide(by: str, *members: bytes, **fields: Any) -> dict[str, Any]:
-    """Return two classes: these memberships, and all others. fields: other fields of the first class."""
+    """Return a division into two classes: these memberships, and all others.
+
+    fields: other fields of the first class.
+    """
     share = {"share": [1, 2]} if by == "shares" else {}
     named = {"name": "cooks", "members": sorted(map(format_operation_id, members)), **share, **fields}
     return {"by": by, "of": [named, {"name": "others", **share}]}
 
 
-def _classes(cases: RuleCases) -> None:
+def _add_class_cases(cases: RuleCases) -> None:
     ben, cyd = cases.membership(BEN), cases.membership(CYD)
     each, shares = _divide("each", ben), _divide("shares", ben)
     cooks, others = each["of"]
@@ -209,7 +221,7 @@ def _classes(cases: RuleCases) -> None:
     cases.open(_APPROVAL, classes=shares)
 
 
-def _casts(cases: RuleCases) -> None:
+def _add_cast_cases(cases: RuleCases) -> None:
     ballot = cases.open()
     cases.cast(ADA, ballot, "yes", sealed=0, parts=[bytes(128)], breaks="10.1: `sealed` in an open ballot")
     cases.write(cases.teller, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, [ballot], breaks="10.1: a teller votes")  # fmt: skip
@@ -232,7 +244,7 @@ def _casts(cases: RuleCases) -> None:
     cases.cast(DAN, ballot, "yes", breaks="10.1: its author is not on the ballot's roll")
 
 
-def _hidden_casts(cases: RuleCases) -> None:
+def _add_hidden_cast_cases(cases: RuleCases) -> None:
     ballot, box = cases.open(hidden=True), [cases.teller.key, bytes(BOX_SIZE)]
     hidden: dict[str, Any] = {"boxes": 0, "commitment": bytes(32)}
     for breaks, boxes in {
@@ -256,7 +268,7 @@ def _hidden_casts(cases: RuleCases) -> None:
     cases.write(ADA, "ballot.early", {"ballot": ballot}, [ballot], breaks="10.1: a hidden ballot cannot end early")
 
 
-def _endings(cases: RuleCases) -> None:
+def _add_ending_cases(cases: RuleCases) -> None:
     ballot, lot, proposal = cases.open(), cases.open(_LOT), cases.proposal(BEN)
     body = {"ballot": ballot}
     cases.write(ADA, "ballot.withdraw", {"ballot": lot}, [lot], breaks="10.1: a lot cannot be withdrawn")
@@ -274,7 +286,7 @@ def _endings(cases: RuleCases) -> None:
     cases.show("10.1: a voter can withdraw it", cases.write(BEN, "ballot.withdraw", body, [ballot]))
 
 
-def _charter(cases: RuleCases) -> None:
+def _add_charter_cases(cases: RuleCases) -> None:
     everyone, ben, cyd = (ADA, BEN, CYD, DAN), cases.membership(BEN), cases.membership(CYD)
     cases.decide(cases.amend(ballots={"openers": "Chair", "classes": _divide("each", cyd)}), *everyone)
     cases.decide({"kind": "form", "committee": "Garden", "remit": "Seeds", "members": [cases.council.id]}, *everyone)

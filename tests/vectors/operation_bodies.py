@@ -15,105 +15,103 @@ from protocol.errors import Malformed
 
 __all__ = ["assembly_shapes", "build_smallest_body", "shapes"]
 
-_MOST: Final = 300
-"""The largest length limit of a field that is tested, since the file would otherwise consist mostly of repeated
-characters.
-"""
+_MAX_LENGTH: Final = 300
+"""The greatest length that is tested. Without this limit, the file would consist mostly of repeated characters."""
 _DAYS: Final = ("2027-03-01", "0999-12-31", "2027-3-1", "2027-03-01T00:00")
 _CODES: Final = ("EUR", "eur", "EU", "EURO")
 
 
 def assembly_shapes() -> dict[str, Any]:
-    """Return the same as `shapes` for the kinds and the effect of chapter 18."""
+    """Return the vector of bodies, as `shapes` does, for the kinds and the effect of chapter 18."""
     kinds: dict[str, type] = {**ASSEMBLY_KINDS, "effect shares": SetShares}
     return {
         "what": "Bodies of operations about assemblies (chapter 18), as in `shapes.json`.",
-        "kinds": {kind: _told(sort) for kind, sort in kinds.items()},
+        "kinds": {kind: _build_cases(struct) for kind, struct in kinds.items()},
     }
 
 
 def shapes() -> dict[str, Any]:
-    """Return a valid body for each kind and each effect of a motion, and whether other field values are valid.
+    """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    Those of chapter 18 have a file of their own.
+    The kinds of chapter 18 have a file of their own.
     """
     effects = {
-        f"effect {sort.__struct_config__.tag}": sort for sort in typing.get_args(Effect) if sort is not SetShares
+        f"effect {struct.__struct_config__.tag}": struct
+        for struct in typing.get_args(Effect)
+        if struct is not SetShares
     }
-    kinds = {kind: sort for kind, sort in OPERATION_KINDS.items() if kind not in ASSEMBLY_KINDS}
+    kinds = {kind: struct for kind, struct in OPERATION_KINDS.items() if kind not in ASSEMBLY_KINDS}
     return {
         "what": "Bodies (chapters 5, 10, 15, 17): for each kind one that fits, and fields with another value, which then fits or not; without a value the field is left out. `effect KIND` is what a motion can ask for. `{times, of}` is a byte string, a text or a list of so many times the same.",
-        "kinds": {kind: _told(sort) for kind, sort in {**kinds, **effects}.items()},
+        "kinds": {kind: _build_cases(struct) for kind, struct in {**kinds, **effects}.items()},
     }
 
 
-def build_smallest_body(sort: type) -> dict[str, Any]:
+def build_smallest_body(struct: type) -> dict[str, Any]:
     """Return a valid body of this class, with only the required fields."""
-    body = _good(inspect.type_info(sort))
+    body = _build_smallest_value(inspect.type_info(struct))
     assert isinstance(body, dict)
     return body
 
 
-def _told(sort: type) -> dict[str, Any]:
-    body = build_smallest_body(sort)
-    assert _fits(sort, body), body
-    cases: list[list[Any]] = [["more", 1, _fits(sort, {**body, "more": 1})]]
-    for field in inspect.type_info(sort).fields:
+def _build_cases(struct: type) -> dict[str, Any]:
+    body = build_smallest_body(struct)
+    assert _is_valid_body(struct, body), body
+    cases: list[list[Any]] = [["more", 1, _is_valid_body(struct, {**body, "more": 1})]]
+    for field in inspect.type_info(struct).fields:
         name = field.encode_name
-        cases.append([name, _fits(sort, {key: value for key, value in body.items() if key != name})])
+        cases.append([name, _is_valid_body(struct, {key: value for key, value in body.items() if key != name})])
         seen = set[bytes]()
-        for value in _edges(field.type):
+        for value in _list_edge_values(field.type):
             try:
                 data = encode(value)
             except Malformed:
-                continue  # no operation contains that
+                continue  # The value cannot be encoded, so no operation can contain it.
             if data not in seen:
                 seen.add(data)
-                cases.append([name, _short(value), _fits(sort, {**body, name: value})])
-    return {"body": _short(body), "cases": cases}
+                cases.append([name, _abbreviate(value), _is_valid_body(struct, {**body, name: value})])
+    return {"body": _abbreviate(body), "cases": cases}
 
 
-def _short(value: Any) -> Any:
-    """Return a value as JSON for the test vector, in which a list of equal items is written as one item and their
-    number.
-    """
+def _abbreviate(value: Any) -> Any:
+    """Return a value in the vector's JSON form, where a run of equal items is written as one item and a count."""
     if isinstance(value, dict):
-        return {key: _short(item) for key, item in value.items()}
+        return {key: _abbreviate(item) for key, item in value.items()}
     if isinstance(value, bytes):
         return {"times": len(value), "of": {"bytes": "00"}} if value else {"bytes": ""}
     if isinstance(value, str | list) and len(value) > 2 and all(item == value[0] for item in value):
-        return {"times": len(value), "of": _short(value[:1])}
-    return [_short(item) for item in value] if isinstance(value, list) else value
+        return {"times": len(value), "of": _abbreviate(value[:1])}
+    return [_abbreviate(item) for item in value] if isinstance(value, list) else value
 
 
-def _fits(sort: type, body: dict[str, Any]) -> bool:
+def _is_valid_body(struct: type, body: dict[str, Any]) -> bool:
     try:
-        msgspec.convert(body, sort, strict=True, builtin_types=(bytes,))
+        msgspec.convert(body, struct, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError:
         return False
     return True
 
 
-def _good(of: inspect.Type) -> Any:
-    """Return the smallest valid value of a type that a field of an operation has."""
-    match of:
-        case inspect.StructType(fields=fields, tag=tag, tag_field=named):
-            tagged = {} if tag is None else {named: tag}
-            return tagged | {one.encode_name: _good(one.type) for one in fields if one.required}
+def _build_smallest_value(type_info: inspect.Type) -> Any:
+    """Return the smallest valid value of a field's type."""
+    match type_info:
+        case inspect.StructType(fields=fields, tag=tag, tag_field=tag_field):
+            tagged = {} if tag is None else {tag_field: tag}
+            return tagged | {field.encode_name: _build_smallest_value(field.type) for field in fields if field.required}
         case inspect.UnionType(types=types):
-            return _good(types[0])
-        case inspect.IntType(ge=least):
-            return least or 0
+            return _build_smallest_value(types[0])
+        case inspect.IntType(ge=minimum):
+            return minimum or 0
         case inspect.StrType(pattern=pattern) if pattern:
-            return next(one for one in (*_DAYS, *_CODES) if _matches(pattern, one))
-        case inspect.StrType(min_length=least):
-            return "a" * (least or 0)
-        case inspect.BytesType(min_length=least):
-            return bytes(least or 0)
-        case inspect.ListType(item_type=item, min_length=least):
-            return [_good(item)] * (least or 0)
+            return next(text for text in (*_DAYS, *_CODES) if _matches(pattern, text))
+        case inspect.StrType(min_length=minimum):
+            return "a" * (minimum or 0)
+        case inspect.BytesType(min_length=minimum):
+            return bytes(minimum or 0)
+        case inspect.ListType(item_type=item, min_length=minimum):
+            return [_build_smallest_value(item)] * (minimum or 0)
         case inspect.TupleType(item_types=items):
-            return [_good(item) for item in items]
+            return [_build_smallest_value(item) for item in items]
         case inspect.LiteralType(values=values):
             return values[0]
         case inspect.DictType():
@@ -129,44 +127,44 @@ def _matches(pattern: str, text: str) -> bool:
     return re.search(pattern, text) is not None
 
 
-def _edges(of: inspect.Type) -> Iterator[Any]:
+def _list_edge_values(type_info: inspect.Type) -> Iterator[Any]:
     """Yield values just within and just beyond each limit of a field's type, and values of other types."""
     yield from (None, 0, "")
-    match of:
+    match type_info:
         case inspect.UnionType(types=types):
-            for one in types:
+            for member in types:
                 # Effects have their own entries.
-                yield from () if isinstance(one, inspect.StructType) and one.tag else _edges(one)
-        case inspect.IntType(ge=least, gt=below, le=most, lt=above):
-            for limit in (least, below, most, above):
+                yield from () if isinstance(member, inspect.StructType) and member.tag else _list_edge_values(member)
+        case inspect.IntType(ge=minimum, gt=below, le=maximum, lt=above):
+            for limit in (minimum, below, maximum, above):
                 if limit is not None:
                     yield from (limit - 1, limit, limit + 1)
         case inspect.StrType(pattern=pattern) if pattern:
             yield from (*_DAYS, *_CODES)
-        case inspect.StrType(min_length=least, max_length=most):
-            yield from (letter * size for size in _sizes(least, most) for letter in "a\U0001f333")
-        case inspect.BytesType(min_length=least, max_length=most):
-            yield from map(bytes, _sizes(least, most))
-        case inspect.ListType(item_type=item, min_length=least, max_length=most):
-            yield from ([_good(item)] * size for size in _sizes(least, most))
-            yield from ([value] * max(1, least or 0) for value in _edges(item))
+        case inspect.StrType(min_length=minimum, max_length=maximum):
+            yield from (letter * size for size in _list_edge_sizes(minimum, maximum) for letter in "a\U0001f333")
+        case inspect.BytesType(min_length=minimum, max_length=maximum):
+            yield from map(bytes, _list_edge_sizes(minimum, maximum))
+        case inspect.ListType(item_type=item, min_length=minimum, max_length=maximum):
+            yield from ([_build_smallest_value(item)] * size for size in _list_edge_sizes(minimum, maximum))
+            yield from ([value] * max(1, minimum or 0) for value in _list_edge_values(item))
         case inspect.TupleType(item_types=items):
-            good = [_good(item) for item in items]
-            yield from (good[:-1], [*good, 0])
-            for place, item in enumerate(items):
-                yield from ([*good[:place], value, *good[place + 1 :]] for value in _edges(item))
+            valid = [_build_smallest_value(item) for item in items]
+            yield from (valid[:-1], [*valid, 0])
+            for index, item in enumerate(items):
+                yield from ([*valid[:index], value, *valid[index + 1 :]] for value in _list_edge_values(item))
         case inspect.StructType(fields=fields):
-            good = _good(of)
-            yield {**good, "more": 1}
+            valid = _build_smallest_value(type_info)
+            yield {**valid, "more": 1}
             for field in fields:
-                yield {name: value for name, value in good.items() if name != field.encode_name}
-                yield from ({**good, field.encode_name: value} for value in _edges(field.type))
+                yield {name: value for name, value in valid.items() if name != field.encode_name}
+                yield from ({**valid, field.encode_name: value} for value in _list_edge_values(field.type))
         case inspect.LiteralType(values=values):
             yield from (*values, "x")
         case inspect.BoolType():
             yield from (True, False)
 
 
-def _sizes(least: int | None, most: int | None) -> list[int]:
-    near = {size for limit in (least, most) if limit is not None for size in (limit - 1, limit, limit + 1)}
-    return sorted(size for size in near if 0 <= size <= _MOST)
+def _list_edge_sizes(minimum: int | None, maximum: int | None) -> list[int]:
+    near = {size for limit in (minimum, maximum) if limit is not None for size in (limit - 1, limit, limit + 1)}
+    return sorted(size for size in near if 0 <= size <= _MAX_LENGTH)

@@ -1,8 +1,7 @@
-"""Build the histories of councils for test vectors, with operations about ballots that have no effect, each because of
-one rule.
+"""Build histories with ballot operations that have no effect, each because of one rule.
 
-The stories are those of the tests of these rules. Each test asserts which rule an operation breaks, and that the same
-operation without the fault has an effect.
+The histories come from running the unit tests of these rules. Each test asserts which rule an operation breaks, and
+that the same operation without the fault has an effect.
 """
 
 from collections.abc import Callable
@@ -21,7 +20,7 @@ from tests.unit.council.voting import test_secret_ballots as secret_ballots
 
 __all__ = ["invalid_ballots", "invalid_secret_ballots", "refused_openings"]
 
-_OPEN: list[Callable[[open_ballots.Hall], None]] = [
+_OPEN_BALLOT_TESTS: list[Callable[[open_ballots.Hall], None]] = [
     open_ballots.test_a_proposal_names_one_close_each_from_a_quorum,
     open_ballots.test_a_ballot_opened_on_an_old_roll,
     open_ballots.test_ballot_with_an_impossible_quorum_is_refused,
@@ -45,7 +44,7 @@ _OPEN: list[Callable[[open_ballots.Hall], None]] = [
     open_ballots.test_an_extension_is_not_certified,
     open_ballots.test_certificate_of_an_unknown_instance_is_refused,
 ]
-_SECRET: list[Callable[[SecretCouncil], None]] = [
+_SECRET_BALLOT_TESTS: list[Callable[[SecretCouncil], None]] = [
     secret_ballots.test_invalid_ballot_keys_are_refused,
     secret_ballots.test_ballots_that_cannot_be_secret_are_refused,
     secret_ballots.test_keys_that_the_ballot_does_not_build_on,
@@ -59,16 +58,15 @@ def invalid_ballots() -> tuple[Envelope, list[Envelope]]:
     hall = open_ballots.Hall("4", 4)
     hall.admit(open_ballots.BEN, open_ballots.ADA)
     hall.admit(open_ballots.CYD, open_ballots.ADA, open_ballots.BEN)
-    for story in (*_OPEN, _justifications, _questions, _agreement_on_an_epoch):
+    for story in (*_OPEN_BALLOT_TESTS, _send_unjustified_messages, _open_invalid_questions, _propose_invalid_epochs):
         story(hall)
-        hall.until(max(hall.now, hall.world.clock) + 3 * open_ballots.HOUR)  # so that the tellers end what is left
+        # Let the tellers finish the ballots that are still open.
+        hall.until(max(hall.now, hall.world.clock) + 3 * open_ballots.HOUR)
     return hall.world.said[0], hall.world.said[1:]
 
 
-def _justifications(hall: open_ballots.Hall) -> None:
-    """Let tellers send messages to agree on a result that do not refer to the messages which would justify them (10.3,
-    V1 to V4).
-    """
+def _send_unjustified_messages(hall: open_ballots.Hall) -> None:
+    """Let tellers send agreement messages that lack the messages which would justify them (10.3, V1 to V4)."""
     ballot = open_ballots.closed(hall)
     instance = hall.world.council.box.ballots[ballot].instances[0]
     closes, agreement = sorted(instance.closes), instance.agreement
@@ -76,31 +74,31 @@ def _justifications(hall: open_ballots.Hall) -> None:
     proposer = numbers[agreement.proposer(0)]
     other = (proposer + 1) % 4
 
-    def says(number: int, kind: str, needs: tuple[bytes, ...], expected: str | None, **fields: Any) -> bytes:
+    def send(number: int, kind: str, needs: tuple[bytes, ...], expected: str | None, **fields: Any) -> bytes:
         body = {"of": ballot, "instance": 0, "round": 0, **fields}
         rule = open_ballots.by_teller(hall, number, f"teller.{kind}", body, (), deps=tuple(sorted({closes[0], *needs})))
         assert rule == expected, (kind, fields, rule)
         return hall.world.said[-1].operation.id
 
     named = {"closes": closes, "valid_round": -1}
-    says(other, "propose", tuple(closes), "V2", **named)  # it is not this teller's turn
-    proposal = says(proposer, "propose", tuple(closes), None, **named)
+    send(other, "propose", tuple(closes), "V2", **named)  # it is not this teller's turn
+    proposal = send(proposer, "propose", tuple(closes), None, **named)
     (value,) = instance.values
-    says(0, "prevote", (proposal,), "V1", round=1, value=NIL_VALUE)
-    says(0, "prevote", (), "V3", value=value)
-    prevotes = tuple(says(number, "prevote", (proposal,), None, value=value) for number in range(3))
+    send(0, "prevote", (proposal,), "V1", round=1, value=NIL_VALUE)
+    send(0, "prevote", (), "V3", value=value)
+    prevotes = tuple(send(number, "prevote", (proposal,), None, value=value) for number in range(3))
     record = hall.world.council.box.ballots[ballot].record(instance, value)
 
     def signed(number: int, round: int = 0) -> bytes:
         return sign(hall.tellers[number][0].seed, DECISION_DOMAIN, decision_message(record, round))
 
-    says(0, "precommit", prevotes[:2], "V4", value=value, signature=signed(0))
-    says(0, "precommit", prevotes, "V4", value=value, signature=signed(0, round=1))
-    says(0, "precommit", prevotes, "V4", value=value, signature=signed(1))
-    says(0, "precommit", prevotes, None, value=value, signature=signed(0))
+    send(0, "precommit", prevotes[:2], "V4", value=value, signature=signed(0))
+    send(0, "precommit", prevotes, "V4", value=value, signature=signed(0, round=1))
+    send(0, "precommit", prevotes, "V4", value=value, signature=signed(1))
+    send(0, "precommit", prevotes, None, value=value, signature=signed(0))
 
 
-def _questions(hall: open_ballots.Hall) -> None:
+def _open_invalid_questions(hall: open_ballots.Hall) -> None:
     """Open ballots with questions that cannot be counted (10.4), and a secret one, which the charter does not allow."""
     options = ["Stove", "Pump"]
     for question, expected in (
@@ -122,10 +120,8 @@ def _questions(hall: open_ballots.Hall) -> None:
     assert open_ballots.ada(hall, "ballot.open", body, (key,), title="A stove?") == "secret-rules"
 
 
-def _agreement_on_an_epoch(hall: open_ballots.Hall) -> None:
-    """Let a teller make two invalid proposals for the council's next signed state: for a second attempt to agree,
-    although there is only one, and without the state itself (7.4).
-    """
+def _propose_invalid_epochs(hall: open_ballots.Hall) -> None:
+    """Let a teller propose the next epoch with an instance other than 0, and without a record (7.4)."""
     body = {"of": hall.world.council.head.digest, "instance": 0, "round": 0, "valid_round": -1}
     record = (encode({}),)
     assert open_ballots.by_teller(
@@ -135,9 +131,7 @@ def _agreement_on_an_epoch(hall: open_ballots.Hall) -> None:
 
 
 def refused_openings() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council that is too small for ballots at first. Then it has enough members, and its rules
-    demand supporters for each ballot, whose signatures are missing or invalid (10.1).
-    """
+    """Return a history with ballots opened while the council is too small, or without valid supporters (10.1)."""
     hall = open_ballots.Hall("1", 1, size={"min": 3, "max": 24, "reason": "a test"}, ballots={"supporters": 2})
     ada, ben, cyd = open_ballots.ADA, open_ballots.BEN, open_ballots.CYD
     hall.admit(ben, ada)
@@ -163,12 +157,10 @@ def refused_openings() -> tuple[Envelope, list[Envelope]]:
 
 
 def invalid_secret_ballots() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with secret ballots, votes, and steps of decrypting them that have no effect
-    (chapter 17).
-    """
+    """Return a history with secret ballots, votes and decryption turns that have no effect (chapter 17)."""
     CHANCE.__self__.seed("secret ballots")  # other vectors and tests use the same source of randomness
     council = SecretCouncil(*secret_ballots.FOUR)
-    for story in _SECRET:
+    for story in _SECRET_BALLOT_TESTS:
         story(council)
     ballot = council.open(secret_ballots.PLAIN)
     for who in council.people:

@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, with quick questions, which members answer with one press."""
+"""Build a council's history for the vector of quick questions, which members answer with one press."""
 
 from typing import Any
 
@@ -10,8 +10,9 @@ __all__ = ["quickly"]
 
 
 def quickly() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about quick questions, with an effect and without one
-    for every reason.
+    """Return a history with every kind of operation about quick questions.
+
+    Each kind occurs with an effect, and without one for every possible reason.
     """
     world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
     until = 1_900_000_000_000
@@ -36,8 +37,8 @@ def quickly() -> tuple[Envelope, list[Envelope]]:
     say(ben, soup, (0, "yes"), (1, "yes"))
     say(ben, soup, (1, "no"), (0, "yes"))
     say(cyd, several, (0, "yes"), (1, "if need be"))
-    said = say(cyd, days, (0, "yes"), (1, "if need be"))
-    say(cyd, said, (0, "yes"))
+    answer = say(cyd, days, (0, "yes"), (1, "if need be"))
+    say(cyd, answer, (0, "yes"))
     say(cyd, days, (0, "perhaps"))
     world.say(cyd, "quick.say", {"ask": days, "says": [[0, "yes"]]}, deps=(plain,))
     world.say(ben, "quick.end", {"ask": days}, (days,))

@@ -18,7 +18,7 @@ __all__ = ["record_rules"]
 _ALL = (ADA, BEN, CYD, DAN)
 
 
-class _Records(RuleCases):
+class _RecordCases(RuleCases):
     """A council that receives epochs which were put together by hand."""
 
     def compose(self) -> dict[str, Any]:
@@ -43,16 +43,24 @@ class _Records(RuleCases):
 
 def record_rules() -> dict[str, Any]:
     """Return the test vector of a council that receives operations without standing, false epochs and replacements."""
-    cases = _Records(charter=small_charter(rules=["folkmoot/1", GROUP_RULES]))
+    cases = _RecordCases(charter=small_charter(rules=["folkmoot/1", GROUP_RULES]))
     cases.gather(BEN, CYD, DAN)
-    for story in (_log, _forms, _copies, _former_tellers, _late_accept, _replacements, _empty_roll):
-        story(cases)
+    for add_cases in (
+        _add_log_cases,
+        _forms,
+        _add_copy_cases,
+        _add_former_teller_cases,
+        _add_late_accept_cases,
+        _add_replacement_cases,
+        _add_empty_roll_cases,
+    ):
+        add_cases(cases)
     return cases.vector(
         "Operations without standing, epochs whose record or signatures are not well formed, rivals, and replacements of the tellers (chapters 4, 7.1, 7.3 and 7.5)."
     )
 
 
-def _log(cases: _Records) -> None:
+def _add_log_cases(cases: _RecordCases) -> None:
     founding = dict(cases.said[0].operation.body)
     cases.write(ADA, "council.found", founding, breaks="4, condition 2: `council.found` with deps")
     cases.show("4: a kind that no one knows is inserted", cases.write(BEN, "weather.report", {"rain": True}))
@@ -79,11 +87,11 @@ def _log(cases: _Records) -> None:
     cases.expect("7.9: under `folkmoot/1`, an answer admits no one")
 
 
-def _forms(cases: _Records) -> None:
+def _forms(cases: _RecordCases) -> None:
     cases.decide(office("Cook"), ADA, BEN, CYD)
     record = cases.compose()
-    false: Any
-    for breaks, false in {
+    invalid: Any
+    for breaks, invalid in {
         "the record is no map": list(record.values()),
         "`previous` is text": {**record, "previous": record["previous"].hex()},
         "`effects` is no array": {**record, "effects": record["effects"][0]},
@@ -93,11 +101,11 @@ def _forms(cases: _Records) -> None:
         "`basis` has text": {**record, "basis": [one.hex() for one in record["basis"]]},
         "the record lacks a field": {name: value for name, value in record.items() if name != "roll"},
     }.items():
-        cases.refuse(f"7: {breaks}", cases.publish(false, like=record))
+        cases.refuse(f"7: {breaks}", cases.publish(invalid, like=record))
     valid = cases.sign_epoch_record(record)
     (pair,) = valid["signatures"]
     last = b"\xff" * 32
-    for breaks, false in {
+    for breaks, invalid in {
         "the signatures are no map": [0, [pair]],
         "the round is `false`": cases.sign_epoch_record(record, round=False),
         "the round is negative": cases.sign_epoch_record(record, round=-1),
@@ -108,7 +116,7 @@ def _forms(cases: _Records) -> None:
         "a signature is text": {"round": 0, "signatures": [pair, [last, "s" * 64]]},
         "a stranger's signature is there twice": {"round": 0, "signatures": [pair, *[[last, bytes(64)]] * 2]},
     }.items():
-        cases.refuse(f"7: {breaks}", cases.publish(record, false))
+        cases.refuse(f"7: {breaks}", cases.publish(record, invalid))
     cases.refuse("7: the record is an attachment", cases.publish(record, salt=bytes(16)))
     cases.refuse("4, standing: a stranger publishes a valid epoch", cases.publish(record, author=seed("stranger")))
     cases.refuse(
@@ -121,7 +129,7 @@ def _forms(cases: _Records) -> None:
     )
 
 
-def _copies(cases: _Records) -> None:
+def _add_copy_cases(cases: _RecordCases) -> None:
     rival = cases.compose_replacement(Teller("rival"))
     cases.decide(office("Baker"), ADA, BEN, CYD)
     record = cases.compose()
@@ -140,7 +148,7 @@ def _copies(cases: _Records) -> None:
     cases.enter("7: a copy of an epoch is the same epoch", cases.publish(record))
 
 
-def _former_tellers(cases: _Records) -> None:
+def _add_former_teller_cases(cases: _RecordCases) -> None:
     hall, three = cases.teller, tuple(map(Teller, ("barn", "mill", "forge")))
     cases.decide(cases.appoint("3-absence", *three), *_ALL)
     record = cases.compose()
@@ -166,7 +174,7 @@ def _former_tellers(cases: _Records) -> None:
     cases.refuse("7.5: a former teller after the members replaced the tellers", cases.draft(three[0].seed, "merge", {}))
 
 
-def _late_accept(cases: _Records) -> None:
+def _add_late_accept_cases(cases: _RecordCases) -> None:
     former, ballot = cases.teller, cases.open()
     cases.count(ballot, [])
     cases.epoch()
@@ -184,7 +192,7 @@ def _late_accept(cases: _Records) -> None:
     cases.refuse("7.5: a former teller whose accept was not absorbed", cases.draft(former.seed, "merge", {}))
 
 
-def _replacements(cases: _Records) -> None:
+def _add_replacement_cases(cases: _RecordCases) -> None:
     cases.say(DAN, "member.absent", {})
     cases.say(CYD, "device.enrol", cases.prove_device(CYD, Person("Old phone").device_seed()))
     cases.revoke(CYD, Person("Old phone").device())
@@ -194,8 +202,8 @@ def _replacements(cases: _Records) -> None:
     record = cases.compose_replacement(shed)
     (effect,) = record["effects"]
 
-    def refuse(breaks: str, false: dict[str, Any], signers: Sequence[Person] = _ALL) -> None:
-        cases.refuse(f"7.3: {breaks}", cases.publish(false, cases.sign_epoch_record(false, *signers)))
+    def refuse(breaks: str, invalid: dict[str, Any], signers: Sequence[Person] = _ALL) -> None:
+        cases.refuse(f"7.3: {breaks}", cases.publish(invalid, cases.sign_epoch_record(invalid, *signers)))
 
     def change(**fields: Any) -> dict[str, Any]:
         return {**record, "effects": [{**effect, **fields}]}
@@ -218,7 +226,7 @@ def _replacements(cases: _Records) -> None:
     cases.expect("7.3: a replacement absorbs nothing", "office")
 
 
-def _empty_roll(cases: _Records) -> None:
+def _add_empty_roll_cases(cases: _RecordCases) -> None:
     for who in _ALL:
         cases.leave(who)
     cases.expect("7.2: the last member can leave", *["leave"] * 4)

@@ -1,5 +1,4 @@
-"""Build the test vector in which operations name others that are not among their deps, are of the wrong kind, or have
-no effect.
+"""Build the vector of invalid references: to operations that are not deps, are of the wrong kind, or have no effect.
 
 Each case is a copy of a valid operation in which one reference was changed.
 """
@@ -31,7 +30,7 @@ def _substitute(value: Any, old: bytes, new: bytes) -> Any:
     return new if value == old else value
 
 
-class _References(SecretCases):
+class _ReferenceCases(SecretCases):
     """A council that writes copies of its operations, each with one fault."""
 
     def __post_init__(self) -> None:
@@ -67,9 +66,9 @@ class _References(SecretCases):
         return self.stand_ins[id]
 
     def misname(self, id: bytes, field: str, named: bytes, *, anything: bool = False) -> None:
-        """Write copies of an operation whose `field` names something that is no dep, of another kind, or without effect.
+        """Write copies of an operation whose `field` names one that is not a dep, of another kind, or without effect.
 
-        named: the operation that the field names. If that is no dep of the valid operation, there is no such copy.
+        named: the operation that the field names. If it is not a dep of the valid operation, the first copy is omitted.
         anything: whether the field can name any operation, so that the last two copies are valid.
         """
         operation, (merge, void) = self.find(id).operation, self.stand_in(named)
@@ -91,10 +90,10 @@ class _References(SecretCases):
         self.copy(id, f"{about} has no effect", [*deps, void])
 
     def refer(self, who: Signer, kind: str, body: dict[str, Any], anything: str = "", **named: bytes) -> bytes:
-        """Write a valid operation with two attachments, and its copies with false references. Return its id.
+        """Write a valid operation with attachments, and its copies with invalid references; return the valid one's id.
 
-        named: field -> the dep that it names, which is also its value unless `body` has the field. anything: the field
-        that can name any operation.
+        anything: the field that can name any operation.
+        named: the dep that each field names, which is also the field's value unless `body` has the field.
         """
         id = self.write(who, kind, named | body, named.values(), texts=["One.", "Two."][: 2 if "texts" in body else 1])
         for field, dep in named.items():
@@ -105,16 +104,24 @@ class _References(SecretCases):
 def references() -> dict[str, Any]:
     """Return the test vector of a council whose operations each have one false reference to another operation."""
     charter = small_charter(tellers="4", rules=["folkmoot/5", "folkmoot/secret/1"])
-    cases = _References(charter=charter, tellers=FOUR_TELLERS)
+    cases = _ReferenceCases(charter=charter, tellers=FOUR_TELLERS)
     cases.start()
-    for story in (_motions, _annotations, _household, _book, _ballots, _agreement, _turns):
-        story(cases)
+    for add_cases in (
+        _add_motion_cases,
+        _add_annotation_cases,
+        _add_feature_cases,
+        _add_book_cases,
+        _ballots,
+        _add_agreement_cases,
+        _add_turn_cases,
+    ):
+        add_cases(cases)
     return cases.vector(
         "Operations that name another one which is not among their deps (chapter 3), is of the wrong kind, or has no effect. Each follows the valid operation of which it is a copy."
     )
 
 
-def _motions(cases: _References) -> None:
+def _add_motion_cases(cases: _ReferenceCases) -> None:
     proposal, invitation = cases.proposal(BEN), cases.invite(BEN)
     cases.refer(BEN, "proposal.amend", {"proposal": proposal, "text": 0}, replaces=proposal)
     cases.refer(BEN, "comment.write", {"text": 0}, "on", on=proposal)
@@ -139,7 +146,7 @@ def _motions(cases: _References) -> None:
     )
 
 
-def _annotations(cases: _References) -> None:
+def _add_annotation_cases(cases: _ReferenceCases) -> None:
     proposal = cases.proposal(BEN, "A bench")
     comment = cases.write(BEN, "comment.write", {"on": proposal, "text": 0}, [proposal], texts=["Good."])
     cases.refer(BEN, "talk.touch", {"touched": True}, on=proposal)
@@ -157,7 +164,7 @@ def _annotations(cases: _References) -> None:
     cases.refer(CYD, "rota.take", {}, swap=swap)
 
 
-def _household(cases: _References) -> None:
+def _add_feature_cases(cases: _ReferenceCases) -> None:
     until = {"title": 0, "until": cases.clock}
     order = cases.refer(BEN, "order.open", {**until, "money": "EUR", "articles": [["Oats", "kg", 100, 1, 0]]})
     cases.refer(BEN, "order.longer", {"until": cases.clock}, order=order)
@@ -191,7 +198,7 @@ def _household(cases: _References) -> None:
     cases.refer(_ONE, "teller.signups", {"seen": [answer]}, "seen", on=offer, seen=answer)
 
 
-def _book(cases: _References) -> None:
+def _add_book_cases(cases: _ReferenceCases) -> None:
     lines = [["member", cases.membership(BEN), 5], ["member", cases.membership(CYD), -5]]
     gift = cases.refer(BEN, "book.gift", {})
     entry = cases.refer(BEN, "book.entry", {"day": _DAY, "unit": "min", "lines": lines}, "on", on=gift)
@@ -205,7 +212,7 @@ def _book(cases: _References) -> None:
     cases.refer(BEN, "book.close", {"balances": bytes(32), "entries": [entry]}, "on", on=accounts, entries=entry)
 
 
-def _ballots(cases: _References) -> None:
+def _ballots(cases: _ReferenceCases) -> None:
     proposal = cases.proposal(BEN, "A pump")
     support = cases.refer(BEN, "ballot.support", {}, proposal=proposal)
     cases.misname(cases.open(deps=[proposal], pins=[proposal]), "pins", proposal)
@@ -225,7 +232,7 @@ def _ballots(cases: _References) -> None:
     cases.unjustify(heeded, early, "10.2")
 
 
-def _agreement(cases: _References) -> None:
+def _add_agreement_cases(cases: _ReferenceCases) -> None:
     ballot = cases.open()
     accept = cases.accept(_ONE, ballot)
     close = cases.close(_ONE, ballot, deps=[accept], attended=False)
@@ -245,9 +252,9 @@ def _agreement(cases: _References) -> None:
     proposal = cases.send(cases.proposer(ballot, 1), "propose", ballot, named, **again)
     cases.unjustify(proposal, prevote, "V2")
     cases.unjustify(proposal, precommit, "V1")
-    for sort in ("prevote", "precommit"):
+    for kind in ("prevote", "precommit"):
         cases.unjustify(
-            cases.send(_ONE, sort, ballot, [close, *agreed.precommits], round=1, value=b""), precommit, "V1"
+            cases.send(_ONE, kind, ballot, [close, *agreed.precommits], round=1, value=b""), precommit, "V1"
         )
     cases.unjustify(cases.close(_ONE, ballot, deps=[accept, *agreed.precommits], instance=1), precommit, "10.2")
     ballot = cases.open()
@@ -257,7 +264,7 @@ def _agreement(cases: _References) -> None:
     cases.unjustify(certificate, agreed.precommits[0], "10.2")
 
 
-def _turns(cases: _References) -> None:
+def _add_turn_cases(cases: _ReferenceCases) -> None:
     ballot = cases.open_secret()
     cases.misname(ballot, "secret", cases.keys[0])
     casts = [cases.seal(who, ballot, b"\0") for who in (ADA, BEN, CYD)]

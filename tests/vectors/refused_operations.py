@@ -1,7 +1,7 @@
-"""Build the history of a council for test vectors, which receives operations that must not enter its log.
+"""Build the history of a council that receives operations that must not enter its log.
 
-Each of them breaks one rule. Where that is possible, the same operation without the fault follows and is inserted, so
-that a client that refuses too much is found as well.
+Each of them breaks one rule. Where possible, the same operation without the fault follows and is inserted, so that a
+client that refuses too much is detected as well.
 """
 
 from typing import Any
@@ -25,22 +25,20 @@ _FIELDS = ("version", "council", "author", "depth", "deps", "time", "kind", "bod
 
 
 def refusals() -> tuple[Envelope, list[Envelope], dict[OperationId, str]]:
-    """Return the founding operation, the others in the order in which they arrive, and which rule each false one breaks."""
-    story = _Story("Ben", "Cyd", "Dov", "Eve", halls=FOUR)
-    _envelopes(story)
-    _standing(story)
-    _requests(story)
-    _epochs(story)
-    _rivals(story)
-    _replacements(story)
+    """Return the founding operation, the others in order of arrival, and the rule that each invalid one breaks."""
+    story = _History("Ben", "Cyd", "Dov", "Eve", halls=FOUR)
+    _add_envelope_cases(story)
+    _add_standing_cases(story)
+    _add_request_cases(story)
+    _add_epoch_cases(story)
+    _add_rival_cases(story)
+    _add_replacement_cases(story)
     return story.world.said[0], story.arrived, story.broken
 
 
 def refused_programs() -> tuple[Envelope, list[Envelope], dict[OperationId, str]]:
-    """Return the founding operation, the others in the order in which they arrive, and which rule each false one
-    breaks. These are operations by programs that members have allowed to write in their names (7.8).
-    """
-    story = _Story("Ben", "Cyd", "Dov", rules=["folkmoot/5"])
+    """Return the same as `refusals`, for operations by programs that write in a member's name (7.8)."""
+    story = _History("Ben", "Cyd", "Dov", rules=["folkmoot/5"])
     world, (ada, ben, cyd, dov) = story.world, story.people
     why = "4, standing of a program: "
     bots = [seed("bot", name) for name in ("Ben", "Cyd", "Dov")]
@@ -71,8 +69,8 @@ def refused_programs() -> tuple[Envelope, list[Envelope], dict[OperationId, str]
     return world.said[0], story.arrived, story.broken
 
 
-class _Story:
-    """A council of Ada and others, and everything that arrived there, also what it refused."""
+class _History:
+    """A council founded by Ada, with every operation that it received, including those that it refused."""
 
     def __init__(self, *others: str, **founding: Any) -> None:
         self.world, self.people = founded(*others, **founding)
@@ -83,9 +81,8 @@ class _Story:
     def breaks(self, rule: str, envelope: Envelope, outcome: type = RefusedOperation) -> None:
         """Insert an operation that must be refused.
 
-        rule: the one that it breaks, after the number of its chapter or section.
-
-        outcome: what the council must answer.
+        rule: the rule that it breaks, preceded by the number of its chapter or section.
+        outcome: the type of result that the council must return.
         """
         self.catch_up()
         result = self.world.council.insert(envelope)
@@ -102,9 +99,7 @@ class _Story:
         return envelope.operation.id
 
     def catch_up(self) -> None:
-        """Add the operations that were inserted into the council since the last call to this story's own list,
-        `arrived`.
-        """
+        """Append to `arrived` the operations that the council has inserted since the last call."""
         self.arrived += self.world.said[self._seen :]
         self._seen = len(self.world.said)
 
@@ -125,7 +120,7 @@ def _pack(header: bytes, signature: bytes, envelope: Envelope) -> Envelope:
     return decode_envelope(encode([header, signature, contents]))
 
 
-def _envelopes(story: _Story) -> None:
+def _add_envelope_cases(story: _History) -> None:
     """Add operations that violate conditions 1 to 3 of chapter 4 of the specification (docs/protocol.md)."""
     world, ada = story.world, story.people[0]
     secret = ada.device_seed()
@@ -161,8 +156,8 @@ def _envelopes(story: _Story) -> None:
     story.enters(good)
 
 
-def _standing(story: _Story) -> None:
-    """Add operations by authors who may not write in the council, or not at the state of it on which they build."""
+def _add_standing_cases(story: _History) -> None:
+    """Add operations whose authors may not write in the council, or not in the epoch on which they build."""
     world, (ada, ben, cyd, dov, eve) = story.world, story.people
     old = tuple(world.council.heads())
     why = "4, standing: "
@@ -207,16 +202,16 @@ def _enrol(world: World, person: Person, device: int) -> None:
 def _request(
     world: World, invitation: bytes, secret: bytes, deps: tuple[bytes, ...], who: Person, kind: str = "council.request"
 ) -> Envelope:
-    """Return a request to join that names `invitation`, signed with the secret of an invitation code.
+    """Return a request to join that names `invitation`, signed with the seed `secret`.
 
-    deps: the operations that it builds on. kind: its type, which may be wrong.
+    kind: the kind of the operation, which may be wrong on purpose.
     """
     depth = 1 + max(world.council.dag.depth[world.council.dag.rows[dep]] for dep in deps)
     body = who.enrolment(invitation)
     return Draft(world.council.id, public_key(secret), depth, deps, world.clock, kind, body).signed(secret)
 
 
-def _requests(story: _Story) -> None:
+def _add_request_cases(story: _History) -> None:
     """Add invalid requests to join, and other operations that the key in an invitation code may not sign."""
     world, (ada, ben, *_) = story.world, story.people
     why, fay = "4, standing for `council.request`: ", Person("Fay")
@@ -246,9 +241,10 @@ def _seals(record: ComposedEpoch, *tellers: Teller, round: int = 0) -> list[tupl
 
 
 def _carry(world: World, data: bytes, signatures: bytes, deps: tuple[bytes, ...], **body: Any) -> Envelope:
-    """Return an operation that publishes a state of the council with these signatures, even if they are invalid.
+    """Return an operation that publishes an epoch with these signatures, even if they are invalid.
 
-    data: the encoded state. body: other fields of the operation.
+    data: the epoch's encoded record.
+    body: other fields of the operation.
     """
     body = {"record": 0, "signatures": 1, **body}
     return world.draft(
@@ -256,8 +252,8 @@ def _carry(world: World, data: bytes, signatures: bytes, deps: tuple[bytes, ...]
     )
 
 
-def _epochs(story: _Story) -> None:
-    """Add signed states of the council that do not have the only valid content, or too few signatures (chapter 7.1)."""
+def _add_epoch_cases(story: _History) -> None:
+    """Add epochs with a wrong record or too few valid signatures (7.1)."""
     world, (ada, ben, _cyd, dov, _) = story.world, story.people
     before = world.council.head
     fork = tuple(world.council.heads())
@@ -267,9 +263,9 @@ def _epochs(story: _Story) -> None:
     assert isinstance(due, ComposedEpoch)
     effects = [dict(effect) for effect in due.effects]
     assert len(effects) == 2
-    _false_records(story, due, effects)
-    _false_signatures(story, due)
-    # The basis lacks the latest epoch. Someone who was away wrote on an old one.
+    _add_false_records(story, due, effects)
+    _add_false_signatures(story, due)
+    # This basis lacks the latest epoch, because its only operation builds on an old one.
     aside = world.say(ada, "member.absent", {}, deps=(world.council.id,))
     record = world.council.compose([aside])
     assert isinstance(record, ComposedEpoch)
@@ -286,7 +282,7 @@ def _epochs(story: _Story) -> None:
     del before, fork
 
 
-def _false_records(story: _Story, due: ComposedEpoch, effects: list[dict[str, Any]]) -> None:
+def _add_false_records(story: _History, due: ComposedEpoch, effects: list[dict[str, Any]]) -> None:
     world = story.world
     fields = decode(due.data, len(due.data))
     before = world.council.head.digest
@@ -321,7 +317,7 @@ def _false_records(story: _Story, due: ComposedEpoch, effects: list[dict[str, An
     arrive(f"{four}an effect that no operation of the basis gives a reason for", {"effects": [*effects, invented]})
 
 
-def _false_signatures(story: _Story, due: ComposedEpoch) -> None:
+def _add_false_signatures(story: _History, due: ComposedEpoch) -> None:
     world = story.world
 
     def arrive(rule: str, signatures: list[tuple[bytes, bytes]], round: int = 0) -> None:
@@ -351,8 +347,8 @@ def _false_signatures(story: _Story, due: ComposedEpoch) -> None:
     )
 
 
-def _rivals(story: _Story) -> None:
-    """Add a second signed state of the council with the same number, which the tellers signed as well."""
+def _add_rival_cases(story: _History) -> None:
+    """Add a rival epoch: another record with the same number, which the tellers signed as well."""
     world, (ada, ben, *_) = story.world, story.people
     one = world.say(ben, "member.return", {})
     both = world.say(ada, "member.absent", {})
@@ -371,10 +367,8 @@ def _rivals(story: _Story) -> None:
     )
 
 
-def _replacements(story: _Story) -> None:
-    """Let the members replace the tellers (chapter 7.3), and add invalid replacements, and operations of the former
-    tellers.
-    """
+def _add_replacement_cases(story: _History) -> None:
+    """Add invalid replacements of the tellers, a valid one (7.3), and an operation by a former teller."""
     world, (ada, ben, _cyd, dov, _) = story.world, story.people
     barn = Teller("shed")
     record = world.council.compose_replacement(new_tellers(world.council, barn))

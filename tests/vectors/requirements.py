@@ -1,5 +1,6 @@
-"""Read `requirements.toml`, which maps requirements of the specification to the cases in the test vectors that check
-them. This module uses nothing but the standard library.
+"""Read `requirements.toml`, which maps the specification's requirements to the vector cases that check them.
+
+This module uses nothing but the standard library.
 """
 
 import tomllib
@@ -15,8 +16,10 @@ __all__ = ["Case", "Requirement", "list_cases", "list_requirements"]
 class Requirement(NamedTuple):
     """A requirement of the specification.
 
-    section: its number, such as `7.2`. phrase: a quotation from it. selectors: each selects the cases whose names
-    contain it. reason: why no vector checks it, if there are no selectors.
+    section: its number, such as `7.2`.
+    phrase: a quotation from it.
+    selectors: each selects the cases whose names contain it.
+    reason: why no vector checks it, if there are no selectors.
     """
 
     section: str
@@ -26,7 +29,10 @@ class Requirement(NamedTuple):
 
 
 class Case(NamedTuple):
-    """A question to another program, or one part of its answer. place: where it is in its council, or the type of question."""
+    """A question to another program, or one part of its answer.
+
+    place: its position in a council's vector, or the type of the question.
+    """
 
     name: str
     place: str
@@ -55,6 +61,6 @@ def list_cases(questions: Iterable[Question]) -> Iterator[Case]:
             yield Case(question.about, f"question `{question.asked['ask']}`")
             continue
         stem = Path(question.about).stem
-        yield from (Case(f"{stem}: {note}", f"steps[{place}]") for place, note in enumerate(question.notes) if note)
+        yield from (Case(f"{stem}: {note}", f"steps[{index}]") for index, note in enumerate(question.notes) if note)
         yield from (Case(f"{stem}: lapse: {why}", f"epochs[{number}]") for why, number in question.lapses)
         yield from (Case(f"{stem}: {field}", "all of it") for field in ("epochs", "state"))

@@ -1,4 +1,4 @@
-"""Build the history of a federation for test vectors, whose decisions a coalition reviews."""
+"""Build the history of a federation whose decisions a coalition reviews."""
 
 from protocol.council.charter import parse_charter
 from protocol.log.operation import Envelope
@@ -10,8 +10,8 @@ __all__ = ["checked"]
 def checked() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a federation with texts that a coalition reviews.
 
-    It asks more questions about the first one than it may, and sends it back once. The second one takes effect before
-    the coalition says anything. In the end, the charter no longer names a coalition.
+    The coalition asks more questions about the first text than it may, and sends it back once. The second text takes
+    effect before the coalition responds. In the end, the charter no longer names a coalition.
     """
     valley = Checked()
     _, version = valley.top.adopt()
@@ -34,17 +34,15 @@ def checked() -> tuple[Envelope, list[Envelope]]:
     valley.endorse(second)
     valley.says("stay", second, "Too late.")
     assert valley.in_force(proposal) == second
-    _without(valley)
+    _remove_coalition(valley)
     return valley.top.world.said[0], valley.top.world.said[1:]
 
 
-def _without(valley: Checked) -> None:
-    """Remove the coalition from the federation's charter after its questions were answered, so that it can vote like
-    other member councils.
-    """
+def _remove_coalition(valley: Checked) -> None:
+    """Remove the coalition from the charter, after which it can vote like the other member councils."""
     charter = valley.top.world.council.charter
-    heard = {"kind": "suspend", "seat": valley.seat, "suspended": False}
-    assert valley.top.decide(heard)["kind"] == "lapse"
+    reinstate = {"kind": "suspend", "seat": valley.seat, "suspended": False}
+    assert valley.top.decide(reinstate)["kind"] == "lapse"
     data = {name: value for name, value in charter.data().items() if name != "check"}
     new = parse_charter(data).digest()
     valley.top.decide({"kind": "charter", "charter": data, "replaces": charter.digest()})
@@ -52,4 +50,4 @@ def _without(valley: Checked) -> None:
     assert valley.endorse(new)["kind"] == "endorsed"
     valley.answer(new, "Why are we not wanted?")
     assert valley.last() == ["answer", "charter"]
-    assert valley.top.decide(heard)["kind"] == "suspend"
+    assert valley.top.decide(reinstate)["kind"] == "suspend"

@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, with a rota."""
+"""Build a council's history for the vector of the rota."""
 
 from typing import Any
 
@@ -10,8 +10,9 @@ __all__ = ["rota"]
 
 
 def rota() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about the rota, with an effect and without one for
-    every reason.
+    """Return a history with every kind of operation about the rota.
+
+    Each kind occurs with an effect, and without one for every possible reason.
     """
     world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
@@ -37,10 +38,10 @@ def rota() -> tuple[Envelope, list[Envelope]]:
         "people": [[one, 12] for one in people],
         "shifts": [[0, 0, 0], [2, 0, 1], [2, 0]],
     }
-    named = say(ada, "list", text, on=text, **march)
+    plan = say(ada, "list", text, on=text, **march)
     for wrong in (
         {"on": other},
-        {"on": named},
+        {"on": plan},
         {"day": "2027-02-29"},
         {"day": "9999-12-30"},
         {"people": [[people[0], 12]] * 2},
@@ -50,12 +51,12 @@ def rota() -> tuple[Envelope, list[Envelope]]:
         {"shifts": [[0, 0, 2]]},
         {"shifts": [[0]]},
     ):
-        say(ada, "list", text, other, named, **{"on": text, **march, **wrong})
-    offer = say(ada, "swap", named, list=named, shift=2)
-    say(ada, "swap", named, list=named, shift=3)
+        say(ada, "list", text, other, plan, **{"on": text, **march, **wrong})
+    offer = say(ada, "swap", plan, list=plan, shift=2)
+    say(ada, "swap", plan, list=plan, shift=3)
     say(ada, "swap", offer, list=offer, shift=0)
     say(ben, "take", offer, swap=offer)
-    say(ben, "take", named, swap=named)
+    say(ben, "take", plan, swap=plan)
     world.say(ben, "rota.take", {"swap": offer}, deps=(text,))
     world.insert(world.draft(world.teller.seed, "rota.take", {"swap": offer}, (offer,)))
     motion = world.move(ada, {"kind": "adopt", "proposal": text, "version": text}, (text,))

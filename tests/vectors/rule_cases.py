@@ -74,7 +74,7 @@ class RuleCases(World):
         self.received: list[Envelope] = []
         self.broken: dict[bytes, str] = {}
         self.shown: dict[bytes, str] = {}
-        """Valid operations -> the rule on which each of them depends."""
+        """The rule on which each valid operation depends, by id."""
         self.base = self.council.id
         """The operation that carries the latest epoch."""
 
@@ -103,15 +103,19 @@ class RuleCases(World):
         return record
 
     def expect(self, shows: str, *effects: str) -> None:
-        """Make an epoch that depends on a rule, and assert its effects: their kinds, or for lapses their reasons.
+        """Sign an epoch that depends on the rule `shows`, and assert its effects: kinds, or reasons for lapses.
 
-        shows: the rule. If no effects are expected, the founder lists her node again, so that there is an epoch.
+        If no effects are expected, the founder lists her node again, so that there is an epoch.
         """
         if not effects:
             self.enrol_node(self.founder)
         record = self.epoch()
-        found = [one["why"] if one["kind"] == "lapse" else one["kind"] for one in record.effects] if record else []
-        assert found == (list(effects) or ["enrol-node"]), (shows, found)
+        actual = (
+            [effect["why"] if effect["kind"] == "lapse" else effect["kind"] for effect in record.effects]
+            if record
+            else []
+        )
+        assert actual == (list(effects) or ["enrol-node"]), (shows, actual)
         self.shown[self.base] = shows
 
     def show(self, shows: str, id: bytes) -> bytes:
@@ -181,7 +185,7 @@ class RuleCases(World):
         )
 
     def gather(self, *people: Person) -> None:
-        """Let the founder and those admitted so far admit these people, one with each epoch."""
+        """Admit these people, one per epoch, with the assents of the founder and of those admitted before."""
         for number, who in enumerate(people):
             self.admit(who, self.founder, *people[:number])
 
@@ -221,12 +225,12 @@ class RuleCases(World):
 
     def sign_epoch_record(self, record: Any, *signers: Teller | Person, round: Any = 0) -> dict[str, Any]:
         """Return the part `signatures` in which tellers sign a record, or members sign it as a replacement."""
-        name = digest(encode(record))
+        record_digest = digest(encode(record))
         pairs = [
-            [one.key, sign_epoch(one.seed, name, round)]
-            if isinstance(one, Teller)
-            else [one.device(), sign_replacement(one.device_seed(), name)]
-            for one in signers or self.tellers
+            [signer.key, sign_epoch(signer.seed, record_digest, round)]
+            if isinstance(signer, Teller)
+            else [signer.device(), sign_replacement(signer.device_seed(), record_digest)]
+            for signer in signers or self.tellers
         ]
         return {"round": round, "signatures": sorted(pairs)}
 
@@ -235,8 +239,10 @@ class RuleCases(World):
     ) -> Envelope:
         """Return a `council.epoch` that is not inserted yet.
 
-        signatures: that part, by default the tellers'. like: the record that gives its number and deps, by default
-        `record`. author: the seed that signs it, by default Ada's. salt: makes the record an attachment.
+        signatures: the part with the signatures, by default those of the tellers.
+        like: the record that gives its number and deps, by default `record`.
+        author: the seed that signs it, by default that of Ada's device.
+        salt: if set, makes the record an attachment instead of a part.
         """
         like = like or record
         parts = (Content(salt, encode(record)), Content(b"", encode(signatures or self.sign_epoch_record(record))))
@@ -289,7 +295,8 @@ class RuleCases(World):
     ) -> bytes:
         """Write a teller's list of votes, and return its id.
 
-        deps: those beside the votes, by default a new accept of the teller. fields: other fields of the close.
+        deps: its deps other than the votes, by default a new accept by the teller.
+        fields: other fields of the close.
         """
         casts = sorted(casts)
         nonce = hash_repeatedly(seed("nonce", teller.name), 2 - fields.get("instance", 0))
@@ -326,7 +333,9 @@ class RuleCases(World):
     def sign_record(self, record: bytes, round: int = 0, *others: bytes) -> list[tuple[bytes, bytes]]:
         """Return the keys and signatures of the first three tellers for a result. others: seeds that also sign."""
         seeds = [*(teller.seed for teller in self.tellers[:3]), *others]
-        return sorted((public_key(one), sign(one, DECISION_DOMAIN, decision_message(record, round))) for one in seeds)
+        return sorted(
+            (public_key(signer), sign(signer, DECISION_DOMAIN, decision_message(record, round))) for signer in seeds
+        )
 
     def certify(
         self,
@@ -353,9 +362,11 @@ class RuleCases(World):
         return self.open(question, [*self.council.heads(), *_list_needs(effect)], effect=effect, **fields)
 
     def settle(self, ballot: bytes, choices: Iterable[Any], **more: Any) -> bytes:
-        """Let Ada, Ben, Cyd, Dan and Eva vote, as far as there are choices, and certify the result. Return the record.
+        """Let Ada, Ben, Cyd, Dan and Eva cast `choices` in this order, certify the result, and return the record.
 
-        The votes and the certificate build on everything that was written so far. more: arguments of `close`.
+        The votes and the certificate build on everything that was written so far.
+
+        more: arguments of `close`.
         """
         heads = self.council.heads()
         votes = zip((ADA, BEN, CYD, DAN, EVA), choices, strict=False)

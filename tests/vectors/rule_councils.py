@@ -32,4 +32,4 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "limits-room": room_of_first_rules,
     "limits-room-in-order": room_in_turn,
 }
-"""Name of a file, without `.json` -> the function that returns its contents."""
+"""The function that builds each vector, by file name without `.json`."""

@@ -1,6 +1,6 @@
-"""Build the history of a council for test vectors, under version 2 of the rules.
+"""Build a council's history under version 2 of the rules.
 
-Under it, decisions about who decides need enough of all members, including absent ones.
+Under these rules, decisions about who decides need a minimum share of all members, including absent ones.
 """
 
 from typing import Any
@@ -14,9 +14,9 @@ __all__ = ["floored", "matters"]
 
 
 def matters(world: World, who: Person) -> dict[str, tuple[dict[str, Any], tuple[bytes, ...]]]:
-    """Return, by name, each decision that needs enough of all members, and the operations to which it refers.
+    """Return, by name, each effect that needs a minimum share of all members, with the operations that it refers to.
 
-    who: the member whom the decision concerns.
+    who: the member whom the effects concern.
     """
     newcomer = Person(f"newcomer {world.clock}")
     request = world.request(world.invite(world.founder), newcomer)
@@ -42,18 +42,18 @@ def floored() -> tuple[Envelope, list[Envelope]]:
         world.say(person, "member.absent", {})
     world.epoch()
 
-    def both(effect: dict[str, Any], *needs: bytes) -> bytes:
+    def move_and_assent(effect: dict[str, Any], *needs: bytes) -> bytes:
         motion = world.move(ada, effect, needs)
         world.assent(ben, motion)
         return motion
 
     # Under the older rules two assents are enough, and with them the council adopts the newer rules.
-    both(charter_change(world, rules=["folkmoot/1", "folkmoot/2"]))
+    move_and_assent(charter_change(world, rules=["folkmoot/1", "folkmoot/2"]))
     world.epoch()
     moved = {**matters(world, eva), "removal": matters(world, fay)["removal"]}
-    waiting = [both(effect, *needs) for effect, needs in moved.values()]
+    waiting = [move_and_assent(effect, *needs) for effect, needs in moved.values()]
     proposal = world.proposal(ada)
-    both({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
+    move_and_assent({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     world.epoch()
     for person in (cyd, dov):
         # Three of six are only half. Absent members can assent, too.
@@ -63,7 +63,7 @@ def floored() -> tuple[Envelope, list[Envelope]]:
         world.tellers = (Teller("hall"), Teller("inn"))
     # If the charter lets a few members admit someone, that means a few of the whole roll.
     thresholds = {**world.council.charter.data()["thresholds"], "admission": ["at_least", 1, 6]}
-    few = both(charter_change(world, thresholds=thresholds))
+    few = move_and_assent(charter_change(world, thresholds=thresholds))
     for person in (cyd, dov):
         world.assent(person, few)
     world.epoch()

@@ -1,6 +1,6 @@
-"""Build the history of a council for test vectors, under version 3 of the rules, whose teller is off at night.
+"""Build a council's history under version 3 of the rules, with a teller that is off at night.
 
-Each decision ends others on its subject.
+Under these rules, each decision ends the other motions on its subject.
 """
 
 from protocol.log.operation import Envelope
@@ -20,20 +20,20 @@ def in_turn() -> tuple[Envelope, list[Envelope]]:
     decisions, many at once, and a change to older rules.
     """
     street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus")
-    _rivals(street)
+    _move_rival_motions(street)
     _votes(street)
-    _authors(street)
-    _again(street)
-    _much(street)
-    _other_rules(street)
+    _retract_by_authors(street)
+    _decide_twice(street)
+    _add_acts_and_hidden_vote(street)
+    _switch_rules(street)
     return street.world.said[0], street.world.said[1:]
 
 
-def _rivals(street: Street) -> None:
+def _move_rival_motions(street: Street) -> None:
     world, (ada, ben, cyd, dov, eve, fay, gus) = street.world, street.people
     enrol(world, ben, ben.device_seed(1))
     world.epoch()
-    # Five agree to Ben, all to Cyd, and one more to Dov, who had three supporters before.
+    # Five members assent to Ben as cashier, all to Cyd, and one more to Dov, who had three supporters before.
     waiting = street.decide(3, cashier(street, "Dov"))
     street.decide(5, cashier(street, "Ben"))
     old = tuple(world.council.heads())
@@ -46,14 +46,14 @@ def _rivals(street: Street) -> None:
     world.say(eve, "motion.withdraw", {"assent": assent}, deps=(assent,))
     revoke(world, ben, 1, carrier=ada)
     world.say(ben, "motion.assent", {"motion": removal}, deps=(removal,), device=1)
-    # One member fills nothing, and nothing is decided but by a yes.
+    # One member's acts cannot fill an epoch, and only an assent, not an absence, makes a motion due.
     for _ in range(6):
         world.say(gus, "member.absent", {})
         world.say(gus, "member.return", {})
     world.say(fay, "member.absent", {})
     street.sleep()
     for person in (ada, ben, cyd, dov):
-        world.assent(person, waiting)  # by now they have heard of Cyd
+        world.assent(person, waiting)  # These assents build on the decision for Cyd.
     street.sleep()
     world.assent(ben, removal)
     world.assent(cyd, removal)
@@ -76,7 +76,7 @@ def _votes(street: Street) -> None:
     street.say(smaller, "yes", "yes", "yes", "no")
     decide(world, people[:4], cashier(street, "Cyd"))
     street.end(smaller)
-    # A no takes back a yes; a hidden one when it is counted.
+    # A vote against ends the voter's assent. A hidden vote does so once it is counted.
     for hidden in (False, True):
         effect = {"kind": "office", "office": f"Keys {hidden}", "members": [street.ids["Ben"]]}
         motion = world.move(ada, effect)
@@ -93,21 +93,21 @@ def _votes(street: Street) -> None:
         street.sleep()
 
 
-def _authors(street: Street) -> None:
+def _retract_by_authors(street: Street) -> None:
     world, people = street.world, street.people[:5]
     ada, ben, cyd, dov, eve = people
-    for kept in (False, True):
-        proposal = world.proposal(ben, f"A bench {kept}")
+    for by_ballot in (False, True):
+        proposal = world.proposal(ben, f"A bench {by_ballot}")
         old = tuple(world.council.heads())
         effect = {"kind": "adopt", "proposal": proposal, "version": proposal}
-        if kept:
+        if by_ballot:
             ballot = street.vote(effect, proposal)
             street.say(ballot, "yes", "yes", "yes", "yes")
             world.say(ben, "talk.erase", {"operation": proposal, "attachments": [1]}, (proposal,))
         else:
             decide(world, people, effect, (proposal,))
         world.say(ben, "proposal.withdraw", {"proposal": proposal}, deps=old)
-        if kept:
+        if by_ballot:
             street.end(ballot)
         street.sleep()
     invitation = world.invite(ada, uses=2)
@@ -121,20 +121,20 @@ def _authors(street: Street) -> None:
     decide(world, people, {"kind": "form", "committee": "Roads", "remit": "up to 100", "members": members})
     street.sleep()
     terms = {"epoch": world.council.head.digest, "question": PLAIN, "deadline": world.clock + 600_000, "title": 0}
-    asked = world.say(ben, "ballot.open", {**terms, "committee": "Roads"}, texts=("Shall we?",))
+    committee_ballot = world.say(ben, "ballot.open", {**terms, "committee": "Roads"}, texts=("Shall we?",))
     street.tell_accepted()
     for person in (ben, cyd):
-        world.say(person, "ballot.cast", {"ballot": asked, "revision": 0, "choice": "yes"}, (asked,))
+        world.say(
+            person, "ballot.cast", {"ballot": committee_ballot, "revision": 0, "choice": "yes"}, (committee_ballot,)
+        )
     decide(world, people, {"kind": "reform", "committee": "Roads", "members": [street.ids["Dov"]]})
-    street.end(asked)
+    street.end(committee_ballot)
     leave(world, dov)
     street.sleep()
 
 
-def _again(street: Street) -> None:
-    """Let the council decide twice about the same subject: what was decided already, what was asked earlier, or an
-    office that no one gets.
-    """
+def _decide_twice(street: Street) -> None:
+    """Decide the same subject twice: after an equal decision, in overlapping ballots, and by electing no one."""
     world = street.world
     people = [person for person in street.people if person.key in world.council.head.persons()]
     motion = world.move(people[0], cashier(street, "Ben"))
@@ -171,10 +171,8 @@ def _again(street: Street) -> None:
     street.sleep()
 
 
-def _much(street: Street) -> None:
-    """Let a node change its address nine times before it is removed, and hold a hidden vote on a motion to which some
-    members have assented.
-    """
+def _add_acts_and_hidden_vote(street: Street) -> None:
+    """Change a node's address nine times and revoke it, then hold a hidden vote on a motion that has assents."""
     world = street.world
     people = [person for person in street.people if person.key in world.council.head.persons()]
     for number in range(9):
@@ -192,10 +190,8 @@ def _much(street: Street) -> None:
     street.sleep()
 
 
-def _other_rules(street: Street) -> None:
-    """Decide more than the council's teller can sign at once, and continue after the charter has changed to older
-    rules.
-    """
+def _switch_rules(street: Street) -> None:
+    """Decide more than fits in one epoch, and continue after the charter has changed to older rules."""
     world = street.world
     people = [person for person in street.people if person.key in world.council.head.persons()]
     thresholds = {**world.council.charter.data()["thresholds"], "adoption": ["at_least", 1, 50]}

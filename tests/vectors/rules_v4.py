@@ -1,6 +1,4 @@
-"""Build the history of a council for test vectors, under version 4 of the rules: people join, leave and return while
-they vote.
-"""
+"""Build a council's history under version 4 of the rules, in which people join, leave and return during votes."""
 
 from typing import Any
 
@@ -25,34 +23,35 @@ def living_here() -> tuple[Envelope, list[Envelope]]:
     """
     street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", **RULES)
     _votes(street)
-    _committee(street)
-    _removals(street)
+    _hold_committee_vote(street)
+    _remove_members(street)
     _texts(street)
-    _night(street)
-    _other_rules(street)
+    _change_roll_overnight(street)
+    _switch_rules(street)
     return street.world.said[0], street.world.said[1:]
 
 
 def _cast(world: World, ballot: bytes, who: Person, choice: Any, device: int = 0) -> None:
-    said = {"ballot": ballot, "revision": 0, "choice": choice}
-    world.insert(world.draft(who.device_seed(device), "ballot.cast", said, (ballot,)))
+    body = {"ballot": ballot, "revision": 0, "choice": choice}
+    world.insert(world.draft(who.device_seed(device), "ballot.cast", body, (ballot,)))
 
 
-def _all(world: World, effect: dict[str, Any], *needs: bytes, but: int = 0) -> bytes:
-    """Let all members except the last `but` of them assent to a change of the council; return the motion's id. Each
-    uses her latest phone.
+def _pass_motion(world: World, effect: dict[str, Any], *needs: bytes, but: int = 0) -> bytes:
+    """Move an effect with the assents of all members except the last `but`, and return the motion's id.
 
-    needs: the operations to which it refers.
+    Each member signs with the devices that are enrolled now.
+
+    needs: the operations to which the effect refers.
     """
     council = world.council
-    able = [
+    signers = [
         (who, device)
         for name in ("Ada", "Ben", "Dov", "Hal", "Eve", "Fay")
         for who, device in ((Person(name, number), device) for number in (0, 1) for device in (0, 1))
         if who.key in council.head.persons()
         and who.device(device) in council.head.members[council.head.persons()[who.key]].devices
     ]
-    (first, phone), *others = able[: len(able) - but]
+    (first, phone), *others = signers[: len(signers) - but]
     motion = world.say(first, "motion.move", {"effect": effect}, needs, device=phone)
     for who, device in others:
         world.say(who, "motion.assent", {"motion": motion}, (motion,), device=device)
@@ -67,8 +66,8 @@ def _votes(street: Street) -> None:
     decide(world, street.people, {"kind": "admit", "request": request}, (request,))
     for shares in ({}, {"owners": [1, 3], "tenants": [2, 3]}):
         street.sleep()
-        here = world.council.head.persons()
-        owners = sorted(format_operation_id(here[who.key]) for who in (eve, cyd) if who.key in here)
+        members = world.council.head.persons()
+        owners = sorted(format_operation_id(members[who.key]) for who in (eve, cyd) if who.key in members)
         classes = {
             "by": "shares" if shares else "each",
             "of": [
@@ -80,29 +79,29 @@ def _votes(street: Street) -> None:
         for who, choice in zip(street.people, ("yes", "yes", "no", "yes", "no", "yes", "yes"), strict=True):
             _cast(world, ballot, who, choice)
         _cast(world, ballot, hal, "no")
-        goes, back = (cyd, fay) if shares else (gus, eve)
-        leave(world, goes)
-        leave(world, back)
+        leaver, returner = (cyd, fay) if shares else (gus, eve)
+        leave(world, leaver)
+        leave(world, returner)
         street.sleep()
-        let_in_again(world, back, 1, ada, ben, dov, hal, invitation=invitation)
+        let_in_again(world, returner, 1, ada, ben, dov, hal, invitation=invitation)
         street.sleep()
-        _cast(world, ballot, back, "yes", 1)
-        _cast(world, ballot, goes, "yes")  # someone who has left can no longer vote
+        _cast(world, ballot, returner, "yes", 1)
+        _cast(world, ballot, leaver, "yes")  # someone who has left can no longer vote
         street.end(ballot)
-    # New keys, and a vote that was opened before by an old epoch, with a close that says what is not so.
-    _all(world, rekey(world, dov, fresh))
+    # Dov gets new keys and votes with both the old and the new ones. The teller also writes invalid closes.
+    _pass_motion(world, rekey(world, dov, fresh))
     enrol(world, ben, ben.device_seed(1))
     street.sleep()
     ballot = street.vote({"kind": "office", "office": "Cook", "members": [street.ids["Ben"]]})
     for who, choice in ((ada, "yes"), (ben, "yes"), (hal, "yes"), (fresh, "no"), (dov, "yes")):
         _cast(world, ballot, who, choice)
-    held, duty = world.council.box.ballots[ballot], street.duty[0]._ballots
-    (accept,) = held.accepts
+    state, tasks = world.council.box.ballots[ballot], street.duty[0]._ballots
+    (accept,) = state.accepts
     body = {
         "ballot": ballot,
         "instance": 0,
         "casts": 0,
-        "nonce": duty._compute_nonce(held, 0),
+        "nonce": tasks._compute_nonce(state, 0),
         "at": 0,
         "attended": True,
     }
@@ -112,10 +111,10 @@ def _votes(street: Street) -> None:
     street.end(ballot)
 
 
-def _committee(street: Street) -> None:
+def _hold_committee_vote(street: Street) -> None:
     world, ids = street.world, street.ids
     members = [ids["Ada"], ids["Ben"], world.council.head.persons()[Person("Eve").key]]
-    _all(world, {"kind": "form", "committee": "Roads", "remit": "up to 100", "members": members})
+    _pass_motion(world, {"kind": "form", "committee": "Roads", "remit": "up to 100", "members": members})
     street.sleep()
     ballot = open_ballot(world, street.duty, PLAIN, committee="Roads")
     street.say(ballot, "yes", "no")
@@ -126,10 +125,8 @@ def _committee(street: Street) -> None:
     street.sleep()
 
 
-def _removals(street: Street) -> None:
-    """Try to remove members of the council by vote and by motion. Both need the same number, and the member concerned
-    is part of the total.
-    """
+def _remove_members(street: Street) -> None:
+    """Remove members by vote and by motion. Both need the same majority of all, including the member concerned."""
     world, (ada, ben, *_) = street.world, street.people
     fresh, hal = Person("Dov", 1), Person("Hal")
     fay = world.council.head.persons()[Person("Fay").key]
@@ -147,8 +144,9 @@ def _removals(street: Street) -> None:
 
 
 def _texts(street: Street) -> None:
-    """Reject a text in a vote, which also rejects motions to adopt it that name another subject. A member who has left
-    no longer supports motions.
+    """Reject a text in a vote, which also ends assents to adopt it under another matter.
+
+    Then let a member leave, which ends that member's support for motions.
     """
     world, (ada, ben, *_) = street.world, street.people
     text = world.proposal(ada)
@@ -159,14 +157,14 @@ def _texts(street: Street) -> None:
     street.end(ballot)
     world.assent(Person("Dov", 1), motion)
     old = tuple(world.council.heads())
-    _all(world, cashier(street, "Ada"))
+    _pass_motion(world, cashier(street, "Ada"))
     leave(world, ben)
     other = world.say(ada, "motion.move", {"effect": cashier(street, "Ben")}, deps=old)
     world.say(Person("Dov", 1), "motion.assent", {"motion": other}, deps=(other,))
     street.sleep()
 
 
-def _night(street: Street) -> None:
+def _change_roll_overnight(street: Street) -> None:
     """Admit people to the council and let others return. They count once the teller has signed that.
 
     Someone who leaves and returns during an election is elected with her new membership.
@@ -177,7 +175,7 @@ def _night(street: Street) -> None:
 
     def let_in(who: Person) -> None:
         request = world.request(invitation, who)
-        _all(world, {"kind": "admit", "request": request}, request)
+        _pass_motion(world, {"kind": "admit", "request": request}, request)
 
     for who in (hal, eve):
         let_in(who)
@@ -189,8 +187,8 @@ def _night(street: Street) -> None:
     for office, by in (("Cook", [ada, dov]), ("Gardener", [ada, eve]), ("Porter", [ada, dov, eve])):
         decide(world, by, {"kind": "office", "office": office, "members": [street.ids["Ada"]]})
     street.sleep()
-    here = world.council.head.persons()
-    candidates = [here[eve.key], here[fay.key]]
+    members = world.council.head.persons()
+    candidates = [members[eve.key], members[fay.key]]
     election = {"kind": "elect", "office": "Cashier", "candidates": candidates}
     ballot = street.vote(election, rule="approval/1", options=["Eve", "Fay"])
     leave(world, eve)
@@ -203,13 +201,13 @@ def _night(street: Street) -> None:
     street.sleep()
 
 
-def _other_rules(street: Street) -> None:
+def _switch_rules(street: Street) -> None:
     world, ada = street.world, street.people[0]
     running = street.vote(None)
     cast_in(world, running, ada, "yes")
     for rules in ("folkmoot/3", "folkmoot/4"):
-        _all(world, charter_change(world, rules=[rules]))
-        _all(world, {"kind": "office", "office": rules, "members": [street.ids["Ada"]]})
+        _pass_motion(world, charter_change(world, rules=[rules]))
+        _pass_motion(world, {"kind": "office", "office": rules, "members": [street.ids["Ada"]]})
         street.sleep()
         ballot = street.vote(None)
         cast_in(world, ballot, ada, "yes")

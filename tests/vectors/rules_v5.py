@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, under version 5 of the rules, whose only teller is rarely on."""
+"""Build a council's history under version 5 of the rules, whose only teller is rarely running."""
 
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.operation import Envelope
@@ -22,12 +22,12 @@ def rarely_on() -> tuple[Envelope, list[Envelope]]:
     street = Street("Ben", "Cyd", "Dov", "Eve", rules=["folkmoot/5"])
     _votes(street)
     _texts(street)
-    _other_rules(street)
-    _programs(street)
+    _switch_rules(street)
+    _enrol_programs(street)
     return street.world.said[0], street.world.said[1:]
 
 
-def _miss(street: Street, times: int) -> None:
+def _miss_deadlines(street: Street, times: int) -> None:
     """Let the council's teller start a day after the end of a vote, `times` times."""
     for _ in range(times):
         street.world.clock += DAY + 700_000
@@ -39,15 +39,16 @@ def _votes(street: Street) -> None:
     street.say(elected, "yes", "yes", "no", "yes")
     few = street.vote(None)
     street.say(few, "yes")
-    _miss(street, 2)
+    _miss_deadlines(street, 2)
     street.sleep()
 
 
 def _adopt(street: Street, text: bytes, *, erased: bool, late: bool) -> None:
-    """Let three of five members agree to a text, the last one without having received the latest operations.
+    """Let three of five members assent to a text, the last one without having received the latest operations.
 
-    text: the id of the proposal. erased: whether the author erases the text. late: whether she has received the last
-    agreement when she does so.
+    text: the id of the proposal.
+    erased: whether the author erases the text.
+    late: whether she has received the deciding assent when she does so.
     """
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
     motion = world.move(ada, {"kind": "adopt", "proposal": text, "version": text}, (text,))
@@ -68,7 +69,7 @@ def _texts(street: Street) -> None:
         _adopt(street, street.world.proposal(street.people[4]), erased=erased, late=late)
 
 
-def _programs(street: Street) -> None:
+def _enrol_programs(street: Street) -> None:
     """Authorize two programs to comment; one is revoked, and the owner of the other leaves."""
     world, (ada, ben, cyd, *_) = street.world, street.people
     for owner, name in ((ben, "bot"), (cyd, "clock")):
@@ -76,14 +77,14 @@ def _programs(street: Street) -> None:
     enrol(world, ben, ["ballot.cast"], bot=seed("voter"))
     street.sleep()
     for name in ("bot", "clock"):
-        said = remark(world, seed(name))
-        assert isinstance(world.insert(said), InsertedOperation)
+        comment = remark(world, seed(name))
+        assert isinstance(world.insert(comment), InsertedOperation)
     revoke(world, Bot("Ben"), carrier=ada)
     leave(world, cyd)
     street.sleep()
 
 
-def _other_rules(street: Street) -> None:
+def _switch_rules(street: Street) -> None:
     """Change to an older version of the council's rules and back.
 
     Decisions after each change wait until the teller has signed it, and are judged by its rules.
@@ -94,4 +95,4 @@ def _other_rules(street: Street) -> None:
         _adopt(street, world.proposal(street.people[4]), erased=True, late=False)
         ballot = street.vote(None)
         cast_in(world, ballot, Person("Ada"), "yes")
-        _miss(street, 4)
+        _miss_deadlines(street, 4)

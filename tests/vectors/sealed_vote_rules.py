@@ -48,14 +48,22 @@ def sealed_vote_rules() -> dict[str, Any]:
     charter = small_charter(tellers="4", rules=["folkmoot/3", "folkmoot/secret/1"])
     cases = _OneQuorum(charter=charter, tellers=FOUR_TELLERS)
     cases.start()
-    for story in (_keys, _openings, _casts, _turns, _choices, _votes_against, _charter):
-        story(cases)
+    for add_cases in (
+        _add_key_cases,
+        _add_opening_cases,
+        _add_cast_cases,
+        _add_turn_cases,
+        _add_choice_cases,
+        _add_votes_against_cases,
+        _add_charter_cases,
+    ):
+        add_cases(cases)
     return cases.vector(
         "Secret ballots of one quorum, with votes of each sort that say nothing (17.1, 17.2 and 17.4). `breaks` names the one rule that an operation breaks."
     )
 
 
-def _keys(cases: SecretCases) -> None:
+def _add_key_cases(cases: SecretCases) -> None:
     for breaks, signer, key in (
         ("17.1: a member publishes a key", BEN, prove_ballot_key(5, 7, cases.council.id + BEN.device())),
         ("17.4: the key is proven for another teller", _ONE, prove_ballot_key(5, 7, cases.council.id + _TWO.key)),
@@ -64,7 +72,7 @@ def _keys(cases: SecretCases) -> None:
         cases.write(signer, "teller.key", {"key": key[:32], "proof": key[32:]}, breaks=breaks)
 
 
-def _openings(cases: SecretCases) -> None:
+def _add_opening_cases(cases: SecretCases) -> None:
     second = cases.publish_key(_ONE, 5)
     cases.open_secret(keys=cases.keys[:2], breaks="17.1: it names the keys of two tellers")
     cases.open_secret(keys=[*cases.keys, second], breaks="17.1: it names two keys of one teller")
@@ -79,7 +87,7 @@ def _openings(cases: SecretCases) -> None:
     )
 
 
-def _casts(cases: SecretCases) -> None:
+def _add_cast_cases(cases: SecretCases) -> None:
     ballot = cases.open_secret()
     for size in (127, 129):
         cases.cast(BEN, ballot, None, sealed=0, parts=[bytes(size)], breaks=f"17.1: a sealed vote of {size} bytes")
@@ -106,8 +114,8 @@ def _casts(cases: SecretCases) -> None:
     cases.show("17.2: two votes are no quorum", cases.certify(ballot, agreed.record, agreed.precommits))
 
 
-def _agree(cases: SecretCases, ballot: bytes, votes: Sequence[bytes | list[bytes]]) -> Agreed:
-    """Let the tellers agree on one vote of each member, as far as there are votes: its bytes, or else its points."""
+def _cast_and_agree(cases: SecretCases, ballot: bytes, votes: Sequence[bytes | list[bytes]]) -> Agreed:
+    """Cast `votes`, one per member and each given as bytes or as points, and let the tellers agree on them."""
     casts, heads = [], cases.council.heads()
     for who, vote in zip(_ALL, votes, strict=False):
         context = ballot + cases.membership(who)
@@ -121,15 +129,15 @@ def _agree(cases: SecretCases, ballot: bytes, votes: Sequence[bytes | list[bytes
 
 def _open(cases: SecretCases, ballot: bytes, votes: Sequence[bytes | list[bytes]], shows: str) -> dict[str, Any]:
     """Let the tellers open these votes and certify the result. Return the result."""
-    turns, record = cases.open_votes(_agree(cases, ballot, votes))
+    turns, record = cases.open_votes(_cast_and_agree(cases, ballot, votes))
     cases.show(shows, cases.certify(ballot, record, turns[2:], turn=turns[2]))
     result: dict[str, Any] = read_decision(record)["result"]
     return result
 
 
-def _turns(cases: SecretCases) -> None:
+def _add_turn_cases(cases: SecretCases) -> None:
     ballot = cases.open_secret()
-    agreed = _agree(cases, ballot, [b"\0"] * 3)
+    agreed = _cast_and_agree(cases, ballot, [b"\0"] * 3)
     cases.certify(ballot, agreed.record, agreed.precommits, breaks="17.2: the certificate of a value that is sealed")
     turns, record = cases.open_votes(agreed)
     rows, proof = cases.prove_turn(agreed, 0)
@@ -171,15 +179,17 @@ def _turns(cases: SecretCases) -> None:
         turn=turns[1],
         breaks="17.2: `turn` is not the last one, and the record is sealed",
     )
-    false = encode({**read_decision(record), "result": {**read_decision(record)["result"], "elected": []}})
-    cases.certify(ballot, false, turns[2:], turn=turns[2], breaks="17.2: a result that does not follow from the votes")
-    _false_first_turn(cases, agreed, turns, record)
+    wrong_record = encode({**read_decision(record), "result": {**read_decision(record)["result"], "elected": []}})
+    cases.certify(
+        ballot, wrong_record, turns[2:], turn=turns[2], breaks="17.2: a result that does not follow from the votes"
+    )
+    _add_false_first_turn(cases, agreed, turns, record)
     fourth = (_FOUR.key, sign(_FOUR.seed, DECISION_DOMAIN, decision_message(record, 0)))
     certificate = cases.certify(ballot, record, turns[2:], pack_signatures(0, [*signed[:2], fourth]), turn=turns[2])
     cases.show("17.1: a teller whose key is not named can sign the result", certificate)
 
 
-def _false_first_turn(cases: SecretCases, agreed: Agreed, turns: list[bytes], record: bytes) -> None:
+def _add_false_first_turn(cases: SecretCases, agreed: Agreed, turns: list[bytes], record: bytes) -> None:
     """Publish the valid turns again, with a false proof of the layers in the first one, and a certificate for them."""
     parts = {one.operation.id: list(one.parts()) for one in cases.received if one.operation.id in turns}
     rows, proof = parts[turns[0]]
@@ -192,7 +202,7 @@ def _false_first_turn(cases: SecretCases, agreed: Agreed, turns: list[bytes], re
     )
 
 
-def _choices(cases: SecretCases) -> None:
+def _add_choice_cases(cases: SecretCases) -> None:
     def open_with(rule: str, votes: Sequence[bytes | list[bytes]], shows: str, **fields: Any) -> dict[str, Any]:
         return _open(cases, cases.open_secret({"rule": rule, "options": _OPTIONS, **fields}), votes, f"17.4: {shows}")
 
@@ -215,7 +225,7 @@ def _choices(cases: SecretCases) -> None:
     cases.epoch()
 
 
-def _votes_against(cases: SecretCases) -> None:
+def _add_votes_against_cases(cases: SecretCases) -> None:
     for name, votes, shows, effects in (
         ("Cook", [b"\1", b"\1", b"\0"], "more votes against end the assents of all voters", ["decision"]),
         ("Baker", [b"\1", b"\2", b"\0"], "as many votes against as for end no assents", ["decision", "office"]),
@@ -231,7 +241,7 @@ def _votes_against(cases: SecretCases) -> None:
     cases.expect("17.2: votes that were opened meet the charter's threshold", "charter")
 
 
-def _charter(cases: SecretCases) -> None:
+def _add_charter_cases(cases: SecretCases) -> None:
     cases.decide(cases.amend(rules=["folkmoot/3"]), *_ALL)
     cases.epoch()
     cases.open_secret(breaks="17: valid keys, but the rules no longer allow secret ballots")

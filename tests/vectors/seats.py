@@ -1,4 +1,4 @@
-"""Build the test vectors of what light clients, which have no log, receive from other councils."""
+"""Build the vectors of light clients, which follow another council by its epochs, without its log."""
 
 from typing import Any
 
@@ -18,17 +18,15 @@ __all__ = ["carried_up", "claims", "false_records", "replaced"]
 FOUR = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 
 Step = tuple[bytes, bytes, bytes | None, bool]
-"""An epoch (a numbered, signed state of a council) that a light client receives.
+"""An epoch that a light client receives.
 
-It has the record, the signatures, and the list of members before it, if that is sent. The last part is whether the user
-has decided to trust members who replaced their tellers.
+Its items are the record, the signatures, the previous roll if that is sent, and whether the user has decided to trust
+members who replaced their tellers.
 """
 
 
 def carried_up() -> dict[str, Any]:
-    """Return the epochs (signed states) of a council with four tellers, of whom three must sign, until another one
-    replaces them.
-    """
+    """Return valid and invalid epochs of a council whose four tellers are finally replaced by a single one."""
     world, (ada, ben, _) = founded("Ben", "Cyd", halls=FOUR)
     world.assent(ben, world.move(ada, {"kind": "tellers", **new_tellers(world.council, Teller("inn")).data()}))
     world.epoch()
@@ -38,7 +36,7 @@ def carried_up() -> dict[str, Any]:
     mixed = pack_signatures(0, [(t.key, sign_epoch(t.seed, digest(second[0]), n % 2)) for n, t in enumerate(FOUR[:3])])
     other, _ = founded("Dan", halls=FOUR)
     elsewhere = epochs_of(other.council, other.said)[0]
-    beside = _beside(world)
+    second_rival = _forge_rival_epoch(world)
     steps: list[Step] = [
         (*second, None, False),
         (first[0], seals(first[0], *FOUR[:2]), None, False),
@@ -47,20 +45,18 @@ def carried_up() -> dict[str, Any]:
         (*elsewhere, None, False),
         (second[0], mixed, None, False),
         (*second, roll_bytes(world.council, 1), False),
-        (*beside, None, False),
+        (*second_rival, None, False),
         (*first, None, False),
         (*third, roll_bytes(world.council, 3), False),
         (rival, seals(rival, *FOUR[:3]), None, False),
         (lie.data, seals(lie.data, Teller("inn")), None, False),
         (b"\xff", b"", None, False),
     ]
-    return _told(world, steps)
+    return _describe_chain(world, steps)
 
 
-def _beside(world: World) -> tuple[bytes, bytes]:
-    """Return a second signed state of the council with the number 2, which three tellers signed in addition to the one
-    that the light client follows.
-    """
+def _forge_rival_epoch(world: World) -> tuple[bytes, bytes]:
+    """Return the record and signatures of a rival epoch number 2, which three tellers have signed."""
     state = world.council.head
     links = world.council.branch.links
     record = forge(world, [{"kind": "return", "membership": world.council.id}], of=state).data
@@ -71,7 +67,7 @@ def _beside(world: World) -> tuple[bytes, bytes]:
 
 
 def replaced() -> dict[str, Any]:
-    """Return the epochs (signed states) of a council in which two of three members replace the only teller."""
+    """Return the epochs of a council in which two of three members replace the only teller."""
     world, (ada, ben, _) = founded("Ben", "Cyd")
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
@@ -89,7 +85,7 @@ def replaced() -> dict[str, Any]:
         (record.data, by(ada, ben), roll, False),
         (record.data, by(ada, ben), roll, True),
     ]
-    return _told(world, steps)
+    return _describe_chain(world, steps)
 
 
 def false_records() -> dict[str, Any]:
@@ -130,16 +126,14 @@ def false_records() -> dict[str, Any]:
     other_roll = {**by_members, "roll": bytes(32)}
     steps = [sign(record) for record in (*(valid | change for change in changes), *unfit)]
     steps += [replace(other_roll, other_roll), replace(by_members, valid), replace(valid, valid), sign(valid)]
-    told = _told(world, steps)
-    assert ["refused" in step for step in told["steps"]] == [True] * (len(steps) - 1) + [False]
-    return told
+    vector = _describe_chain(world, steps)
+    assert ["refused" in step for step in vector["steps"]] == [True] * (len(steps) - 1) + [False]
+    return vector
 
 
 def claims() -> list[dict[str, Any]]:
-    """Return lists of members that contain councils, each with the number of people that a reader must compute, or None
-    if it is invalid.
-    """
-    out = []
+    """Return rolls that contain councils, each with the number of people to compute, or None if it is invalid."""
+    cases = []
     for seats in (
         [(3, False), (None, False), (40, True)],
         [(MAX_PEOPLE, False), (MAX_PEOPLE, False)],
@@ -155,15 +149,15 @@ def claims() -> list[dict[str, Any]]:
             counted = read_roll(roll).people
         except Malformed:
             counted = None
-        out.append({"roll": roll.hex(), "people": counted})
-    return out
+        cases.append({"roll": roll.hex(), "people": counted})
+    return cases
 
 
-def _told(world: World, steps: list[Step]) -> dict[str, Any]:
+def _describe_chain(world: World, steps: list[Step]) -> dict[str, Any]:
     chain = begun(world.said[0])
     return {
         "founding": world.said[0].encode().hex(),
-        "steps": [_step(chain, step) for step in steps],
+        "steps": [_take_step(chain, step) for step in steps],
         "links": [
             {
                 "number": link.number,
@@ -181,13 +175,13 @@ def _told(world: World, steps: list[Step]) -> dict[str, Any]:
     }
 
 
-def _step(chain: EpochChain, step: Step) -> dict[str, Any]:
+def _take_step(chain: EpochChain, step: Step) -> dict[str, Any]:
     record, signatures, roll, decided = step
     shown = None if roll is None else read_roll(roll)
-    answer = chain.take(record, signatures, shown, decided=decided)
-    told: dict[str, Any] = {"record": record.hex(), "signatures": signatures.hex(), "decided": decided}
+    result = chain.take(record, signatures, shown, decided=decided)
+    entry: dict[str, Any] = {"record": record.hex(), "signatures": signatures.hex(), "decided": decided}
     if roll is not None:
-        told["roll"] = roll.hex()
-    if isinstance(answer, Refusal):
-        told["refused"] = answer.rule
-    return told
+        entry["roll"] = roll.hex()
+    if isinstance(result, Refusal):
+        entry["refused"] = result.rule
+    return entry

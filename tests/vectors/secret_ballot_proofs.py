@@ -1,7 +1,6 @@
-"""Build the test vectors of the cryptography of secret ballots for other programs, which need no random numbers to
-check them.
+"""Build the vectors of the cryptography of secret ballots. Checking them needs no random numbers.
 
-Many of the invalid examples fail only one check, so that a program which lacks this check accepts them.
+Many of the invalid examples fail only one check, so that a program that lacks this check accepts them.
 """
 
 from functools import partial
@@ -38,7 +37,7 @@ from protocol.secret_ballots.threshold_encryption import (
 )
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 
-chance = Random("secret").randrange  # so that the same file comes out every time
+chance = Random("secret").randrange  # Seeded, so that the file is reproducible.
 secret = partial(elliptic_curve_group.draw_scalar, chance)
 new_key = partial(threshold_encryption.create_ballot_key, chance=chance)
 seal = partial(threshold_encryption.seal_vote, chance=chance)
@@ -87,24 +86,25 @@ def outside(vote: bytes, keys: list[bytes], context: bytes, odd: int) -> str:
             for x, key in zip(r, keys, strict=True)
         ]
         rows[0] = ((crypto_core_ed25519_add(rows[0][0][0], HALF), rows[0][0][1]),)
-        said = [multiply_base(x) for x in w]
-        said += [
+        commitments = [multiply_base(x) for x in w]
+        commitments += [
             subtract_points(multiply_point(w[0], keys[0]), multiply_point(y, key))
             for y, key in zip(w[1:], keys[1:], strict=True)
         ]
-        e = compute_challenge(b"folkmoot sealed vote 1\n", context, keys, encode_rows(rows), said)
+        e = compute_challenge(b"folkmoot sealed vote 1\n", context, keys, encode_rows(rows), commitments)
         if e % 2 == odd:
             return (encode_rows(rows) + write_scalars([e, *(y + e * x for x, y in zip(r, w, strict=True))])).hex()
 
 
 def two_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: bytes) -> list[str]:
-    """Return a teller's step of decrypting the votes, in which two points are outside the group and their sum is
-    inside.
+    """Return a teller's decryption turn in which two points are outside the group but their sum is inside.
 
-    A program that accepts it would lose two votes. rows: the votes. left: the keys of the tellers who still have to
-    decrypt them, this one first. x: its secret key.
+    A program that accepts it would lose two votes.
 
-    context: for which the teller's proof is valid.
+    rows: the encrypted votes.
+    left: the keys of the tellers that still have to decrypt them, this one first.
+    x: this teller's secret key.
+    context: the context for which the teller's proof is valid.
     """
     while True:
         turn = take_turn(rows, left, x, context)
@@ -168,11 +168,11 @@ def link_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: 
         return chain[:-32] + crypto_core_ed25519_add(chain[-32:], HALF)
 
     def challenge(*fields: Any) -> int:
-        *others, chain, said = fields
-        moved: list[Any] = [*others, move(chain), said]
+        *others, chain, commitments = fields
+        moved: list[Any] = [*others, move(chain), commitments]
         return honest(*moved)
 
-    end = 64 * len(rows)  # of the points in the second part; the challenge follows
+    end = 64 * len(rows)  # The points of the second part end here; the challenge follows.
     with patch.object(shuffle, "_compute_final_challenge", challenge):
         while True:
             first, second = take_turn(rows, left, x, context).parts()
@@ -181,14 +181,12 @@ def link_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: 
 
 
 def secret_ballot() -> dict[str, Any]:
-    """Return the test vector of one secret ballot from its keys to the decrypted votes, with everything that a program
-    must refuse on the way.
-    """
-    made = [new_key(COUNCIL + teller) for teller in TELLERS]
-    keys = [published[:32] for _, published in made]
+    """Return the vector of one secret ballot from its keys to the decrypted votes, with invalid data for each step."""
+    key_pairs = [new_key(COUNCIL + teller) for teller in TELLERS]
+    keys = [published[:32] for _, published in key_pairs]
     sums = compute_quorum_keys(keys, 2)
-    words = [bytes([answer]).ljust(29, b"\0") for answer in (0, 1, 0, 2)]
-    cast = [seal(word, sums, voter(number)) for number, word in enumerate(words)]
+    plaintexts = [bytes([answer]).ljust(29, b"\0") for answer in (0, 1, 0, 2)]
+    cast = [seal(word, sums, voter(number)) for number, word in enumerate(plaintexts)]
     cast.append(seal_points([[NEUTRAL_POINT]] * 3, sums, voter(4)))  # valid, but empty
     rows: list[CiphertextRow] = [
         verify_sealed_vote(each, sums, 1, voter(number))[1] for number, each in enumerate(cast)
@@ -196,40 +194,40 @@ def secret_ballot() -> dict[str, Any]:
 
     x = secret()
     refused_keys = {
-        "another teller's": [COUNCIL + TELLERS[1], made[0][1]],
+        "another teller's": [COUNCIL + TELLERS[1], key_pairs[0][1]],
         "made to cancel another's": [
             COUNCIL + TELLERS[1],
             subtract_points(multiply_base(x), keys[0]) + new_key(COUNCIL + TELLERS[1])[1][32:],
         ],
-        "a scalar that is not reduced": [COUNCIL + TELLERS[0], unreduced(made[0][1], 64)],
+        "a scalar that is not reduced": [COUNCIL + TELLERS[0], unreduced(key_pairs[0][1], 64)],
         "the neutral point": [COUNCIL + TELLERS[0], prove_ballot_key(0, x, COUNCIL + TELLERS[0])],
-        "a byte too many": [COUNCIL + TELLERS[0], made[0][1] + b"\0"],
-        "a scalar too many": [COUNCIL + TELLERS[0], made[0][1] + bytes(32)],
-        "a challenge that is not reduced": [COUNCIL + TELLERS[0], unreduced(made[0][1], 32)],
+        "a byte too many": [COUNCIL + TELLERS[0], key_pairs[0][1] + b"\0"],
+        "a scalar too many": [COUNCIL + TELLERS[0], key_pairs[0][1] + bytes(32)],
+        "a challenge that is not reduced": [COUNCIL + TELLERS[0], unreduced(key_pairs[0][1], 32)],
         "a point outside the group, e even": [COUNCIL + TELLERS[0], key_outside(x, COUNCIL + TELLERS[0], 0)],
         "a point outside the group, e odd": [COUNCIL + TELLERS[0], key_outside(x, COUNCIL + TELLERS[0], 1)],
     }
-    yes, no = [encode_point(words[0])], [encode_point(words[1])]
+    yes, no = [encode_point(plaintexts[0])], [encode_point(plaintexts[1])]
     refused = {
         "copied by the fourth voter": cast[0].hex(),
         "another thing to the second quorum": seal_points([yes, no, yes], sums, voter(3)).hex(),
         "another thing to the third quorum": seal_points([yes, yes, no], sums, voter(3)).hex(),
         "a scalar that is not reduced": unreduced(cast[3], len(cast[3]) - 32).hex(),
         "a byte too many": (cast[3] + b"\0").hex(),
-        "a point outside the group, e even": outside(words[0], sums, voter(3), 0),
-        "a point outside the group, e odd": outside(words[0], sums, voter(3), 1),
+        "a point outside the group, e even": outside(plaintexts[0], sums, voter(3), 0),
+        "a point outside the group, e odd": outside(plaintexts[0], sums, voter(3), 1),
         "a scalar too many": (cast[3] + bytes(32)).hex(),
-        "a neutral a": seal(words[0], sums, voter(3), chance=always(0)).hex(),
+        "a neutral a": seal(plaintexts[0], sums, voter(3), chance=always(0)).hex(),
         "a challenge that is not reduced": unreduced(cast[3], 64 * 3).hex(),
     }
     turns, left = [], list(list_quorums(keys, 2)[1])  # the second quorum, without the second teller
-    for place in (0, 2):
-        context, x = encode_turn_context(BALLOT, VALUE, 1, TELLERS[place]), made[place][0]
+    for index in (0, 2):
+        context, x = encode_turn_context(BALLOT, VALUE, 1, TELLERS[index]), key_pairs[index][0]
         turn = take_turn(rows, left, x, context)
         first, second = turn.parts()
         end, gap = len(turn.rows), multiply_base(secret())
         moved = add_points([turn.layers[:32], gap]) + subtract_points(turn.layers[32:64], gap)
-        elsewhere = take_turn(rows, left, x, encode_turn_context(BALLOT, VALUE, 0, TELLERS[place])).parts()
+        elsewhere = take_turn(rows, left, x, encode_turn_context(BALLOT, VALUE, 0, TELLERS[index])).parts()
         exchanged = take_turn([rows[1], *rows[1:]], left, x, context).parts()
         answers = 64 * len(rows)  # where the scalars of the shuffle's proof begin
         bad = {
@@ -251,10 +249,10 @@ def secret_ballot() -> dict[str, Any]:
         turns.append({"context": context.hex(), "parts": [first.hex(), second.hex()], "refused": bad})
         rows, left = verify_turn(rows, left, turn, context), left[1:]
     bare: list[CiphertextRow] = [
-        verify_sealed_vote(seal(word, keys[:1], BALLOT), keys[:1], 1, BALLOT)[0] for word in words[:3]
+        verify_sealed_vote(seal(word, keys[:1], BALLOT), keys[:1], 1, BALLOT)[0] for word in plaintexts[:3]
     ]
     bare[0] = ((multiply_base(secret()), NEUTRAL_POINT),)
-    last = take_turn(bare, [keys[0]], made[0][0], BALLOT)
+    last = take_turn(bare, [keys[0]], key_pairs[0][0], BALLOT)
     neutral = {
         "what": "a turn on votes of which one has a neutral b, as a teller and a voter together can bring about",
         "rows": encode_rows(bare).hex(),
@@ -265,7 +263,7 @@ def secret_ballot() -> dict[str, Any]:
     return {
         "what": "A ballot of five voters and three tellers, of whom two are enough and the second is silent (chapter 17); much of what must be refused holds but for one check.",
         "keys": [
-            {"context": (COUNCIL + t).hex(), "published": p.hex()} for t, (_, p) in zip(TELLERS, made, strict=True)
+            {"context": (COUNCIL + t).hex(), "published": p.hex()} for t, (_, p) in zip(TELLERS, key_pairs, strict=True)
         ],
         "refused keys": {
             why: {"context": context.hex(), "published": key.hex()} for why, (context, key) in refused_keys.items()
@@ -277,5 +275,5 @@ def secret_ballot() -> dict[str, Any]:
         "turns": turns,
         "opened": [vote and vote.hex() for vote in decode_votes(rows)],
         "neutral": neutral,
-        "refused openings": {"every a' is neutral": neutral_turn(keys, made[0][0])},
+        "refused openings": {"every a' is neutral": neutral_turn(keys, key_pairs[0][0])},
     }

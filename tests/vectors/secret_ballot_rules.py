@@ -90,8 +90,8 @@ def secret_ballot_rules() -> dict[str, Any]:
     cases = SecretCases(charter=charter, tellers=FOUR_TELLERS)
     cases.start()
     _openings(cases)
-    _turns(cases, _casts(cases), _grades(cases))
-    _many_tellers(cases)
+    _turns(cases, _casts(cases), _agree_on_grades(cases))
+    _add_many_teller_cases(cases)
     return cases.vector(
         "Keys, openings, votes, turns and certificates of secret ballots (chapter 17). `breaks` names the one rule that each of them breaks."
     )
@@ -109,7 +109,7 @@ def _openings(cases: SecretCases) -> None:
 
 
 def _casts(cases: SecretCases) -> Agreed:
-    """Let the tellers agree on votes of which one is listed once, one is not proven, and two say nothing."""
+    """Let the tellers agree on votes of which one is in only one close, one is not proven, and two are spoiled."""
     ballot = cases.open_secret()
     cases.write(ADA, "ballot.early", {"ballot": ballot}, [ballot], breaks="10.1: a secret ballot cannot end early")
     cases.cast(BEN, ballot, None, breaks="17.1: a vote without `sealed`")
@@ -123,7 +123,7 @@ def _casts(cases: SecretCases) -> Agreed:
     return cases.agree(ballot, closes)
 
 
-def _grades(cases: SecretCases) -> Agreed:
+def _agree_on_grades(cases: SecretCases) -> Agreed:
     """Let the tellers agree on four votes with grades, of which one is above the best."""
     ballot = cases.open_secret({"rule": "score/1", "options": ["Stove", "Pump"], "settings": {"best": 2}})
     votes = (b"\3\1", b"\2\0", b"\1\2", b"\1\x09")
@@ -163,13 +163,15 @@ def _turns(cases: SecretCases, agreed: Agreed, other: Agreed) -> None:
     both = [turns[2], other_turns[2]]
     cases.certify(ballot, other_record, both, turn=other_turns[2], breaks="17.2: the turn is of another ballot")
     rows, proof = cases.prove_turn(agreed, 2, turns[1])
-    false = cases.unseal(_THREE, agreed, [rows, proof[:-96] + bytes(32) + proof[-64:]], turns[1:2], after=turns[1])
-    cases.certify(ballot, record, [false], turn=false, breaks="17.2: the proof of the last shuffle is not valid")
+    false_turn = cases.unseal(_THREE, agreed, [rows, proof[:-96] + bytes(32) + proof[-64:]], turns[1:2], after=turns[1])
+    cases.certify(
+        ballot, record, [false_turn], turn=false_turn, breaks="17.2: the proof of the last shuffle is not valid"
+    )
     cases.certify(ballot, record, turns[2:], turn=turns[2])
     cases.certify(other.ballot, other_record, other_turns[2:], turn=other_turns[2])
 
 
-def _many_tellers(cases: SecretCases) -> None:
+def _add_many_teller_cases(cases: SecretCases) -> None:
     tellers = tuple(Teller(f"teller {number}") for number in range(10))
     cases.replace_tellers("10", tellers, *_PEOPLE)
     keys = [cases.publish_key(teller, draw_scalar(cases.chance)) for teller in tellers[:9]]

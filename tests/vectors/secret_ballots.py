@@ -1,6 +1,4 @@
-"""Build the histories of councils with secret ballots for test vectors: votes with and without effect, and false
-results that are refused.
-"""
+"""Build a council's history with secret ballots: votes with and without effect, and false results."""
 
 from random import Random
 from typing import Any
@@ -39,8 +37,8 @@ def sealed_votes() -> tuple[Envelope, list[Envelope]]:
         body = {**terms, "deadline": world.clock + 600_000, "secret": wrong}
         world.insert(world.draft(ada.device_seed(), "ballot.open", body, (key,), contents=title))
 
-    leaves = {"kind": "remove", "membership": membership(world, eve)}
-    ballot = council.open({"rule": "majority-simple/1"}, effect=leaves)
+    removal = {"kind": "remove", "membership": membership(world, eve)}
+    ballot = council.open({"rule": "majority-simple/1"}, effect=removal)
     assert ballot.votes is not None
     first = council.vote(ballot, ada, "no")
     council.vote(ballot, ada, "yes", revision=1, replaces=first)
@@ -59,19 +57,21 @@ def sealed_votes() -> tuple[Envelope, list[Envelope]]:
     _, silent = ballot.votes.quorums[turn.quorum]
     # All tellers sign another result, from a turn that does not complete the opening.
     record = ballot.record(ballot.current, turn.value)
-    false = encode(
+    false_record = encode(
         {**decode(record, len(record)), "outcome": "decided", "votes": bytes(32), "result": {"elected": [0]}}
     )
-    signed = [(key, sign(seed, DECISION_DOMAIN, decision_message(false, 0))) for key, seed in sorted(seeds.items())]
+    signed = [
+        (key, sign(seed, DECISION_DOMAIN, decision_message(false_record, 0))) for key, seed in sorted(seeds.items())
+    ]
     proof = {"ballot": ballot.id, "instance": 0, "round": 0, "record": 0, "signatures": 1, "turn": turn.id}
-    say(seeds[silent], "teller.certify", proof, (turn.id,), false, pack_signatures(0, signed))
+    say(seeds[silent], "teller.certify", proof, (turn.id,), false_record, pack_signatures(0, signed))
     again = {"ballot": ballot.id, "value": turn.value, "quorum": turn.quorum, "rows": 0, "proof": 1}
     say(seeds[silent], "teller.unseal", {**again, "after": turn.id}, (turn.id,), turn.parts[0], turn.parts[1][:-32])
     council.run(300, *(number for number, teller in enumerate(world.tellers) if teller.key != silent))
     assert ballot.certified
     world.epoch()
     assert membership(world, ada) in council.council.head.members
-    assert leaves["membership"] not in council.council.head.members
+    assert removal["membership"] not in council.council.head.members
 
     few = council.open({"rule": "approval/1", "options": ["Oak", "Elm"]})
     for who in (ada, ben):

@@ -1,4 +1,4 @@
-"""Build the history of a council for test vectors, with a sign-up list."""
+"""Build a council's history for the vector of sign-up lists."""
 
 from typing import Any
 
@@ -9,8 +9,9 @@ __all__ = ["signed_up"]
 
 
 def signed_up() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a council with each kind of operation about sign-up lists, with an effect and without one
-    for every reason.
+    """Return a history with every kind of operation about sign-up lists.
+
+    Each kind occurs with an effect, and without one for every possible reason.
     """
     world, (ada, ben, _) = founded("Ben", "Cyd")
 

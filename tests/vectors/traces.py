@@ -1,7 +1,6 @@
-"""Build the test vectors of traces, files that connect a decision to people's votes in the councils below: what they
-prove.
+"""Build the vector of traces, files that connect a decision to people's votes in the councils below.
 
-They also contain files that must be refused.
+It has valid traces with what they prove, and files that must be refused.
 """
 
 from typing import Any
@@ -23,34 +22,29 @@ __all__ = ["says", "traces"]
 
 
 def traces() -> dict[str, Any]:
-    """Return the test vector of two traces through three councils, and of forged copies of them.
-
-    A trace is a file that connects a decision to people's votes.
-    """
-    told, free = _told(), _free()
+    """Return the vector of two valid traces, and of damaged and forged copies of them."""
+    instructed, free = _build_instructed_trace(), _build_free_trace()
     return {
         "what": "Traces (15.5): files, and what each proves from the top down: councils, their ballots (null: a motion), what the seat said above and whose choice it was (null: the council's own), and who signed the cast or assent at the end; and files that must be refused.",
-        "traces": [{"data": data.hex(), "says": says(data)} for data in (told, free)],
+        "traces": [{"data": data.hex(), "says": says(data)} for data in (instructed, free)],
         "refused": [
             {"why": why, "data": data.hex(), "rule": _rule(data)}
-            for why, data in [*_broken(decode(told, len(told))), *_forged(decode(free, len(free)))]
+            for why, data in [
+                *_list_broken_copies(decode(instructed, len(instructed))),
+                *_list_forged_copies(decode(free, len(free))),
+            ]
         ],
     }
 
 
-def _told() -> bytes:
-    """Return an encoded trace, which connects a decision to people's votes. Every council had decided by a vote how its
-    delegate votes.
-    """
+def _build_instructed_trace() -> bytes:
+    """Return an encoded trace through three councils, in which each seat voted as its council had instructed."""
     tower = Tower(Floor("valley", 4), Floor("town"), Floor("mill"))
     return tower.trace(tower.decide([[2, 3, "yes"], [1, 3, "no"]])[0], 1).encode()
 
 
-def _free() -> bytes:
-    """Return an encoded trace, which connects a decision to people's votes.
-
-    In it, a delegate chose the vote, and the higher council had replaced its tellers.
-    """
+def _build_free_trace() -> bytes:
+    """Return an encoded trace in which a delegate chose the vote, after the parent council had replaced its tellers."""
     tower = Tower(Floor("shore", 4), Floor("port"))
     shore, port = tower.floors
     inn = Teller("inn")
@@ -64,15 +58,16 @@ def _free() -> bytes:
 
 
 def says(data: bytes) -> dict[str, Any]:
-    """Return what a trace, which connects a decision to people's votes, proves, in the form in which the test vector
-    stores it.
-    """
-    found = verify_trace(read_trace(data))
-    assert isinstance(found, VerifiedTrace), found
-    return {"steps": [_step(step) for step in found.steps], "own": found.own and found.own.author.hex()}
+    """Return what an encoded trace proves, in the form in which the vector stores it."""
+    verified = verify_trace(read_trace(data))
+    assert isinstance(verified, VerifiedTrace), verified
+    return {
+        "steps": [_describe_step(step) for step in verified.steps],
+        "own": verified.own and verified.own.author.hex(),
+    }
 
 
-def _step(step: TraceStep) -> dict[str, Any]:
+def _describe_step(step: TraceStep) -> dict[str, Any]:
     word = step.word
     return {
         "council": step.line.council.hex(),
@@ -85,14 +80,14 @@ def _step(step: TraceStep) -> dict[str, Any]:
 
 def _rule(data: bytes) -> str:
     try:
-        found = verify_trace(read_trace(data))
+        result = verify_trace(read_trace(data))
     except Malformed as error:
         return error.rule
-    assert isinstance(found, Refusal), found
-    return found.rule
+    assert isinstance(result, Refusal), result
+    return result.rule
 
 
-def _broken(value: dict[str, Any]) -> list[tuple[str, bytes]]:
+def _list_broken_copies(value: dict[str, Any]) -> list[tuple[str, bytes]]:
     top, mid, base = value["legs"]
     ballot = top["ballot"]
     legs: dict[str, Any] = {
@@ -104,10 +99,10 @@ def _broken(value: dict[str, Any]) -> list[tuple[str, bytes]]:
         "another founding": [top, {**mid, "founding": base["founding"]}, base],
         "no council": [],
     }
-    out = [(why, encode({**value, "legs": changed})) for why, changed in legs.items()]
-    out.append(("somebody else's cast", encode({**value, "own": top["ballot"]["opening"]})))
-    out.append(("another version", encode({**value, "version": 2})))
-    return [*out, ("cut short", encode(value)[:-1])]
+    files = [(why, encode({**value, "legs": changed})) for why, changed in legs.items()]
+    files.append(("somebody else's cast", encode({**value, "own": top["ballot"]["opening"]})))
+    files.append(("another version", encode({**value, "version": 2})))
+    return [*files, ("cut short", encode(value)[:-1])]
 
 
 def _unsign(envelope: bytes) -> bytes:
@@ -116,7 +111,7 @@ def _unsign(envelope: bytes) -> bytes:
     return encode([header, bytes(64), contents])
 
 
-def _forged(value: dict[str, Any]) -> list[tuple[str, bytes]]:
+def _list_forged_copies(value: dict[str, Any]) -> list[tuple[str, bytes]]:
     """Return copies of a trace in which a delegate voted, each with one false signature or operation, and its fault."""
     top, base = value["legs"]
     ballot, alone = top["ballot"], {**value, "own": None}

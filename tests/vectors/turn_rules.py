@@ -20,23 +20,23 @@ def turn_rules() -> dict[str, Any]:
     """Return the test vector of a council of five whose epochs each depend on one rule of 7.6."""
     cases = RuleCases(charter=small_charter(durations={"motion_epochs": 1000}))
     cases.gather(*_ALL[1:])
-    stories = (
-        _order,
-        _acts,
-        _assents,
-        _repeated_assents,
-        _subjects,
-        _supporters,
-        _unknown_assents,
+    groups = (
+        _add_order_cases,
+        _add_act_cases,
+        _add_assent_cases,
+        _add_repeated_assent_cases,
+        _add_subject_cases,
+        _add_supporter_cases,
+        _add_unknown_assent_cases,
         _ballots,
-        _votes_against,
-        _authors,
-        _people,
-        _age,
-        _forming,
+        _add_votes_against_cases,
+        _add_author_cases,
+        _add_roll_cases,
+        _add_age_case,
+        _add_forming_cases,
     )
-    for story in stories:
-        story(cases)
+    for add_cases in groups:
+        add_cases(cases)
     return cases.vector("A council under `folkmoot/3` (7.6). `shows` names the rule on which an epoch depends.")
 
 
@@ -54,7 +54,7 @@ def _add_phone(cases: RuleCases, who: Person, device: int) -> None:
     cases.epoch()
 
 
-def _order(cases: RuleCases) -> None:
+def _add_order_cases(cases: RuleCases) -> None:
     motion = cases.decide(office("Cook"), ADA, BEN)
     second = cases.received[-1].operation.id
     cases.assent(CYD, motion)
@@ -89,7 +89,7 @@ def _order(cases: RuleCases) -> None:
     cases.expect("7.6: leaving is early", "leave", "office")
 
 
-def _acts(cases: RuleCases) -> None:
+def _add_act_cases(cases: RuleCases) -> None:
     _add_phone(cases, ADA, 1)
     for _ in range(9):
         cases.enrol_node(ADA)
@@ -107,7 +107,7 @@ def _acts(cases: RuleCases) -> None:
     cases.expect("7.6: leaving does not wait", *["enrol-node"] * 8, "leave")
 
 
-def _assents(cases: RuleCases) -> None:
+def _add_assent_cases(cases: RuleCases) -> None:
     motion = cases.decide(office("Miller"), ADA, BEN)
     for who in (DAN, EVA):
         cases.say(who, "member.absent", {})
@@ -142,7 +142,7 @@ def _assents(cases: RuleCases) -> None:
     cases.epoch()
 
 
-def _repeated_assents(cases: RuleCases) -> None:
+def _add_repeated_assent_cases(cases: RuleCases) -> None:
     _add_phone(cases, BEN, 5)
     motion = cases.move(ADA, office("Carter"))
     cases.assent(BEN, motion, device=5)
@@ -161,7 +161,9 @@ def _repeated_assents(cases: RuleCases) -> None:
     cases.expect("7.6: an assent need not know an earlier one that has ended", "office")
 
 
-def _rival(cases: RuleCases, waiting: dict[str, Any], decided: dict[str, Any], shows: str, *effects: str) -> None:
+def _add_rival_case(
+    cases: RuleCases, waiting: dict[str, Any], decided: dict[str, Any], shows: str, *effects: str
+) -> None:
     """Let two members assent to one effect, three decide another, and then a third member assent to the first."""
     motion = cases.decide(waiting, ADA, BEN)
     cases.decide(decided, *_THREE)
@@ -169,30 +171,34 @@ def _rival(cases: RuleCases, waiting: dict[str, Any], decided: dict[str, Any], s
     cases.expect(f"7.6: {shows}", *effects)
 
 
-def _subjects(cases: RuleCases) -> None:
+def _add_subject_cases(cases: RuleCases) -> None:
     ada, ben = cases.membership(ADA), cases.membership(BEN)
-    _rival(cases, office("Cook", ada), office("Cook", ben), "a decision ends assents on the same office", "office")
-    _rival(cases, office("Judge", ada), office("Cook", ada), "another office is another subject", "office", "office")
+    _add_rival_case(
+        cases, office("Cook", ada), office("Cook", ben), "a decision ends assents on the same office", "office"
+    )
+    _add_rival_case(
+        cases, office("Judge", ada), office("Cook", ada), "another office is another subject", "office", "office"
+    )
     garden = {"kind": "form", "committee": "Garden", "remit": "Seeds", "members": [ada]}
     remit, members = (
         {"kind": "reform", "committee": "Garden", **one} for one in ({"remit": "Tools"}, {"members": [ben]})
     )
     dissolve = {"kind": "dissolve", "committee": "Garden"}
     for reform in (remit, members):
-        _rival(cases, reform, garden, "`form` decides the remit and the members", "form")
-        _rival(cases, reform, reform, "`reform` decides what it names", "reform")
-        _rival(cases, reform, dissolve, "`dissolve` decides the remit and the members", "dissolve")
-    _rival(
+        _add_rival_case(cases, reform, garden, "`form` decides the remit and the members", "form")
+        _add_rival_case(cases, reform, reform, "`reform` decides what it names", "reform")
+        _add_rival_case(cases, reform, dissolve, "`dissolve` decides the remit and the members", "dissolve")
+    _add_rival_case(
         cases, garden, dissolve, "an effect that lapses decides nothing", "there is no such committee any more", "form"
     )
-    _rival(cases, remit, members, "remit and members are two subjects", "reform", "reform")
+    _add_rival_case(cases, remit, members, "remit and members are two subjects", "reform", "reform")
     text = cases.proposal(BEN, "A bench")
     erase = {"kind": "erase", "operation": text, "attachment": 0}
-    _rival(cases, erase, adopt(text), "`adopt` ends motions to erase its version", "adopt")
-    _rival(cases, {**erase, "attachment": 1}, erase, "`erase` decides nothing", "erase", "erase")
+    _add_rival_case(cases, erase, adopt(text), "`adopt` ends motions to erase its version", "adopt")
+    _add_rival_case(cases, {**erase, "attachment": 1}, erase, "`erase` decides nothing", "erase", "erase")
 
 
-def _supporters(cases: RuleCases) -> None:
+def _add_supporter_cases(cases: RuleCases) -> None:
     """Decide an office, and let members who have not received this decision assent to a rival motion."""
     ada, ben = cases.membership(ADA), cases.membership(BEN)
     _add_phone(cases, DAN, 1)
@@ -224,7 +230,7 @@ def _supporters(cases: RuleCases) -> None:
     cases.expect("7.6: the assents that know of the decision are sufficient alone", "office")
 
 
-def _unknown_assents(cases: RuleCases) -> None:
+def _add_unknown_assent_cases(cases: RuleCases) -> None:
     decided = cases.decide(office("Sexton"), ADA, BEN)
     motion = cases.decide(office("Sexton", cases.membership(BEN)), DAN, EVA)
     cases.enrol_node(ADA)
@@ -282,7 +288,7 @@ def _ballots(cases: RuleCases) -> None:
     cases.expect("7.6: the reason of 7.3 comes first", "office", "the members replaced the tellers after it was opened")
 
 
-def _votes_against(cases: RuleCases) -> None:
+def _add_votes_against_cases(cases: RuleCases) -> None:
     ada, ben = cases.membership(ADA), cases.membership(BEN)
     teller = cases.appoint("1", cases.teller)
     listed = {**teller, "tellers": [{**teller["tellers"][0], "addresses": []}]}
@@ -305,7 +311,7 @@ def _votes_against(cases: RuleCases) -> None:
     cases.expect("7.6: an assent that knows of the vote against counts", "office")
 
 
-def _authors(cases: RuleCases) -> None:
+def _add_author_cases(cases: RuleCases) -> None:
     def erase(text: bytes) -> None:
         cases.say(BEN, "talk.erase", {"operation": text, "attachments": [1]}, (text,))
 
@@ -361,7 +367,7 @@ def _authors(cases: RuleCases) -> None:
     cases.expect("7.6: a withdrawal that was absorbed under other rules always counts", "the proposal was withdrawn")
 
 
-def _people(cases: RuleCases) -> None:
+def _add_roll_cases(cases: RuleCases) -> None:
     ada, ben, jon = cases.membership(ADA), cases.membership(BEN), Person("Jon")
     for effect in (cases.appoint("1", Teller("mill")), cases.appoint("3-absence", cases.teller)):
         cases.decide({**effect, "replaces": bytes(32)}, *_THREE)
@@ -390,7 +396,7 @@ def _people(cases: RuleCases) -> None:
     cases.expect("7.6: a class without members has no say", "office")
 
 
-def _age(cases: RuleCases) -> None:
+def _add_age_case(cases: RuleCases) -> None:
     cases.decide(cases.amend(durations={"motion_epochs": 2}), *_ALL)
     for _ in range(2):  # all earlier motions are then too old
         cases.decide(office("Cook"), *_THREE)
@@ -404,7 +410,7 @@ def _age(cases: RuleCases) -> None:
     cases.expect("7.6: a motion's age is counted in the decisions that follow it", "office", "office", "enrol-node", "office", "too old")  # fmt: skip
 
 
-def _forming(cases: RuleCases) -> None:
+def _add_forming_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(size={"min": 5}, durations={"motion_epochs": 9}), *_ALL)
     cases.epoch()
     ballot = cases.ask(office("Cook"))

@@ -1,12 +1,11 @@
-"""Type the commands of a guide at a terminal, with passphrases where the commands ask for them, and compare the output.
-Tests use this.
+"""Type the commands of a guide at a terminal, answer their prompts, and compare the output with the guide.
 
-In a `console` block, lines that begin with `$ ` are typed, and the others must be the output; `...` stands for any
-text, also for whole lines. If a guide involves several computers, the name before the `$` says which one.
+In a `console` block, lines that begin with `$ ` are typed, and the others are the expected output. `...` stands for any
+text, including whole lines. If a guide involves several computers, the name before the `$` says which one.
 
-An invitation code, id, offer or address that a guide shortens to its beginning and `...` is the last one that was
-shown. Where a command asks for the 24 recovery words, those that were shown last are typed, and where it asks for a
-vote, what follows `Your vote:` in the guide.
+An invitation code, id, offer or address that a guide shortens to its beginning and `...` stands for the last one that
+was shown. A prompt for the 24 recovery words is answered with those that were shown last, and a prompt for a vote with
+what follows `Your vote:` in the guide.
 """
 
 import os
@@ -29,18 +28,18 @@ __all__ = ["Step", "Terminal", "steps"]
 _COPIED = re.compile(
     r"(?<![\w/])(?:(moot[2-9]pass|moot(?:delegate|device|have|pass|teller|way)?1|bafyrei)(?:[0-9A-Za-z]{40,}|[0-9a-z]{8}\b)|(/ip4/)\S+/p2p/\w+)"
 )
-_ASKED = re.compile(rb"[Pp]assphrase[^\n]*: $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
+_SECRET_PROMPT = re.compile(rb"[Pp]assphrase[^\n]*: $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
 _WORDS = re.compile(r"(?m)(?:^|  ) ?\d\d? ([a-z]+)")
 
-_SURE = re.compile(r"(.* \[y/N\]: )(\w+)")
+_CONFIRMATION = re.compile(r"(.* \[y/N\]: )(\w+)")
 """Matches a question that the guide answers with y or N, and the answer."""
-_VOTE = "Your vote: "
-_GONE = re.compile(rf"(?m)^{_VOTE}.*\n\x1b\[\dA\r\x1b\[J")
+_VOTE_PROMPT = "Your vote: "
+_ERASED_VOTE = re.compile(rf"(?m)^{_VOTE_PROMPT}.*\n\x1b\[\dA\r\x1b\[J")
 """Matches a secret vote that the command removes from the screen after it was typed."""
-_WAITS = b" Waiting for it. "
-_STILL = 10
-"""The number of checks for output of the guide's command after which time passes faster, if there was none."""
-_PLAIN = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
+_WAITING_TEXT = b" Waiting for it. "
+_IDLE_POLLS = 10
+"""The number of consecutive polls without output after which the clock runs faster."""
+_SIMPLE_COMMAND = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
 """Matches a `moot` command that needs no shell, except to split it into words."""
 
 
@@ -58,35 +57,37 @@ class Step:
         parts = [
             ".*?" if line == "..." else re.escape(line).replace(r"\.\.\.", r"[^\n]*?") + r"\s*?"
             for line in self.shown
-            if not line.startswith(_VOTE)
+            if not line.startswith(_VOTE_PROMPT)
         ]
         return re.compile(r"\s*" + r"\n".join(parts) + r"\s*", re.DOTALL)
 
 
 def steps(page: Path) -> list[Step]:
     """Return the commands of a guide's `console` blocks, in order."""
-    found: list[Step] = []
+    commands: list[Step] = []
     for token in MarkdownIt().parse(page.read_text()):
         if token.type == "fence" and token.info == "console":
             for line in token.content.splitlines():
                 if typed := re.fullmatch(r"(\w*)\$ (.+)", line):
-                    found.append(Step(typed[2], who=typed[1]))
+                    commands.append(Step(typed[2], who=typed[1]))
                 else:
-                    found[-1].shown.append(line)
-    return found
+                    commands[-1].shown.append(line)
+    return commands
 
 
-def _seen(shown: bytes) -> str:
-    """Return the text that remains on a terminal after all output. shown: the output."""
-    return _GONE.sub("", shown.decode().replace("\r\n", "\n"))
+def _render_screen(output: bytes) -> str:
+    """Return the text that remains on a terminal after this output."""
+    return _ERASED_VOTE.sub("", output.decode().replace("\r\n", "\n"))
 
 
 class Terminal:
-    """Runs the commands of a guide one after the other, each in a new terminal. home: the data folder of the node.
+    """A computer that runs the commands of a guide one after the other, each in a new terminal.
 
-    passphrases: by the name of their owner. folder: where commands run, by default the current folder. copied: ids and
-    invitation codes that were shown, which several terminals can share. warm: a `moot` that starts at once, to use
-    instead of the installed one.
+    home: the data folder of the node.
+    passphrases: each person's passphrase, by name.
+    folder: where commands run, by default the current folder.
+    copied: the ids and invitation codes that were shown, which several terminals can share.
+    warm: a preloaded `moot` to use instead of the installed one.
     """
 
     def __init__(
@@ -113,28 +114,28 @@ class Terminal:
     def run(self, step: Step) -> str:
         """Type the command, which must succeed, and return its entire output."""
         process, terminal = self._type(step.command)
-        shown = b""
+        output = b""
         answered = 0
-        votes = [line.removeprefix(_VOTE) for line in step.shown if line.startswith(_VOTE)]
-        sure = [match.groups() for line in step.shown if (match := _SURE.fullmatch(line))]
-        while more := self._read(terminal, shown):
-            shown += more
-            if sure and shown.endswith(sure[0][0].encode()):
-                os.write(terminal, f"{sure.pop(0)[1]}\n".encode())
-            if _ASKED.search(shown, answered):
-                answered = len(shown)
-                os.write(terminal, f"{self._passphrase(_seen(shown))}\n".encode())
-            elif shown.endswith(_VOTE.encode()) and votes:
+        votes = [line.removeprefix(_VOTE_PROMPT) for line in step.shown if line.startswith(_VOTE_PROMPT)]
+        confirmations = [match.groups() for line in step.shown if (match := _CONFIRMATION.fullmatch(line))]
+        while chunk := self._read(terminal, output):
+            output += chunk
+            if confirmations and output.endswith(confirmations[0][0].encode()):
+                os.write(terminal, f"{confirmations.pop(0)[1]}\n".encode())
+            if _SECRET_PROMPT.search(output, answered):
+                answered = len(output)
+                os.write(terminal, f"{self._answer_prompt(_render_screen(output))}\n".encode())
+            elif output.endswith(_VOTE_PROMPT.encode()) and votes:
                 os.write(terminal, f"{votes.pop(0)}\n".encode())
         os.close(terminal)
         code = process.wait()
-        text = _seen(shown)
+        text = _render_screen(output)
         assert code == 0, text
         for copied in _COPIED.finditer(text):
             self._copied[copied[1] or copied[2]] = copied[0]
         if len(words := _WORDS.findall(text)) == 24:
             self._copied["words"] = " ".join(words)
-        # The prompts belong to the terminal, not to the guide; and the waiting time varies.
+        # The guides show neither the prompts nor the waiting message, whose time varies.
         return re.sub(
             r"(?m)^.*[Pp]assphrase.*: \n|^Again: \n|^Your 24 recovery words: .*\n|^.* Waiting for it\. .*\n", "", text
         )
@@ -148,40 +149,40 @@ class Terminal:
         """Start a command. Return its process, and the file descriptor from which the test reads the terminal."""
         for head, whole in self._copied.items():
             command = command.replace(f"{head}...", whole)
-        terminal, end = pty.openpty()
-        if self._warm and _PLAIN.fullmatch(command):
+        terminal, child_fd = pty.openpty()
+        if self._warm and _SIMPLE_COMMAND.fullmatch(command):
             try:
-                return self._warm.begin(shlex.split(command)[1:], end, self._folder, self._environment), terminal
+                return self._warm.begin(shlex.split(command)[1:], child_fd, self._folder, self._environment), terminal
             finally:
-                os.close(end)
+                os.close(child_fd)
         # A warm command creates its own session and takes over the terminal; otherwise `setsid` does that.
-        words = (
+        argv = (
             ["bash", "-c", f"exec {command}"] if self._warm else ["setsid", "--ctty", "bash", "-c", f"exec {command}"]
         )
         try:
             return subprocess.Popen(
-                words, stdin=end, stdout=end, stderr=end, cwd=self._folder, env=self._environment
+                argv, stdin=child_fd, stdout=child_fd, stderr=child_fd, cwd=self._folder, env=self._environment
             ), terminal
         finally:
-            os.close(end)
+            os.close(child_fd)
 
-    def _read(self, terminal: int, shown: bytes) -> bytes:
+    def _read(self, terminal: int, output: bytes) -> bytes:
         """Return the next output, or nothing if the command has ended. Time passes quickly while a command waits."""
-        if self._warm and _WAITS in shown:
-            still = 0
+        if self._warm and _WAITING_TEXT in output:
+            idle_polls = 0
             while not select.select([terminal], [], [], self._warm.clock.blink)[0]:
                 # After a longer idle period, no request is pending that a larger jump could make late.
-                still = still + 1 if self._warm.clock.hurry(4 if still > _STILL else 1) else 0
+                idle_polls = idle_polls + 1 if self._warm.clock.hurry(4 if idle_polls > _IDLE_POLLS else 1) else 0
         try:
             return os.read(terminal, 4096)
-        except OSError:  # Linux reports the end like this
+        except OSError:  # Linux raises EIO when the command has closed the terminal.
             return b""
 
-    def _passphrase(self, shown: str) -> str:
-        if shown.endswith("Your 24 recovery words: "):
+    def _answer_prompt(self, output: str) -> str:
+        if output.endswith("Your 24 recovery words: "):
             return self._copied["words"]
         # One command may ask several people, and each of them twice for a new passphrase.
-        prompt = next(line for line in reversed(shown.splitlines()) if line != "Again: ")
-        asked = [name for name in self._passphrases if re.search(rf"\b{name}\b", prompt)]
-        assert len(asked) == 1, shown
-        return self._passphrases[asked[0]]
+        prompt = next(line for line in reversed(output.splitlines()) if line != "Again: ")
+        names = [name for name in self._passphrases if re.search(rf"\b{name}\b", prompt)]
+        assert len(names) == 1, output
+        return self._passphrases[names[0]]

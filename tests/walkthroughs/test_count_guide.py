@@ -1,4 +1,4 @@
-"""Test that follows the guide to counting an election of another organization word for word."""
+"""Tests that follow the guide to counting another organization's election, word for word."""
 
 import re
 import shutil
@@ -33,5 +33,5 @@ def test_the_reference_says_which_files_each_rule_counts() -> None:
     text = page.split("\n## Files that moot count reads\n")[1].split("\n## ")[0]
     elsewhere = {"majority-simple/1", "majority-absolute/1", "majority-qualified/1", "consent/1", "sortition/1"}
     for name in COUNTING_RULES.keys() - elsewhere:
-        # The completions of both utilities are the same, and the guide names those of one.
+        # The cardinality rules have the same variants as the cost rules, and the page lists only the latter.
         assert name in text or name.removesuffix("/1").replace("-cardinality-", "-cost-") in text, name

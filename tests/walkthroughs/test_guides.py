@@ -1,4 +1,4 @@
-"""Tests that follow the guides which involve several computers word for word, with a real node for each."""
+"""Tests that follow the guides with several computers word for word, with a real node for each computer."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -19,8 +19,8 @@ ROOT = Path(__file__).parents[2]
 PEOPLE = ("ana", "ben", "cleo")
 
 
-def council(*others: str, rules: str = "") -> list[tuple[str, str]]:
-    """Return the commands with which Ana founds a council and `others` join it, each after the name of who types it."""
+def list_founding_commands(*others: str, rules: str = "") -> list[tuple[str, str]]:
+    """Return the commands with which Ana founds a council and `others` join it, each paired with its person's name."""
     return [
         ("ana", f"moot council found --name Mill --min 2 --reason few --as ana {rules}"),
         ("ana", f"moot invite --uses {len(others)} > ticket.txt"),
@@ -31,7 +31,7 @@ def council(*others: str, rules: str = "") -> list[tuple[str, str]]:
 
 
 QUICK = "--notice 0 --discussion 0 --grace 1s"
-APART = [
+DISCONNECT = [
     (
         who,
         f"moot node peers away $(MOOT_HOME=../{other} moot node status --json | grep -o '12D3Koo[0-9A-Za-z]*' | head -1)",
@@ -44,24 +44,24 @@ HALLS = [
     (hall, f"moot council found --name {hall.title()} {' '.join(people)} {QUICK}") for hall, people in COMMUNES.items()
 ]
 """Three communes, each with one computer that holds the keys of its people."""
-BEFORE = {
+SETUP = {
     "three-computers.md": [],
-    "members.md": council("ben", "cleo"),
-    "keys.md": council("ben", "cleo"),
-    "book.md": council("ben", "cleo"),
-    "rota.md": council("ben", "cleo"),
-    "kitchen.md": council("ben", "cleo", rules=QUICK),
-    "keeping.md": council("ben", "cleo"),
-    "ballots.md": council("ben", "cleo", rules=QUICK),
-    "giving.md": council("ben", "cleo", rules=QUICK),
-    "order.md": council("ben", "cleo"),
+    "members.md": list_founding_commands("ben", "cleo"),
+    "keys.md": list_founding_commands("ben", "cleo"),
+    "book.md": list_founding_commands("ben", "cleo"),
+    "rota.md": list_founding_commands("ben", "cleo"),
+    "kitchen.md": list_founding_commands("ben", "cleo", rules=QUICK),
+    "keeping.md": list_founding_commands("ben", "cleo"),
+    "ballots.md": list_founding_commands("ben", "cleo", rules=QUICK),
+    "giving.md": list_founding_commands("ben", "cleo", rules=QUICK),
+    "order.md": list_founding_commands("ben", "cleo"),
     "federate.md": HALLS,
-    "without-a-line.md": [*council("ben"), *APART],
+    "without-a-line.md": [*list_founding_commands("ben"), *DISCONNECT],
 }
-"""Guide -> the commands that are run before its first one, each after the name of who types it."""
-APART_STILL = {"without-a-line.md"}
+"""The setup commands of each guide, as pairs of a computer's name and a command."""
+OFFLINE_GUIDES = {"without-a-line.md"}
 """Guides in which computers have no connection, and exchange operations only in files that someone carries."""
-WALKED_TWICE = {
+COVERED_ELSEWHERE = {
     "ballots.md",
     "book.md",
     "federate.md",
@@ -74,23 +74,19 @@ WALKED_TWICE = {
     "rota.md",
     "without-a-line.md",
 }
+"""Guides whose commands are also covered by other tests."""
 
 
 def list_marks(page: str) -> list[pytest.MarkDecorator]:
     """Return the marks that decide which test runs follow a guide. Two guides take over a minute together."""
     if page in ("giving.md", "kitchen.md"):
         return [pytest.mark.exhaustive]
-    return [pytest.mark.long] if page in WALKED_TWICE else []
-
-
-"""Guides whose commands are also covered by other tests."""
+    return [pytest.mark.long] if page in COVERED_ELSEWHERE else []
 
 
 @pytest.fixture
 def village(tmp_path: Path, warm_moot: Warm) -> Iterator[dict[str, Terminal]]:
-    """Open a terminal at the computer of each person in a guide; they share one folder, as if they sent each other the
-    files in it.
-    """
+    """A terminal for each computer in the guides. They share one working folder, as if they exchanged its files."""
     shared = tmp_path / "shared"
     shared.mkdir()
     terminals = {}
@@ -107,43 +103,43 @@ def village(tmp_path: Path, warm_moot: Warm) -> Iterator[dict[str, Terminal]]:
             terminal.run(Step("moot node stop"))
 
 
-def hears_of(one: Terminal, other: Terminal, clock: Clock) -> None:
-    """Wait until the computer `one` has the operations of `other`, in all councils that `one` holds or waits for.
+def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
+    """Wait until `receiver` has the operations of `sender`, in all councils that it holds or has asked to join.
 
     In the guides, people just check again later.
     """
-    if one is other or not all((terminal.home / "run.json").exists() for terminal in (one, other)):
+    if receiver is sender or not all((terminal.home / "run.json").exists() for terminal in (receiver, sender)):
         return
-    here, there = (Client(Config(terminal.home, LOOPBACK)) for terminal in (one, other))
-    peer = here.get("/v1/node", NodeAnswer).peer
-    kept = {line.council for line in here.get("/v1/councils", list[CouncilLine])}
-    kept |= {one.council for one in here.get("/v1/joining", list[JoinAnswer])}
-    for line in there.get("/v1/councils", list[CouncilLine]):
+    local, remote = (Client(Config(terminal.home, LOOPBACK)) for terminal in (receiver, sender))
+    peer = local.get("/v1/node", NodeAnswer).peer
+    councils = {line.council for line in local.get("/v1/councils", list[CouncilLine])}
+    councils |= {joining.council for joining in local.get("/v1/joining", list[JoinAnswer])}
+    for line in remote.get("/v1/councils", list[CouncilLine]):
         path = f"/v1/councils/{line.council}"
-        if line.council not in kept or all(
-            peer not in member.nodes for member in there.get(f"{path}/roll", list[MemberAnswer])
+        if line.council not in councils or all(
+            peer not in member.nodes for member in remote.get(f"{path}/roll", list[MemberAnswer])
         ):
             continue
 
-        def heard(council: str = line.council, path: str = path) -> bool | None:
-            if all(known.council != council for known in here.get("/v1/councils", list[CouncilLine])):
+        def is_synced(council: str = line.council, path: str = path) -> bool | None:
+            if all(known.council != council for known in local.get("/v1/councils", list[CouncilLine])):
                 return None
-            return here.get(f"{path}/heads", HeadsAnswer) == there.get(f"{path}/heads", HeadsAnswer) or None
+            return local.get(f"{path}/heads", HeadsAnswer) == remote.get(f"{path}/heads", HeadsAnswer) or None
 
-        if not heard():
-            with clock.hurrying():  # nodes that have lost each other try again after a while
-                here.wait(None, heard, 120)
+        if not is_synced():
+            with clock.hurrying():  # Disconnected nodes wait a while before they reconnect.
+                local.wait(None, is_synced, 120)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in BEFORE])
+@pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in SETUP])
 def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: Warm) -> None:
-    for who, command in BEFORE[page]:
+    for who, command in SETUP[page]:
         village[who].run(Step(command))
-    before = None
+    previous = None
     for step in steps(ROOT / "docs" / "guides" / page):
-        if before is not None and page not in APART_STILL:
-            hears_of(village[step.who], before, warm_moot.clock)
-        before = village[step.who]
+        if previous is not None and page not in OFFLINE_GUIDES:
+            wait_for_sync(village[step.who], previous, warm_moot.clock)
+        previous = village[step.who]
         shown = village[step.who].run(step)
         assert step.pattern.fullmatch(shown), f"{page}: {step.who}$ {step.command}\n{shown}"

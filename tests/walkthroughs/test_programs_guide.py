@@ -1,4 +1,4 @@
-"""Test that follows the guide for programs word for word, with its own files, typed commands and a real node."""
+"""Tests that follow the guide for programs word for word, with its files, its commands and a real node."""
 
 import contextlib
 import os
@@ -39,7 +39,7 @@ def terminal(tmp_path: Path, warm_moot: Warm) -> Iterator[Terminal]:
 
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the programs are for it")
-def test_the_guide_takes_the_words_as_they_are_printed(tmp_path: Path) -> None:
+def test_the_enrol_script_accepts_recovery_words_as_printed(tmp_path: Path) -> None:
     assemble(tmp_path / "node_modules" / "folkmoot")
     (tmp_path / "enrol.mjs").write_text(dict(_PROGRAM.findall(PAGE.read_text()))["enrol.mjs"])
     words = seed_to_words(bytes(32)).split()
@@ -73,7 +73,7 @@ Program.prototype.events = async function* () {
 };
 """,
 }
-"""Code that lets a bot say when it will miss no further event."""
+"""Code that makes a bot print `ready` once it is subscribed to events."""
 
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the programs are for it")

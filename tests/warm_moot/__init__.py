@@ -1,6 +1,4 @@
-"""A `moot` command for tests with all modules imported, which forks for each command and uses a clock that can be moved
-forward.
-"""
+"""A preloaded `moot` for tests, which forks for each command and uses a clock that can be moved forward."""
 
 from tests.warm_moot.launcher import Command, Warm, warm
 

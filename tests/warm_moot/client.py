@@ -1,4 +1,4 @@
-# Stands in for `moot`, and for the Python that would run it: hands the command over to the warm process.
+# This script replaces `moot` and the Python that would run it. It forwards the command to the preloaded process.
 import _signal
 import _socket
 import marshal
@@ -14,17 +14,17 @@ if sys.argv[0].endswith("python"):
     words = words[3:]
 files = [int(name) for name in posix.listdir("/proc/self/fd")]
 place = _socket.socket(_socket.AF_UNIX, _socket.SOCK_STREAM)
-files = [file for file in files if file != place.fileno() and file < 100]  # not listdir's own one
+files = [file for file in files if file != place.fileno() and file < 100]  # Skip the one that listdir used.
 place.connect("PLACE/socket")
 asked = marshal.dumps((words, posix.getcwd(), dict(posix.environ), files))
 numbers = b"".join(file.to_bytes(4, sys.byteorder) for file in files)
 place.sendmsg([len(asked).to_bytes(4, "big")], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, numbers)])
 while asked:
     asked = asked[place.send(asked) :]
-# The command receives the signal, and ends as it normally does.
+# Forward SIGTERM, so that the command shuts down as usual.
 _signal.signal(_signal.SIGTERM, lambda number, _: place.send(bytes([number])))
 ended = place.recv(1)
 code = ended[0] if ended else 1
-if code > 128:  # it was killed, which the parent process must see
+if code > 128:  # The command was killed by a signal, which the parent process must see.
     posix.kill(posix.getpid(), code - 128)
 posix._exit(code)

@@ -15,7 +15,7 @@ from tests.clocks import Clock
 __all__ = ["Command", "Warm", "warm"]
 
 ROOT = Path(__file__).resolve().parents[2]
-ASK = Path(__file__).with_name("client.py")
+CLIENT_SCRIPT = Path(__file__).with_name("client.py")
 
 
 @dataclass(frozen=True)
@@ -39,47 +39,46 @@ class Warm:
         return str(self.folder / "python")
 
     def begin(self, words: Sequence[str], terminal: int, folder: Path, environment: Mapping[str, str]) -> "Command":
-        """Run `moot words` in a terminal, in a third of the time that the program `moot` needs.
+        """Run `moot` with these arguments in a terminal, in a third of the time that the client script needs.
 
-        terminal: its file descriptor. folder: where the command runs. environment: the variables that it gets.
+        terminal: the terminal's file descriptor.
+        folder: the working folder of the command.
         """
-        line = socket.socket(socket.AF_UNIX)
-        line.connect(str(self.folder / "socket"))
-        places = {os.fsencode(name): os.fsencode(value) for name, value in environment.items()}
-        asked = marshal.dumps((list(words), str(folder), places, [0, 1, 2]))
-        socket.send_fds(line, [len(asked).to_bytes(4, "big")], [terminal] * 3)
-        line.sendall(asked)
-        return Command(line)
+        connection = socket.socket(socket.AF_UNIX)
+        connection.connect(str(self.folder / "socket"))
+        variables = {os.fsencode(name): os.fsencode(value) for name, value in environment.items()}
+        request = marshal.dumps((list(words), str(folder), variables, [0, 1, 2]))
+        socket.send_fds(connection, [len(request).to_bytes(4, "big")], [terminal] * 3)
+        connection.sendall(request)
+        return Command(connection)
 
 
 @dataclass(frozen=True)
 class Command:
-    """A running command that was started with the `moot` that starts at once."""
+    """A running command of the preloaded `moot`."""
 
     line: socket.socket
 
     def wait(self) -> int:
         """Wait until the command ends; return its exit code."""
         with self.line:
-            ended = self.line.recv(1)
-        return ended[0] if ended else 1
+            reply = self.line.recv(1)
+        return reply[0] if reply else 1
 
 
 @contextlib.contextmanager
 def warm(folder: Path) -> Iterator[Warm]:
-    """Start the process that has imported all modules of `moot`; at the end, stop it and every command and node that
-    was started with it.
-    """
+    """Start the preloaded `moot` process, and on exit stop it with every command and node that it started."""
     clock = Clock(folder / "clock")
-    # Without the installed packages, Python starts in 10 ms.
-    asks = f"#!{sys.executable} -IS\n{ASK.read_text()}"
+    # Without site-packages (-IS), Python starts in 10 ms.
+    script = f"#!{sys.executable} -IS\n{CLIENT_SCRIPT.read_text()}"
     for name in ("moot", "python"):
         program = folder / name
-        program.write_text(asks.replace("PLACE", str(folder)).replace("PYTHON", sys.executable))
+        program.write_text(script.replace("PLACE", str(folder)).replace("PYTHON", sys.executable))
         program.chmod(0o700)
     command = [sys.executable, "-P", "-m", "tests.warm_moot.server", str(folder)]
-    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as serving:
-        assert serving.stdout is not None
-        assert serving.stdout.readline() == b"warm\n"
+    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
+        assert server.stdout is not None
+        assert server.stdout.readline() == b"warm\n"
         yield Warm(folder, clock)
         # The process ends when the other end of its stdin is closed, however the tests end.

@@ -1,8 +1,7 @@
-"""A process with all modules of `moot` imported, which runs commands at once: `python -m tests.warm_moot.server
-FOLDER`.
+"""A preloaded process that runs `moot` commands without delay: `python -m tests.warm_moot.server FOLDER`.
 
-It answers at FOLDER/socket until its stdin is closed. Each command is a fork of it, with the files, folder, environment
-and terminal of the program that asked, and in a session of its own. When that program ends, so does the command.
+It listens on FOLDER/socket until its stdin is closed. Each command runs in a fork with a session of its own, and with
+the client's files, folder, environment and terminal. When the client exits, the command is killed.
 """
 
 import array
@@ -33,7 +32,7 @@ from node.transport.libp2p_import import import_libp2p
 from tests.clocks import Clock, moving
 from tests.homes import CHEAP
 
-LATER = (
+LAZY_MODULES = (
     *(f"node.api.{name}" for name in ("token_auth", "app", "hypercorn_patches", "context", "server")),
     *(f"node.transport.{name}" for name in ("connections", "gossipsub", "yamux", "incoming_streams", "swarm")),
     "node.web.web_server",
@@ -42,7 +41,7 @@ LATER = (
 )
 """Modules that commands and nodes import only when they need them."""
 
-ENDS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 
 def warm_up(folder: Path, clock: Clock) -> None:
@@ -51,7 +50,7 @@ def warm_up(folder: Path, clock: Clock) -> None:
         import_module(module.name)
     features.feature_modules("command")
     import_libp2p()
-    for name in LATER:
+    for name in LAZY_MODULES:
         import_module(name)
     build_litestar_application()
     sys.executable = str(folder / "python")  # the program with which commands start nodes
@@ -62,17 +61,17 @@ def warm_up(folder: Path, clock: Clock) -> None:
     gc.freeze()
 
 
-class Asked:
-    """A request from a test's `moot` to run a command: its words, open files, folder and environment."""
+class CommandRequest:
+    """A client's request to run a command, with its arguments, open files, folder and environment."""
 
-    def __init__(self, line: socket.socket) -> None:
+    def __init__(self, connection: socket.socket) -> None:
         numbers = array.array("i")
-        size, given, _, _ = line.recvmsg(4, socket.CMSG_SPACE(100 * numbers.itemsize))
-        for _, _, data in given:
+        size, ancillary, _, _ = connection.recvmsg(4, socket.CMSG_SPACE(100 * numbers.itemsize))
+        for _, _, data in ancillary:
             numbers.frombytes(data)
-        with line.makefile("rb") as whole:
+        with connection.makefile("rb") as stream:
             self.words, self.folder, self.environment, self.files = marshal.loads(
-                whole.read(int.from_bytes(size, "big"))
+                stream.read(int.from_bytes(size, "big"))
             )
         self.given = list(numbers)
 
@@ -84,15 +83,15 @@ class Asked:
     def enter(self) -> None:
         """Make this forked process use the open files, the folder and the environment that came with the request."""
         os.setsid()
-        # Move the given files away from the numbers that others of them need.
+        # Move the received descriptors out of the way first, as their target numbers may overlap with them.
         high = [os.dup2(file, 200 + number) for number, file in enumerate(self.given)]
         self.close()
-        for file, here in zip(self.files, high, strict=True):
-            os.dup2(here, file)
-            os.close(here)
+        for file, moved in zip(self.files, high, strict=True):
+            os.dup2(moved, file)
+            os.close(moved)
         for file in self.files:
             if os.isatty(file):
-                # A session without a terminal gets the first one that it opens: there the command asks for passphrases.
+                # The first terminal that a session opens becomes its controlling one, used for passphrase prompts.
                 os.close(os.open(os.ttyname(file), os.O_RDWR))
                 break
         os.chdir(self.folder)
@@ -105,81 +104,80 @@ class Asked:
         sys.stderr = open(2, "w", buffering=1, errors="backslashreplace", closefd=False)  # noqa: SIM115  # see above
 
 
-def serve(folder: Path) -> Asked | None:
+def serve(folder: Path) -> CommandRequest | None:
     """Wait for requests to run a `moot` command, and fork a process for each of them.
 
     Return the request in the forked process, which must run it, and None in this process once no more can come.
     """
-    lines: dict[int, socket.socket] = {}  # process -> the program that asked for it
-    waking, woken = socket.socketpair()
-    waking.setblocking(False)
-    signal.set_wakeup_fd(waking.fileno())
+    clients: dict[int, socket.socket] = {}  # The client's connection, by process id.
+    wake_writer, wake_reader = socket.socketpair()
+    wake_writer.setblocking(False)
+    signal.set_wakeup_fd(wake_writer.fileno())
     signal.signal(signal.SIGCHLD, lambda *_: None)
-    for number in ENDS:  # the tests get this too, and then close its stdin: until then nodes may run
+    # The test process gets these signals too, and then closes stdin. Nodes may keep running until then.
+    for number in STOP_SIGNALS:
         signal.signal(number, signal.SIG_IGN)
-    with socket.socket(socket.AF_UNIX) as door, selectors.DefaultSelector() as looking:
-        door.bind(str(folder / "socket"))
-        door.listen(100)
-        for file in (door, woken, sys.stdin):
-            looking.register(file, selectors.EVENT_READ)
-        print("warm", flush=True)  # noqa: T201  # to who started it
+    with socket.socket(socket.AF_UNIX) as listener, selectors.DefaultSelector() as selector:
+        listener.bind(str(folder / "socket"))
+        listener.listen(100)
+        for file in (listener, wake_reader, sys.stdin):
+            selector.register(file, selectors.EVENT_READ)
+        print("warm", flush=True)  # noqa: T201  # The launcher waits for this line.
         while True:
-            for key, _ in looking.select():
+            for key, _ in selector.select():
                 if key.fileobj is sys.stdin:
-                    for process in lines:
-                        os.kill(process, signal.SIGTERM)
-                    while lines:
-                        lines.pop(os.wait()[0], None)
+                    for pid in clients:
+                        os.kill(pid, signal.SIGTERM)
+                    while clients:
+                        clients.pop(os.wait()[0], None)
                     return None
-                if key.fileobj is door:
-                    line, _ = door.accept()
-                    asked = Asked(line)
-                    if (process := os.fork()) == 0:
+                if key.fileobj is listener:
+                    client, _ = listener.accept()
+                    request = CommandRequest(client)
+                    if (pid := os.fork()) == 0:
                         signal.set_wakeup_fd(-1)
                         signal.signal(signal.SIGINT, signal.default_int_handler)
                         for number in (signal.SIGCHLD, signal.SIGTERM, signal.SIGHUP):
                             signal.signal(number, signal.SIG_DFL)
-                        for other in (line, waking, woken, *lines.values()):
+                        for other in (client, wake_writer, wake_reader, *clients.values()):
                             other.close()
-                        return asked
-                    asked.close()
-                    lines[process] = line
-                    looking.register(line, selectors.EVENT_READ, process)
-                elif key.fileobj is woken:
-                    woken.recv(100)
-                    for process, code in ended():
-                        with lines.pop(process) as line, contextlib.suppress(OSError, KeyError):
-                            line.send(bytes([code]))
-                            looking.unregister(line)
-                elif key.data in lines:
-                    if said := lines[key.data].recv(1):  # the program that asked received a signal
-                        os.kill(key.data, said[0])
-                    else:  # or it has ended
-                        looking.unregister(key.fileobj)
+                        return request
+                    request.close()
+                    clients[pid] = client
+                    selector.register(client, selectors.EVENT_READ, pid)
+                elif key.fileobj is wake_reader:
+                    wake_reader.recv(100)
+                    for pid, code in ended():
+                        with clients.pop(pid) as client, contextlib.suppress(OSError, KeyError):
+                            client.send(bytes([code]))
+                            selector.unregister(client)
+                elif key.data in clients:
+                    if signal_byte := clients[key.data].recv(1):  # The client forwards a signal.
+                        os.kill(key.data, signal_byte[0])
+                    else:  # The client has exited.
+                        selector.unregister(key.fileobj)
                         os.kill(key.data, signal.SIGKILL)
 
 
 def ended() -> list[tuple[int, int]]:
-    """Return the process id and the exit code of each command that has ended since the last call. The code is the one
-    that a shell shows.
-    """
-    found = []
+    """Return the process id and the shell-style exit code of each command that has ended since the last call."""
+    exits = []
     with contextlib.suppress(ChildProcessError):
-        while (there := os.waitpid(-1, os.WNOHANG))[0]:
-            code = os.waitstatus_to_exitcode(there[1])
-            found.append((there[0], code if code >= 0 else 128 - code))
-    return found
+        while (child := os.waitpid(-1, os.WNOHANG))[0]:
+            code = os.waitstatus_to_exitcode(child[1])
+            exits.append((child[0], code if code >= 0 else 128 - code))
+    return exits
 
 
-def do(asked: Asked) -> int:
+def do(request: CommandRequest) -> int:
     """Run the requested command to its end, and return its exit code."""
     code: object = 1
     try:
-        asked.enter()
-        cli.main(asked.words)
+        request.enter()
+        cli.main(request.words)
     except SystemExit as end:
         code = end.code or 0
-    except BaseException:  # noqa: BLE001  # as Python does at its top
+    except BaseException:  # noqa: BLE001  # Print any error, as the interpreter would.
         traceback.print_exc()
     atexit._run_exitfuncs()
     for file in (sys.stdout, sys.stderr):
@@ -193,6 +191,6 @@ if __name__ == "__main__":
     with moving(Clock(place / "clock")) as clock:
         warm_up(place, clock)
         asked = serve(place)
-        # Otherwise Python would clean up every module.
+        # Exit directly, to skip the interpreter's cleanup of every module.
         if asked is not None:
             os._exit(do(asked))
