@@ -47,9 +47,7 @@ def lines() -> Iterator[list[int]]:
 
 
 def typed(lines: list[int], *text: str) -> str:
-    """Return the number of a new file descriptor from which `text` can be read, one line for each. lines: a list to
-    which the descriptor is added.
-    """
+    """Return a new file descriptor that yields each `text` as a line, and add it to `lines` to be closed later."""
     reader, writer = os.pipe()
     os.write(writer, "".join(f"{line}\n" for line in text).encode())
     os.close(writer)
@@ -76,7 +74,7 @@ class Moot:
         return Done(end.value.code or 0, shown.out, shown.err)
 
 
-def loaded_after(*args: str, **environment: str) -> tuple[set[str], str]:
+def run_and_list_modules(*args: str, **environment: str) -> tuple[set[str], str]:
     """Run `moot` in a new process. Return the modules that it has loaded at its end, and its output."""
     code = "import sys, cli\ntry: cli.main()\nfinally: print(*sys.modules, file=sys.stderr)\n"
     done = subprocess.run(
@@ -91,7 +89,7 @@ def loaded_after(*args: str, **environment: str) -> tuple[set[str], str]:
 
 
 def test_help_loads_nothing_but_click() -> None:
-    loaded, out = loaded_after("--help")
+    loaded, out = run_and_list_modules("--help")
     assert "Discuss and decide together" in out
     assert not loaded & HEAVY
     assert not {name for name in loaded if name.split(".")[0] in {"node", "protocol"}}
@@ -104,7 +102,7 @@ def test_help_loads_nothing_but_click() -> None:
 
 
 def test_completing_a_command_loads_no_command() -> None:
-    loaded, out = loaded_after(COMP_WORDS="moot ", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
+    loaded, out = run_and_list_modules(COMP_WORDS="moot ", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
     context = click.Context(cli.moot)
     assert out.split() == [f"plain,{name}" for name in cli.moot.list_commands(context)]
     assert not loaded & HEAVY
@@ -130,12 +128,12 @@ def test_missing_quotes_are_explained(capsys: pytest.CaptureFixture[str]) -> Non
         ("propos", "Did you mean 'propose'?"),
     ],
 )
-def test_a_command_is_found_that_is_another_ones(capsys: pytest.CaptureFixture[str], typed: str, meant: str) -> None:
+def test_unknown_command_suggests_the_right_one(capsys: pytest.CaptureFixture[str], typed: str, meant: str) -> None:
     done = Moot(capsys)(typed)
     assert (done.code, meant in done.err) == (2, True)
 
 
-def test_every_other_name_is_that_of_a_command(capsys: pytest.CaptureFixture[str]) -> None:
+def test_every_hint_names_an_existing_command(capsys: pytest.CaptureFixture[str]) -> None:
     for words in cli._COMMAND_HINTS.values():
         assert Moot(capsys)(*words.split(), "--help").code == 0
 
@@ -155,12 +153,12 @@ def test_list_and_show_are_hidden_aliases_of_each_other(capsys: pytest.CaptureFi
 
 
 def test_the_beginning_of_a_command_is_completed() -> None:
-    _, out = loaded_after(COMP_WORDS="moot comp", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
+    _, out = run_and_list_modules(COMP_WORDS="moot comp", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
     assert "plain,completion" in out.split()
     assert "plain,key" not in out.split()
-    _, out = loaded_after(COMP_WORDS="moot key ex", COMP_CWORD="2", _MOOT_COMPLETE="bash_complete")
+    _, out = run_and_list_modules(COMP_WORDS="moot key ex", COMP_CWORD="2", _MOOT_COMPLETE="bash_complete")
     assert out.split() == ["plain,export"]
-    _, out = loaded_after(COMP_WORDS="moot --ver", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
+    _, out = run_and_list_modules(COMP_WORDS="moot --ver", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
     assert out.split() == ["plain,--version"]
 
 
@@ -180,7 +178,7 @@ def test_every_module_is_in_the_table_with_its_own_short_help() -> None:
         assert command.get_short_help_str(limit=100) == table[name]
 
 
-def test_help_lists_every_command_that_there_is(moot: Moot) -> None:
+def test_help_lists_every_command(moot: Moot) -> None:
     done = moot("--help")
     assert done.code == 0
     for name in cli.moot.list_commands(click.Context(cli.moot)):
@@ -230,7 +228,7 @@ def test_a_refusal_is_one_sentence_and_ends_with_1(
 @pytest.mark.parametrize(
     "fault", [ZeroDivisionError(), ExceptionGroup("nursery", [Refused("rule", "no"), ZeroDivisionError()])]
 )
-def test_a_fault_is_not_taken_for_a_refusal(monkeypatch: pytest.MonkeyPatch, fault: Exception) -> None:
+def test_unexpected_exception_is_not_treated_as_a_refusal(monkeypatch: pytest.MonkeyPatch, fault: Exception) -> None:
     def fail(_: Keystore) -> list[str]:
         raise fault
 
@@ -248,7 +246,7 @@ def test_completion_prints_the_shells_script(moot: Moot, shell: str, holds: str)
     assert f"_MOOT_COMPLETE={shell}_complete" in done.out
 
 
-def test_bash_takes_the_completion_script(moot: Moot) -> None:
+def test_completion_script_works_in_bash(moot: Moot) -> None:
     script = moot("completion", "bash").out
     asked = f'{script}\nCOMP_WORDS=(moot key ex); COMP_CWORD=2; _moot_completion moot; echo "${{COMPREPLY[@]}}"'
     done = subprocess.run(
@@ -262,7 +260,7 @@ def test_bash_takes_the_completion_script(moot: Moot) -> None:
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no /dev/full on this system")
-def test_a_full_disk_under_the_output_is_reported_in_one_sentence(home: Path) -> None:
+def test_output_to_a_full_disk_is_reported_in_one_sentence(home: Path) -> None:
     with Path("/dev/full").open("w") as full:
         done = subprocess.run(
             [Path(sys.executable).with_name("moot"), "key", "list", "--json"],
@@ -358,7 +356,7 @@ def test_an_empty_key_list_explains_how_to_make_one(moot: Moot) -> None:
     assert json.loads(moot("key", "list", "--json").out) == {"people": []}
 
 
-def test_a_terminal_without_the_letters_of_a_name_shows_the_others(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_characters_that_the_terminal_cannot_encode_are_replaced(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     Keystore(home / "people", cost=HashingCost(1, 8192)).create("Jörg-Мария", b"correct horse")
     shown = []
     for more in ((), ("--json",)):

@@ -114,7 +114,7 @@ HOSTILE = {
     "endless bytes": ("5f4100ff", "cbor"),
     "endless text": ("7f6161ff", "cbor"),
     "a break alone": ("ff", "cbor"),
-    # what is not there
+    # truncated data
     "nothing": ("", "cbor"),
     "half a number": ("1901", "cbor"),
     "2^64-1 bytes": ("5bffffffffffffffff", "cbor"),
@@ -125,7 +125,7 @@ HOSTILE = {
     "2^40 pairs": ("bb0000010000000000", "cbor"),
     "2^62 letters": ("7b4000000000000000", "cbor"),
     "a list of less than it says": ("8301", "cbor"),
-    # what nothing means
+    # reserved codes
     "reserved 28": ("1c", "cbor"),
     "reserved 30": ("3e", "cbor"),
     "reserved length": ("5d", "cbor"),
@@ -134,7 +134,7 @@ HOSTILE = {
     "half a surrogate pair": ("63eda080", "cbor"),
     "an overlong slash": ("62c0af", "cbor"),
     "text cut in a letter": ("61c3", "cbor"),
-    # one value, no more
+    # trailing data
     "two values": ("0000", "canonical"),
     "a byte after a list": ("80f6", "canonical"),
     # numbers
@@ -160,8 +160,7 @@ def test_hostile_bytes_are_malformed(name: str) -> None:
 
 
 @holds_for("tag", [*range(300), 1001, 1003, 1004, 1040, 43000, 55799, 55800, 1 << 16, 1 << 32])
-def test_no_tag_passes(tag: int) -> None:
-    """CBOR tags are refused, whatever they contain."""
+def test_every_tag_is_refused_whatever_it_contains(tag: int) -> None:
     raw = bytes([0xC0 | tag]) if tag < 24 else b"\xdb" + tag.to_bytes(8, "big")
     for content in (b"\x00", b"\x40", b"\x60", b"\x80", b"\xa0", b"\x82\x01\x02"):
         with pytest.raises(Malformed):
@@ -224,13 +223,13 @@ def test_unsupported_values_are_the_callers_error(value: object) -> None:
 
 
 @pytest.mark.parametrize("value", ["\ud800", ["\udfff"], {"\ud800": 1}])
-def test_half_a_surrogate_pair_is_no_text(value: object) -> None:
+def test_lone_surrogate_raises_misuse(value: object) -> None:
     with pytest.raises(Misuse, match="surrogate"):
         encode(value)
 
 
 @pytest.mark.parametrize("wrap", [lambda inner: [inner], lambda inner: {"a": inner}], ids=["lists", "maps"])
-def test_seventeen_levels_are_one_too_many(wrap: Callable[[object], object]) -> None:
+def test_nesting_of_seventeen_levels_raises_misuse(wrap: Callable[[object], object]) -> None:
     value: object = 1
     for _ in range(MAX_DEPTH):
         value = wrap(value)

@@ -18,16 +18,16 @@ def test_malformed_error_has_a_rule_and_a_message() -> None:
         raise error
 
 
-def test_a_refusal_is_a_value() -> None:
+def test_refusal_is_immutable_and_compares_by_value() -> None:
     refusal = Refusal("voice", "a teller's key has no voice.")
     assert refusal == Refusal("voice", "a teller's key has no voice.")
     assert refusal != Refusal("voice", "something else.")
     assert str(refusal) == "a teller's key has no voice."
     with pytest.raises(AttributeError):
-        refusal.rule = "other"  # type: ignore[misc]  # that it cannot be set is the point
+        refusal.rule = "other"  # type: ignore[misc]  # the field is read-only
 
 
-def test_what_is_quoted_from_elsewhere_does_not_speak_to_a_terminal() -> None:
+def test_control_characters_in_a_message_are_replaced() -> None:
     assert (
         Malformed("charter", "unknown field 'a\n\x1b[2Jb\u202e'.").message == "unknown field 'a\ufffd\ufffd[2Jb\ufffd'."
     )

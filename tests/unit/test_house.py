@@ -28,7 +28,7 @@ from node.home.config import Settings
 from node.isolated_tasks import PART_DESCRIPTIONS
 from scripts import docs
 
-# Each file is parsed once for all of these: they stay on one worker.
+# These tests share one worker, so that each file is parsed only once.
 pytestmark = pytest.mark.xdist_group("house")
 
 ROOT = Path(__file__).parents[2]
@@ -105,7 +105,7 @@ def imports(path: Path) -> Iterator[tuple[int, str]]:
                     yield statement.level, alias.name
 
 
-def test_protocol_imports_only_what_is_pure() -> None:
+def test_protocol_imports_only_pure_modules() -> None:
     impure = [
         f"{named(path)}: {name}"
         for path in files("protocol/**/*.py")
@@ -129,7 +129,7 @@ def test_layers_import_downwards() -> None:
     assert not upwards, "\n".join(upwards)
 
 
-PLAIN: dict[str, str] = {
+PLAIN_NURSERY_FILES: dict[str, str] = {
     "node/isolated_tasks.py": "it is what guards the others",
     "node/api/queries/event_stream.py": "both tasks belong to one answer, and what fails there ends it",
     "node/councils/signature_pool.py": "reads the answers of one examiner, whose end its other task must hear of",
@@ -143,13 +143,13 @@ PLAIN: dict[str, str] = {
 """Files of node/ that start tasks in an ordinary nursery of trio, and why their errors may end the other tasks in it."""
 
 
-def test_whatever_runs_in_a_node_fails_alone() -> None:
+def test_node_tasks_are_isolated_except_in_listed_files() -> None:
     """`node.isolated_tasks` starts tasks that fail alone.
 
     With a bare `start_soon`, an error about one peer, record, connection or file ends the node.
     """
     plain = {named(path) for path in files("node/**/*.py") if ".start_soon(" in path.read_text()}
-    assert plain == PLAIN.keys()
+    assert plain == PLAIN_NURSERY_FILES.keys()
 
 
 def test_faults_are_counted_by_parts_with_a_description() -> None:
@@ -161,7 +161,7 @@ def test_faults_are_counted_by_parts_with_a_description() -> None:
     assert used == PART_DESCRIPTIONS.keys()
 
 
-def lint(code: str, name: str) -> str:
+def run_ruff(code: str, name: str) -> str:
     done = subprocess.run(
         [sys.executable, "-m", "ruff", "check", "--no-cache", "--output-format=concise", "--stdin-filename", name, "-"],
         cwd=ROOT,
@@ -183,13 +183,13 @@ IMPURE = [
 
 def test_lint_keeps_protocol_pure() -> None:
     code = "".join(f"{line}\n" for line in IMPURE)
-    found = re.findall(r"(?m)^protocol/council/new\.py:(\d+):\d+: TID251", lint(code, "protocol/council/new.py"))
+    found = re.findall(r"(?m)^protocol/council/new\.py:(\d+):\d+: TID251", run_ruff(code, "protocol/council/new.py"))
     assert list(map(int, found)) == list(range(1, len(IMPURE) + 1))
-    assert "TID251" not in lint(code, "node/new.py")
+    assert "TID251" not in run_ruff(code, "node/new.py")
 
 
-def test_lint_keeps_protocol_from_the_clock_chance_and_disk() -> None:
-    found = lint(
+def test_lint_forbids_clock_randomness_and_io_in_protocol() -> None:
+    found = run_ruff(
         "import datetime\n\nfrom nacl.utils import random\n\n"
         "NOW = datetime.datetime.now(datetime.UTC)\nSALT = random(16)\n"
         'with open("x") as file:\n    TEXT = file.read()\nprint("x")\n',
@@ -200,7 +200,7 @@ def test_lint_keeps_protocol_from_the_clock_chance_and_disk() -> None:
 
 
 def test_lint_leaves_pure_code_alone() -> None:
-    assert lint(
+    assert run_ruff(
         "import datetime\nfrom fractions import Fraction\n\nX = (Fraction(1, 3), datetime.UTC)\n", "protocol/new.py"
     ) == ("All checks passed!\n")
 
@@ -214,7 +214,7 @@ def public(tree: ast.Module) -> Iterator[str]:
                 yield statement.name
 
 
-def defined(path: Path) -> Iterator[str]:
+def iter_defined_names(path: Path) -> Iterator[str]:
     for statement in statements(path):
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
             yield statement.name
@@ -225,7 +225,7 @@ def defined(path: Path) -> Iterator[str]:
             yield from (name.id for target in targets for name in ast.walk(target) if isinstance(name, ast.Name))
 
 
-def exported(tree: ast.Module) -> list[str] | None:
+def read_exports(tree: ast.Module) -> list[str] | None:
     for statement in tree.body:
         if isinstance(statement, ast.Assign) and [ast.unparse(target) for target in statement.targets] == ["__all__"]:
             value = ast.literal_eval(statement.value)
@@ -242,7 +242,7 @@ def test_all_is_the_public_api() -> None:
     wrong = []
     for path in files("cli.py", "protocol/**/*.py", "node/**/*.py", "scripts/*.py"):
         tree = parsed(path)
-        names = exported(tree)
+        names = read_exports(tree)
         inside = named(path).startswith("node/") and named(path) not in ("node/client.py", "node/testing.py")
         if names is None:
             if not inside and not path.name.startswith("_") and list(public(tree)):
@@ -250,7 +250,7 @@ def test_all_is_the_public_api() -> None:
             continue
         if repeated := {name for name in names if names.count(name) > 1}:
             wrong.append(f"{named(path)} has twice in __all__: {repeated}")
-        if missing := set(names) - set(defined(path)):
+        if missing := set(names) - set(iter_defined_names(path)):
             wrong.append(f"{named(path)} does not have, but has in __all__: {missing}")
         if left_out := set(public(tree)) - set(names):
             wrong.append(f"{named(path)} wants in __all__, or with an underscore: {left_out}")
@@ -265,7 +265,7 @@ def test_modules_and_classes_have_specific_names() -> None:
         if path.stem in {"utils", "util", "helpers", "helper", "misc", "common", "manager", "handlers"}:
             vague.append(named(path))
         if not re.search(r"class \w*(Manager|Handler|Helper|Utils?)\b", path.read_text()):
-            continue  # most files, which need not be parsed then
+            continue  # avoids parsing most files
         for node in statements(path):
             word = isinstance(node, ast.ClassDef) and re.search(r"(Manager|Handler|Helper|Utils?)$", node.name)
             # A subclass of a library's class may use the same word in its name.
@@ -282,7 +282,7 @@ def test_every_ignore_has_its_reason() -> None:
     bare = []
     for path in files("**/*.py"):
         lines = path.read_text().splitlines()
-        # A reason given once in a file holds for the same ignore further down.
+        # A reason given once in a file also covers the same ignore further down.
         explained: set[str] = set()
         for above, (number, line) in zip(["", *lines], enumerate(lines, start=1), strict=False):
             # `import-untyped` is its own reason: the library has no types.
@@ -318,16 +318,14 @@ def test_no_file_mentions_the_folder_of_one_machine() -> None:
 
 
 def test_only_the_store_imports_sqlite_and_only_the_host_imports_libp2p() -> None:
-    knows: dict[str, set[str]] = {"sqlite3": set(), "libp2p": set()}
+    importers: dict[str, set[str]] = {"sqlite3": set(), "libp2p": set()}
     for path in files("cli.py", "node/**/*.py", "protocol/**/*.py"):
         for level, name in imports(path):
-            if level == 0 and name.split(".")[0] in knows:
-                knows[name.split(".")[0]].add(named(path))
-    assert knows["sqlite3"] == {
-        "node/storage/database.py",
-        "node/storage/salvage.py",
-    }  # the second reads what the first cannot any more
-    assert all(name.startswith("node/transport/") for name in knows["libp2p"])
+            if level == 0 and name.split(".")[0] in importers:
+                importers[name.split(".")[0]].add(named(path))
+    # `salvage.py` reads damaged databases that `database.py` can no longer open.
+    assert importers["sqlite3"] == {"node/storage/database.py", "node/storage/salvage.py"}
+    assert all(name.startswith("node/transport/") for name in importers["libp2p"])
 
 
 def test_declared_dependencies_match_the_imports() -> None:
@@ -347,16 +345,15 @@ def test_declared_dependencies_match_the_imports() -> None:
     assert declared - for_the_pages <= imported
 
 
-def test_nothing_imports_the_command() -> None:
+def test_nothing_imports_the_cli_module() -> None:
     for path in files("node/**/*.py", "protocol/**/*.py", "bench/**/*.py"):
         assert "cli" not in {name.split(".")[0] for level, name in imports(path) if level == 0}, path
 
 
 def test_tests_of_pages_wait_for_functions() -> None:
-    """Playwright can wait until a JavaScript function or a piece of text with code returns true. The pages' security
-    policy forbids the latter.
+    """The pages' security policy forbids evaluating a string, so `wait_for_function` must be given a function.
 
-    Such a test fails once it has to wait.
+    With a plain expression, a test fails only when it actually has to wait.
     """
     waits = {
         (path.name, text)
@@ -423,7 +420,7 @@ def test_every_setting_is_documented_with_its_default() -> None:
         assert msgspec.json.decode(documented[name]) == msgspec.json.decode(msgspec.json.encode(default)), name
 
 
-def test_every_link_in_the_docs_leads_somewhere() -> None:
+def test_docs_have_no_broken_links() -> None:
     assert docs.broken_links(docs.sources()) == []
 
 
@@ -443,7 +440,7 @@ def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch)
     assert docs.broken_links([page]) == ["page.md: #none", "page.md: no.md"]
 
 
-def test_pages_are_built_and_lead_to_each_other(tmp_path: Path) -> None:
+def test_built_docs_index_links_to_existing_pages(tmp_path: Path) -> None:
     docs.build(tmp_path)
     index = (tmp_path / "docs" / "index.html").read_text()
     assert "<h1" in index
@@ -477,10 +474,10 @@ def test_every_file_named_in_hacking_exists() -> None:
 def test_every_make_target_in_the_docs_exists() -> None:
     targets = set(re.findall(r"(?m)^([a-z-]+):", (ROOT / "Makefile").read_text()))
     for path in [*files("*.md", "docs/**/*.md"), ROOT / ".ci" / "run"]:
-        told = re.findall(r"(?m)(?:^|`)make ([a-z-]+)", path.read_text())
-        assert set(told) <= targets, path
-    helped = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
-    assert set(re.findall(r"make ([a-z-]+)", helped)) == targets
+        mentioned = re.findall(r"(?m)(?:^|`)make ([a-z-]+)", path.read_text())
+        assert set(mentioned) <= targets, path
+    help_text = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    assert set(re.findall(r"make ([a-z-]+)", help_text)) == targets
 
 
 def test_a_copy_of_the_checkout_is_installed_again(tmp_path: Path) -> None:
@@ -502,10 +499,10 @@ def test_a_copy_of_the_checkout_is_installed_again(tmp_path: Path) -> None:
 def test_a_scripts_help_has_no_side_effects() -> None:
     before = docs.REFERENCE.stat().st_mtime_ns
     for name in ("docs", "pictures", "texts"):
-        told = subprocess.run(
+        done = subprocess.run(
             [sys.executable, "-m", f"scripts.{name}", "--help"], cwd=ROOT, capture_output=True, text=True, check=False
         )
-        assert (told.returncode, f"scripts.{name}" in told.stdout or f"make {name}" in told.stdout) == (0, True)
+        assert (done.returncode, f"scripts.{name}" in done.stdout or f"make {name}" in done.stdout) == (0, True)
     assert docs.REFERENCE.stat().st_mtime_ns == before
 
 
@@ -562,19 +559,21 @@ def test_a_broken_environment_is_created_again(tmp_path: Path) -> None:
     for name in ("Makefile", "pyproject.toml", "scripts/setup"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
-    inside = tmp_path / ".venv" / "bin" / "python"
-    inside.parent.mkdir(parents=True)
-    (tmp_path / "cli.py").write_text("import (")  # someone is at work: there is nothing to mend in the environment
+    python = tmp_path / ".venv" / "bin" / "python"
+    python.parent.mkdir(parents=True)
+    (tmp_path / "cli.py").write_text("import (")  # a syntax error does not mean a broken environment
     works = f"#!/bin/sh\nPYTHONPATH='{tmp_path}' exec '{sys.executable}' \"$@\"\n"
-    for program, then in (
+    for program, is_rebuilt in (
         (works, False),
         ("#!/bin/sh\necho there is no module named cli; exit 1\n", True),
         (None, True),
     ):
-        inside.unlink(missing_ok=True)
+        python.unlink(missing_ok=True)
         if program is not None:
-            inside.write_text(program)
-            inside.chmod(0o755)
+            python.write_text(program)
+            python.chmod(0o755)
         (tmp_path / ".venv" / ".ready").touch()
-        told = subprocess.run(["make", "-n", ".venv/.ready"], cwd=tmp_path, capture_output=True, text=True, check=True)
-        assert ("scripts/setup .venv ." in told.stdout) == then
+        planned = subprocess.run(
+            ["make", "-n", ".venv/.ready"], cwd=tmp_path, capture_output=True, text=True, check=True
+        )
+        assert ("scripts/setup .venv ." in planned.stdout) == is_rebuilt

@@ -51,7 +51,7 @@ def test_base58_refuses_letters_that_it_does_not_have(text: str) -> None:
     assert caught.value.rule == "base58"
 
 
-def test_text_forms_are_the_ecosystems() -> None:
+def test_text_forms_follow_the_cid_did_key_and_peer_id_standards() -> None:
     assert format_operation_id(KEY).startswith("bafyrei")
     assert len(format_operation_id(KEY)) == 59
     assert format_did_key(KEY).startswith("did:key:z6Mk")
@@ -80,7 +80,7 @@ def test_text_forms_are_parsed_back(key: bytes) -> None:
         format_operation_id(KEY) + "a",
         format_operation_id(KEY).upper(),
         "c" + format_operation_id(KEY)[1:],
-        format_operation_id(KEY)[:-1] + "1",  # no letter of base32
+        format_operation_id(KEY)[:-1] + "1",  # not a base32 character
         "b" + "ä" * 58,
         "bafybei" + format_operation_id(KEY)[7:],  # dag-pb
         # 58 letters of base32 carry two bits more than 36 bytes: they must be zero
@@ -123,7 +123,7 @@ def test_invalid_person_keys_are_refused(text: str) -> None:
         "12D3KooW9pP4Seg3kZYhySpuVjn1RPdQBsUFZKiFxGMGQN5MeL6A",
     ],
 )
-def test_a_peer_is_known_by_each_form_of_its_name(text: str) -> None:
+def test_every_form_of_a_peer_id_is_parsed(text: str) -> None:
     """Other programs with libp2p show the id of a peer as a CIDv1 in base32, base36 or base58, or in the older form."""
     assert parse_node_key(text) == bytes(range(32))
 
@@ -150,7 +150,7 @@ def test_invalid_node_keys_are_refused(text: str) -> None:
     assert caught.value.rule == "peer-text"
 
 
-def test_a_typing_error_is_never_another_name() -> None:
+def test_character_outside_the_alphabet_is_refused() -> None:
     for make, parse in (
         (format_operation_id, parse_operation_id),
         (format_did_key, parse_did_key),

@@ -30,7 +30,7 @@ def test_signatures_match_rfc_8032() -> None:
     assert sign(seed, b"\x72", b"") == sign(seed, b"", b"\x72")
 
 
-def test_a_signature_is_good_for_its_domain_alone() -> None:
+def test_signature_is_valid_only_for_its_domain_message_and_key() -> None:
     signature = sign(SEED, OPERATION_DOMAIN, b"hello")
     assert verify(KEY, OPERATION_DOMAIN, b"hello", signature)
     assert not verify(KEY, EPOCH_DOMAIN, b"hello", signature)
@@ -38,7 +38,7 @@ def test_a_signature_is_good_for_its_domain_alone() -> None:
     assert not verify(derive_public_key(bytes(32)), OPERATION_DOMAIN, b"hello", signature)
 
 
-def test_no_domain_begins_another() -> None:
+def test_no_domain_is_a_prefix_of_another() -> None:
     domains = [value for name, value in vars(keys).items() if name.endswith("_DOMAIN") and isinstance(value, bytes)]
     assert len(domains) >= 9
     assert len(set(domains)) == len(domains)
@@ -48,7 +48,7 @@ def test_no_domain_begins_another() -> None:
 
 
 @pytest.mark.parametrize("place", [0, 31, 32, 63])
-def test_a_changed_signature_is_none(place: int) -> None:
+def test_changed_signature_is_invalid(place: int) -> None:
     signature = bytearray(sign(SEED, ENROLMENT_DOMAIN, b"m"))
     signature[place] ^= 1
     assert not verify(KEY, ENROLMENT_DOMAIN, b"m", bytes(signature))
@@ -61,21 +61,20 @@ def test_wrong_lengths_verify_nothing(key: bytes, signature: int) -> None:
     assert not verify(key, ENROLMENT_DOMAIN, b"m", bytes(signature))
 
 
-def test_many_are_verified_as_each_is() -> None:
-    """Verifying many signatures at once has the same result for each as verifying it alone."""
+def test_batch_verification_matches_single_verification() -> None:
     signature = sign(SEED, OPERATION_DOMAIN, b"m")
-    said = [
+    cases = [
         (KEY, b"m", signature),
         (KEY, b"n", signature),
         (KEY[:-1], b"m", signature),
         (KEY, b"m", signature[:-1]),
         (KEY, b"m", signature + b"m"),
     ]
-    expected = [verify(key, OPERATION_DOMAIN, message, signature) for key, message, signature in said]
-    assert verify_many(OPERATION_DOMAIN, said) == expected == [True, False, False, False, False]
+    expected = [verify(key, OPERATION_DOMAIN, message, signature) for key, message, signature in cases]
+    assert verify_many(OPERATION_DOMAIN, cases) == expected == [True, False, False, False, False]
 
 
-def test_libsodiums_rules_are_the_protocols() -> None:
+def test_non_canonical_signatures_and_small_order_keys_are_invalid() -> None:
     # S + L is the same number modulo L, and lenient verifiers take it for the same signature.
     signature = sign(SEED, OPERATION_DOMAIN, b"m")
     stretched = signature[:32] + (int.from_bytes(signature[32:], "little") + ORDER).to_bytes(32, "little")
@@ -86,7 +85,7 @@ def test_libsodiums_rules_are_the_protocols() -> None:
     assert not verify(neutral, OPERATION_DOMAIN, b"m", neutral + bytes(32))
 
 
-def pynacl(key: bytes, message: bytes, signature: bytes) -> bool:
+def verify_with_pynacl(key: bytes, message: bytes, signature: bytes) -> bool:
     """Return whether PyNaCl's public function accepts the signature."""
     try:
         crypto_sign_open(signature + OPERATION_DOMAIN + message, key)
@@ -95,7 +94,7 @@ def pynacl(key: bytes, message: bytes, signature: bytes) -> bool:
     return True
 
 
-LOW = [
+LOW_ORDER_POINTS = [
     *(point.to_bytes(32, "little") for point in (0, 1, FIELD - 1, FIELD, FIELD + 1)),
     bytes.fromhex("26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05"),
     bytes.fromhex("c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a"),
@@ -109,15 +108,19 @@ Some libraries accept any signature by them.
 @holds_for(
     "key, first, second",
     product(
-        [KEY, derive_public_key(bytes(32)), *LOW],
-        [sign(SEED, OPERATION_DOMAIN, b"m")[:32], *LOW],
+        [KEY, derive_public_key(bytes(32)), *LOW_ORDER_POINTS],
+        [sign(SEED, OPERATION_DOMAIN, b"m")[:32], *LOW_ORDER_POINTS],
         [sign(SEED, OPERATION_DOMAIN, b"m")[32:], bytes(32), ORDER.to_bytes(32, "little")],
     ),
 )
 def test_the_verdict_is_that_of_pynacls_own_function(key: bytes, first: bytes, second: bytes) -> None:
     for message in (b"m", b"", bytes(100_000)):
         good = (key, first + second, message) == (KEY, sign(SEED, OPERATION_DOMAIN, b"m"), b"m")
-        assert verify(key, OPERATION_DOMAIN, message, first + second) == pynacl(key, message, first + second) == good
+        assert (
+            verify(key, OPERATION_DOMAIN, message, first + second)
+            == verify_with_pynacl(key, message, first + second)
+            == good
+        )
 
 
 @pytest.mark.parametrize("length", [0, 31, 33, 64])

@@ -73,23 +73,23 @@ TESTS = (
     "kind", [pytest.param((), marks=pytest.mark.exhaustive), ("lend.offer",)], ids=["existing kinds", "a new kind"]
 )
 def test_created_feature_works_and_passes_the_tests(tmp_path: Path, kind: tuple[str, ...]) -> None:
-    house = tmp_path / "house"
+    checkout = tmp_path / "house"
     for name in ("bench", "docs", "node", "protocol", "scripts", "tests"):
-        shutil.copytree(ROOT / name, house / name, ignore=shutil.ignore_patterns("__pycache__"))
+        shutil.copytree(ROOT / name, checkout / name, ignore=shutil.ignore_patterns("__pycache__"))
     for file in filter(Path.is_file, ROOT.iterdir()):
-        shutil.copy(file, house)
+        shutil.copy(file, checkout)
 
     def run(*words: str | Path) -> str:
         done = subprocess.run(
-            [sys.executable, *words], cwd=house, env=os.environ | {"PYTHONPATH": str(house)},
+            [sys.executable, *words], cwd=checkout, env=os.environ | {"PYTHONPATH": str(checkout)},
             capture_output=True, text=True, check=False,
         )  # fmt: skip
         assert done.returncode == 0, f"{done.stdout}{done.stderr}"
         return done.stdout
 
-    (house / "tests/pages/test_lend.py").write_text(PRESSES)
-    told = run("-m", "scripts.feature", "lend", *kind)
-    assert "tests/life/lend.py" in told
+    (checkout / "tests/pages/test_lend.py").write_text(PRESSES)
+    output = run("-m", "scripts.feature", "lend", *kind)
+    assert "tests/life/lend.py" in output
     shown = run("-c", VISIT, tmp_path / "home", *kind)
     for part in ('/lend" dir="auto">Lend</a>', "<h1>Lend</h1>", "A ladder", "function addLend" if kind else "addItem"):
         assert part in shown, part
@@ -99,8 +99,8 @@ def test_created_feature_works_and_passes_the_tests(tmp_path: Path, kind: tuple[
         run("-m", "tests.vectors.make", "shapes")
         if shutil.which("node"):
             (tmp_path / "vectors").mkdir()
-            shutil.copy(house / "tests/vectors/shapes.json", tmp_path / "vectors")
-            subprocess.run(["node", house / "tests/interop/client/check.mjs", tmp_path / "vectors"], check=True)
+            shutil.copy(checkout / "tests/vectors/shapes.json", tmp_path / "vectors")
+            subprocess.run(["node", checkout / "tests/interop/client/check.mjs", tmp_path / "vectors"], check=True)
     run("-m", "pytest", "-q", "-p", "no:cacheprovider", "-m", "not long", *TESTS)
 
 

@@ -9,16 +9,14 @@ PAGE = ROOT / "docs" / "threat-model.md"
 _NAMED = re.compile(r"`(tests/[\w/]+\.py)(?:::(\w+))?`")
 
 
-def named() -> list[tuple[str, str]]:
-    """Return every test that the page about the threat model names, as its file and its function, which is empty for a
-    whole file.
-    """
+def list_named_tests() -> list[tuple[str, str]]:
+    """Return the file and function of each test that the threat model names. The function is empty for a whole file."""
     return [(match[1], match[2] or "") for match in _NAMED.finditer(PAGE.read_text())]
 
 
 def test_every_test_that_is_named_exists() -> None:
-    assert len(named()) > 50
-    for file, function in named():
+    assert len(list_named_tests()) > 50
+    for file, function in list_named_tests():
         tree = ast.parse((ROOT / file).read_text())
         functions = {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)}
         assert any(name.startswith("test_") for name in functions), file

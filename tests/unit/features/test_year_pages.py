@@ -40,7 +40,7 @@ async def house(tmp_path: Path) -> AsyncIterator[Opened]:
 
 async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: Opened) -> None:
     february = unescape(await house.page(BEN, "/year/sheet?month=2026-02"))
-    for said in (
+    for expected in (
         "February 2026",
         "€50.00 came in.",
         "contributions: €50.00",
@@ -49,7 +49,7 @@ async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: Opened)
         "bank: €38.00",
         "by Ada.",
     ):
-        assert said in february
+        assert expected in february
     march = unescape(await house.page(BEN, "/year/sheet?month=2026-03"))
     assert "There was €38.00 in the common fund and at the bank." in march
     assert "There was €31.00 at the end." in march
@@ -58,8 +58,8 @@ async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: Opened)
 
 async def test_randomly_chosen_entries_are_listed_for_discussion(house: Opened) -> None:
     drawn = unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
-    for said in ("€50.00 from flat 07 to bank", "€12.00 from bank to kitchen", "3 of these have no comment yet."):
-        assert said in drawn
+    for expected in ("€50.00 from flat 07 to bank", "€12.00 from bank to kitchen", "3 of these have no comment yet."):
+        assert expected in drawn
     assert "requested from" not in drawn, "no money has moved, and there is no receipt"
     assert drawn == unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
 
@@ -72,14 +72,14 @@ async def test_a_payment_is_shown_with_its_receipt_and_comments(house: Opened) -
     )
     await house.hears()
     page = unescape(await house.page(ADA, f"/w/{format_operation_id(tea)}"))
-    for said in ("€5.00 from Ben to kitchen", "recorded by Ben", "This does not count yet", "Receipt 1"):
-        assert said in page
+    for expected in ("€5.00 from Ben to kitchen", "recorded by Ben", "This does not count yet", "Receipt 1"):
+        assert expected in page
     world.say(ADA, "comment.write", {"on": tea, "text": 0}, (tea,), texts=("Is this all of it?",))
     await house.hears()
     assert "Is this all of it?" in await house.page(BEN, f"/w/{format_operation_id(tea)}")
 
 
-async def test_the_opening_balance_is_no_income(house: Opened) -> None:
+async def test_opening_balance_is_not_counted_as_income(house: Opened) -> None:
     """The treasurer's first count of the cash is the opening balance; a later one shows a difference."""
     for day, amount in (("2026-01-01", 8500), ("2026-02-01", 300)):
         write(house.world, ADA, (None, amount), (("place", "till"), -amount), unit="EUR", day=day, heading="count")
@@ -93,12 +93,12 @@ async def test_the_opening_balance_is_no_income(house: Opened) -> None:
     assert "kitchen: €9.00" in february, "what went back is told by what was bought"
 
 
-async def test_in_the_report_no_sentence_belongs_to_a_list(house: Opened) -> None:
+async def test_report_separates_sentences_from_lists(house: Opened) -> None:
     page = unescape(await house.page(ADA, "/year"))
     assert "- contributions: €50.00\n\n€19.00 went out.\n- food: €19.00\n\nThere is €31.00 now." in page
 
 
-async def test_homes_that_were_asked_one_by_one_are_asked_together_the_next_month(house: Opened) -> None:
+async def test_separately_billed_households_are_billed_together_next_month(house: Opened) -> None:
     for home, amount in (("flat 09", 4000), ("flat 08", 6050), ("flat 09", 4500)):
         write(
             house.world,
@@ -116,18 +116,20 @@ async def test_homes_that_were_asked_one_by_one_are_asked_together_the_next_mont
 
 
 async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: Opened) -> None:
-    waits, seven = "A new month has begun. One press asks each household for its contribution.", ("home", "flat 07")
+    reminder, seven = "A new month has begun. One press asks each household for its contribution.", ("home", "flat 07")
 
-    async def asked(day: str) -> tuple[bool, bool]:
+    async def request_on(day: str) -> tuple[bool, bool]:
         write(house.world, ADA, (None, 5000), (seven, -5000), unit="EUR", day=day, heading="contributions")
         await house.hears()
-        return waits in await house.page(ADA), waits in await house.page(BEN)
+        return reminder in await house.page(ADA), reminder in await house.page(BEN)
 
-    here = today(house.world.clock)
-    before = here.replace(day=1) - timedelta(days=1)
-    assert await asked(f"{before - timedelta(days=31)}") == (False, False), "nobody wanted any for a whole month"
-    assert await asked(f"{before}") == (True, False)
-    assert await asked(f"{here}") == (False, False)
+    this_day = today(house.world.clock)
+    last_month = this_day.replace(day=1) - timedelta(days=1)
+    assert await request_on(f"{last_month - timedelta(days=31)}") == (False, False), (
+        "nobody wanted any for a whole month"
+    )
+    assert await request_on(f"{last_month}") == (True, False)
+    assert await request_on(f"{this_day}") == (False, False)
 
 
 async def test_bank_payments_are_not_listed_as_cash(house: Opened) -> None:

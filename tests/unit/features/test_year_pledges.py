@@ -1,6 +1,6 @@
-"""Tests of a round in which everyone says how much they can pay, which sets each household's monthly contribution.
+"""Tests of a pledge round: members state how much they can pay, which sets each household's monthly contribution.
 
-Of a secret round, the accounts contain only the sum.
+For a secret round, the accounts contain only the sum.
 """
 
 import re
@@ -46,8 +46,8 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
     ballot = open_ballot(
         world, teller, to_builtins(build_pledge_question([("", 225)], 3, secret=False)), title="The farm, each month"
     )
-    for who, said in zip(PEOPLE, ([60, 0, 0], [60, 20, 10], [75, 15, 0]), strict=True):
-        cast_in(world, ballot, who, said)
+    for who, amounts in zip(PEOPLE, ([60, 0, 0], [60, 20, 10], [75, 15, 0]), strict=True):
+        cast_in(world, ballot, who, amounts)
     async with opened(tmp_path / "hall", world) as hall:
         assert "duePromised" not in await hall.page(ADA, "/year"), "it is not over"
         world.clock += 600_000
@@ -55,25 +55,25 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
         world.epoch()
         await hall.hears()
         page = await hall.page(ADA, "/year")
-        found = re.search(r'data-act="duePromised".*?data-homes="([^"]+)"', page, re.DOTALL)
-        assert found is not None
-        homes = loads(unescape(found[1]))
+        match = re.search(r'data-act="duePromised".*?data-homes="([^"]+)"', page, re.DOTALL)
+        assert match is not None
+        homes = loads(unescape(match[1]))
         assert sorted(amount for _, amount in homes) == [6000, 8000, 9000], "the second amounts are enough"
         assert "duePromised" not in await hall.page(BEN, "/year"), "she does not look after the money"
-        asks = "One press asks for it every month."
-        assert asks in await hall.page(ADA)
-        assert asks not in await hall.page(BEN)
+        reminder = "One press asks for it every month."
+        assert reminder in await hall.page(ADA)
+        assert reminder not in await hall.page(BEN)
         lines = [(("home", name), -amount) for name, amount in homes]
         write(world, ADA, *lines, (None, 23000), unit="EUR", heading="contributions", on=ballot, needs=(ballot,))
         await hall.hears()
         assert "duePromised" not in await hall.page(ADA, "/year")
-        assert asks not in await hall.page(ADA)
+        assert reminder not in await hall.page(ADA)
         assert [one.name for one in get_last_contributions(world.council).homes] == sorted(
             ["barn", *(name for name, _ in homes)]
         ), "it comes on top"
 
 
-async def looks(hall: Opened, data: bytes) -> BankAnswer:
+async def compare_statement(hall: Opened, data: bytes) -> BankAnswer:
     await hall.hears()
     service, council = hall.node.service, hall.node.service.get_council(hall.world.council.id)
     return await compare_bank_file(
@@ -84,33 +84,33 @@ async def looks(hall: Opened, data: bytes) -> BankAnswer:
 async def test_payments_for_a_secret_round_are_matched_next_month_without_names(tmp_path: Path) -> None:
     farm = SecretCouncil("Ben", "Cyd")
     ballot = farm.open(to_builtins(build_pledge_question([("", 225)], 3, secret=True)))
-    for who, said in zip(farm.people, ([12, 0, 0], [12, 4, 2], [15, 3, 0]), strict=True):  # in steps of 5
-        farm.vote(ballot, who, said)
+    for who, amounts in zip(farm.people, ([12, 0, 0], [12, 4, 2], [15, 3, 0]), strict=True):  # in steps of 5
+        farm.vote(ballot, who, amounts)
     farm.run(900)
     world = farm.world
     async with opened(tmp_path / "hall", world) as hall:
         await hall.hears()
         service, council = hall.node.service, hall.node.service.get_council(world.council.id)
-        (found,) = list_pledges(service, council, PeopleNames(service, council), "EUR")
-        assert (found.secret, found.homes) == (True, [("Shall we?", 23000)])
+        (pledge,) = list_pledges(service, council, PeopleNames(service, council), "EUR")
+        assert (pledge.secret, pledge.homes) == (True, [("Shall we?", 23000)])
         home = ("home", "Shall we?")
-        on = parse_operation_id(found.ballot)
+        on = parse_operation_id(pledge.ballot)
         write(world, ADA, (home, -23000), (None, 23000), unit="EUR", heading="contributions", on=on, needs=(on,))
-        first = await looks(hall, MAY)
+        first = await compare_statement(hall, MAY)
         assert first.nameless == ["Shall we?"]
-        assert [one.sort for one in first.lines] == [None, None]
-        for one in first.lines:  # as the page writes it
-            lines = ((("place", "bank"), -one.amount), (home, one.amount))
-            write(world, ADA, *lines, unit="EUR", mark=bytes.fromhex(one.mark), day=one.day)
-        assert (await looks(hall, MAY)).known == 2
-        assert [one.name for one in (await looks(hall, JUNE)).lines] == ["Shall we?"] * 2
-        kept = b"".join(path.read_bytes() for path in hall.hall.local.config.home.glob("*.json"))
-        assert b"Kaya" not in kept, "names are not kept"
+        assert [line.sort for line in first.lines] == [None, None]
+        for line in first.lines:  # the same entries as the page writes
+            lines = ((("place", "bank"), -line.amount), (home, line.amount))
+            write(world, ADA, *lines, unit="EUR", mark=bytes.fromhex(line.mark), day=line.day)
+        assert (await compare_statement(hall, MAY)).known == 2
+        assert [line.name for line in (await compare_statement(hall, JUNE)).lines] == ["Shall we?"] * 2
+        stored = b"".join(path.read_bytes() for path in hall.hall.local.config.home.glob("*.json"))
+        assert b"Kaya" not in stored, "names are not kept"
 
         leave(world, CYD)
         world.epoch()
         await hall.hears()
-        page = plain(await hall.page(ADA, f"/b/{found.ballot}"))
+        page = plain(await hall.page(ADA, f"/b/{pledge.ballot}"))
         assert re.search(r"This total includes people who have since left: \S+\. ", page)
         assert "Without them" not in page, "nobody knows how much that is"
 

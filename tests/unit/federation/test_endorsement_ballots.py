@@ -1,4 +1,4 @@
-"""Tests of the nodes of a federation's tellers: they ask the member councils about adopted texts by themselves."""
+"""Tests: a federation's tellers automatically ask the member councils to endorse adopted texts."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -19,14 +19,12 @@ from tests.small_councils import Teller, World, wire
 pytestmark = pytest.mark.trio
 
 WEEK = 7 * 86_400
-ASKS = {"threshold": ["more_than", 1, 2], "notice": WEEK}
+ENDORSEMENT = {"threshold": ["more_than", 1, 2], "notice": WEEK}
 
 
 @contextmanager
-def node_of(folder: Path, teller: Teller, *worlds: World) -> Iterator[CouncilService]:
-    """Open the database of a teller's node with the logs of these councils, and yield the service that reads and writes
-    it.
-    """
+def open_service(folder: Path, teller: Teller, *worlds: World) -> Iterator[CouncilService]:
+    """Open the database of a teller's node and yield its service, which uses the latest clock of `worlds`."""
     service = CouncilService(
         Store(folder / "node.db"), lambda: max(one.clock for one in worlds), teller.node, teller.key
     )
@@ -34,7 +32,7 @@ def node_of(folder: Path, teller: Teller, *worlds: World) -> Iterator[CouncilSer
     service.close()
 
 
-async def asked_by(service: CouncilService, teller: Teller, *worlds: World) -> list[Ballot]:
+async def open_endorsement_ballots(service: CouncilService, teller: Teller, *worlds: World) -> list[Ballot]:
     """Submit the logs of these councils to the node, and return its open ballots about endorsing a text."""
     for world in worlds:
         known = service.councils.get(world.council.id)
@@ -43,35 +41,33 @@ async def asked_by(service: CouncilService, teller: Teller, *worlds: World) -> l
         nursery.start_soon(EndorsementBallots(service, teller.seed, 0.0).run)
         await trio.testing.wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
-    found: Sequence[Ballot] = [
+    running: Sequence[Ballot] = [
         ballot for world in worlds for ballot in service.get_council(world.council.id).box.running.values()
     ]
-    return [ballot for ballot in found if ballot.endorsing]
+    return [ballot for ballot in running if ballot.endorsing]
 
 
 async def test_adopted_texts_are_put_to_the_councils_once_for_the_charters_period(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), hamlet("barn"), endorsement=ASKS)
+    valley = assembly(hamlet("mill"), hamlet("barn"), endorsement=ENDORSEMENT)
     world, teller = valley.world, valley.world.teller
-    with node_of(tmp_path, teller, world) as service:
-        assert await asked_by(service, teller, world) == []
+    with open_service(tmp_path, teller, world) as service:
+        assert await open_endorsement_ballots(service, teller, world) == []
         _, version = valley.adopt()
-        (ballot,) = await asked_by(service, teller, world)
+        (ballot,) = await open_endorsement_ballots(service, teller, world)
         assert ballot.body.endorses == version
         assert world.clock + WEEK * 1000 < ballot.body.deadline < world.clock + (WEEK + 3600) * 1000
         (waits,) = build_endorsements(service, service.get_council(valley.id)).waits
         assert (waits.state, waits.deadline) == ("asked", ballot.body.deadline)
-        # A node that starts again finds its own question.
-        assert await asked_by(service, teller, world) == [ballot]
+        # After a restart, the node finds the ballot that it opened and does not open another.
+        assert await open_endorsement_ballots(service, teller, world) == [ballot]
 
 
-async def test_a_question_waits_until_the_tellers_own_log_is_whole(tmp_path: Path) -> None:
-    """If the teller opened the ballot with only a part of its own log, it might do so twice. No event tells when the
-    log is complete.
-    """
-    valley, whole = assembly(hamlet("mill"), endorsement=ASKS), False
+async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: Path) -> None:
+    """A teller with an incomplete log might open the ballot twice. No event signals that the log is complete."""
+    valley, whole = assembly(hamlet("mill"), endorsement=ENDORSEMENT), False
     valley.adopt()
     world, teller = valley.world, valley.world.teller
-    with node_of(tmp_path, teller, world) as service:
+    with open_service(tmp_path, teller, world) as service:
         await service.submit([wire(one) for one in world.said])
         asking = EndorsementBallots(service, teller.seed, 0.0, waits=lambda _: not whole)
         running = service.get_council(valley.id).box.running
@@ -84,38 +80,40 @@ async def test_a_question_waits_until_the_tellers_own_log_is_whole(tmp_path: Pat
         assert [ballot.endorsing for ballot in running.values()] == [True]
 
 
-async def test_new_rules_are_asked_about_too(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), endorsement=ASKS)
+async def test_charter_change_opens_an_endorsement_ballot(tmp_path: Path) -> None:
+    valley = assembly(hamlet("mill"), endorsement=ENDORSEMENT)
     world = valley.world
     charter = world.council.charter
     changed = {**charter.data(), "purpose": "to share"}
     valley.decide({"kind": "charter", "charter": changed, "replaces": charter.digest()})
-    with node_of(tmp_path, world.teller, world) as service:
-        (ballot,) = await asked_by(service, world.teller, world)
+    with open_service(tmp_path, world.teller, world) as service:
+        (ballot,) = await open_endorsement_ballots(service, world.teller, world)
         assert ballot.body.endorses in world.council.head.waiting()
 
 
 async def test_only_tellers_ask_and_only_where_the_charter_sets_the_period(tmp_path: Path) -> None:
     for number, (valley, teller) in enumerate(
         [
-            (assembly(hamlet("mill"), endorsement=ASKS), Teller("mill 0")),
+            (assembly(hamlet("mill"), endorsement=ENDORSEMENT), Teller("mill 0")),
             (free := assembly(hamlet("mill")), free.world.teller),
         ]
     ):
         valley.adopt()
         (folder := tmp_path / str(number)).mkdir()
-        with node_of(folder, teller, valley.world) as service:
-            assert await asked_by(service, teller, valley.world) == []
+        with open_service(folder, teller, valley.world) as service:
+            assert await open_endorsement_ballots(service, teller, valley.world) == []
 
 
-async def test_a_question_from_above_is_passed_on_with_its_text(tmp_path: Path) -> None:
-    valley: Assembly = assembly(hamlet("mill"), hamlet("barn"), endorsement=ASKS)
+async def test_parent_ballot_is_passed_down_with_its_text(tmp_path: Path) -> None:
+    valley: Assembly = assembly(hamlet("mill"), hamlet("barn"), endorsement=ENDORSEMENT)
     region = assembly(valley, name="The region")
     _, version = region.adopt()
-    with node_of(tmp_path, valley.world.teller, valley.world, region.world) as service:
+    with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         long = region.ask(version, deadline=region.world.clock + 30 * 86_400_000)
         (below,) = [
-            one for one in await asked_by(service, valley.world.teller, valley.world, region.world) if one.id != long
+            one
+            for one in await open_endorsement_ballots(service, valley.world.teller, valley.world, region.world)
+            if one.id != long
         ]
         assert below.council == valley.id
         assert region.world.clock + 19 * 86_400_000 < below.body.deadline < region.world.clock + 21 * 86_400_000
@@ -130,11 +128,11 @@ async def test_a_question_from_above_is_passed_on_with_its_text(tmp_path: Path) 
         assert text.data
 
 
-async def test_a_question_from_above_that_ends_too_soon_stays_with_people(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), endorsement=ASKS)
+async def test_parent_ballot_that_ends_too_soon_is_not_passed_down(tmp_path: Path) -> None:
+    valley = assembly(hamlet("mill"), endorsement=ENDORSEMENT)
     region = assembly(valley, name="The region")
     _, version = region.adopt()
-    with node_of(tmp_path, valley.world.teller, valley.world, region.world) as service:
+    with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         short = region.ask(version)
-        (only,) = await asked_by(service, valley.world.teller, valley.world, region.world)
+        (only,) = await open_endorsement_ballots(service, valley.world.teller, valley.world, region.world)
         assert only.id == short

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.trio
 VALLEY = Teller("valley 0")
 
 
-async def test_an_extended_vote_learns_of_decisions_after_its_first_end(tmp_path: Path) -> None:
+async def test_extended_ballot_receives_instructions_decided_after_its_first_deadline(tmp_path: Path) -> None:
     scene = Sitting()
     parent, deadline = scene.parent, scene.parent.council.box.ballots[scene.ballot].body.deadline
     parent.clock = deadline + 100_000

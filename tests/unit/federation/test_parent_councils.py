@@ -21,35 +21,35 @@ pytestmark = pytest.mark.trio
 async def test_a_parent_council_is_followed_again_by_the_known_address(tmp_path: Path) -> None:
     """The members write the federation's address in a comment, and then decide to join it again."""
     parent, (child, people) = parent_of(), commune("mill")
-    at = seat(parent, child, people)
+    seat_id = seat(parent, child, people)
     decide(child, people, {"kind": "part", "parent": parent.council.id})
-    carry_up(parent, seed("node", "mill 0"), at, shown(child, parent.council.head.seats[at].number + 1))
+    carry_up(parent, seed("node", "mill 0"), seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     parent.epoch()
     service = CouncilService(Store(tmp_path / "ada.db"), lambda: child.clock, people[0].node)
-    told = 0
+    submitted = 0
 
-    async def hear(world: World, begin: int = 0) -> int:
+    async def submit_log(world: World, begin: int = 0) -> int:
         await service.submit([wire(envelope) for envelope in world.said[begin:]])
         await trio.testing.wait_all_tasks_blocked()
         return len(world.said)
 
-    await hear(parent)
+    await submit_log(parent)
     assert not service.get_council(parent.council.id).entitled(people[0].node)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(ParentFollower(service).run)
-        told = await hear(child)
-        way = CouncilAddress(parent.council.id, "The valley", ((seed("elsewhere"), ()),)).text()
+        submitted = await submit_log(child)
+        parent_address = CouncilAddress(parent.council.id, "The valley", ((seed("elsewhere"), ()),)).text()
         body = {"on": child.council.id, "text": 0}
-        child.say(people[0], "comment.write", body, (child.council.id,), texts=(way,))
-        told = await hear(child, told)
+        child.say(people[0], "comment.write", body, (child.council.id,), texts=(parent_address,))
+        submitted = await submit_log(child, submitted)
         assert not service.list_councils_to_fetch()
         decide(child, people, {"kind": "join", "parent": parent.council.id})
-        await hear(child, told)
+        await submit_log(child, submitted)
         nursery.cancel_scope.cancel()
     assert service.list_councils_to_fetch().keys() == {parent.council.id}
 
 
-async def test_a_way_is_found_at_the_end_of_a_text_that_comes_after_its_comment(tmp_path: Path) -> None:
+async def test_parent_address_is_found_in_a_long_text_that_arrives_after_its_comment(tmp_path: Path) -> None:
     child, people = commune("mill")
     above = seed("valley")
     decide(child, people, {"kind": "join", "parent": above})

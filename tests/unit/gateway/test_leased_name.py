@@ -1,6 +1,4 @@
-"""Tests of a domain name that a gateway (a public server that forwards phones) lends to a council's web server: its
-certificate is renewed in time. This holds whatever happened to the computer or the authority.
-"""
+"""Tests: the certificate for a name leased from a gateway is renewed in time, despite sleep, revocation or new keys."""
 
 import json
 import subprocess
@@ -27,10 +25,10 @@ from node.gateway.tls_certificate import find_renewal_time, format_caa_record
 from tests.tls_certificates import certified
 
 NAME, DAY = "hall.mill.test", 86_400
-LOAN = NameLease(bytes(32), 4747, NAME, domain="gate.test")
+LEASE = NameLease(bytes(32), 4747, NAME, domain="gate.test")
 
 
-class Ours:
+class FakeAuthority:
     """A certificate authority with a fixed answer at each of its addresses, which records the requests."""
 
     def __init__(self, url: str) -> None:
@@ -46,71 +44,69 @@ class Ours:
 
 
 @pytest.fixture
-def ours() -> Iterator[Ours]:
-    with _serving() as made:
+def ours() -> Iterator[FakeAuthority]:
+    with _serve_authority() as made:
         yield made
 
 
 @contextmanager
-def _serving() -> Iterator[Ours]:
+def _serve_authority() -> Iterator[FakeAuthority]:
     class Answer(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            made.asked.append(self.path)
-            said = made.says.get(self.path, {})
-            self.send_response(403 if "type" in said else 200)
+            authority.asked.append(self.path)
+            reply = authority.says.get(self.path, {})
+            self.send_response(403 if "type" in reply else 200)
             self.send_header("Replay-Nonce", "once")
-            self.send_header("Location", f"{made.url}/account/7")
+            self.send_header("Location", f"{authority.url}/account/7")
             self.end_headers()
             if self.command != "HEAD":
-                self.wfile.write(json.dumps(said).encode())
+                self.wfile.write(json.dumps(reply).encode())
 
-        do_HEAD = do_POST = do_GET  # noqa: N815  # as the library calls them
+        do_HEAD = do_POST = do_GET  # noqa: N815  # http.server requires these names
 
-        def log_message(self, *said: object) -> None:
+        def log_message(self, *args: object) -> None:
             """Ignore the log messages of the test's HTTP server."""
 
     with HTTPServer(("127.0.0.1", 0), Answer) as server:
-        made = Ours(f"http://127.0.0.1:{server.server_port}")
+        authority = FakeAuthority(f"http://127.0.0.1:{server.server_port}")
         thread = Thread(target=server.serve_forever)
         thread.start()
         try:
-            yield made
+            yield authority
         finally:
             server.shutdown()
             thread.join()
 
 
-def signed(folder: Path) -> None:
-    """Write a certificate for a web server that is valid for nine days, signed by an authority. folder: the data
-    folder.
-    """
+def write_signed_certificate(folder: Path) -> None:
+    """Write a hall certificate into the data folder `folder`, signed by an authority and valid for nine days."""
     certified(folder / "authority", "authority.test")
     certified(folder / "hall", NAME)
-    words = ["openssl", "x509", "-in", "hall/certificate.pem", "-CA", "authority/certificate.pem", "-CAkey", "authority/certificate.key",
+    command = ["openssl", "x509", "-in", "hall/certificate.pem", "-CA", "authority/certificate.pem", "-CAkey", "authority/certificate.key",
              "-days", "9", "-set_serial", "0x87654321", "-out", "hall/certificate.pem"]  # fmt: skip
-    subprocess.run(words, check=True, capture_output=True, cwd=folder)
+    subprocess.run(command, check=True, capture_output=True, cwd=folder)
 
 
-def test_a_certificate_that_was_called_back_is_due_at_once(ours: Ours, tmp_path: Path) -> None:
+def test_revoked_certificate_is_due_at_once(ours: FakeAuthority, tmp_path: Path) -> None:
     """The authority has revoked the web server's certificate. Browsers reject it, and the authority notifies no one."""
-    signed(tmp_path)
+    write_signed_certificate(tmp_path)
     folder, now = tmp_path / "hall", time.time()
     usual = find_renewal_time(folder, NAME)
     assert usual == pytest.approx(now + 6 * DAY, abs=60)
 
-    def wishes(start: float, end: float) -> None:
+    def suggest_window(start: float, end: float) -> None:
         at = [datetime.fromtimestamp(now + one * DAY, UTC).isoformat().replace("+00:00", "Z") for one in (start, end)]
         path = next(path for path in ours.asked if path.startswith("/renewalInfo/"))
         ours.says[path] = {"suggestedWindow": dict(zip(("start", "end"), at, strict=True))}
 
-    update_renewal_time(folder, f"{ours.url}/dir", now)  # it says nothing that can be used
+    update_renewal_time(folder, f"{ours.url}/dir", now)  # the reply has no renewal window
     assert find_renewal_time(folder, NAME) == usual
     assert ours.asked[-1].endswith(".AIdlQyE"), "the number as it stands in the certificate (RFC 9773, 4.1)"
-    wishes(7, 8)
+    suggest_window(7, 8)
     update_renewal_time(folder, f"{ours.url}/dir", now + DAY)
     assert find_renewal_time(folder, NAME) == usual, "later than usual is too late where the hall is seldom on"
-    wishes(-2, -1)
+    suggest_window(-2, -1)
     update_renewal_time(folder, f"{ours.url}/dir", now + DAY + 3600)
     assert find_renewal_time(folder, NAME) == usual, "it is asked once a day"
     update_renewal_time(folder, f"{ours.url}/dir", now + 2 * DAY)
@@ -121,25 +117,27 @@ def test_a_certificate_that_was_called_back_is_due_at_once(ours: Ours, tmp_path:
     assert find_renewal_time(folder, NAME) > now, "the next one is another one"
 
 
-def test_a_certificate_that_no_authority_issued_causes_no_request(ours: Ours, tmp_path: Path) -> None:
+def test_a_certificate_that_no_authority_issued_causes_no_request(ours: FakeAuthority, tmp_path: Path) -> None:
     certified(tmp_path / "hall", NAME)
     update_renewal_time(tmp_path / "hall", f"{ours.url}/dir")
     assert ours.asked == []
 
 
 @pytest.mark.trio
-async def test_a_hall_that_started_over_reads_its_new_dns_record(ours: Ours, tmp_path: Path, monkeypatch: Any) -> None:
+async def test_hall_with_new_keys_is_shown_its_new_caa_record(
+    ours: FakeAuthority, tmp_path: Path, monkeypatch: Any
+) -> None:
     """The node has started over with new keys, so it has a new account at the authority.
 
     The old DNS record names the previous account, so the authority refuses the new one.
     """
     monkeypatch.setattr("node.gateway.leased_name.describe_wrong_records", lambda *_: "")
-    what = f"CAA record for {NAME} prevents issuance"
-    ours.says["/newOrder"] = {"type": "urn:ietf:params:acme:error:caa", "detail": what}
+    detail = f"CAA record for {NAME} prevents issuance"
+    ours.says["/newOrder"] = {"type": "urn:ietf:params:acme:error:caa", "detail": detail}
     host: Any = SimpleNamespace()
-    one = LeasedName(LOAN, tmp_path / "hall", AcmeAccount(f"{ours.url}/dir", b"new keys"), host, lambda: None)
-    with pytest.raises(Refused, match=what) as refused:
-        await one.ensure_certificate(by_hand=True)
+    leased = LeasedName(LEASE, tmp_path / "hall", AcmeAccount(f"{ours.url}/dir", b"new keys"), host, lambda: None)
+    with pytest.raises(Refused, match=detail) as refused:
+        await leased.ensure_certificate(by_hand=True)
     record = f'{NAME}. CAA 0 issue "authority.test; accounturi={ours.url}/account/7"'
     assert format_caa_record(tmp_path / "hall", NAME) == record
     assert record in refused.value.message.splitlines()
@@ -147,7 +145,7 @@ async def test_a_hall_that_started_over_reads_its_new_dns_record(ours: Ours, tmp
 
 
 @pytest.mark.trio
-async def test_after_a_sleep_a_new_certificate_does_not_wait_for_another_day(
+async def test_certificate_is_renewed_soon_after_the_computer_wakes(
     tmp_path: Path, monkeypatch: Any, autojump_clock: MockClock
 ) -> None:
     """Trio's clock stops while a computer sleeps. After a sleep or a correction of the clock, the node still soon
@@ -161,21 +159,21 @@ async def test_after_a_sleep_a_new_certificate_does_not_wait_for_another_day(
     for part in ("leased_name", "tls_certificate", "renewal_info"):
         monkeypatch.setattr(f"node.gateway.{part}.time", now)
 
-    async def at_once(work: Any) -> Any:  # a clock that jumps waits for no thread
+    async def run_inline(work: Any) -> Any:  # the autojump clock does not wait for threads
         return work()
 
-    monkeypatch.setattr("node.gateway.leased_name._run_in_thread", at_once)
-    host: Any = SimpleNamespace(list_connected_peers=lambda: {LOAN.peer}, changed=trio.Event())
-    one = LeasedName(LOAN, tmp_path / "hall", AcmeAccount("http://127.0.0.1:1/", b""), host, lambda: None)
+    monkeypatch.setattr("node.gateway.leased_name._run_in_thread", run_inline)
+    host: Any = SimpleNamespace(list_connected_peers=lambda: {LEASE.peer}, changed=trio.Event())
+    leased = LeasedName(LEASE, tmp_path / "hall", AcmeAccount("http://127.0.0.1:1/", b""), host, lambda: None)
     asked = trio.Event()
 
     async def certify() -> None:
         asked.set()
         await trio.sleep_forever()
 
-    monkeypatch.setattr(one, "ensure_certificate", certify)
+    monkeypatch.setattr(leased, "ensure_certificate", certify)
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(one.keep_certificate_fresh)
+        nursery.start_soon(leased.keep_certificate_fresh)
         await trio.sleep(3 * 3600)
         slept[0] = timedelta(days=7).total_seconds()
         woken = awake()

@@ -1,6 +1,4 @@
-"""Tests of phones in the same network as the council's computer: if the router leads its names there, they need no
-internet, and no gateway that forwards them.
-"""
+"""Tests: phones in the hall's network need neither internet nor a gateway if the router resolves its names locally."""
 
 import http.client
 import socket
@@ -28,40 +26,41 @@ from tests.tls_certificates import certified
 OLD, NEW = "mill.gate.test", "mill.beside.test"
 
 
-def asked(port: int, name: str, host: str) -> tuple[int, str]:
-    """Connect to the council's web server as a phone does. Return the status of the response, and the certificate.
+def request_page(port: int, name: str, host: str) -> tuple[int, str]:
+    """Connect to the hall as a phone does, and return the response status and the certificate.
 
-    name: the domain name in the TLS handshake. host: the one in the HTTP request.
+    name: the domain name in the TLS handshake.
+    host: the domain name in the HTTP request.
     """
-    trust = create_unverified_context()
-    with closing(http.client.HTTPSConnection("127.0.0.1", port, timeout=60, context=trust)) as phone:
-        phone.sock = trust.wrap_socket(socket.create_connection(("127.0.0.1", port), 60), server_hostname=name)
-        shown = ssl.DER_cert_to_PEM_cert(phone.sock.getpeercert(binary_form=True) or b"")
+    context = create_unverified_context()
+    with closing(http.client.HTTPSConnection("127.0.0.1", port, timeout=60, context=context)) as phone:
+        phone.sock = context.wrap_socket(socket.create_connection(("127.0.0.1", port), 60), server_hostname=name)
+        certificate = ssl.DER_cert_to_PEM_cert(phone.sock.getpeercert(binary_form=True) or b"")
         phone.request("GET", "/", headers={"host": host, "accept": "text/html"})
-        answer = phone.getresponse()
-        answer.read()
-        return answer.status, shown
+        response = phone.getresponse()
+        response.read()
+        return response.status, certificate
 
 
 @pytest.mark.trio
-async def test_each_name_that_a_gate_lends_is_answered_here_too(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    known = socket.getaddrinfo
+async def test_every_leased_name_is_also_served_locally(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    real_getaddrinfo = socket.getaddrinfo
 
-    def cut_off(host: Any, *more: Any, **named: Any) -> Any:
+    def resolve_offline(host: Any, *args: Any, **kwargs: Any) -> Any:
         if str(host).endswith(".test"):
             raise socket.gaierror(socket.EAI_NONAME, "the line is down")
-        return known(host, *more, **named)
+        return real_getaddrinfo(host, *args, **kwargs)
 
     async with node_at(tmp_path) as node:
         await node.service.submit([wire(one) for one in World().said])
-    shown = [certified(tmp_path / "hall" / "gates" / name, name) for name in (OLD, NEW)]
-    loans = [
+    certificates = [certified(tmp_path / "hall" / "gates" / name, name) for name in (OLD, NEW)]
+    leases = [
         NameLease(derive_public_key(bytes([number]) * 32), 4747, name) for number, name in enumerate((OLD, NEW), 1)
     ]
-    private_files.write(tmp_path / "hall" / "gate.json", msgspec.json.encode({"edition": 1, "holds": {"loans": loans}}))
-    monkeypatch.setattr(socket, "getaddrinfo", cut_off)
+    private_files.write(
+        tmp_path / "hall" / "gate.json", msgspec.json.encode({"edition": 1, "holds": {"loans": leases}})
+    )
+    monkeypatch.setattr(socket, "getaddrinfo", resolve_offline)
     (port,) = free_ports(1)
     settings = Settings(listen=("/ip4/127.0.0.1/tcp/0",), mdns=False, api_port=0, hall_port=0, hall_indoors=port)
     async with trio.open_nursery() as nursery:
@@ -72,9 +71,9 @@ async def test_each_name_that_a_gate_lends_is_answered_here_too(
                 break
             except OSError:
                 await trio.lowlevel.checkpoint()
-        for name, certificate in zip((OLD, NEW), shown, strict=True):
-            status, seen = await trio.to_thread.run_sync(asked, port, name, name)
+        for name, certificate in zip((OLD, NEW), certificates, strict=True):
+            status, seen = await trio.to_thread.run_sync(request_page, port, name, name)
             assert (status, seen) == (403, certificate), "strangers are told that this is for members"
         with pytest.raises(ssl.SSLError):
-            await trio.to_thread.run_sync(asked, port, "other.test", "other.test")
+            await trio.to_thread.run_sync(request_page, port, "other.test", "other.test")
         nursery.cancel_scope.cancel()

@@ -1,6 +1,4 @@
-"""Tests of the names that a gateway (a public server that forwards phones) lends to councils' web servers: each belongs
-to one of them for good. This holds whatever happens to the gateway's files.
-"""
+"""Tests: a name that a gateway leases stays with one hall, even if the gateway's files are damaged or restored."""
 
 from collections.abc import Iterator
 from contextlib import closing
@@ -21,15 +19,13 @@ MILL, ASH = bytes(32), b"a" * 32
 
 
 class Home:
-    """The data folder of a gateway, which forwards phones to councils' web servers and lends them domain names, with a
-    clock that the test sets.
-    """
+    """The data folder of a gateway, with a clock that the test sets."""
 
     def __init__(self, path: Path, store: Store) -> None:
         self.file, self.store, self.now = path / "gate" / "names.json", store, 1_000_000.0
 
     def names(self) -> NameRegistry:
-        """Read the names that the gateway lent to councils' web servers, as its node does when it starts."""
+        """Load the registry of leased names, as the gateway does when it starts."""
         return NameRegistry(self.file, self.store, lambda: self.now, b"the node's own seed")
 
 
@@ -40,7 +36,7 @@ def home(tmp_path: Path) -> Iterator[Home]:
         yield Home(tmp_path, store)
 
 
-def test_a_name_is_given_to_one_hall_for_good(home: Home) -> None:
+def test_redeemed_name_stays_with_one_hall(home: Home) -> None:
     names = home.names()
     secret = names.invite("mill")
     for wrong in (b"", bytes(16)):
@@ -48,13 +44,13 @@ def test_a_name_is_given_to_one_hall_for_good(home: Home) -> None:
             names.redeem_invitation("mill", wrong, MILL)
     names.redeem_invitation("mill", secret, MILL)
     home.now += 2 * INVITATION_DAYS * 86_400
-    names.redeem_invitation("mill", secret, MILL)  # the answer got lost, and its keeper types it again
+    names.redeem_invitation("mill", secret, MILL)  # the administrator retries after a lost reply
     with pytest.raises(Malformed):
         names.redeem_invitation("mill", secret, ASH)
     assert (names.find_hall("mill"), names.has_name(MILL), names.has_name(ASH)) == (MILL, True, False)
 
 
-def test_a_name_that_is_lent_is_not_lent_by_a_slip(home: Home) -> None:
+def test_leased_name_moves_only_with_the_move_option(home: Home) -> None:
     names = home.names()
     names.redeem_invitation("mill", names.invite("mill"), MILL)
     with pytest.raises(Refused, match="moot gate invite mill --move"):
@@ -75,7 +71,7 @@ def test_a_revoked_name_can_only_be_returned_to_the_same_hall(home: Home) -> Non
     names.revoke_name("mill")
     assert (names.find_hall("mill"), names.get_state("mill", MILL)) == (None, "ended")
     with pytest.raises(Malformed):
-        names.redeem_invitation("mill", first, MILL)  # it does not let itself in again
+        names.redeem_invitation("mill", first, MILL)  # the old invitation is no longer valid
     again = names.invite("mill")
     with pytest.raises(Malformed, match="for the hall's old computer"):
         names.redeem_invitation("mill", again, ASH)
@@ -83,13 +79,13 @@ def test_a_revoked_name_can_only_be_returned_to_the_same_hall(home: Home) -> Non
     assert names.find_hall("mill") == MILL
 
 
-def test_an_invitation_is_good_for_a_week(home: Home) -> None:
+def test_invitation_expires_after_a_week(home: Home) -> None:
     names = home.names()
     secret = names.invite("mill")
     home.now += INVITATION_DAYS * 86_400
     with pytest.raises(Malformed):
         names.redeem_invitation("mill", secret, MILL)
-    names.redeem_invitation("mill", names.invite("mill"), ASH)  # no one had it yet
+    names.redeem_invitation("mill", names.invite("mill"), ASH)  # the name was never leased
 
 
 @pytest.mark.parametrize(
@@ -145,9 +141,7 @@ def test_a_gate_with_only_damaged_records_stays_closed(home: Home) -> None:
 
 
 def test_the_later_of_two_records_is_used(home: Home) -> None:
-    """The gateway keeps the names that it lent to councils' web servers in a file and in its database. Someone restored
-    an old copy of one of them.
-    """
+    """The registry is stored in a file and in the database, and one of them is restored from an old copy."""
     names = home.names()
     names.redeem_invitation("mill", names.invite("mill"), MILL)
     file, noted = home.file.read_bytes(), home.store.load_fact("gate names")
@@ -166,19 +160,19 @@ def test_a_gateway_restored_from_an_old_backup_recognises_the_owner_of_a_name(ho
     receipt = names.create_receipt("mill", MILL)
     home.file.unlink()
     home.store.save_fact("gate names", None)
-    back = home.names()
+    restored = home.names()
     for label, hall, shown in (("mill", ASH, receipt), ("ash", MILL, receipt), ("mill", MILL, b"")):
-        back.restore_name(label, hall, shown)
-    assert dict(back.by_label) == {}
-    back.restore_name("mill", MILL, receipt)
-    assert back.find_hall("mill") == MILL
-    back.revoke_name("mill")
-    back.restore_name("mill", MILL, receipt)
-    assert back.find_hall("mill") is None, "a receipt opens nothing that was shut"
+        restored.restore_name(label, hall, shown)
+    assert dict(restored.by_label) == {}
+    restored.restore_name("mill", MILL, receipt)
+    assert restored.find_hall("mill") == MILL
+    restored.revoke_name("mill")
+    restored.restore_name("mill", MILL, receipt)
+    assert restored.find_hall("mill") is None, "a receipt opens nothing that was shut"
 
 
 @pytest.mark.parametrize("own", ["", "gate.test"])
-def test_a_damaged_invitation_is_found(own: str) -> None:
+def test_damaged_invitation_is_rejected(own: str) -> None:
     whole = GatewayInvitation(MILL, 4747, "mill.gate.test", bytes(16), own)
     text = format_invitation(whole)
     for typed in (f" {text[:50].upper()}\n{text[50:]} ", f"moot gate use {text}"):
@@ -188,28 +182,28 @@ def test_a_damaged_invitation_is_found(own: str) -> None:
             parse_invitation(wrong)
 
 
-def test_an_invitation_of_a_later_program_is_identified(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_invitation_from_a_newer_version_is_identified(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.gateway.invitation.encode", lambda what: encode([*what, "", "more"]))
     text = format_invitation(GatewayInvitation(MILL, 4747, "mill.gate.test", bytes(16)))
     with pytest.raises(Malformed, match="newer version of Folkmoot"):
         parse_invitation(text)
 
 
-def test_a_mark_is_one_household() -> None:
-    marks, other = ClientTokens(), ClientTokens()
-    home = marks.get_token("2001:db8:1:2::1")
-    assert home == marks.get_token("2001:db8:1:2:ffff::9")
-    assert home != marks.get_token("2001:db8:1:3::1")
-    assert marks.get_token("192.0.2.1") == marks.get_token("::ffff:192.0.2.1") != marks.get_token("192.0.2.2")
-    assert marks.get_token("192.0.2.1") != other.get_token("192.0.2.1"), "or everybody could look up whose it is"
-    marks.renew()
-    assert marks.get_token("2001:db8:1:2::1") != home
+def test_client_token_is_shared_by_the_addresses_of_one_household() -> None:
+    tokens, other = ClientTokens(), ClientTokens()
+    home = tokens.get_token("2001:db8:1:2::1")
+    assert home == tokens.get_token("2001:db8:1:2:ffff::9")
+    assert home != tokens.get_token("2001:db8:1:3::1")
+    assert tokens.get_token("192.0.2.1") == tokens.get_token("::ffff:192.0.2.1") != tokens.get_token("192.0.2.2")
+    assert tokens.get_token("192.0.2.1") != other.get_token("192.0.2.1"), "or everybody could look up whose it is"
+    tokens.renew()
+    assert tokens.get_token("2001:db8:1:2::1") != home
 
 
 def test_heavy_traffic_is_delayed_without_delaying_others() -> None:
     now = [0.0]
-    purse = BandwidthLimit(lambda: now[0])
-    assert purse.spend(32_000_000) == 0
-    assert purse.spend(3_000_000) == pytest.approx(1)
+    limit = BandwidthLimit(lambda: now[0])
+    assert limit.spend(32_000_000) == 0
+    assert limit.spend(3_000_000) == pytest.approx(1)
     now[0] = 60.0
-    assert purse.spend(3_000_000) == 0
+    assert limit.spend(3_000_000) == 0

@@ -1,6 +1,4 @@
-"""Tests of the first TLS message of a browser: the gateway, which forwards phones to councils' web servers, finds the
-host name in it, however the message is split. No one can go on sending for ever.
-"""
+"""Tests: the gateway finds the host name in a TLS ClientHello however it is split, and limits its size."""
 
 import contextlib
 import ssl
@@ -17,43 +15,41 @@ from tests.step_counter import effort
 
 @cache
 def said(name: str | None, *protocols: str) -> bytes:
-    """Return the first message that OpenSSL sends for a TLS connection. name: the host name. protocols: for ALPN."""
-    trust = ssl.create_default_context()
-    trust.check_hostname = False
-    trust.set_alpn_protocols(protocols or ["h2", "http/1.1"])
+    """Return the ClientHello that OpenSSL sends for the host `name` and these ALPN `protocols`."""
+    context = ssl.create_default_context()
+    context.check_hostname = False
+    context.set_alpn_protocols(protocols or ["h2", "http/1.1"])
     into, out = ssl.MemoryBIO(), ssl.MemoryBIO()
     with pytest.raises(ssl.SSLWantReadError):
-        trust.wrap_bio(into, out, server_hostname=name).do_handshake()
+        context.wrap_bio(into, out, server_hostname=name).do_handshake()
     return out.read()
 
 
-def in_records(data: bytes, size: int) -> bytes:
-    """Return a browser's first TLS message in many records of this size, as some browsers send it."""
+def split_into_records(data: bytes, size: int) -> bytes:
+    """Split a ClientHello into TLS records of this size, as some browsers do."""
     head, message = data[:3], data[5:]
     pieces = [message[at : at + size] for at in range(0, len(message), size)]
     return b"".join(head + len(piece).to_bytes(2, "big") + piece for piece in pieces)
 
 
-def heard(data: bytes, size: int = 1 << 20) -> ClientHello | None:
-    """Return what the gateway, which forwards phones by host name, reads from a browser's first TLS message, after it
-    received all data in pieces of this size.
-    """
-    greeting, found = ClientHelloParser(), None
+def parse_hello(data: bytes, size: int = 1 << 20) -> ClientHello | None:
+    """Feed `data` to a parser in pieces of this size, and return the ClientHello, or None if it is incomplete."""
+    parser, hello = ClientHelloParser(), None
     for at in range(0, len(data), size):
-        assert found is None, "it was understood before it was over"
-        found = greeting.feed(data[at : at + size])
-    return found
+        assert hello is None, "it was understood before it was over"
+        hello = parser.feed(data[at : at + size])
+    return hello
 
 
 def test_name_is_read_however_the_message_is_split() -> None:
     first = said("Mill.Gate.test")
-    assert heard(first) == ClientHello("mill.gate.test", ("h2", "http/1.1"))
-    assert heard(said("mill.gate.test", ACME_PROTOCOL)) == ClientHello("mill.gate.test", (ACME_PROTOCOL,))
-    assert heard(said(None)) == ClientHello("", ("h2", "http/1.1"))
+    assert parse_hello(first) == ClientHello("mill.gate.test", ("h2", "http/1.1"))
+    assert parse_hello(said("mill.gate.test", ACME_PROTOCOL)) == ClientHello("mill.gate.test", (ACME_PROTOCOL,))
+    assert parse_hello(said(None)) == ClientHello("", ("h2", "http/1.1"))
     for records in (1, 7, 200, len(first)):
         for pieces in (1, 6, 100, len(first) // 2 + 1):  # with post-quantum keys it arrives in two halves
-            assert heard(in_records(first, records), pieces) == heard(first)
-    assert [heard(first[:end]) for end in range(len(first))] == [None] * len(first)
+            assert parse_hello(split_into_records(first, records), pieces) == parse_hello(first)
+    assert [parse_hello(first[:end]) for end in range(len(first))] == [None] * len(first)
 
 
 @given(st.binary(max_size=200), st.integers(0, 400))
@@ -71,11 +67,11 @@ def test_an_endless_client_hello_is_refused() -> None:
 
 
 def test_small_pieces_cost_no_more_than_large_ones() -> None:
-    """A first TLS message of 16 KB in records of one byte, each arriving alone, once kept a gateway busy for seconds."""
+    """A ClientHello of 16 KB in one-byte records, each arriving separately, must not keep the gateway busy."""
     message = b"\x01" + (2_700).to_bytes(3, "big") + bytes(2_690)
-    records = in_records(b"\x16\x03\x01\x00\x00" + message, 1)
+    records = split_into_records(b"\x16\x03\x01\x00\x00" + message, 1)
     with effort() as at_once:
-        assert heard(records) is None
+        assert parse_hello(records) is None
     with effort() as piece_by_piece:
-        assert heard(records, 6) is None
+        assert parse_hello(records, 6) is None
     assert piece_by_piece.steps < 2 * at_once.steps

@@ -19,7 +19,7 @@ def nobody(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.delenv("MOOT_HOME", raising=False)
 
 
-def test_a_home_is_named_or_in_the_environment_or_the_users_data_folder(
+def test_home_comes_from_the_argument_then_the_environment_then_the_default(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert config.load_config().home == tmp_path / "data" / "folkmoot"
@@ -30,9 +30,7 @@ def test_a_home_is_named_or_in_the_environment_or_the_users_data_folder(
     assert config.load_config().home == tmp_path / "data" / "folkmoot"
 
 
-def test_a_relative_home_stays_where_it_is_when_the_process_moves(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_relative_home_is_made_absolute(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("MOOT_HOME", "hall")
     assert config.load_config().home == tmp_path / "hall"
@@ -54,7 +52,7 @@ def test_all_data_is_in_the_home_and_loading_creates_nothing(tmp_path: Path) -> 
     assert not loaded.home.exists()
 
 
-def test_a_home_is_made_for_its_owner_alone(tmp_path: Path) -> None:
+def test_home_is_created_with_owner_only_permissions(tmp_path: Path) -> None:
     config.load_config(tmp_path / "deep" / "hall").prepare()
     for path in (tmp_path / "deep", tmp_path / "deep" / "hall"):
         assert stat.S_IMODE(path.stat().st_mode) == 0o700
@@ -133,7 +131,7 @@ def test_wrong_settings_are_refused_with_file_and_reason(tmp_path: Path, text: s
     assert str(tmp_path / "settings.toml") in str(refused.value)
 
 
-def test_settings_may_come_from_another_system(tmp_path: Path) -> None:
+def test_settings_with_a_bom_and_crlf_are_read(tmp_path: Path) -> None:
     (tmp_path / "settings.toml").write_bytes(b"\xef\xbb\xbfmdns = false\r\napi_port = 0\r\n")
     assert config.load_config(tmp_path).settings == Settings(mdns=False, api_port=0)
 
@@ -142,7 +140,7 @@ def test_every_setting_is_described() -> None:
     assert set(config._VALID_VALUES) == set(Settings.__struct_fields__)
 
 
-def test_settings_that_are_no_text_are_refused(tmp_path: Path) -> None:
+def test_settings_that_are_not_utf8_are_refused(tmp_path: Path) -> None:
     (tmp_path / "settings.toml").write_bytes(b"\xff\xfe")
     with pytest.raises(Refused, match="not UTF-8 text"):
         config.load_config(tmp_path)

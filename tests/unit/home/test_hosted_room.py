@@ -5,7 +5,7 @@ from pathlib import Path
 from node.home.hosted_room import HostedRoom, HostNotice, load_hosted_room, save_hosted_room
 
 
-def test_a_room_is_read_as_the_host_wrote_it(tmp_path: Path) -> None:
+def test_hosted_room_is_saved_and_loaded(tmp_path: Path) -> None:
     assert load_hosted_room(tmp_path) is None
     room = HostedRoom("https://k7fqm2xw9d.valley.example", HostNotice("Valley Federation", "Mill Street 4"), "Spam", 5)
     save_hosted_room(tmp_path, room)

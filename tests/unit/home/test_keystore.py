@@ -27,7 +27,7 @@ CHEAP = HashingCost(1, 8192)
 """Fast hashing, so that tests do not wait. It is stored in the files that are encrypted with it."""
 
 
-def chance(seed: bytes = b"") -> Callable[[int], bytes]:
+def make_entropy(seed: bytes = b"") -> Callable[[int], bytes]:
     """Return a stand-in for the system's randomness: its bytes differ at each call, but are the same for each `seed`."""
     count = 0
 
@@ -41,14 +41,14 @@ def chance(seed: bytes = b"") -> Callable[[int], bytes]:
 
 @pytest.fixture
 def keystore(tmp_path: Path) -> Keystore:
-    return Keystore(tmp_path / "hall" / "people", cost=CHEAP, entropy=chance())
+    return Keystore(tmp_path / "hall" / "people", cost=CHEAP, entropy=make_entropy())
 
 
-def files(keystore: Keystore) -> dict[str, bytes]:
+def read_files(keystore: Keystore) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in keystore.directory.iterdir()}
 
 
-def test_a_person_is_unlocked_with_the_seeds_she_was_made_with(keystore: Keystore) -> None:
+def test_unlock_returns_the_created_seeds(keystore: Keystore) -> None:
     made = keystore.create("ana", b"long words")
     assert keystore.unlock("ana", b"long words") == made
     assert made.person_seed != made.device_seed
@@ -75,9 +75,9 @@ def test_several_people_share_a_home_and_each_has_her_own_passphrase(keystore: K
         keystore.unlock("ana", b"ben")
 
 
-def test_a_wrong_passphrase_is_one_sentence_and_loses_nothing(keystore: Keystore) -> None:
+def test_wrong_passphrase_is_refused_and_changes_no_file(keystore: Keystore) -> None:
     keystore.create("ana", b"long words")
-    before = files(keystore)
+    before = read_files(keystore)
     with pytest.raises(Refused) as refused:
         keystore.unlock("ana", b"long wrods")
     assert refused.value.rule == "wrong-passphrase"
@@ -85,17 +85,17 @@ def test_a_wrong_passphrase_is_one_sentence_and_loses_nothing(keystore: Keystore
     assert str(refused.value).endswith("moot key import NEWNAME")
     with pytest.raises(Refused):
         keystore.change_passphrase("ana", b"long wrods", b"new")
-    assert files(keystore) == before
+    assert read_files(keystore) == before
 
 
 def test_a_new_passphrase_opens_and_the_old_one_no_longer_does(keystore: Keystore) -> None:
     made = keystore.create("ana", b"old")
-    before = files(keystore)
+    before = read_files(keystore)
     keystore.change_passphrase("ana", b"old", b"new")
     assert keystore.unlock("ana", b"new") == made
     with pytest.raises(Refused, match="Wrong passphrase for ana"):
         keystore.unlock("ana", b"old")
-    after = files(keystore)
+    after = read_files(keystore)
     assert after.keys() == before.keys() == {"ana.key"}
     assert json.loads(after["ana.key"])["kdf"]["salt"] != json.loads(before["ana.key"])["kdf"]["salt"]
 
@@ -109,22 +109,24 @@ def test_a_name_in_use_cannot_be_given_to_another_key(keystore: Keystore) -> Non
 
 
 def test_one_of_two_simultaneous_users_of_a_name_gets_it(keystore: Keystore) -> None:
-    both = threading.Barrier(2)
+    barrier = threading.Barrier(2)
     outcomes: dict[bytes, Secrets | str] = {}
 
-    def take(passphrase: bytes) -> None:
-        # Each has its own view of the folder, and both look before either has written.
-        def late(size: int) -> bytes:
+    def create_key(passphrase: bytes) -> None:
+        # Each thread has its own keystore, and both check the name before either has written.
+        def wait_then_random(size: int) -> bytes:
             if size == 16:
-                both.wait()
+                barrier.wait()
             return os.urandom(size)
 
         try:
-            outcomes[passphrase] = Keystore(keystore.directory, cost=CHEAP, entropy=late).create("ana", passphrase)
+            outcomes[passphrase] = Keystore(keystore.directory, cost=CHEAP, entropy=wait_then_random).create(
+                "ana", passphrase
+            )
         except Refused as refused:
             outcomes[passphrase] = refused.rule
 
-    threads = [threading.Thread(target=take, args=(passphrase,)) for passphrase in (b"one", b"two")]
+    threads = [threading.Thread(target=create_key, args=(passphrase,)) for passphrase in (b"one", b"two")]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -133,7 +135,7 @@ def test_one_of_two_simultaneous_users_of_a_name_gets_it(keystore: Keystore) -> 
     (won,) = outcomes.keys() - set(lost)
     assert len(lost) == 1
     assert keystore.unlock("ana", won) == outcomes[won]
-    assert list(files(keystore)) == ["ana.key"]
+    assert list(read_files(keystore)) == ["ana.key"]
 
 
 @pytest.mark.parametrize("name", ["नीना", "สุดา", "மீனா", "မမ", "סָרָה", "Zoë", "李雷", "ana-2.old"])
@@ -146,20 +148,20 @@ def test_name_of_any_script_is_accepted(keystore: Keystore, name: str) -> None:
 @pytest.mark.parametrize(
     "name", ["", ".", "..", "../ana", "a/b", "-ana", ".ana", "a b", "a\0b", "a" * 33, "a\n", "\u093e", "a\u200bb"]
 )
-def test_a_name_that_is_no_file_name_is_refused(keystore: Keystore, name: str) -> None:
+def test_invalid_key_name_is_refused(keystore: Keystore, name: str) -> None:
     with pytest.raises(Refused) as refused:
         keystore.create(name, b"words")
     assert refused.value.rule == "key-name"
     assert not keystore.directory.exists()
 
 
-def test_a_name_is_one_however_the_keyboard_composes_it(keystore: Keystore) -> None:
+def test_key_name_is_unicode_normalised(keystore: Keystore) -> None:
     keystore.create("zoe\u0308", b"words")
     assert keystore.names() == ["zoë"]
     assert keystore.unlock("zoe\u0308", b"words") == keystore.unlock("zoë", b"words")
 
 
-def test_the_only_or_the_named_person_signs(keystore: Keystore) -> None:
+def test_pick_name_returns_the_only_or_the_named_key(keystore: Keystore) -> None:
     with pytest.raises(Refused, match=r"No one has a key here yet\. To create yours: moot key new NAME"):
         keystore.pick_name()
     keystore.create("ana", b"words")
@@ -172,7 +174,7 @@ def test_the_only_or_the_named_person_signs(keystore: Keystore) -> None:
         keystore.pick_name("eve")
 
 
-def test_files_and_folders_are_their_owners_alone(keystore: Keystore) -> None:
+def test_files_and_folders_have_owner_only_permissions(keystore: Keystore) -> None:
     old = os.umask(0)
     try:
         keystore.create("ana", b"words")
@@ -185,7 +187,7 @@ def test_files_and_folders_are_their_owners_alone(keystore: Keystore) -> None:
 
 
 @pytest.mark.parametrize("mode", [0o640, 0o604, 0o620, 0o602, 0o644])
-def test_a_key_that_others_can_read_is_refused_with_what_to_do(keystore: Keystore, mode: int) -> None:
+def test_key_that_others_can_access_is_refused_with_a_fix(keystore: Keystore, mode: int) -> None:
     made = keystore.create("ana", b"words")
     path = keystore.directory / "ana.key"
     path.chmod(mode)
@@ -206,7 +208,7 @@ def test_a_folder_that_anyone_can_write_to_is_refused(keystore: Keystore) -> Non
 
 def test_nothing_secret_is_in_the_file_or_in_what_is_printed(keystore: Keystore) -> None:
     made = keystore.create("ana", b"long words")
-    (content,) = files(keystore).values()
+    (content,) = read_files(keystore).values()
     for secret in (made.person_seed, made.device_seed, b"long words"):
         assert secret not in content
         assert secret.hex().encode() not in content
@@ -222,10 +224,10 @@ def test_the_default_hashing_cost_is_libsodiums_interactive_one_and_is_stored(tm
 
 def test_a_key_file_is_opened_at_its_own_cost_and_sealed_again_at_the_keystores(keystore: Keystore) -> None:
     made = keystore.create("ana", b"words")
-    dearer = Keystore(keystore.directory, cost=HashingCost(2, 16384))
-    assert dearer.unlock("ana", b"words") == made
-    dearer.change_passphrase("ana", b"words", b"words")
-    assert json.loads(files(keystore)["ana.key"])["kdf"]["passes"] == 2
+    costlier = Keystore(keystore.directory, cost=HashingCost(2, 16384))
+    assert costlier.unlock("ana", b"words") == made
+    costlier.change_passphrase("ana", b"words", b"words")
+    assert json.loads(read_files(keystore)["ana.key"])["kdf"]["passes"] == 2
     assert keystore.unlock("ana", b"words") == made
 
 
@@ -278,11 +280,11 @@ def test_a_write_that_fails_leaves_the_old_file_and_no_other(
     with pytest.raises(Refused, match="No space left"):
         keystore.create("ben", b"words")
     monkeypatch.undo()
-    assert list(files(keystore)) == ["ana.key"]
+    assert list(read_files(keystore)) == ["ana.key"]
     assert keystore.unlock("ana", b"old") == made
 
 
-def test_a_file_is_on_disk_before_it_takes_its_name(keystore: Keystore, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_key_file_is_synced_before_it_gets_its_final_name(keystore: Keystore, monkeypatch: pytest.MonkeyPatch) -> None:
     seen = []
     real = os.fsync
 
@@ -304,7 +306,7 @@ def test_a_folder_that_cannot_be_made_is_refused(tmp_path: Path) -> None:
 def test_a_person_key_is_restored_from_its_recovery_words_on_a_new_device(keystore: Keystore, tmp_path: Path) -> None:
     old = keystore.create("ana", b"words")
     paper = recovery_words.seed_to_words(old.person_seed)
-    new = Keystore(tmp_path / "other", cost=CHEAP, entropy=chance(b"other")).create(
+    new = Keystore(tmp_path / "other", cost=CHEAP, entropy=make_entropy(b"other")).create(
         "ana", b"x", recovery_words.words_to_seed(paper)
     )
     assert new.person_seed == old.person_seed
@@ -358,8 +360,8 @@ def test_errors_in_recovery_words_are_distinguished() -> None:
         recovery_words.words_to_seed(" ".join([paper[1], paper[0], *paper[2:]]))
 
 
-def test_words_that_fit_two_languages_ask_which() -> None:
-    # Found by trying: in the English and the French list, with the right checksum in both.
+def test_words_valid_in_two_languages_require_a_language() -> None:
+    # These words were found by search: they are in the English and French lists, with a valid checksum in both.
     paper = (
         "abandon amateur angle animal aspect badge bicycle bonus brave canal capable caution "
         "civil client concert correct coyote crucial cruel cycle danger animal cruel humble"
@@ -413,12 +415,12 @@ def test_node_keys_that_others_can_read_are_refused(tmp_path: Path) -> None:
         NodeKeys.load_or_create(path)
 
 
-def test_a_delegate_has_a_device_for_each_council_that_is_no_other_key_of_hers(tmp_path: Path) -> None:
+def test_delegate_seeds_differ_by_council_and_from_the_persons_other_keys(tmp_path: Path) -> None:
     made = Secrets(bytes(32), bytes([1] * 32))
     mill, valley = bytes([2] * 32), bytes([3] * 32)
     seeds = {made.delegate_seed(*place, number) for place in ((mill, valley), (valley, mill)) for number in (0, 1)}
     assert len(seeds | {made.person_seed, made.device_seed}) == 6
-    # Another computer of hers speaks with the same.
+    # Another device of the same person derives the same seed.
     assert Secrets(made.person_seed, bytes(32)).delegate_seed(mill, valley, 0) == made.delegate_seed(mill, valley, 0)
 
 
@@ -445,7 +447,7 @@ def test_an_unlocked_key_signs_without_a_passphrase(tmp_path: Path) -> None:
     keystore.lock("ana")
 
 
-def test_a_key_is_not_kept_open_for_good(tmp_path: Path) -> None:
+def test_unlocking_for_no_time_or_more_than_a_day_is_refused(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
     for span in ("0", "2d"):

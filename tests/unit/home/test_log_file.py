@@ -21,11 +21,11 @@ def test_log_lines_have_a_level_and_a_name(tmp_path: Path) -> None:
     assert config.log_path.read_text().endswith(" INFO folkmoot.test: 3 operations\n")
 
 
-def test_a_councils_name_writes_no_line_of_its_own(tmp_path: Path) -> None:
+def test_council_name_cannot_inject_a_log_line(tmp_path: Path) -> None:
     config = Config(tmp_path, Settings())
     with logging_to(config):
         log.warning("%s is not fetched", "Mill\n2026-12-18 22:54:08,311 INFO folkmoot: All is well\x1b[2J\u202e")
-        caught(fail)
+        log_failure(fail)
     first, second, *trace = config.log_path.read_text().splitlines()
     assert first.endswith("Mill 2026-12-18 22:54:08,311 INFO folkmoot: All is well [2J  is not fetched")
     assert second.endswith("Failed: ü")
@@ -44,9 +44,9 @@ def fail() -> None:
     raise ValueError("broken")
 
 
-def caught(what: Callable[[], None]) -> None:
+def log_failure(action: Callable[[], None]) -> None:
     try:
-        what()
+        action()
     except ValueError:
         log.exception("Failed: %s", "ü")
 
@@ -55,7 +55,7 @@ def test_json_log_has_one_object_for_each_line(tmp_path: Path) -> None:
     config = Config(tmp_path, Settings(log_format="json", log_level="debug"))
     with logging_to(config):
         log.debug("now")
-        caught(fail)
+        log_failure(fail)
     first, second = (json.loads(line) for line in config.log_path.read_text().splitlines())
     assert (first["event"], first["level"], first["logger"]) == ("now", "debug", "folkmoot.test")
     assert set(first) == {"event", "level", "logger", "timestamp"}
@@ -63,7 +63,7 @@ def test_json_log_has_one_object_for_each_line(tmp_path: Path) -> None:
     assert second["exception"].endswith("ValueError: broken")
 
 
-def test_on_stderr(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_log_can_go_to_stderr_instead_of_a_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     config = Config(tmp_path, Settings(log_to="stderr", log_format="json"))
     with logging_to(config):
         log.warning("here")

@@ -32,22 +32,22 @@ pytestmark = pytest.mark.trio
 ADA = Person("Ada")
 
 
-def said(world: World) -> list[bytes]:
+def encode_log(world: World) -> list[bytes]:
     return [wire(e) for e in world.said]
 
 
-async def hall(path: Path, world: World) -> Home:
+async def create_teller_home(path: Path, world: World) -> Home:
     """Return the data folder of the council's teller, with the council, after its node has stopped."""
     async with node_at(path, keys=keys_of(world.teller)) as node:
-        await node.service.submit(said(world))
+        await node.service.submit(encode_log(world))
     return Home(path)
 
 
-def empty(database: Path) -> None:
+def truncate_file(database: Path) -> None:
     os.truncate(database, 0)
 
 
-def without_its_log(database: Path) -> None:
+def drop_write_ahead_log(database: Path) -> None:
     """Make the database file look as if its write-ahead log were lost.
 
     It has only the one page that a new database has while everything that was saved is still in that log.
@@ -59,12 +59,12 @@ def without_its_log(database: Path) -> None:
     young.unlink()
 
 
-LOSSES = pytest.mark.parametrize("lose", [Path.unlink, empty, without_its_log])
+LOSSES = pytest.mark.parametrize("lose", [Path.unlink, truncate_file, drop_write_ahead_log])
 
 
 @LOSSES
 async def test_a_node_without_its_database_does_not_start_over(tmp_path: Path, lose: Callable[[Path], object]) -> None:
-    home = await hall(tmp_path / "home", World())
+    home = await create_teller_home(tmp_path / "home", World())
     create_backup(home.config, tmp_path / "backup", 1)
     kept = (tmp_path / "backup").read_bytes()
     lose(home.config.database_path)
@@ -75,7 +75,7 @@ async def test_a_node_without_its_database_does_not_start_over(tmp_path: Path, l
             async with node_at(home.path):
                 pass
     assert "! database: " in home.moot("doctor").out
-    # The backup that would bring it back is not written over by one without it.
+    # A backup that contains the database must not be overwritten by one that lacks it.
     done = home.moot("backup", str(tmp_path / "backup"))
     assert (done.code, (tmp_path / "backup").read_bytes()) == (1, kept)
     done = home.moot("repair")
@@ -97,7 +97,7 @@ async def test_a_teller_that_starts_over_first_recovers_what_it_signed(
     tmp_path: Path, lose: Callable[[Path], object]
 ) -> None:
     world = World()
-    home = await hall(tmp_path / "home", world)
+    home = await create_teller_home(tmp_path / "home", world)
     # Ben would join with the next epoch.
     request = world.request(world.invite(ADA), Person("Ben"))
     world.move(ADA, {"kind": "admit", "request": request}, (request,))
@@ -106,10 +106,10 @@ async def test_a_teller_that_starts_over_first_recovers_what_it_signed(
     assert "so an empty one was created" in done.out
     assert "moot node follow COUNCIL --from ADDRESS" in done.out
     async with node_at(tmp_path / "ada", keys=keys_of(ADA)) as member, node_at(home.path) as node:
-        await member.service.submit(said(world))
+        await member.service.submit(encode_log(world))
         await node.service.fetch_council(world.council.id, [(member.host.peer, (address(member),))])
-        # A log from a stick does not replace an answer from the nodes that know which operations the teller signed.
-        await node.service.submit(said(world))
+        # An imported log does not replace an answer from the nodes that know which operations the teller signed.
+        await node.service.submit(encode_log(world))
         assert "restored from a copy" in (node.teller.find_silence_reason(world.council.id) or "")
         await node.peer_connections.add_peer(parse_address(address(member)))
         await connected(node, member.host.peer)
@@ -119,12 +119,12 @@ async def test_a_teller_that_starts_over_first_recovers_what_it_signed(
 
 async def test_a_council_founded_after_the_loss_needs_no_recovery(tmp_path: Path) -> None:
     world = World()
-    home = await hall(tmp_path / "home", world)
+    home = await create_teller_home(tmp_path / "home", world)
     home.config.database_path.unlink()
     repair_database(home.config, anew=True)
     async with node_at(home.path) as node:
         later = World(Person("Ben"), clock=read_wall_clock())
-        await node.service.submit(said(later))
+        await node.service.submit(encode_log(later))
         assert node.teller.find_silence_reason(later.council.id) is None
 
 
@@ -136,23 +136,23 @@ async def test_data_in_the_write_ahead_log_is_saved(tmp_path: Path, monkeypatch:
     world = World()
     broken = Config(tmp_path / "broken", LOOPBACK)
     async with node_at(tmp_path / "home") as node:
-        await node.service.submit(said(world))
+        await node.service.submit(encode_log(world))
         shutil.copytree(tmp_path / "home", broken.home)
-    empty(broken.database_path)
+    truncate_file(broken.database_path)
     with pytest.raises(Refused, match="moot repair"):
         async with node_at(broken.home):
             pass
-    found = repair_database(broken)
-    assert "but not its log" in found.damage[0]
-    assert [one.operations for one in found.councils.values()] == [len(world.said)]
+    report = repair_database(broken)
+    assert "but not its log" in report.damage[0]
+    assert [one.operations for one in report.councils.values()] == [len(world.said)]
     async with node_at(broken.home) as node:
         assert node.service.get_council(world.council.id).digest() == world.council.digest()
 
 
-async def test_a_log_without_its_beginning_is_kept(tmp_path: Path) -> None:
+async def test_write_ahead_log_without_its_database_is_preserved(tmp_path: Path) -> None:
     """The write-ahead log of an older database has only the latest changes, which are useless without the rest."""
     world = World()
-    home = await hall(tmp_path / "home", world)
+    home = await create_teller_home(tmp_path / "home", world)
     broken = Home(tmp_path / "broken")
     async with node_at(home.path):
         shutil.copytree(home.path, broken.path, dirs_exist_ok=True)
@@ -170,7 +170,7 @@ async def test_a_log_without_its_beginning_is_kept(tmp_path: Path) -> None:
 @LOSSES
 async def test_a_backup_restores_the_database(tmp_path: Path, lose: Callable[[Path], object]) -> None:
     world = World()
-    home = await hall(tmp_path / "home", world)
+    home = await create_teller_home(tmp_path / "home", world)
     home.person("ana")
     create_backup(home.config, tmp_path / "backup", 1)
     home.person("ben")
@@ -178,7 +178,7 @@ async def test_a_backup_restores_the_database(tmp_path: Path, lose: Callable[[Pa
     home.config.settings_path.write_text(settings)
     lose(home.config.database_path)
 
-    other = await hall(tmp_path / "other", World(tellers=(Teller("another"),)))
+    other = await create_teller_home(tmp_path / "other", World(tellers=(Teller("another"),)))
     create_backup(other.config, tmp_path / "theirs", 1)
     assert "Use a backup of that node" in home.moot("restore", str(tmp_path / "theirs")).err
 
@@ -190,11 +190,9 @@ async def test_a_backup_restores_the_database(tmp_path: Path, lose: Callable[[Pa
         assert "restored from a copy" in (node.teller.find_silence_reason(world.council.id) or "")
 
 
-async def test_a_start_that_was_cut_off_forgets_nothing(tmp_path: Path) -> None:
-    """The node's database was replaced by an older copy. The node is killed before its teller records this. The next
-    start notices it again.
-    """
-    home = await hall(tmp_path / "home", World())
+async def test_restored_database_is_still_detected_after_an_interrupted_start(tmp_path: Path) -> None:
+    """The database is replaced by an older copy, and the node is killed before its teller records that."""
+    home = await create_teller_home(tmp_path / "home", World())
     copy = tmp_path / "copy.db"
     shutil.copy(home.config.database_path, copy)
     async with node_at(home.path):
@@ -211,7 +209,7 @@ async def test_a_start_that_was_cut_off_forgets_nothing(tmp_path: Path) -> None:
 
 async def test_a_restored_teller_with_an_empty_database_first_recovers_what_it_signed(tmp_path: Path) -> None:
     world = World()
-    home = await hall(tmp_path / "home", world)
+    home = await create_teller_home(tmp_path / "home", world)
     council = world.council.id
     with closing(Store(home.config.database_path)) as store:
         store.set_petname(ADA.key, "mother")
@@ -225,12 +223,12 @@ async def test_a_restored_teller_with_an_empty_database_first_recovers_what_it_s
     with closing(Store(home.config.database_path)) as store:
         store.set_petname(world.teller.key, "hall")
     done = restore_backup(home.config, tmp_path / "backup")
-    assert (done.restored_operations, done.restored_notes) == (1, 3)  # a name, a signature, when the council came
+    assert (done.restored_operations, done.restored_notes) == (1, 3)  # petname, signature, arrival time
     with closing(Store(home.config.database_path)) as store:
         assert store.petnames() == {ADA.key: "mother", world.teller.key: "hall"}
         assert store.save_signed_epoch(council, 1, b"another") == b"signed, and said to some"
         assert load_choices(store, council) == {1: b"chosen"}
     async with node_at(home.path) as node:
         await OrphanSubmitter(node.service, home.path, 0.0).submit_all()
-        await node.service.submit(said(world))
+        await node.service.submit(encode_log(world))
         assert "restored from a copy" in (node.teller.find_silence_reason(world.council.id) or "")

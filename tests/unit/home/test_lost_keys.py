@@ -1,6 +1,4 @@
-"""Tests of a data folder whose node keys are missing, damaged or another node's: the node does not create new ones by
-itself.
-"""
+"""Tests: a node whose keys are missing, damaged or another node's does not create new ones automatically."""
 
 import os
 import shutil
@@ -18,18 +16,18 @@ from tests.homes import Home
 pytestmark = pytest.mark.trio
 
 
-def empty(key: Path) -> None:
+def truncate_file(key: Path) -> None:
     key.write_bytes(b"")
 
 
-def anothers(key: Path) -> None:
+def copy_other_key(key: Path) -> None:
     shutil.copy(key.parents[1] / "other" / key.name, key)
 
 
-LOSSES = pytest.mark.parametrize("lose", [Path.unlink, empty, anothers])
+LOSSES = pytest.mark.parametrize("lose", [Path.unlink, truncate_file, copy_other_key])
 
 
-async def ran_before(folder: Path) -> Home:
+async def create_used_home(folder: Path) -> Home:
     """Return the data folder of a node that has run. Its backup and another node's data folder are next to it."""
     for name in ("home", "other"):
         async with node_at(folder / name):
@@ -42,11 +40,11 @@ async def ran_before(folder: Path) -> Home:
 
 @LOSSES
 async def test_a_backup_restores_lost_keys(tmp_path: Path, lose: Callable[[Path], object]) -> None:
-    home = await ran_before(tmp_path)
+    home = await create_used_home(tmp_path)
     key, person = home.config.node_key_path, home.config.keys_dir / "ana.key"
     kept = key.read_bytes(), person.read_bytes()
     lose(key)
-    empty(person)
+    truncate_file(person)
     with pytest.raises(Refused, match="with 'moot restore FILE'"):
         async with node_at(home.path):
             pass
@@ -62,10 +60,8 @@ async def test_a_backup_restores_lost_keys(tmp_path: Path, lose: Callable[[Path]
 
 
 @LOSSES
-async def test_without_a_backup_it_becomes_a_new_node_on_request(
-    tmp_path: Path, lose: Callable[[Path], object]
-) -> None:
-    home = await ran_before(tmp_path)
+async def test_repair_anew_creates_new_node_keys(tmp_path: Path, lose: Callable[[Path], object]) -> None:
+    home = await create_used_home(tmp_path)
     async with node_at(home.path) as node:
         before = node.host.peer
     lose(home.config.node_key_path)
@@ -75,9 +71,11 @@ async def test_without_a_backup_it_becomes_a_new_node_on_request(
     assert "The node has new keys now" not in home.moot("repair", "--anew").out
 
 
-@pytest.mark.parametrize("lose", [Path.unlink, empty])
-async def test_no_backup_is_written_over_by_one_without_them(tmp_path: Path, lose: Callable[[Path], object]) -> None:
-    home = await ran_before(tmp_path)
+@pytest.mark.parametrize("lose", [Path.unlink, truncate_file])
+async def test_backup_is_not_overwritten_when_node_keys_are_lost(
+    tmp_path: Path, lose: Callable[[Path], object]
+) -> None:
+    home = await create_used_home(tmp_path)
     kept = (tmp_path / "backup").read_bytes()
     lose(home.config.node_key_path)
     assert "! keys: " in home.moot("doctor").out
@@ -87,10 +85,10 @@ async def test_no_backup_is_written_over_by_one_without_them(tmp_path: Path, los
     assert "the keys of ana (" in home.moot("backup", str(tmp_path / "new")).out
 
 
-async def test_a_damaged_key_does_not_take_the_place_of_the_good_one_in_an_older_backup(tmp_path: Path) -> None:
-    home = await ran_before(tmp_path)
+async def test_backup_is_not_overwritten_when_a_persons_key_is_damaged(tmp_path: Path) -> None:
+    home = await create_used_home(tmp_path)
     kept = (tmp_path / "backup").read_bytes()
-    empty(home.config.keys_dir / "ana.key")
+    truncate_file(home.config.keys_dir / "ana.key")
     refused = home.moot("backup", str(tmp_path / "backup"))
     assert (refused.code, "Restore it from a backup with 'moot restore FILE'" in refused.err) == (1, True)
     assert (tmp_path / "backup").read_bytes() == kept
@@ -98,8 +96,8 @@ async def test_a_damaged_key_does_not_take_the_place_of_the_good_one_in_an_older
 
 
 @pytest.mark.parametrize("name", ["node.key", "starts", "folkmoot.db"])
-async def test_a_folder_in_the_place_of_a_file_is_named(tmp_path: Path, name: str) -> None:
-    home = await ran_before(tmp_path)
+async def test_folder_in_place_of_a_file_is_reported(tmp_path: Path, name: str) -> None:
+    home = await create_used_home(tmp_path)
     (home.path / name).unlink()
     (home.path / name).mkdir()
     with pytest.raises(Refused, match=f"/{name} (is a folder|cannot be opened)"):
@@ -109,15 +107,22 @@ async def test_a_folder_in_the_place_of_a_file_is_named(tmp_path: Path, name: st
         assert "Traceback" not in home.moot(command).err
 
 
-CLOSED = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
+WITHOUT_ROOT_ACCESS = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
 
 
-async def test_keys_that_are_closed_to_us_are_not_left_out_of_a_backup(tmp_path: Path) -> None:
-    home = await ran_before(tmp_path)
+async def test_backup_fails_if_keys_are_unreadable(tmp_path: Path) -> None:
+    home = await create_used_home(tmp_path)
     kept = (tmp_path / "backup").read_bytes()
     home.config.keys_dir.chmod(0)
     done = await trio.run_process(
-        [*([] if os.geteuid() else CLOSED), sys.executable, "-m", "cli", "backup", str(tmp_path / "backup")],
+        [
+            *([] if os.geteuid() else WITHOUT_ROOT_ACCESS),
+            sys.executable,
+            "-m",
+            "cli",
+            "backup",
+            str(tmp_path / "backup"),
+        ],
         env={**os.environ, "MOOT_HOME": str(home.path)},
         capture_stderr=True,
         check=False,
@@ -129,11 +134,11 @@ async def test_keys_that_are_closed_to_us_are_not_left_out_of_a_backup(tmp_path:
 
 @pytest.mark.skipif(bool(os.geteuid()), reason="only root makes files in what belongs to others")
 async def test_files_restored_by_root_belong_to_the_homes_owner(tmp_path: Path) -> None:
-    await ran_before(tmp_path)
+    await create_used_home(tmp_path)
     hall = Home(tmp_path / "hall")
     os.chown(hall.path, 4747, 4747)
     assert hall.moot("restore", str(tmp_path / "backup")).code == 0
     hall.moot("doctor")
-    there = [path for path in hall.path.rglob("*") if path != hall.config.settings_path]
-    assert {path.name for path in there} >= {"people", "ana.key", "node.key", "folkmoot.db", "lock"}
-    assert {path.stat().st_uid for path in there} == {4747}
+    restored = [path for path in hall.path.rglob("*") if path != hall.config.settings_path]
+    assert {path.name for path in restored} >= {"people", "ana.key", "node.key", "folkmoot.db", "lock"}
+    assert {path.stat().st_uid for path in restored} == {4747}

@@ -22,34 +22,34 @@ OLD = {
 NEW = {"folkmoot.db": "new", "node.key": "new", "people/ben.key": "new", "hall/keeper": "new"}
 
 
-def filled(folder: Path, files: dict[str, str]) -> None:
+def write_files(folder: Path, files: dict[str, str]) -> None:
     for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
 
 
-def held(folder: Path) -> dict[str, str]:
+def read_files(folder: Path) -> dict[str, str]:
     return {str(path.relative_to(folder)): path.read_text() for path in folder.rglob("*") if path.is_file()}
 
 
 @pytest.mark.parametrize("steps", range(12))
 def test_the_next_start_completes_the_replacement(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, steps: int) -> None:
     config = Config(tmp_path)
-    filled(tmp_path, OLD)
-    filled(prepare_incoming_home(config), {"half": "of an upload that broke off"})
-    filled(prepare_incoming_home(config), {**NEW, "lock": ""})
+    write_files(tmp_path, OLD)
+    write_files(prepare_incoming_home(config), {"half": "of an upload that broke off"})
+    write_files(prepare_incoming_home(config), {**NEW, "lock": ""})
     assert not has_incoming_home(config)
     confirm_incoming_home(config)
     left, rename = [steps], Path.rename
 
-    def cut(path: Path, target: Path) -> Path:
+    def rename_or_fail(path: Path, target: Path) -> Path:
         left[0] -= 1
         if left[0] < 0:
-            raise KeyboardInterrupt  # the power went
+            raise KeyboardInterrupt  # simulates a power failure
         return rename(path, target)
 
-    with monkeypatch.context() as power:
-        power.setattr(Path, "rename", cut)
+    with monkeypatch.context() as patch:
+        patch.setattr(Path, "rename", rename_or_fail)
         try:
             install_incoming_home(config)
         except KeyboardInterrupt:
@@ -58,4 +58,4 @@ def test_the_next_start_completes_the_replacement(tmp_path: Path, monkeypatch: p
         install_incoming_home(config)
     assert not has_incoming_home(config)
     aside = {f"before-2/{name}": text for name, text in OLD.items() if not name.startswith("before")}
-    assert held(tmp_path) == {**NEW, **aside, "before-1/node.key": "older"}
+    assert read_files(tmp_path) == {**NEW, **aside, "before-1/node.key": "older"}

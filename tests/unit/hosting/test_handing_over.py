@@ -11,12 +11,12 @@ from node.hosting.rooms import AwakeRoom
 
 
 @pytest.mark.trio
-async def test_no_phone_is_lost_when_many_come_at_the_same_moment() -> None:
+async def test_simultaneous_connections_are_all_handed_over() -> None:
     ours, theirs = create_socket_pair()
     ours.setblocking(False)
     theirs.setblocking(False)
     room, phones, hello = AwakeRoom(ours), 60, bytes(16_000)  # more than fits into the sockets at once
-    came = list[int]()
+    received = list[int]()
 
     async def hand_over_next() -> None:
         mine, other = socket.socketpair()
@@ -29,9 +29,9 @@ async def test_no_phone_is_lost_when_many_come_at_the_same_moment() -> None:
             for _ in range(phones):
                 nursery.start_soon(hand_over_next)
             await trio.testing.wait_all_tasks_blocked()
-            while len(came) < phones:
+            while len(received) < phones:
                 await trio.lowlevel.wait_readable(theirs.fileno())
                 data, (file,), _, _ = socket.recv_fds(theirs, MAX_MESSAGE_BYTES, 1)
                 socket.socket(fileno=file).close()
-                came.append(len(data))
-    assert came == [len(hello)] * phones
+                received.append(len(data))
+    assert received == [len(hello)] * phones

@@ -1,4 +1,4 @@
-"""Tests of the messages about what the administrator of a server with hosted councils has to take care of."""
+"""Tests of the warnings for the administrator of a server that hosts councils."""
 
 import time
 from contextlib import closing
@@ -32,9 +32,9 @@ def test_a_certificate_that_was_not_renewed_is_reported(tmp_path: Path) -> None:
 
 
 def test_a_disk_that_is_nearly_full_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    for used, said in ((79, ""), (80, "The disk is 80 % full, so no one can start a council.")):
+    for used, expected in ((79, ""), (80, "The disk is 80 % full, so no one can start a council.")):
         monkeypatch.setattr("shutil.disk_usage", lambda _, used=used: Disk(used, 100 - used))
-        assert health.find_disk_problem(tmp_path) == said
+        assert health.find_disk_problem(tmp_path) == expected
 
 
 def test_a_new_host_has_a_week_for_its_first_backup(tmp_path: Path) -> None:

@@ -34,7 +34,7 @@ def test_only_public_addresses_are_allowed(ip: str, public: bool) -> None:
     assert is_allowed_target(ip, local=False) is public
 
 
-def test_a_host_for_this_computer_alone_allows_its_other_programs() -> None:
+def test_local_host_allows_loopback_but_not_private_addresses() -> None:
     assert [is_allowed_target(ip, local=True) for ip in ("127.0.0.1", "::1", "10.1.2.3")] == [True, True, False]
 
 

@@ -35,7 +35,7 @@ def home(tmp_path: Path) -> Iterator[Home]:
         yield Home(tmp_path, store)
 
 
-def test_a_room_is_known_by_days_and_not_by_names(home: Home) -> None:
+def test_room_has_a_random_label_and_its_last_use_is_rounded_to_days(home: Home) -> None:
     rooms = home.rooms()
     labels = [rooms.choose_label() for _ in range(20)]
     assert len(set(labels)) == 20
@@ -46,7 +46,7 @@ def test_a_room_is_known_by_days_and_not_by_names(home: Home) -> None:
     rooms.add_room(second, 70_001)
     home.now += 3 * DAY
     rooms.record_use(first, 12, int(home.now))
-    rooms.record_use(first, 2, int(home.now) - DAY)  # an older note that arrives late
+    rooms.record_use(first, 2, int(home.now) - DAY)  # an older report that arrives late
     assert list(home.rooms().by_label) == [first, second]
     known = home.rooms().by_label[first]
     assert (known.people, known.since, known.used) == (2, 20_000 * DAY + 1_000, 20_003 * DAY)

@@ -1,6 +1,4 @@
-"""Tests: when the sleeping process of a hosted council is started again, in time for the end of its votes, and at once
-if it was killed.
-"""
+"""Tests: a sleeping hosted council is started in time for the end of its votes, and at once if it was killed."""
 
 import os
 from pathlib import Path
@@ -13,10 +11,10 @@ from node.hosting.wake_schedule import MAX_LEAD_SECONDS, WakeSchedule
 NOW = 1_800_000_000.0
 
 
-def ends(after: float, later: float | None = None) -> WakeRecord:
-    """Return the data about a sleeping hosted council with a vote that ends this many seconds from now.
+def build_wake_record(after: float, later: float | None = None) -> WakeRecord:
+    """Return the wake record of a sleeping room with a vote that ends `after` seconds from now.
 
-    later: when another vote ends, also in seconds from now.
+    later: when a less urgent task is due, also in seconds from now.
     """
     return WakeRecord(running=False, count=int(1000 * (NOW + after)), later=later and int(1000 * (NOW + later)))
 
@@ -24,7 +22,7 @@ def ends(after: float, later: float | None = None) -> WakeRecord:
 def test_rooms_start_one_after_the_other_when_many_votes_end_together() -> None:
     schedule = WakeSchedule()
     for number in range(100):
-        schedule.add_room(f"room {number}", ends(1000), NOW)
+        schedule.add_room(f"room {number}", build_wake_record(1000), NOW)
     first = schedule.find_next_time()
     assert NOW + 1000 - MAX_LEAD_SECONDS <= first < NOW + 1000 - 60
     assert schedule.list_due(first - 1) == []
@@ -35,7 +33,7 @@ def test_rooms_start_one_after_the_other_when_many_votes_end_together() -> None:
 def test_urgent_rooms_come_first_and_others_not_too_early() -> None:
     schedule = WakeSchedule()
     schedule.add_room("a notification", WakeRecord(running=False, later=int(1000 * NOW) + 60_000), NOW)
-    schedule.add_room("a vote", ends(30), NOW)
+    schedule.add_room("a vote", build_wake_record(30), NOW)
     schedule.add_room("nothing", WakeRecord(running=False), NOW)
     assert schedule.list_due(NOW + 59) == ["a vote"]
     assert schedule.list_due(NOW + 61) == ["a vote", "a notification"]
@@ -57,19 +55,19 @@ def test_a_killed_room_wakes_at_once_and_then_later_each_time() -> None:
     assert 3600 >= schedule.find_next_time() - NOW > 1000
     schedule.add_room("mill", killed, NOW + 4900)
     assert schedule.find_next_time() < NOW + 5000, "a vote that ends does not wait for the pause"
-    schedule.add_room("mill", ends(5000), NOW)
+    schedule.add_room("mill", build_wake_record(5000), NOW)
     schedule.add_room("mill", killed, NOW)
     assert schedule.find_next_time() == NOW
 
 
-def test_what_a_room_wrote_is_read_without_trusting_it(tmp_path: Path) -> None:
+def test_damaged_linked_or_piped_wake_record_is_ignored(tmp_path: Path) -> None:
     home, other = tmp_path / "home", tmp_path / "other"
-    save_wake_record(home, ends(5))
-    assert load_wake_record(home) == ends(5)
+    save_wake_record(home, build_wake_record(5))
+    assert load_wake_record(home) == build_wake_record(5)
     file = home / "wake.json"
     file.write_text("{")
     assert load_wake_record(home) is None
-    save_wake_record(other, ends(5))
+    save_wake_record(other, build_wake_record(5))
     file.unlink()
     assert load_wake_record(home) is None
     file.symlink_to(other / "wake.json")
@@ -84,5 +82,5 @@ def test_what_a_room_wrote_is_read_without_trusting_it(tmp_path: Path) -> None:
 @pytest.mark.parametrize("seconds", [0, 100])
 def test_a_vote_that_ends_soon_wakes_its_room_now(seconds: int) -> None:
     schedule = WakeSchedule()
-    schedule.add_room("mill", ends(seconds), NOW + 85)
+    schedule.add_room("mill", build_wake_record(seconds), NOW + 85)
     assert schedule.list_due(NOW + 85) == ["mill"]

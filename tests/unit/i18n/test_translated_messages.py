@@ -66,7 +66,7 @@ from tests.unit.i18n.test_languages import catalogue, standings, unseen
 
 ROOT = Path(__file__).resolve().parents[3]
 
-# Collecting all texts takes a while: who needs them stays on one worker.
+# Collecting all texts is slow, so the tests that need them share one worker.
 pytestmark = pytest.mark.xdist_group("texts")
 MADE_BY_COMPUTERS = {"council.epoch", "council.request", "seat.tell", "trace.bring"}
 """Kinds of operations that are signed by a teller, by a person who is not a member yet, or by nodes on their own."""
@@ -94,7 +94,7 @@ class Scene:
             self.sitting.parent.council.charter,
         )
         teller = self.sitting.parent.teller
-        speaks = delegate(self.ada, self.sitting.parent.council.id, above)
+        spokesperson = delegate(self.ada, self.sitting.parent.council.id, above)
         keys = TellerKeys(teller.key, teller.node, bytes(64), [])
         return [
             Admit(self.elsewhere), Remove(me), Rekey(me, self.ada.key, self.ada.device(), bytes(64), bytes(64), self.ada.key),
@@ -109,7 +109,7 @@ class Scene:
             Instruct(self.sitting.parent.council.id, self.vote, [[1, 1, "green"]]),
             SetShares([(me, 250)]), Ask(above, self.text, "Why?"), Stay(above, self.text, "Too loud."), Answer(self.text, bytes(32), "So."),
             Join(above), Part(above), SeatChild(seat), SeatChild(self.elsewhere), Suspend(seat, True), Suspend(seat, False),
-            Believe(seat, bytes(32)), Mandated(above, [speaks], **TIME), ElectDelegates(above, [None], **TIME),
+            Believe(seat, bytes(32)), Mandated(above, [spokesperson], **TIME), ElectDelegates(above, [None], **TIME),
             ElectDelegates(above, [None], 0, 2**60), Recall(above, self.ada.key), HandUp(above, "roads", True), HandUp(above, "roads", False),
         ]  # fmt: skip
 
@@ -164,7 +164,7 @@ def scene() -> Scene:
     return Scene()
 
 
-def told(scene: Scene, service: CouncilService) -> Iterator[str]:
+def iter_messages(scene: Scene, service: CouncilService) -> Iterator[str]:
     """Yield every text in which this service tells people about an operation, a decision or a refusal."""
     council = service.councils[scene.sitting.parent.council.id]
     names = PeopleNames(service, council)
@@ -184,36 +184,37 @@ def told(scene: Scene, service: CouncilService) -> Iterator[str]:
 
 
 def _may_end(effect: dict[str, Any]) -> bool:
-    return effect["kind"] not in ("adopt", "charter")  # of which one has to be decided here first
+    return effect["kind"] not in ("adopt", "charter")  # these need an earlier decision in this council
 
 
 def test_every_message_can_be_translated(scene: Scene, tmp_path: Path) -> None:
-    """The test translates to a language that puts brackets around each text. Only names and people's own words are
-    outside them.
-    """
+    """The test language puts brackets around each text, so nothing may remain outside them."""
     other = TranslatedLanguage(catalogue(tmp_path))
     (home := tmp_path / "home").mkdir()
     with held(home, scene.sitting) as service:
-        said = list(told(scene, without_petnames(service, other)))
-    assert [words for words in said if unseen(words) or "«" not in words] == []
+        messages = list(iter_messages(scene, without_petnames(service, other)))
+    assert [text for text in messages if unseen(text) or "«" not in text] == []
 
 
 @pytest.mark.parametrize("code", list_languages()[1:])
 def test_no_response_is_in_english(scene: Scene, tmp_path: Path, code: str) -> None:
     with held(tmp_path, scene.sitting) as service:
-        english = [*told(scene, without_petnames(service, Language())), *standings(Language())]
-        said = [*told(scene, without_petnames(service, load_language(code))), *standings(load_language(code))]
+        english = [*iter_messages(scene, without_petnames(service, Language())), *standings(Language())]
+        translated = [
+            *iter_messages(scene, without_petnames(service, load_language(code))),
+            *standings(load_language(code)),
+        ]
     untranslated = texts.list_untranslated(CATALOGUES / f"{code}.po", texts.collected())
     known = re.compile("|".join(re.sub(r"%\\\((\w+)\\\)s", ".*", re.escape(text)) for text in untranslated) or "(?!)")
-    same = [words for words, plain in zip(said, english, strict=True) if words == plain or "%(" in words]
-    assert [words for words in same if not known.fullmatch(words)] == []
+    same = [text for text, plain in zip(translated, english, strict=True) if text == plain or "%(" in text]
+    assert [text for text in same if not known.fullmatch(text)] == []
 
 
-def test_a_terminal_reads_english_as_it_is_typed(scene: Scene, tmp_path: Path) -> None:
+def test_terminal_english_has_no_typographic_quotes_or_direction_marks(scene: Scene, tmp_path: Path) -> None:
     with held(tmp_path, scene.sitting) as service:
-        said = list(told(scene, service))
-    assert "adopt 'Ferry'" in said
-    assert [words for words in said if set("“”’\u2068\u200e") & set(words)] == []
+        messages = list(iter_messages(scene, service))
+    assert "adopt 'Ferry'" in messages
+    assert [text for text in messages if set("“”’\u2068\u200e") & set(text)] == []
     assert TERMINAL_LANGUAGE.ngettext("“one”", "“many”", 2) == "'many'"
 
 
@@ -228,7 +229,7 @@ def test_every_kind_has_a_text(scene: Scene) -> None:
     } - MADE_BY_COMPUTERS
 
 
-REASONED = (
+REASON_FUNCTIONS = (
     "find_committee_lapse_reason",
     "find_superseded_reason",
     "find_obsolete_reason",
@@ -241,10 +242,8 @@ REASONED = (
 """Functions that return the reason for which something has no effect."""
 
 
-def reasons() -> Iterator[str]:
-    """Yield each reason for which something has no effect, as text in the code of `protocol/` and of the queries, up to
-    the first name in it.
-    """
+def iter_reasons() -> Iterator[str]:
+    """Yield the start of each reason for having no effect that occurs in `protocol/` and the API queries."""
     for path in sorted([*ROOT.glob("protocol/council/**/*.py"), *ROOT.glob("node/api/queries/*.py")]):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "LapsedEffect":
@@ -252,9 +251,9 @@ def reasons() -> Iterator[str]:
             elif isinstance(node, ast.Dict):
                 pairs = zip(node.keys, node.values, strict=True)
                 yield from (
-                    words for key, value in pairs if getattr(key, "value", "") == "why" for words in _texts(value)
+                    text for key, value in pairs if getattr(key, "value", "") == "why" for text in _texts(value)
                 )
-            elif isinstance(node, ast.FunctionDef) and node.name in REASONED:
+            elif isinstance(node, ast.FunctionDef) and node.name in REASON_FUNCTIONS:
                 for part in ast.walk(node):
                     if isinstance(part, ast.Return) and part.value is not None:
                         yield from _texts(part.value)
@@ -262,15 +261,15 @@ def reasons() -> Iterator[str]:
 
 def _texts(value: ast.expr) -> Iterator[str]:
     match value:
-        case ast.Constant(value=str(words)):
-            yield words
-        case ast.JoinedStr(values=[ast.Constant(value=str(words)), *_]):
-            yield words.partition(":")[0]
+        case ast.Constant(value=str(text)):
+            yield text
+        case ast.JoinedStr(values=[ast.Constant(value=str(text)), *_]):
+            yield text.partition(":")[0]
         case ast.IfExp(body=body, orelse=other):
             yield from (*_texts(body), *_texts(other))
 
 
 def test_every_reason_has_a_translated_text() -> None:
-    found = set(reasons())
+    found = set(iter_reasons())
     assert len(found) > 50
     assert found - set(REASONS) == set()

@@ -1,7 +1,4 @@
-"""Tests of following a council's epochs (its numbered, signed states) with the tellers' keys alone, and no log.
-
-They check which are accepted, and by which rule others are refused.
-"""
+"""Tests of following a council's epochs without its log: which are accepted, and by which rule others are refused."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -29,14 +26,14 @@ FOUR = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 ID = seed("an id")
 
 
-def four() -> World:
+def build_four_teller_world() -> World:
     """Return a council with four tellers, of whom three must sign, after two signed changes."""
     world, _ = founded("Ben", "Cyd", halls=FOUR)
     return world
 
 
 def test_a_chain_goes_from_the_founding_to_the_latest_epoch() -> None:
-    world = four()
+    world = build_four_teller_world()
     chain = begun(world.said[0])
     first = chain.tip
     assert (first.council, first.number) == (world.council.id, 0)
@@ -57,13 +54,13 @@ def test_a_chain_goes_from_the_founding_to_the_latest_epoch() -> None:
 
 
 def test_people_and_nodes_are_read_from_a_shown_roll() -> None:
-    world = four()
+    world = build_four_teller_world()
     chain = begun(world.said[0])
     for number, (record, signatures) in enumerate(epochs_of(world.council, world.said)):
         chain.take(record, signatures, roll_shown(world.council, number + 1))
     assert (chain.tip.people, chain.tip.counted) == (3, 2)
     assert chain.tip.nodes == tuple(sorted(Person(name).node for name in ("Ada", "Ben", "Cyd")))
-    assert chain.tip.counting(roll_shown(world.council, 1)) == chain.tip  # a roll of another epoch says nothing
+    assert chain.tip.counting(roll_shown(world.council, 1)) == chain.tip  # another epoch's roll is ignored
 
 
 def test_council_with_one_teller_is_marked_as_sole() -> None:
@@ -71,7 +68,7 @@ def test_council_with_one_teller_is_marked_as_sole() -> None:
     assert followed(world.council, world.said).tip.sole
 
 
-def test_tellers_change_and_the_new_ones_sign_what_follows() -> None:
+def test_epochs_after_a_teller_change_need_the_new_tellers_signatures() -> None:
     world, (ada, ben) = founded("Ben")
     barn = Teller("barn")
     effect = {"kind": "tellers", **new_tellers(world.council, barn).data()}
@@ -99,7 +96,7 @@ def _at(world: World, number: int) -> EpochLink:
 
 
 def test_epochs_out_of_order_are_refused_with_a_rule() -> None:
-    world, other = four(), founded("Dan")[0]
+    world, other = build_four_teller_world(), founded("Dan")[0]
     (first, one), (second, two) = epochs_of(world.council, world.said)
     founding, middle, tip = followed(world.council, world.said).links
     assert refused(follow_epoch(founding, second, two)) == "seat-order"
@@ -113,12 +110,8 @@ def test_epochs_out_of_order_are_refused_with_a_rule() -> None:
     assert refused(follow_epoch(middle, encode({}), two)) == "seat-record"
 
 
-def _mixed(record: bytes) -> bytes:
-    """Return the signatures of three tellers under a state of the council, which do not belong to the same round of
-    agreement.
-
-    record: the state.
-    """
+def _sign_in_mixed_rounds(record: bytes) -> bytes:
+    """Return three tellers' signatures of the epoch `record` that do not all belong to the same round."""
     by = [(t.key, sign_epoch(t.seed, digest(record), n)) for n, t in enumerate((FOUR[0], FOUR[1], FOUR[1]))]
     third = (FOUR[2].key, sign_epoch(FOUR[2].seed, digest(record), 0))
     return pack_signatures(0, [*by[:2], third])
@@ -133,20 +126,18 @@ def _mixed(record: bytes) -> bytes:
         lambda record: seals(record[:-1] + b"\0", *FOUR[:3]),
         lambda record: pack_signatures(1, [(t.key, sign_epoch(t.seed, digest(record), 0)) for t in FOUR]),
         lambda record: pack_signatures(0, [(FOUR[0].key, bytes(64)), *((t.key, bytes(63)) for t in FOUR[1:])]),
-        _mixed,
+        _sign_in_mixed_rounds,
     ],
 )
-def test_an_epoch_needs_a_quorum_of_the_keys_that_are_known(forged: Callable[[bytes], bytes]) -> None:
-    world = four()
+def test_epoch_needs_a_quorum_of_known_teller_keys(forged: Callable[[bytes], bytes]) -> None:
+    world = build_four_teller_world()
     record, signatures = epochs_of(world.council, world.said)[-1]
     assert refused(follow_epoch(_at(world, 1), record, forged(record))) == "seat-signatures"
     assert isinstance(follow_epoch(_at(world, 1), record, signatures), EpochLink)
 
 
-def _tellers(world: World, change: Callable[[dict[str, Any]], None]) -> object:
-    """Follow a signed state of the council in which all tellers appoint others, after `change` has altered it. Return
-    the outcome.
-    """
+def _follow_teller_change(world: World, change: Callable[[dict[str, Any]], None]) -> object:
+    """Follow an epoch that appoints a new teller, after `change` has altered its effect. Return the outcome."""
     barn = Teller("barn")
     effect = {"kind": "tellers", **new_tellers(world.council, barn).data(), "reason": ID}
     after = replace(world.council.head, profile="1", tellers=build_tellers(new_tellers(world.council, barn).tellers))
@@ -155,9 +146,9 @@ def _tellers(world: World, change: Callable[[dict[str, Any]], None]) -> object:
     return follow_epoch(_at(world, -1), record.data, seals(record.data, *FOUR))
 
 
-def test_new_tellers_must_be_whole_and_proven() -> None:
-    world = four()
-    assert isinstance(_tellers(world, lambda effect: None), EpochLink)
+def test_new_tellers_must_be_well_formed_and_prove_key_possession() -> None:
+    world = build_four_teller_world()
+    assert isinstance(_follow_teller_change(world, lambda effect: None), EpochLink)
     broken: list[Callable[[dict[str, Any]], None]] = [
         lambda effect: effect.pop("tellers"),
         lambda effect: effect.update(tellers=[{"key": ID}]),
@@ -169,11 +160,11 @@ def test_new_tellers_must_be_whole_and_proven() -> None:
         lambda effect: effect.update(kind="adopt"),
     ]
     for change in broken:
-        assert refused(_tellers(world, change)) == "seat-tellers"
+        assert refused(_follow_teller_change(world, change)) == "seat-tellers"
 
 
 def test_one_key_cannot_be_used_by_three_tellers() -> None:
-    world = four()
+    world = build_four_teller_world()
     effect = {"kind": "tellers", "profile": "3-liar", "tellers": [Teller("barn").keys(world.council.id)] * 3}
     record = forge(world, [effect])
     assert refused(follow_epoch(_at(world, -1), record.data, seals(record.data, *FOUR))) == "seat-tellers"
@@ -182,33 +173,38 @@ def test_one_key_cannot_be_used_by_three_tellers() -> None:
 # --- the founding -----------------------------------------------------------------------------
 
 
-def _founded(world: World, *, author: Person | None = None, kind: str = "council.found", **changes: Any) -> object:
+def _read_changed_founding(
+    world: World, *, author: Person | None = None, kind: str = "council.found", **changes: Any
+) -> object:
     operation = world.said[0].operation
     body = {key: value for key, value in {**operation.body, **changes}.items() if value is not ...}
     who = author or world.founder
     return read_founding_link(Draft(b"", who.device(), 0, (), operation.time, kind, body).signed(who.device_seed()))
 
 
-def test_a_chain_begins_with_a_good_founding() -> None:
+def test_chain_requires_a_valid_founding() -> None:
     world, _ = founded("Ben")
     body = world.said[0].operation.body
     charter = body["charter"]
-    assert isinstance(_founded(world), EpochLink)
-    silent = _founded(world, node=..., node_possession=..., addresses=...)
-    assert isinstance(silent, EpochLink)
-    assert silent.nodes == ()
-    assert refused(_founded(world, kind="merge")) == "seat-founding"
-    assert refused(_founded(world, person=...)) == "seat-founding"
-    assert refused(_founded(world, author=Person("Ben"))) == "seat-founding"
+    assert isinstance(_read_changed_founding(world), EpochLink)
+    without_node = _read_changed_founding(world, node=..., node_possession=..., addresses=...)
+    assert isinstance(without_node, EpochLink)
+    assert without_node.nodes == ()
+    assert refused(_read_changed_founding(world, kind="merge")) == "seat-founding"
+    assert refused(_read_changed_founding(world, person=...)) == "seat-founding"
+    assert refused(_read_changed_founding(world, author=Person("Ben"))) == "seat-founding"
     assert refused(read_founding_link(world.said[1])) == "seat-founding"
     unsigned = Envelope(msgspec.structs.replace(world.said[0].operation, signature=bytes(64)), ())
     assert refused(read_founding_link(unsigned)) == "seat-founding"
     for tellers in ("2", "4", 1):
-        assert refused(_founded(world, charter={**charter, "tellers": tellers})) == "seat-tellers"
-    assert refused(_founded(world, tellers=body["tellers"] * 2)) == "seat-tellers"
-    assert refused(_founded(world, tellers=[{**body["tellers"][0], "possession": bytes(64)}])) == "seat-tellers"
-    thrice = {"tellers": body["tellers"] * 3, "charter": {**charter, "tellers": "3-liar"}}
-    assert refused(_founded(world, **thrice)) == "seat-tellers"
+        assert refused(_read_changed_founding(world, charter={**charter, "tellers": tellers})) == "seat-tellers"
+    assert refused(_read_changed_founding(world, tellers=body["tellers"] * 2)) == "seat-tellers"
+    assert (
+        refused(_read_changed_founding(world, tellers=[{**body["tellers"][0], "possession": bytes(64)}]))
+        == "seat-tellers"
+    )
+    repeated = {"tellers": body["tellers"] * 3, "charter": {**charter, "tellers": "3-liar"}}
+    assert refused(_read_changed_founding(world, **repeated)) == "seat-tellers"
 
 
 @pytest.mark.parametrize("rows", [None, [[ID]], [[ID, ID, 0, [], [], 0]], [[ID, ID, 0, [], [], False]] * 2])
@@ -221,20 +217,20 @@ def test_invalid_rolls_are_refused(rows: Any) -> None:
 # --- members that replace the tellers ------------------------------------------------------------
 
 
-def _replaced(world: World, *by: Person) -> tuple[ComposedEpoch, bytes]:
+def _sign_teller_replacement(world: World, *by: Person) -> tuple[ComposedEpoch, bytes]:
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
     signatures = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in by]
     return record, pack_signatures(0, signatures)
 
 
-def test_a_replacement_by_the_members_is_believed_once_it_is_decided() -> None:
+def test_teller_replacement_by_members_is_accepted_once_decided() -> None:
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
     chain, roll = followed(world.council, world.said), roll_shown(world.council)
-    record, signatures = _replaced(world, ada, cyd)
+    record, signatures = _sign_teller_replacement(world, ada, cyd)
     assert refused(chain.take(record.data, signatures)) == "seat-roll"
     assert refused(chain.take(record.data, signatures, roll_shown(world.council, 1))) == "seat-roll"
-    assert refused(chain.take(record.data, _replaced(world, ben)[1], roll)) == "seat-signatures"
+    assert refused(chain.take(record.data, _sign_teller_replacement(world, ben)[1], roll)) == "seat-signatures"
     assert refused(chain.take(record.data, seals(record.data, Teller("hall")), roll)) == "seat-signatures"
     assert refused(chain.take(record.data, signatures, roll)) == "seat-replacement"
     assert chain.tip.number == 2
@@ -257,18 +253,18 @@ def test_members_cannot_change_the_roll_in_place_of_the_tellers() -> None:
 
 def test_two_thirds_of_no_members_authorise_nothing() -> None:
     world, (ada,) = founded()
-    record, signatures = _replaced(world, ada)
-    nobody = read_roll(encode([]))
+    record, signatures = _sign_teller_replacement(world, ada)
+    empty_roll = read_roll(encode([]))
     fields = decode(record.data, 1 << 17)
-    data = encode({**fields, "roll": nobody.digest})
-    link = replace(_at(world, 0), roll=nobody.digest)
-    assert refused(follow_epoch(link, data, signatures, nobody)) == "seat-signatures"
+    data = encode({**fields, "roll": empty_roll.digest})
+    link = replace(_at(world, 0), roll=empty_roll.digest)
+    assert refused(follow_epoch(link, data, signatures, empty_roll)) == "seat-signatures"
 
 
-# --- rivals -----------------------------------------------------------------------------------
+# --- rival epochs -----------------------------------------------------------------------------
 
 
-def test_a_rival_that_comes_later_is_shown_and_stops_nothing() -> None:
+def test_later_rival_epoch_is_recorded_and_the_chain_continues() -> None:
     world, (ada, ben) = founded("Ben")
     rival = forge(world, [{"kind": "remove", "membership": world.council.id, "reason": ID, "assents": []}])
     world.admit(Person("Cyd"), ada, ben)

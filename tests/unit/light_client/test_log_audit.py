@@ -1,6 +1,4 @@
-"""Tests of checking a council's log without knowing its version of the rules: the states and members that are found
-must be those of the test vectors.
-"""
+"""Tests of auditing a log without knowing its rules: the epochs and members must match the test vectors."""
 
 import json
 from pathlib import Path
@@ -23,16 +21,16 @@ from tests.vectors.make import FOLDER
 ADA, BEN = Person("Ada"), Person("Ben")
 
 
-def audit(world: World) -> LogAudit:
-    found = LogAudit(world.said[0])
+def audit_log(world: World) -> LogAudit:
+    auditor = LogAudit(world.said[0])
     for envelope in world.said[1:]:
-        assert found.take(envelope) is None
-    return found
+        assert auditor.take(envelope) is None
+    return auditor
 
 
-def sign_next_epoch(world: World, found: LogAudit, **changes: object) -> Envelope:
-    """Return an epoch that the teller signs, whatever it contains. It names only the last operation."""
-    tip, last = found.chain.tip, world.said[-1].operation
+def sign_next_epoch(world: World, auditor: LogAudit, **changes: object) -> Envelope:
+    """Return the next epoch with these `changes`, signed by the teller and based only on the last operation."""
+    tip, last = auditor.chain.tip, world.said[-1].operation
     record = {
         "version": 1, "council": tip.council, "number": tip.number + 1, "previous": tip.digest, "basis": [last.id],
         "effects": [], "roll": tip.roll, "charter": tip.charter,
@@ -53,23 +51,23 @@ def sign_next_epoch(world: World, found: LogAudit, **changes: object) -> Envelop
 def test_epochs_and_members_agree_with_the_vectors(file: Path) -> None:
     vector = json.loads(file.read_text())
     first, *others = [decode_envelope(bytes.fromhex(step["envelope"])) for step in vector["steps"]]
-    found = LogAudit(first)
+    auditor = LogAudit(first)
     for envelope, step in zip(others, vector["steps"][1:], strict=True):
         if step["outcome"] == "inserted":
-            assert found.take(envelope) is None
-    assert [link.digest.hex() for link in found.chain.links] == [epoch["digest"] for epoch in vector["epochs"]]
-    assert found.members is not None
-    assert digest(encode([member.data() for _, member in sorted(found.members.items())])) == found.chain.tip.roll
-    assert len(found.unverified) == 2
+            assert auditor.take(envelope) is None
+    assert [link.digest.hex() for link in auditor.chain.links] == [epoch["digest"] for epoch in vector["epochs"]]
+    assert auditor.members is not None
+    assert digest(encode([member.data() for _, member in sorted(auditor.members.items())])) == auditor.chain.tip.roll
+    assert len(auditor.unverified) == 2
 
 
-def test_wrong_operations_are_found() -> None:
+def test_invalid_operations_are_refused() -> None:
     world = World(ADA)
     world.admit(BEN, ADA)
-    found, other = audit(world), World(Person("Cyd"))
-    count = found.operations
+    auditor, other = audit_log(world), World(Person("Cyd"))
+    count = auditor.operations
     last = world.said[-1].operation
-    assert found.take(world.said[-1]) is None  # it is here already
+    assert auditor.take(world.said[-1]) is None  # a duplicate
     draft = world.draft(ADA.device_seed(), "member.absent", {})
     unsigned = Envelope(msgspec.structs.replace(draft.operation, signature=bytes(64)), ())
     stranger = Draft(world.council.id, ADA.device(), 9, (seed("nothing"),), 0, "merge", {}).signed(ADA.device_seed())
@@ -79,12 +77,12 @@ def test_wrong_operations_are_found() -> None:
     )
     for envelope, rule in (
         (other.draft(ADA.device_seed(), "merge", {}), "council"), (stranger, "deps"), (deep, "depth"), (unsigned, "signature"), (empty, "cbor"),
-        (sign_next_epoch(world, found, previous=bytes(32)), "seat-conflict"),
+        (sign_next_epoch(world, auditor, previous=bytes(32)), "seat-conflict"),
     ):  # fmt: skip
-        refusal = found.take(envelope)
+        refusal = auditor.take(envelope)
         assert refusal is not None
         assert refusal.rule == rule
-    assert found.operations == count
+    assert auditor.operations == count
     with pytest.raises(Malformed, match="not a founding operation"):
         LogAudit(draft)
 
@@ -92,15 +90,15 @@ def test_wrong_operations_are_found() -> None:
 def test_members_are_unknown_after_an_effect_of_newer_rules() -> None:
     world = World(ADA)
     world.admit(BEN, ADA)
-    found = audit(world)
+    auditor = audit_log(world)
     effect = {"kind": "admit", "membership": seed("someone"), "by": "lot"}
-    epoch = sign_next_epoch(world, found, effects=[effect], roll=seed("a roll"))
-    assert found.take(epoch) is None
-    assert found.chain.tip.number == 2
-    assert found.members is None
-    assert found.take(sign_next_epoch(world, found)) is None
-    assert found.chain.tip.number == 3
-    assert found.unverified[-1] == "Who the members are since epoch 2."
+    epoch = sign_next_epoch(world, auditor, effects=[effect], roll=seed("a roll"))
+    assert auditor.take(epoch) is None
+    assert auditor.chain.tip.number == 2
+    assert auditor.members is None
+    assert auditor.take(sign_next_epoch(world, auditor)) is None
+    assert auditor.chain.tip.number == 3
+    assert auditor.unverified[-1] == "Who the members are since epoch 2."
 
 
 def test_examples_in_the_library_readme_work(

@@ -1,4 +1,4 @@
-"""Tests of a council's certified answers to a survey: what they prove, and every way in which they prove nothing."""
+"""Tests of a council's certified answers to a survey: what a valid proof shows, and which proofs are refused."""
 
 from dataclasses import replace
 from typing import Any
@@ -35,20 +35,21 @@ def prove(world: World, ballot: bytes) -> SumProof:
 
     ballot: the council's vote on the survey.
     """
-    said = {one.operation.id: one for one in world.said}
-    leg = build_first_leg(world.council, said.__getitem__, world.council.box.ballots[ballot])
+    envelopes = {one.operation.id: one for one in world.said}
+    leg = build_first_leg(world.council, envelopes.__getitem__, world.council.box.ballots[ballot])
     assert isinstance(leg, TraceLeg)
     assert leg.ballot is not None
     epochs = encode([list(one) for one in leg.epochs])
     return SumProof(leg.founding, epochs, leg.ballot.record, leg.ballot.signatures, leg.ballot.opening)
 
 
-def village(
+def run_survey(
     *choices: list[int | None], title: str = SURVEY.title, question: dict[str, Any] | None = None, **more: Any
 ) -> tuple[World, SumProof]:
     """Return a council of six and its certified answer to the survey.
 
-    choices: each member's answers. title, question, more: other terms of its vote.
+    choices: each member's answers.
+    title, question, more: other terms of the ballot.
     """
     world, people = commune("mill", *(f"Miller {number}" for number in range(6)))
     tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
@@ -62,20 +63,20 @@ def village(
 
 @pytest.fixture(scope="module")
 def mill() -> tuple[World, SumProof]:
-    return village(*CHOICES)
+    return run_survey(*CHOICES)
 
 
-def why(council: bytes, proof: SumProof, survey: SurveyStatements = SURVEY) -> str:
-    found = read_certified_sums(survey, council, proof)
-    assert isinstance(found, Refusal), found
-    return found.rule
+def get_refusal_rule(council: bytes, proof: SumProof, survey: SurveyStatements = SURVEY) -> str:
+    refusal = read_certified_sums(survey, council, proof)
+    assert isinstance(refusal, Refusal), refusal
+    return refusal.rule
 
 
-def test_the_tellers_certify_how_many_said_what(mill: tuple[World, SumProof]) -> None:
+def test_tellers_certify_the_count_of_each_answer(mill: tuple[World, SumProof]) -> None:
     world, proof = mill
-    found = read_certified_sums(SURVEY, world.council.id, proof)
-    assert isinstance(found, CertifiedSums), found
-    assert (found.people, found.voted, found.signed, found.sums) == (6, 5, 1, ((1, 1, 3), (3, 1, 1)))
+    certified = read_certified_sums(SURVEY, world.council.id, proof)
+    assert isinstance(certified, CertifiedSums), certified
+    assert (certified.people, certified.voted, certified.signed, certified.sums) == (6, 5, 1, ((1, 1, 3), (3, 1, 1)))
     casts = [one.operation.id for one in world.said if one.operation.kind == "ballot.cast"]
     assert [cast for cast in casts if cast in b"".join(proof)] == [], "it does not show who voted"
 
@@ -88,49 +89,49 @@ def test_an_answer_to_another_survey_does_not_count(mill: tuple[World, SumProof]
         SURVEY._replace(title="Which of these would be a disaster?"),
         SURVEY._replace(statements=("Bicycles ride free", "The last bus waits")),
     ):
-        assert why(council, proof, other) == "survey-question"
-    assert why(council, proof, SURVEY._replace(statements=("The last bus waits",))) == "survey-sum"
-    assert why(seed("another council"), proof) == "survey-seat"
+        assert get_refusal_rule(council, proof, other) == "survey-question"
+    assert get_refusal_rule(council, proof, SURVEY._replace(statements=("The last bus waits",))) == "survey-sum"
+    assert get_refusal_rule(seed("another council"), proof) == "survey-seat"
 
 
 def test_damaged_proofs_are_refused(mill: tuple[World, SumProof]) -> None:
     world, proof = mill
     council = world.council.id
     record = {**decode(proof.record, MAX_PARTS), "voted": 6}
-    assert why(council, proof._replace(epochs=b"\x00")) == "survey-sum"
-    assert why(council, proof._replace(epochs=encode([[b"", b""]]))) == "survey-sum"
-    assert why(council, proof._replace(epochs=encode([[b"", b"", None]] * 257))) == "trace-epochs"
-    assert why(council, proof._replace(founding=proof.opening)) == "seat-founding"
-    assert why(council, proof._replace(signatures=seals(proof.record))) == "trace-signatures"
-    assert why(council, proof._replace(record=encode(record))) == "trace-signatures"
-    assert why(council, proof._replace(opening=proof.founding)) == "trace-opening"
+    assert get_refusal_rule(council, proof._replace(epochs=b"\x00")) == "survey-sum"
+    assert get_refusal_rule(council, proof._replace(epochs=encode([[b"", b""]]))) == "survey-sum"
+    assert get_refusal_rule(council, proof._replace(epochs=encode([[b"", b"", None]] * 257))) == "trace-epochs"
+    assert get_refusal_rule(council, proof._replace(founding=proof.opening)) == "seat-founding"
+    assert get_refusal_rule(council, proof._replace(signatures=seals(proof.record))) == "trace-signatures"
+    assert get_refusal_rule(council, proof._replace(record=encode(record))) == "trace-signatures"
+    assert get_refusal_rule(council, proof._replace(opening=proof.founding)) == "trace-opening"
     signed = encode(record)
     seal = sign(world.teller.seed, DECISION_DOMAIN, decision_message(signed, 0))
     signatures = pack_signatures(0, [(world.teller.key, seal)])
-    assert why(council, proof._replace(record=signed, signatures=signatures)) == "survey-sum"
+    assert get_refusal_rule(council, proof._replace(record=signed, signatures=signatures)) == "survey-sum"
 
 
-def test_the_title_has_to_come_with_the_opening(mill: tuple[World, SumProof]) -> None:
+def test_opening_without_its_title_is_refused(mill: tuple[World, SumProof]) -> None:
     world, proof = mill
     ballot = decode(proof.record, MAX_PARTS)["ballot"]
     bare = next(one.bare().encode() for one in world.said if one.operation.id == ballot)
-    assert why(world.council.id, proof._replace(opening=bare)) == "survey-question"
+    assert get_refusal_rule(world.council.id, proof._replace(opening=bare)) == "survey-question"
 
 
 def test_fewer_than_five_votes_are_not_published() -> None:
-    world, proof = village(*CHOICES[:4])
-    assert why(world.council.id, proof) == "survey-sum"
+    world, proof = run_survey(*CHOICES[:4])
+    assert get_refusal_rule(world.council.id, proof) == "survey-sum"
 
 
-def test_a_vote_about_something_else_is_no_answer() -> None:
-    world, proof = village(*(["yes"] * 5), question={"rule": "majority-simple/1"})
-    assert why(world.council.id, proof) == "survey-sum"
+def test_ballot_with_another_rule_or_weights_is_refused() -> None:
+    world, proof = run_survey(*(["yes"] * 5), question={"rule": "majority-simple/1"})
+    assert get_refusal_rule(world.council.id, proof) == "survey-sum"
     weights = [[member, 2, 1] for member in sorted(world.council.head.members)[:1]]
-    world, proof = village(*CHOICES, weights=weights)
-    assert why(world.council.id, proof) == "survey-sum"
+    world, proof = run_survey(*CHOICES, weights=weights)
+    assert get_refusal_rule(world.council.id, proof) == "survey-sum"
 
 
-def test_surveys_are_refused_or_kept() -> None:
+def test_valid_survey_operations_are_recorded_and_invalid_ones_have_no_effect() -> None:
     world, (ada, ben, _) = commune("valley")
     body = {"title": 0, "statements": ["A", "B"], "until": 10**13}
     ask = world.say(ada, "survey.ask", body, texts=("Bus?",))
@@ -152,7 +153,7 @@ def test_surveys_are_refused_or_kept() -> None:
     world.insert(envelope)
     world.say(ada, "survey.end", {"ask": ask}, (ask,))
     world.say(ada, "survey.end", {"ask": ask, "back": True}, (ask,))
-    (found,) = council.surveys.all()
-    assert (found.sums, found.back) == ({seed("a seat"): [envelope.operation.id]}, True)
-    assert found.until == found.ended < 10**13
-    assert replace(found, ended=None).until == 10**13
+    (survey,) = council.surveys.all()
+    assert (survey.sums, survey.back) == ({seed("a seat"): [envelope.operation.id]}, True)
+    assert survey.until == survey.ended < 10**13
+    assert replace(survey, ended=None).until == 10**13

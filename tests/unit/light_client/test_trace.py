@@ -27,28 +27,25 @@ from tests.vectors.council_histories import cast_in, open_ballot, tell
 
 
 @cache
-def tower() -> tuple[Tower, bytes, Trace]:
-    """Return three councils, one above the other, with a decision and its trace, which connects it to the votes below.
-
-    Tests share them and must not change them.
-    """
+def get_three_levels() -> tuple[Tower, bytes, Trace]:
+    """Return three nested councils, a decided ballot and its trace. Tests share them and must not change them."""
     built = Tower(Floor("top", 4), Floor("mid", 4), Floor("base"))
     ballot = built.decide()[0]
     return built, ballot, built.trace(ballot, 1)
 
 
 @cache
-def house() -> Tower:
+def get_two_levels() -> Tower:
     """Return a council and the federation to which it belongs. Tests share them, and open ballots of their own."""
     return Tower(Floor("roof"), Floor("ground"))
 
 
 def test_a_trace_leads_from_a_decision_at_the_top_to_a_cast_at_the_base() -> None:
-    built, ballot, trace = tower()
+    built, ballot, trace = get_three_levels()
     assert read_trace(trace.encode()) == trace
-    found = followed(trace)
-    top, mid, base = found.steps
-    assert [step.line.council for step in found.steps] == [floor.id for floor in built.floors]
+    verified = followed(trace)
+    top, mid, base = verified.steps
+    assert [step.line.council for step in verified.steps] == [floor.id for floor in built.floors]
     assert top.decided is not None
     assert (top.decided.ballot, top.decided.people, top.decided.voted, top.signed) == (ballot, 4, 4, 4)
     assert top.word is None
@@ -56,20 +53,20 @@ def test_a_trace_leads_from_a_decision_at_the_top_to_a_cast_at_the_base() -> Non
         assert step.word is not None
         assert [(str(share), choice) for share, choice in step.word.parts] == [("1", "yes")]
         assert step.word.delegate is None
-    assert found.own is not None
-    assert (found.own.author, found.own.body["choice"]) == (built.floors[2].people[1].device(), "yes")
+    assert verified.own is not None
+    assert (verified.own.author, verified.own.body["choice"]) == (built.floors[2].people[1].device(), "yes")
     assert base.opening is not None
     assert [content.data for content in base.opening.contents if content is not None] == [b"Shall we?"]
 
 
 def test_a_trace_can_end_with_a_council() -> None:
-    _, _, trace = tower()
+    _, _, trace = get_three_levels()
     for length in (1, 2, 3):
         assert followed(Trace(1, TRACE_FORMAT, trace.legs[:length], None)).own is None
 
 
 def test_an_uncertified_decision_has_no_trace() -> None:
-    roof = house().floors[0]
+    roof = get_two_levels().floors[0]
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
     council = roof.world.council
     assert refused(build_first_leg(council, roof.load, council.box.ballots[ballot])) == "trace-certified"
@@ -78,50 +75,46 @@ def test_an_uncertified_decision_has_no_trace() -> None:
 # --- how a council reached its answer --------------------------------------------------------------
 
 
-def two(build: Tower, ballot: bytes) -> tuple[TraceStep, TraceStep]:
-    """Return the two steps of a trace, which connects a decision to people's votes: the decision, and the child
-    council's part in it.
-
-    build: the two councils.
-    """
-    above, below = followed(Trace(1, TRACE_FORMAT, build.legs(ballot), None)).steps
+def get_both_steps(built: Tower, ballot: bytes) -> tuple[TraceStep, TraceStep]:
+    """Return both steps of the trace of `ballot`: the parent's decision, and the child council's part in it."""
+    above, below = followed(Trace(1, TRACE_FORMAT, built.legs(ballot), None)).steps
     return above, below
 
 
 def test_a_delegates_own_choice_is_traced_to_her_mandate() -> None:
-    roof, ground = house().floors
+    roof, ground = get_two_levels().floors
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
     ben = ground.people[1]
     roof.world.say(ben, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "no"}, (ballot,), device=5)
-    house().count(0, ballot)
-    _, below = two(house(), ballot)
+    get_two_levels().count(0, ballot)
+    _, below = get_both_steps(get_two_levels(), ballot)
     assert below.word is not None
     assert (below.word.delegate, [choice for _, choice in below.word.parts]) == (ben.key, ["no"])
-    # The mandate was decided by a motion: who assented is who counted.
+    # The mandate was decided by a motion, so the members who assented are the ones who count.
     assert below.decided is None
     assert len(below.voices) == 3
-    own = house().trace(ballot, 2).own
+    own = get_two_levels().trace(ballot, 2).own
     assert own is not None
-    found = followed(Trace(1, TRACE_FORMAT, house().legs(ballot), own))
-    assert found.own is not None
+    verified = followed(Trace(1, TRACE_FORMAT, get_two_levels().legs(ballot), own))
+    assert verified.own is not None
     # A member who agreed to the delegate's mandate did not cast the delegate's vote.
     for names, called in (({}, "The ground's delegate"), ({format_did_key(ben.key): "Kofi"}, "Kofi")):
-        told = describe_trace(summarize_trace(found), mine=True, names=names)[-1]
-        assert told == f"You agreed that {called} should represent The ground, and this was counted."
+        sentence = describe_trace(summarize_trace(verified), mine=True, names=names)[-1]
+        assert sentence == f"You agreed that {called} should represent The ground, and this was counted."
 
 
 def test_an_instruction_by_motion_is_traced_to_its_supporters() -> None:
-    roof, ground = house().floors
+    roof, ground = get_two_levels().floors
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
-    place = {"kind": "instruct", "parent": roof.id, "ballot": ballot}
-    decide(ground.world, ground.people, {**place, "split": [[1, 1, "yes"]]})
-    decide(ground.world, ground.people, {**place, "split": [[1, 2, "yes"], [1, 4, "no"]]})
+    instruction = {"kind": "instruct", "parent": roof.id, "ballot": ballot}
+    decide(ground.world, ground.people, {**instruction, "split": [[1, 1, "yes"]]})
+    decide(ground.world, ground.people, {**instruction, "split": [[1, 2, "yes"], [1, 4, "no"]]})
     # More decisions follow before the instruction is delivered: their epochs are shown too, so that none is hidden.
     decide(ground.world, ground.people, {"kind": "office", "office": "chair", "members": [ground.id]})
-    house().bring(roof, ground)
-    house().tells(roof, ballot)
-    house().count(0, ballot)
-    trace = house().trace(ballot)
+    get_two_levels().bring(roof, ground)
+    get_two_levels().tells(roof, ballot)
+    get_two_levels().count(0, ballot)
+    trace = get_two_levels().trace(ballot)
     _, below = followed(trace).steps
     assert below.word is not None
     assert [(str(share), choice) for share, choice in below.word.parts] == [("1/2", "yes"), ("1/4", "no")]
@@ -129,14 +122,14 @@ def test_an_instruction_by_motion_is_traced_to_its_supporters() -> None:
     first, *rest = trace.legs[1].epochs
     assert len(rest) == 1
     assert not first[1]
-    assert refusal(trace, lambda legs: legs[1]["epochs"].pop(0)) == "trace-seat"
-    assert refusal(trace, lambda legs: legs[1]["epochs"][1].__setitem__(1, b"")) == "trace-epochs"
+    assert get_refusal_rule(trace, lambda legs: legs[1]["epochs"].pop(0)) == "trace-seat"
+    assert get_refusal_rule(trace, lambda legs: legs[1]["epochs"][1].__setitem__(1, b"")) == "trace-epochs"
 
 
 def test_a_council_without_an_instruction_has_no_leg_in_a_trace() -> None:
-    roof, ground = house().floors
+    roof, ground = get_two_levels().floors
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
-    house().count(0, ballot)
+    get_two_levels().count(0, ballot)
     council = roof.world.council
     leg = build_first_leg(council, roof.load, council.box.ballots[ballot])
     assert isinstance(leg, TraceLeg)
@@ -160,30 +153,30 @@ def test_a_parents_motion_is_traced_to_the_assenting_delegate() -> None:
     built.tells(north, ballot)
     built.count(0, ballot)
     trace = built.trace(ballot, 2)
-    found = followed(trace)
-    assert spoken in found.steps[1].voices
-    word = found.steps[2].word
+    verified = followed(trace)
+    assert spoken in verified.steps[1].voices
+    word = verified.steps[2].word
     assert word is not None
     assert (word.parts, word.delegate) == ((), south.people[1].key)
-    # The motion was for a no: that she said yes would read as if she had been against it.
+    # The motion proposed to vote no, so a text that she said yes would read as if she had opposed it.
     assert (
         "The delegate of The south agreed to that, with a mandate"
-        in describe_trace(summarize_trace(found), mine=False)[2]
+        in describe_trace(summarize_trace(verified), mine=False)[2]
     )
-    # Instructions to a seat are for ballots: a motion counts assents alone.
-    assert refusal(trace, lambda legs: legs[2].__setitem__("spoken", None)) == "trace-seat"
+    # Instructions to a seat apply only to ballots. A motion counts only assents.
+    assert get_refusal_rule(trace, lambda legs: legs[2].__setitem__("spoken", None)) == "trace-seat"
 
 
-# --- whose keys ------------------------------------------------------------------------------------------
+# --- teller changes --------------------------------------------------------------------------------------
 
 
-def test_new_tellers_are_believed_for_the_old_ones_signatures() -> None:
+def test_trace_must_contain_the_epochs_that_change_tellers() -> None:
     built = Tower(Floor("weir"), Floor("lock"))
     weir, lock = built.floors
     inn = Teller("inn")
     decide(weir.world, weir.people, {"kind": "tellers", **new_tellers(weir.world.council, inn).data()})
     weir.world.tellers = (inn,)
-    # The members of the council below replace theirs without them, and those above believe it.
+    # The members of the child council replace their tellers without the tellers' signatures.
     council, barn = lock.world.council, Teller("barn")
     record = council.compose_replacement(new_tellers(council, barn))
     assert not isinstance(record, Refusal)
@@ -199,34 +192,31 @@ def test_new_tellers_are_believed_for_the_old_ones_signatures() -> None:
     above, below = followed(trace).steps
     assert [link.by_members for link in above.line.links] == [False, False]
     assert [link.by_members for link in below.line.links] == [False, False, True, False]
-    assert refusal(trace, lambda legs: legs[0]["epochs"].clear()) == "trace-tellers"
-    assert refusal(trace, lambda legs: legs[1]["epochs"].pop(0)) == "seat-order"
-    assert refusal(trace, lambda legs: legs[1]["epochs"].pop(1)) == "seat-signatures"
+    assert get_refusal_rule(trace, lambda legs: legs[0]["epochs"].clear()) == "trace-tellers"
+    assert get_refusal_rule(trace, lambda legs: legs[1]["epochs"].pop(0)) == "seat-order"
+    assert get_refusal_rule(trace, lambda legs: legs[1]["epochs"].pop(1)) == "seat-signatures"
 
 
 # --- what is refused ----------------------------------------------------------------------------------------
 
 
-def refusal(trace: Trace, change: Callable[[list[Any]], object]) -> str:
-    """Return the rule by which a trace, which connects a decision to people's votes, is refused after `change` has
-    altered it.
+def get_refusal_rule(trace: Trace, change: Callable[[list[Any]], object]) -> str:
+    """Return the rule by which `trace` is refused after `change` has altered it.
 
-    change: gets the parts of the trace, one for each council, as plain data.
+    change: receives the trace's legs, one for each council, as plain data.
     """
     value = decode(trace.encode(), 1 << 20)
     change(value["legs"])
     return refused(verify_trace(msgspec.convert(value, Trace, strict=True, builtin_types=(bytes,))))
 
 
-def changed(**fields: Any) -> Callable[[list[Any]], object]:
-    """Return a function that changes these fields of the ballot in the first part of a trace, which connects a decision
-    to people's votes.
-    """
+def change_first_ballot(**fields: Any) -> Callable[[list[Any]], object]:
+    """Return a function that sets these fields of the ballot in a trace's first leg."""
     return lambda legs: legs[0]["ballot"].update(fields)
 
 
 def test_an_invalid_trace_is_refused() -> None:
-    _, _, trace = tower()
+    _, _, trace = get_three_levels()
     value = decode(trace.encode(), 1 << 20)
     for change, rule in (
         ({"version": 2}, "trace-version"),
@@ -242,8 +232,8 @@ def test_an_invalid_trace_is_refused() -> None:
         read_trace(encode([1]))
 
 
-def test_a_ballot_that_does_not_fit_is_refused() -> None:
-    built, _, trace = tower()
+def test_trace_with_an_altered_ballot_is_refused() -> None:
+    built, _, trace = get_three_levels()
     shown = trace.legs[0].ballot
     below = trace.legs[1].ballot
     assert shown is not None
@@ -252,24 +242,24 @@ def test_a_ballot_that_does_not_fit_is_refused() -> None:
     rows = [list(row) for row in shown.counted]
     few = pack_signatures(0, [(teller.key, bytes(64)) for teller in built.floors[0].world.tellers])
     for change, rule in (
-        (changed(record=b"\xff"), "cbor"),
-        (changed(record=encode({**fields, "outcome": "extended"})), "trace-decision"),
-        (changed(record=encode({**fields, "voted": 3})), "trace-signatures"),
-        (changed(record=encode({**fields, "council": seed("x")})), "trace-tellers"),
-        (changed(record=below.record), "trace-tellers"),
-        (changed(signatures=few), "trace-signatures"),
-        (changed(signatures=b""), "cbor"),
-        (changed(counted=rows[1:]), "trace-counted"),
-        (changed(opening=below.opening), "trace-opening"),
+        (change_first_ballot(record=b"\xff"), "cbor"),
+        (change_first_ballot(record=encode({**fields, "outcome": "extended"})), "trace-decision"),
+        (change_first_ballot(record=encode({**fields, "voted": 3})), "trace-signatures"),
+        (change_first_ballot(record=encode({**fields, "council": seed("x")})), "trace-tellers"),
+        (change_first_ballot(record=below.record), "trace-tellers"),
+        (change_first_ballot(signatures=few), "trace-signatures"),
+        (change_first_ballot(signatures=b""), "cbor"),
+        (change_first_ballot(counted=rows[1:]), "trace-counted"),
+        (change_first_ballot(opening=below.opening), "trace-opening"),
         (lambda legs: legs[0].update(ballot=None), "trace-ballot"),
         (lambda legs: legs[1].update(ballot=None), "trace-ballot"),
     ):
-        assert refusal(trace, change) == rule
+        assert get_refusal_rule(trace, change) == rule
 
 
-def test_a_council_that_does_not_fit_is_refused() -> None:
-    _, _, trace = tower()
-    other = house().floors[1]
+def test_trace_with_an_altered_leg_is_refused() -> None:
+    _, _, trace = get_three_levels()
+    other = get_two_levels().floors[1]
     signed = decode(trace.encode(), 1 << 20)["legs"][1]["epochs"][-1]
     for change, rule in (
         (lambda legs: legs[0].update(founding=b""), "cbor"),
@@ -282,13 +272,13 @@ def test_a_council_that_does_not_fit_is_refused() -> None:
         (lambda legs: legs[1].update(spoken=b""), "cbor"),
         (lambda legs: legs[1].update(ballot=legs[2]["ballot"]), "trace-tellers"),
     ):
-        assert refusal(trace, change) == rule
+        assert get_refusal_rule(trace, change) == rule
     own = other.load(other.world.council.heads()[0]).encode()
     assert refused(verify_trace(Trace(1, TRACE_FORMAT, trace.legs, own))) == "trace-voice"
 
 
-def test_a_ballot_beside_the_one_that_decided_is_refused() -> None:
-    built, _, trace = tower()
+def test_ballot_other_than_the_deciding_one_is_refused() -> None:
+    built, _, trace = get_three_levels()
     base = built.floors[2]
     other = open_ballot(base.world, base.duties, SIMPLE)
     for person in base.people:
@@ -298,20 +288,16 @@ def test_a_ballot_beside_the_one_that_decided_is_refused() -> None:
     assert isinstance(leg, TraceLeg)
     assert leg.ballot is not None
     fake = msgspec.to_builtins(leg.ballot, builtin_types=(bytes,))
-    assert refusal(trace, lambda legs: legs[2].update(ballot=fake)) == "trace-ballot"
+    assert get_refusal_rule(trace, lambda legs: legs[2].update(ballot=fake)) == "trace-ballot"
 
 
 def test_an_instruction_is_shown_with_all_epochs_after_it() -> None:
-    """A council decides how it votes in the one above it. A trace contains this decision and all signed states of the
-    council after it.
-
-    Otherwise the council's tellers could report one decision above, and show its members another.
-    """
+    """Otherwise a council's tellers could report one instruction to the parent, and show their members another."""
     built = Tower(Floor("hill"), Floor("dale"))
     hill, dale = built.floors
     ballot = open_ballot(hill.world, hill.duties, SIMPLE)
-    place = {"kind": "instruct", "parent": hill.id, "ballot": ballot}
-    decide(dale.world, dale.people, {**place, "split": [[1, 1, "yes"]]})
+    instruction = {"kind": "instruct", "parent": hill.id, "ballot": ballot}
+    decide(dale.world, dale.people, {**instruction, "split": [[1, 1, "yes"]]})
     before = dale.world.council.branch.links[-1]
     decide(dale.world, dale.people, {"kind": "office", "office": "chair", "members": [dale.id]})
     decide(dale.world, dale.people, {"kind": "office", "office": "clerk", "members": [dale.id]})
@@ -325,8 +311,8 @@ def test_an_instruction_is_shown_with_all_epochs_after_it() -> None:
     def hide(legs: list[Any]) -> None:
         legs[1]["epochs"] = [[record, seal, None], legs[1]["epochs"][2]]
 
-    assert refusal(trace, hide) == "trace-epochs"
-    assert refusal(trace, lambda legs: legs[1]["epochs"].pop(1)) == "trace-epochs"
+    assert get_refusal_rule(trace, hide) == "trace-epochs"
+    assert get_refusal_rule(trace, lambda legs: legs[1]["epochs"].pop(1)) == "trace-epochs"
 
 
 def test_a_delegate_without_a_mandate_is_refused() -> None:
@@ -341,14 +327,11 @@ def test_a_delegate_without_a_mandate_is_refused() -> None:
     for effects in ([], [elsewhere], [mandate(oak.world, elm.world, oak.people[2])], [{"kind": "mandate"}]):
         forged = forge(oak.world, effects).data
         said = [[forged, seals(forged, *oak.world.tellers), None]]
-        assert refusal(trace, lambda legs, said=said: legs[1].update(epochs=said)) == "trace-mandate"  # type: ignore[misc]  # of this turn
+        assert get_refusal_rule(trace, lambda legs, said=said: legs[1].update(epochs=said)) == "trace-mandate"  # type: ignore[misc]  # bound per iteration
 
 
-def test_an_instruction_that_is_none_is_refused() -> None:
-    """Dishonest tellers may sign any decision how their council votes.
-
-    A trace, which connects a result to people's votes, is refused where the council above would refuse the decision.
-    """
+def test_missing_or_invalid_instruction_is_refused() -> None:
+    """Dishonest tellers may sign any instruction. A trace is refused wherever the parent would refuse it."""
     built = Tower(Floor("ash"), Floor("fir"))
     ash, fir = built.floors
     ballot = built.decide()[0]

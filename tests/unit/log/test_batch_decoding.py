@@ -17,29 +17,31 @@ SEED = bytes(range(32))
 ID = b"i" * 32
 
 
-def written(kind: str = "poll.answer", *contents: Content, **body: Any) -> bytes:
+def encode_operation(kind: str = "poll.answer", *contents: Content, **body: Any) -> bytes:
     """Return an encoded operation. contents: its attachments. body: its other fields."""
     draft = Draft(ID, derive_public_key(SEED), 300, (ID,), 1_790_000_000_000, kind, body, contents)
     return draft.signed(SEED).encode()
 
 
-def changed(place: int, value: object) -> bytes:
-    """Return an encoded operation in which one of the nine fields of the header has another value. place: the index of
-    the field.
-    """
-    header, signature, given = decode(written(), 1000)
+def encode_with_field(index: int, value: object) -> bytes:
+    """Return an encoded operation whose header field at `index` is replaced by `value`."""
+    header, signature, contents = decode(encode_operation(), 1000)
     fields = decode(header, 1000)
-    fields[place] = value
-    return encode([encode(fields), signature, given])
+    fields[index] = value
+    return encode([encode(fields), signature, contents])
 
 
-def bare(*contents: Content) -> bytes:
+def encode_without_contents(*contents: Content) -> bytes:
     """Return an encoded operation without the attachments to which its header refers."""
-    header, signature, _ = decode(written("album.show", *contents), 1000)
+    header, signature, _ = decode(encode_operation("album.show", *contents), 1000)
     return encode([header, signature, [None] * len(contents)])
 
 
-USUAL = [written(), written(n=1), written("comment.write", Content(bytes(16), b"So."), text=0)]
+USUAL = [
+    encode_operation(),
+    encode_operation(n=1),
+    encode_operation("comment.write", Content(bytes(16), b"So."), text=0),
+]
 
 
 def test_an_empty_batch_gives_empty_lists() -> None:
@@ -55,16 +57,16 @@ def test_common_envelopes_are_decoded_in_one_batch(monkeypatch: pytest.MonkeyPat
 
 GOOD = {
     "a founding operation": Draft(b"", derive_public_key(SEED), 0, (), 5, "council.found", {}).signed(SEED).encode(),
-    "a time in 1970": changed(5, 5),
-    "a great depth": changed(3, 1 << 20),
-    "a long kind": changed(6, "k" * 64),
-    "many deps": changed(4, [bytes([n]) * 32 for n in range(40)]),
-    "a body with a long name": changed(7, {"n" * 30: 1}),
-    "a body nested deeply": changed(7, {"a": [[[[[[[[[[[[[1]]]]]]]]]]]]]}),
-    "a number below 0": changed(7, {"a": -1}),
-    "a text that stayed behind": bare(Content(bytes(16), b"So.")),
-    "a part and a text": written("album.show", Content(b"", b"1, 2"), Content(bytes(16), b"So.")),
-    "many contents": written("album.show", *[Content(bytes(16), bytes(n)) for n in range(30)]),
+    "a time in 1970": encode_with_field(5, 5),
+    "a great depth": encode_with_field(3, 1 << 20),
+    "a long kind": encode_with_field(6, "k" * 64),
+    "many deps": encode_with_field(4, [bytes([n]) * 32 for n in range(40)]),
+    "a body with a long name": encode_with_field(7, {"n" * 30: 1}),
+    "a body nested deeply": encode_with_field(7, {"a": [[[[[[[[[[[[[1]]]]]]]]]]]]]}),
+    "a number below 0": encode_with_field(7, {"a": -1}),
+    "a text that stayed behind": encode_without_contents(Content(bytes(16), b"So.")),
+    "a part and a text": encode_operation("album.show", Content(b"", b"1, 2"), Content(bytes(16), b"So.")),
+    "many contents": encode_operation("album.show", *[Content(bytes(16), bytes(n)) for n in range(30)]),
 }
 
 
@@ -79,25 +81,25 @@ BAD = {
     "a number": b"\x01",
     "a list of two": encode([b"", b""]),
     "a text for a header": encode(["header", bytes(64), []]),
-    "a short signature": encode([decode(written(), 1000)[0], bytes(63), []]),
-    "something behind": written() + b"\x00",
+    "a short signature": encode([decode(encode_operation(), 1000)[0], bytes(63), []]),
+    "something behind": encode_operation() + b"\x00",
     "a header that is a number": encode([b"\x01", bytes(64), []]),
-    "another version": changed(0, 2),
-    "a version that is true": changed(0, True),
-    "a short council": changed(1, ID[1:]),
-    "an author that is a text": changed(2, "a" * 32),
-    "no depth": changed(3, 0),
-    "no list of deps": changed(4, {}),
-    "the same dep twice": changed(4, [ID, ID]),
-    "a council in Base64": changed(1, b64encode(ID).decode()),
-    "parts that are too large together": changed(8, [[1, ID, 100_000], [1, ID, 100_000]]),
-    "a kind in capitals": changed(6, "POLL"),
-    "a body that is a list": changed(7, []),
-    "contents that do not come": changed(8, [[0, ID, 5]]),
-    "a part that stayed behind": bare(Content(b"", b"1, 2")),
-    "another text than was signed": written("album.show", Content(bytes(16), b"So.")).replace(b"So.", b"No."),
-    "a salt that is too short": written("album.show", Content(bytes(15), b"So.")),
-    "contents of no sort": changed(8, [[2, ID, 5]]),
+    "another version": encode_with_field(0, 2),
+    "a version that is true": encode_with_field(0, True),
+    "a short council": encode_with_field(1, ID[1:]),
+    "an author that is a text": encode_with_field(2, "a" * 32),
+    "no depth": encode_with_field(3, 0),
+    "no list of deps": encode_with_field(4, {}),
+    "the same dep twice": encode_with_field(4, [ID, ID]),
+    "a council in Base64": encode_with_field(1, b64encode(ID).decode()),
+    "parts that are too large together": encode_with_field(8, [[1, ID, 100_000], [1, ID, 100_000]]),
+    "a kind in capitals": encode_with_field(6, "POLL"),
+    "a body that is a list": encode_with_field(7, []),
+    "contents that do not come": encode_with_field(8, [[0, ID, 5]]),
+    "a part that stayed behind": encode_without_contents(Content(b"", b"1, 2")),
+    "another text than was signed": encode_operation("album.show", Content(bytes(16), b"So.")).replace(b"So.", b"No."),
+    "a salt that is too short": encode_operation("album.show", Content(bytes(15), b"So.")),
+    "contents of no sort": encode_with_field(8, [[2, ID, 5]]),
 }
 
 
@@ -122,7 +124,7 @@ def test_operations_are_loaded_from_disk() -> None:
     assert restore_operations([saved[0], (ID, b"")]) == [None, None]
 
 
-def test_an_envelope_is_a_value_like_any_other() -> None:
+def test_batch_decoded_envelope_encodes_to_the_same_bytes() -> None:
     (envelope,) = decode_envelopes(USUAL[:1])
     assert isinstance(envelope, Envelope)
     assert envelope.encode() == USUAL[0]

@@ -25,8 +25,8 @@ from tests.table_tests import holds_for
 ADA = Person("Ada")
 
 
-def made() -> tuple[World, list[bytes]]:
-    """Return a council, and the items of the file (bundle) with its log, with small and large attachments."""
+def build_bundle() -> tuple[World, list[bytes]]:
+    """Return a council and the items of its bundle, with small and large attachments."""
     world = World()
     admitted = world.admit(Person("Ben"), ADA)
     assert admitted in world.council.head.members
@@ -34,10 +34,10 @@ def made() -> tuple[World, list[bytes]]:
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(text,))
     two = ("much " * 20_000, "more " * 30_000)
     world.say(ADA, "proposal.open", {"title": 0, "text": 1}, texts=two)
-    return world, list(items(world))
+    return world, list(pack_items(world))
 
 
-def items(world: World) -> Iterator[bytes]:
+def pack_items(world: World) -> Iterator[bytes]:
     dag = world.council.dag
     by_id = {envelope.operation.id: envelope for envelope in world.said}
     rows = dag.kept_rows()
@@ -46,16 +46,16 @@ def items(world: World) -> Iterator[bytes]:
         envelope = by_id[dag.ids[row]]
         inline = select_inline_contents(envelope.contents)
         yield pack_envelope(Envelope(envelope.operation, inline))
-        for index, (content, travels) in enumerate(zip(envelope.contents, inline, strict=True)):
-            if content is not None and travels is None:
+        for index, (content, inlined) in enumerate(zip(envelope.contents, inline, strict=True)):
+            if content is not None and inlined is None:
                 yield pack_content(index, content)
 
 
-WORLD, ITEMS = made()
+WORLD, ITEMS = build_bundle()
 WHOLE = b"".join(ITEMS)
 
 
-def read(data: bytes, size: int = 1 << 20) -> list[BundleHeader | Envelope | LargeAttachment]:
+def read_bundle(data: bytes, size: int = 1 << 20) -> list[BundleHeader | Envelope | LargeAttachment]:
     bundle = Bundle()
     out: list[BundleHeader | Envelope | LargeAttachment] = []
     for at in range(0, len(data), size):
@@ -65,7 +65,7 @@ def read(data: bytes, size: int = 1 << 20) -> list[BundleHeader | Envelope | Lar
 
 
 def test_a_written_bundle_can_be_read() -> None:
-    head, *rest = read(WHOLE)
+    head, *rest = read_bundle(WHOLE)
     dag = WORLD.council.dag
     assert head == BundleHeader(WORLD.council.id, len(WORLD.said), tuple(sorted(WORLD.council.heads())))
     assert [one.operation.id for one in rest if isinstance(one, Envelope)] == [dag.ids[row] for row in dag.kept_rows()]
@@ -74,8 +74,8 @@ def test_a_written_bundle_can_be_read() -> None:
 
 
 @given(st.integers(1, 3000))
-def test_in_pieces_of_any_size(size: int) -> None:
-    """The items read from a bundle, a file with a council's log, are the same, however the data is split."""
+def test_bundle_is_read_in_pieces_of_any_size(size: int) -> None:
+    """A bundle may arrive in chunks that do not end at item boundaries."""
     small = b"".join(item for item in ITEMS[:4])
     bundle, whole = Bundle(), Bundle()
     found = [one for at in range(0, len(small), size) for one in bundle.feed(small[at : at + size])]
@@ -83,11 +83,7 @@ def test_in_pieces_of_any_size(size: int) -> None:
 
 
 def test_items_have_length_prefixes_of_every_size() -> None:
-    """In a bundle, a file with a council's log, byte strings of up to 23, of up to 255, of up to 65535 and of more
-    bytes are different.
-
-    Their length prefixes have different sizes.
-    """
+    """The test bundle must cover CBOR byte strings with length prefixes of one, two and four bytes."""
     heads = {item[0] for item in ITEMS}
     assert {0x58, 0x59, 0x5A} <= heads
 
@@ -95,13 +91,13 @@ def test_items_have_length_prefixes_of_every_size() -> None:
 @pytest.mark.parametrize("size", [0, 1, 2, 40, len(ITEMS[0]), len(WHOLE) // 2, len(WHOLE) - 1])
 def test_a_file_that_was_cut_off_is_refused(size: int) -> None:
     with pytest.raises(Malformed) as refused:
-        read(WHOLE[:size])
+        read_bundle(WHOLE[:size])
     assert refused.value.rule == "bundle-cut"
 
 
-def rule_of(data: bytes) -> str:
+def get_refusal_rule(data: bytes) -> str:
     with pytest.raises(Malformed) as refused:
-        read(data)
+        read_bundle(data)
     return refused.value.rule
 
 
@@ -135,9 +131,9 @@ HEAD = {
         ({"council": bytes(32)}, "bundle-council"),
     ],
 )
-def test_another_head_is_refused(change: dict[str, Any], rule: str) -> None:
+def test_altered_header_is_refused(change: dict[str, Any], rule: str) -> None:
     head = encode(encode({**HEAD, **change}))
-    assert rule_of(head + b"".join(ITEMS[1:])) == rule
+    assert get_refusal_rule(head + b"".join(ITEMS[1:])) == rule
 
 
 @holds_for(
@@ -154,15 +150,15 @@ def test_another_head_is_refused(change: dict[str, Any], rule: str) -> None:
     ],
 )
 def test_an_invalid_bundle_is_refused(data: bytes) -> None:
-    assert rule_of(data) in ("bundle", "bundle-damaged")
+    assert get_refusal_rule(data) in ("bundle", "bundle-damaged")
 
 
-def at_large() -> int:
-    """Return the index of the first large attachment, which is an item of its own in the file with the council's log."""
-    return next(place for place, item in enumerate(ITEMS) if len(item) > 90_000)
+def find_large_item() -> int:
+    """Return the index of the first large attachment, which is a separate item of the bundle."""
+    return next(index for index, item in enumerate(ITEMS) if len(item) > 90_000)
 
 
-def without_last() -> list[bytes]:
+def drop_last_attachments() -> list[bytes]:
     return ITEMS[:-2]
 
 
@@ -171,46 +167,42 @@ def without_last() -> list[bytes]:
     [
         ([ITEMS[0], ITEMS[2], ITEMS[1], *ITEMS[3:]], "bundle-damaged"),
         ([*ITEMS[:2], ITEMS[1], *ITEMS[2:]], "bundle-damaged"),
-        ([ITEMS[0], ITEMS[at_large()], *ITEMS[1:]], "bundle-damaged"),
+        ([ITEMS[0], ITEMS[find_large_item()], *ITEMS[1:]], "bundle-damaged"),
         ([*ITEMS, ITEMS[-1]], "bundle-damaged"),
         ([*ITEMS[:-2], ITEMS[-1], ITEMS[-2]], "bundle-damaged"),
         ([*ITEMS, encode(encode([5, bytes(16), b""]))], "bundle-damaged"),
         ([*ITEMS[:2], encode(encode([0, bytes(16), b""])), *ITEMS[2:]], "bundle-damaged"),
-        ([*without_last(), encode(encode([0, "salt", b""]))], "bundle-damaged"),
-        ([*without_last(), encode(encode([0, bytes(16), "text"]))], "bundle-damaged"),
-        ([*without_last(), encode(encode([0, bytes(16), b"other"]))], "content-hash"),
-        ([*without_last(), encode(b"\x83")], "cbor"),
+        ([*drop_last_attachments(), encode(encode([0, "salt", b""]))], "bundle-damaged"),
+        ([*drop_last_attachments(), encode(encode([0, bytes(16), "text"]))], "bundle-damaged"),
+        ([*drop_last_attachments(), encode(encode([0, bytes(16), b"other"]))], "content-hash"),
+        ([*drop_last_attachments(), encode(b"\x83")], "cbor"),
         ([*ITEMS, encode(b"\x83" + b"\x58\x20" + bytes(230_000))], "bundle-damaged"),
         ([*ITEMS, b"\x80"], "bundle-damaged"),
         ([*ITEMS, b"\x5a" + ((1 << 24) + 65).to_bytes(4, "big")], "bundle-damaged"),
     ],
 )
-def test_foreign_parts_in_a_bundle_are_refused(changed: list[bytes], rule: str) -> None:
-    assert rule_of(b"".join(changed)) == rule
+def test_misplaced_or_malformed_items_are_refused(changed: list[bytes], rule: str) -> None:
+    assert get_refusal_rule(b"".join(changed)) == rule
 
 
 def test_a_flipped_byte_in_an_attachment_is_found() -> None:
-    place = at_large()
-    item = ITEMS[place]
+    index = find_large_item()
+    item = ITEMS[index]
     wrong = item[:-1] + bytes((item[-1] ^ 1,))
-    assert rule_of(b"".join([*ITEMS[:place], wrong, *ITEMS[place + 1 :]])) == "content-hash"
+    assert get_refusal_rule(b"".join([*ITEMS[:index], wrong, *ITEMS[index + 1 :]])) == "content-hash"
 
 
 def test_a_part_is_never_stored_separately_from_its_operation() -> None:
-    """A part is an attachment that must not be missing, such as a signed state. It is always stored inside its
-    operation.
-
-    As an item of its own in a file, it is refused.
-    """
+    """A part is required content, such as an epoch record, so it is refused as a separate item of a bundle."""
     epoch = next(e for e in WORLD.said if e.operation.kind == "council.epoch")
-    place = next(n for n, item in enumerate(ITEMS) if item == pack_envelope(epoch))
+    index = next(n for n, item in enumerate(ITEMS) if item == pack_envelope(epoch))
     part = epoch.parts()[0]
-    assert rule_of(b"".join([*ITEMS[: place + 1], pack_content(0, Content(b"", part)), *ITEMS[place + 1 :]])) == (
-        "bundle-damaged"
-    )
+    assert get_refusal_rule(
+        b"".join([*ITEMS[: index + 1], pack_content(0, Content(b"", part)), *ITEMS[index + 1 :]])
+    ) == ("bundle-damaged")
 
 
-def test_only_some_of_very_many_heads_are_named() -> None:
+def test_header_lists_at_most_max_heads() -> None:
     ids = tuple(n.to_bytes(32, "big") for n in range(MAX_HEADS + 5))
     (head,) = Bundle().feed(pack_header(BundleHeader(bytes(32), 0, ids)))
     assert isinstance(head, BundleHeader)

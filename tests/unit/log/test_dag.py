@@ -47,7 +47,7 @@ class Log:
         return self.dag.rows[self.ops[name].id]
 
 
-def fork() -> Log:
+def build_fork() -> Log:
     """Return a graph with two branches: a <- b <- d and a <- c."""
     log = Log()
     log.add("a")
@@ -57,8 +57,8 @@ def fork() -> Log:
     return log
 
 
-def test_order_and_heads() -> None:
-    log = fork()
+def test_rows_are_ordered_by_depth_and_heads_are_listed_deepest_first() -> None:
+    log = build_fork()
     rows = log.dag.kept_rows()
     assert [(log.dag.depth[row], log.dag.ids[row]) for row in rows] == sorted(
         (operation.depth, operation.id) for operation in log.ops.values()
@@ -74,7 +74,7 @@ def test_order_and_heads() -> None:
 
 def test_a_long_log_is_listed_as_it_grows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(dag_module, "_MAX_UNLISTED", 3)
-    log = fork()
+    log = build_fork()
     for number in range(20):
         log.add(f"e{number}", "c" if number % 2 else "d")
         assert list(log.dag.items) == sorted((operation.depth, operation.id) for operation in log.ops.values())
@@ -84,7 +84,7 @@ def test_a_long_log_is_listed_as_it_grows(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def test_missing_deps_are_listed() -> None:
-    log = fork()
+    log = build_fork()
     log.ops["x"] = log.make("x", "a")
     log.ops["y"] = log.make("y", "b", "x")
     assert log.dag.missing(log.ops["y"]) == (log.ops["x"].id,)
@@ -93,14 +93,14 @@ def test_missing_deps_are_listed() -> None:
 
 @pytest.mark.parametrize("depth", [1, 3, 1 << 40])
 def test_the_depth_is_one_more_than_the_deepest_deps(depth: int) -> None:
-    log = fork()
+    log = build_fork()
     placed = log.dag.place(log.make("x", "b", "c", depth=depth))
     assert isinstance(placed, Refusal)
     assert placed.rule == "depth"
 
 
 def test_the_epoch_is_the_greatest_of_the_deps() -> None:
-    log = fork()
+    log = build_fork()
     log.add("e", "b", epoch=2)
     assert log.dag.place(log.make("x", "c", "e")) == (
         [log.row(name) for name in sorted("ce", key=lambda name: log.ops[name].id)],
@@ -109,14 +109,14 @@ def test_the_epoch_is_the_greatest_of_the_deps() -> None:
     assert log.dag.place(log.make("y", "c")) == ([log.row("c")], 0)
 
 
-def test_nothing_enters_twice() -> None:
-    log = fork()
+def test_adding_an_operation_twice_raises_misuse() -> None:
+    log = build_fork()
     with pytest.raises(Misuse, match="already"):
         log.add("a")
 
 
 def test_an_ended_membership_drops_operations_without_other_references() -> None:
-    log = fork()
+    log = build_fork()
     log.dag.end([2])
     assert log.kept() == "abd"
     assert log.dag.limbo == {log.row("c")}
@@ -132,13 +132,13 @@ def test_an_ended_membership_drops_operations_without_other_references() -> None
 
 
 def test_spared_operations_stay() -> None:
-    log = fork()
+    log = build_fork()
     log.dag.end([1, 2, 3], [log.row("c")])
     assert log.kept() == "ac"
 
 
 def test_an_operation_of_a_former_member_waits_for_a_reference() -> None:
-    log = fork()
+    log = build_fork()
     log.add("x", "c", root=False)
     log.add("y", "x", "b", root=False)
     assert log.kept() == "abcd"
@@ -154,7 +154,7 @@ def test_an_operation_and_its_dep_are_kept_again_together() -> None:
     """Two operations that the log had dropped are kept again. z refers to x and w, and w refers to x as well, so x is
     reached twice but must be counted once.
     """
-    log = fork()
+    log = build_fork()
     log.add("v", "a", root=False)
     log.add("x", "v", root=False)
     while True:
@@ -172,7 +172,7 @@ def test_an_operation_and_its_dep_are_kept_again_together() -> None:
 
 
 def test_operations_become_roots_and_stop_being_roots() -> None:
-    log = fork()
+    log = build_fork()
     log.dag.set_root(log.row("b"), False)
     assert log.kept() == "abcd"
     log.dag.set_root(log.row("d"), False)
@@ -184,8 +184,8 @@ def test_operations_become_roots_and_stop_being_roots() -> None:
     assert log.heads() == "bc"
 
 
-def test_items_follow_whether_asked_between_or_not() -> None:
-    asked, silent = fork(), fork()
+def test_items_are_the_same_whether_or_not_they_are_read_between_changes() -> None:
+    asked, silent = build_fork(), build_fork()
     for log in (asked, silent):
         for name, root in (("x", False), ("y", True)):
             log.add(name, "c", root=root, standing=7)
@@ -197,8 +197,8 @@ def test_items_follow_whether_asked_between_or_not() -> None:
     assert list(asked.dag.items) == list(silent.dag.items)
 
 
-def test_the_newest_row_can_be_taken_back() -> None:
-    log = fork()
+def test_newest_row_can_be_undone() -> None:
+    log = build_fork()
     log.add("x", "c", root=False)
     log.dag.changed.clear()
     before = (log.kept(), log.heads(), list(log.dag.items))
@@ -208,7 +208,7 @@ def test_the_newest_row_can_be_taken_back() -> None:
     assert log.ops["z"].id not in log.dag
     assert log.dag.limbo == {log.row("x")}
     assert len(log.dag.ids) == taken_back
-    # Its row is another's, whose deps are its own.
+    # The next operation reuses the row, with its own deps.
     assert log.add("y", "b") == taken_back
     assert list(log.dag.deps(taken_back)) == [log.row("b")]
     row = log.add("z", "x", "d")
@@ -217,14 +217,14 @@ def test_the_newest_row_can_be_taken_back() -> None:
     assert list(log.dag.deps(row)) == [log.row(name) for name in sorted("xd", key=lambda name: log.ops[name].id)]
 
 
-def test_only_the_newest_row_can_be_taken_back() -> None:
-    log = fork()
+def test_only_the_newest_row_can_be_undone() -> None:
+    log = build_fork()
     with pytest.raises(Misuse, match="newest"):
         log.dag.undo(log.row("c"))
 
 
-def test_limbo_is_forgotten_together() -> None:
-    log = fork()
+def test_forget_removes_all_operations_in_limbo() -> None:
+    log = build_fork()
     log.add("x", "c", root=False)
     log.add("y", "x", root=False)
     assert sorted(log.dag.forget()) == sorted([log.ops["x"].id, log.ops["y"].id])
@@ -238,15 +238,15 @@ def test_limbo_is_forgotten_together() -> None:
 # --- choosing deps ----------------------------------------------------------------------------
 
 
-def test_deps_are_what_the_body_needs_and_then_heads() -> None:
-    log = fork()
+def test_chosen_deps_are_the_required_operations_and_the_heads() -> None:
+    log = build_fork()
     ids = {name: operation.id for name, operation in log.ops.items()}
     assert log.dag.choose_deps([ids["b"]], ids["a"]) == tuple(sorted([ids["b"], ids["c"], ids["d"]]))
     assert log.dag.choose_deps([ids["c"]], ids["a"]) == tuple(sorted([ids["c"], ids["d"]]))
 
 
 def test_too_many_heads_leave_room_for_the_anchor() -> None:
-    log = fork()
+    log = build_fork()
     for n in range(MAX_DEPS + 8):
         log.add(f"deep {n}", "d")
     ids = {name: operation.id for name, operation in log.ops.items()}
@@ -261,7 +261,7 @@ def test_too_many_heads_leave_room_for_the_anchor() -> None:
 
 
 def test_operations_outside_all_epochs_are_listed() -> None:
-    log = fork()
+    log = build_fork()
     ids = {name: operation.id for name, operation in log.ops.items()}
     assert log.names(log.dag.gather([ids["d"]])) == ["a", "b", "d"]
     for name in "ab":
@@ -275,7 +275,7 @@ def test_operations_outside_all_epochs_are_listed() -> None:
 
 
 def test_past_contains_exactly_the_earlier_operations() -> None:
-    log = fork()
+    log = build_fork()
     log.add("e", "c", "d")
     log.add("f", "e", "c")
 

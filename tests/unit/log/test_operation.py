@@ -36,7 +36,7 @@ LETTER = Content(SALT, b"Dear all")
 LIST = Content(b"", b"\x80")
 
 
-def draft(**changes: Any) -> Draft:
+def make_draft(**changes: Any) -> Draft:
     fields: dict[str, Any] = {
         "council": COUNCIL,
         "author": AUTHOR,
@@ -51,7 +51,7 @@ def draft(**changes: Any) -> Draft:
 
 
 def header(**changes: Any) -> list[Any]:
-    """Return the fields of a valid operation's header. changes: a letter and the index of a field -> its new value."""
+    """Return the fields of a valid header. An argument such as `f3=0` replaces the field at that index."""
     refs = [[ATTACHMENT, LETTER.reference().hash, 8], [PART, LIST.reference().hash, 1]]
     fields = [1, COUNCIL, AUTHOR, 3, [DEP], 1_790_000_000_000, "comment.write", {"on": DEP, "text": 0}, refs]
     for place, value in changes.items():
@@ -60,7 +60,7 @@ def header(**changes: Any) -> list[Any]:
 
 
 def test_an_operation_is_restored_from_its_bytes() -> None:
-    envelope = draft().signed(SEED)
+    envelope = make_draft().signed(SEED)
     operation = envelope.operation
     assert operation.id == sha256(operation.header).digest()
     assert operation.header == encode(header())
@@ -76,31 +76,31 @@ def test_an_operation_is_restored_from_its_bytes() -> None:
 
 
 def test_a_founding_operation_has_no_council_no_deps_and_depth_0() -> None:
-    operation = draft(council=b"", deps=(), depth=0, contents=()).signed(SEED).operation
+    operation = make_draft(council=b"", deps=(), depth=0, contents=()).signed(SEED).operation
     assert (operation.council, operation.deps, operation.depth) == (b"", (), 0)
 
 
 def test_a_draft_sorts_its_deps() -> None:
     deps = tuple(sorted([sha256(bytes([n])).digest() for n in range(5)], reverse=True))
-    assert draft(deps=deps).signed(SEED).operation.deps == tuple(sorted(deps))
+    assert make_draft(deps=deps).signed(SEED).operation.deps == tuple(sorted(deps))
 
 
 def test_a_signature_covers_the_header() -> None:
-    operation = draft().signed(SEED).operation
+    operation = make_draft().signed(SEED).operation
     assert not decode_header(operation.header, sign(SEED, b"another domain\n", operation.header)).signed()
     assert not decode_header(operation.header, bytes(64)).signed()
-    assert not decode_header(draft(depth=4).header(), operation.signature).signed()
+    assert not decode_header(make_draft(depth=4).header(), operation.signature).signed()
 
 
 def test_signatures_are_checked_together() -> None:
-    good = draft().signed(SEED).operation
-    bad = decode_header(draft(depth=4).header(), good.signature)
+    good = make_draft().signed(SEED).operation
+    bad = decode_header(make_draft(depth=4).header(), good.signature)
     assert verify_signatures([good, bad, good]) == [True, False, True]
 
 
-def test_only_the_author_signs() -> None:
+def test_signing_with_another_key_raises_misuse() -> None:
     with pytest.raises(Misuse, match="not the author's"):
-        draft().signed(bytes(32))
+        make_draft().signed(bytes(32))
 
 
 @holds_for(
@@ -119,9 +119,9 @@ def test_only_the_author_signs() -> None:
         {"contents": (Content(b"", bytes(MAX_PARTS + 1)),)},
     ],
 )
-def test_a_draft_that_breaks_the_format_is_our_own_fault(changes: dict[str, Any]) -> None:
+def test_invalid_draft_raises_misuse(changes: dict[str, Any]) -> None:
     with pytest.raises(Misuse):
-        draft(**changes).signed(SEED)
+        make_draft(**changes).signed(SEED)
 
 
 MANY = sorted(sha256(bytes([n])).digest() for n in range(MAX_DEPS + 1))
@@ -194,7 +194,7 @@ def test_invalid_headers_are_refused(fields: object, rule: str) -> None:
     assert len(caught.value.message) < 200
 
 
-def test_headers_at_the_limits_are_fine() -> None:
+def test_headers_at_the_limits_are_accepted() -> None:
     fields = header(f4=MANY[1:], f5=(1 << 63) - 1, f6="a" * 64, f8=[[0, bytes(32), MAX_ATTACHMENT]] * 64)
     operation = decode_header(encode(fields), bytes(64))
     assert len(operation.deps) == MAX_DEPS
@@ -210,7 +210,7 @@ def test_a_header_is_at_most_16_kib() -> None:
 # --- envelopes --------------------------------------------------------------------------------
 
 
-def packed(*contents: object, signature: object = bytes(64), head: object = None) -> bytes:
+def pack_raw_envelope(*contents: object, signature: object = bytes(64), head: object = None) -> bytes:
     return encode([encode(header()) if head is None else head, signature, list(contents)])
 
 
@@ -219,23 +219,23 @@ def packed(*contents: object, signature: object = bytes(64), head: object = None
     [
         (encode({}), "envelope"),
         (encode([b"", b""]), "envelope"),
-        (packed(None, [b"", b"\x80"], signature=bytes(63)), "envelope"),
-        (packed(None, [b"", b"\x80"], signature="a" * 64), "envelope"),
-        (packed(None, [b"", b"\x80"], head=header()), "envelope"),
+        (pack_raw_envelope(None, [b"", b"\x80"], signature=bytes(63)), "envelope"),
+        (pack_raw_envelope(None, [b"", b"\x80"], signature="a" * 64), "envelope"),
+        (pack_raw_envelope(None, [b"", b"\x80"], head=header()), "envelope"),
         (encode([encode(header()), bytes(64), {}]), "envelope"),
-        (packed(None), "envelope"),
-        (packed(None, [b"", b"\x80"], None), "envelope"),
-        (packed(None, None), "parts"),
-        (packed("text", [b"", b"\x80"]), "envelope"),
-        (packed([SALT], [b"", b"\x80"]), "envelope"),
-        (packed([SALT, "Dear all"], [b"", b"\x80"]), "envelope"),
-        (packed(["a" * 16, b"Dear all"], [b"", b"\x80"]), "envelope"),
-        (packed([SALT, b"Dear Ada"], [b"", b"\x80"]), "content-hash"),
-        (packed([SALT[:-1], b"!Dear all"], [b"", b"\x80"]), "content-hash"),
-        (packed([b"", SALT + b"Dear all"], [b"", b"\x80"]), "content-hash"),
-        (packed(None, [SALT, b"\x80"]), "content-hash"),
-        (packed(None, [b"", b"\x81\x00"]), "content-hash"),
-        (packed(None, [b"", b"\x80"], head=b"\x80"), "header"),
+        (pack_raw_envelope(None), "envelope"),
+        (pack_raw_envelope(None, [b"", b"\x80"], None), "envelope"),
+        (pack_raw_envelope(None, None), "parts"),
+        (pack_raw_envelope("text", [b"", b"\x80"]), "envelope"),
+        (pack_raw_envelope([SALT], [b"", b"\x80"]), "envelope"),
+        (pack_raw_envelope([SALT, "Dear all"], [b"", b"\x80"]), "envelope"),
+        (pack_raw_envelope(["a" * 16, b"Dear all"], [b"", b"\x80"]), "envelope"),
+        (pack_raw_envelope([SALT, b"Dear Ada"], [b"", b"\x80"]), "content-hash"),
+        (pack_raw_envelope([SALT[:-1], b"!Dear all"], [b"", b"\x80"]), "content-hash"),
+        (pack_raw_envelope([b"", SALT + b"Dear all"], [b"", b"\x80"]), "content-hash"),
+        (pack_raw_envelope(None, [SALT, b"\x80"]), "content-hash"),
+        (pack_raw_envelope(None, [b"", b"\x81\x00"]), "content-hash"),
+        (pack_raw_envelope(None, [b"", b"\x80"], head=b"\x80"), "header"),
     ],
 )
 def test_invalid_envelopes_are_refused(data: bytes, rule: str) -> None:
@@ -245,7 +245,7 @@ def test_invalid_envelopes_are_refused(data: bytes, rule: str) -> None:
 
 
 def test_an_attachment_may_be_absent_a_part_may_not() -> None:
-    envelope = decode_envelope(packed(None, [b"", b"\x80"]))
+    envelope = decode_envelope(pack_raw_envelope(None, [b"", b"\x80"]))
     assert envelope.contents == (None, LIST)
     assert envelope.parts() == (b"\x80",)
 
@@ -256,23 +256,20 @@ def test_operation_without_contents_is_decoded() -> None:
 
 
 def test_a_part_cannot_pose_as_an_attachment() -> None:
-    """An operation has two kinds of attachments: texts with a random salt, which can be erased, and parts without one.
-
-    If a part begins with the salt of a text, the hash is the same, but not the reference.
-    """
+    """A part that begins with an attachment's salt has the same hash, but a different reference."""
     assert Content(SALT, b"x").reference().sort == ATTACHMENT
     assert Content(b"", SALT + b"x").reference() == ContentRef(PART, Content(SALT, b"x").reference().hash, 17)
 
 
-def large(*sizes: int) -> tuple[Content, ...]:
+def make_attachments(*sizes: int) -> tuple[Content, ...]:
     return tuple(Content(SALT, bytes([n]) * size) for n, size in enumerate(sizes))
 
 
-def test_attachments_travel_inline_to_64_kib() -> None:
-    fits = draft(contents=large(MAX_INLINE - 10, 10)).signed(SEED)
+def test_inline_attachments_are_limited_to_64_kib() -> None:
+    fits = make_draft(contents=make_attachments(MAX_INLINE - 10, 10)).signed(SEED)
     assert decode_envelope(fits.encode()) == fits
     with pytest.raises(Malformed) as caught:
-        decode_envelope(draft(contents=large(MAX_INLINE - 10, 11)).signed(SEED).encode())
+        decode_envelope(make_draft(contents=make_attachments(MAX_INLINE - 10, 11)).signed(SEED).encode())
     assert caught.value.rule == "inline"
 
 
@@ -282,14 +279,14 @@ def test_the_largest_envelope_fits() -> None:
     sizes = [MAX_INLINE // 32] * 32
     parts = tuple(Content(b"", bytes([n]) * (MAX_PARTS // 32)) for n in range(32))
     body = {"a": bytes(16 * 1024 - 5120)}
-    envelope = draft(deps=deps, body=body, contents=(*large(*sizes), *parts)).signed(SEED)
+    envelope = make_draft(deps=deps, body=body, contents=(*make_attachments(*sizes), *parts)).signed(SEED)
     assert len(envelope.operation.header) > 15 * 1024
     assert len(envelope.encode()) <= MAX_ENVELOPE
     assert decode_envelope(envelope.encode()) == envelope
 
 
 def test_split_inline_keeps_parts_and_what_fits() -> None:
-    big, small, other = large(MAX_INLINE, 100, MAX_INLINE - 100)
+    big, small, other = make_attachments(MAX_INLINE, 100, MAX_INLINE - 100)
     assert select_inline_contents((big, small, LIST)) == (big, None, LIST)
     assert select_inline_contents((small, big, LIST, other, None)) == (small, None, LIST, other, None)
     assert select_inline_contents(()) == ()
@@ -305,14 +302,14 @@ def test_separately_received_content_must_match_its_hash(content: Content) -> No
         assert caught.value.rule == "content-hash"
 
 
-def test_envelopes_are_values() -> None:
-    envelope = draft().signed(SEED)
+def test_envelopes_are_immutable_and_compare_by_value() -> None:
+    envelope = make_draft().signed(SEED)
     assert envelope == Envelope(envelope.operation, envelope.contents)
     with pytest.raises(AttributeError):
-        envelope.operation.depth = 9  # type: ignore[misc]  # that it cannot be set is the point
+        envelope.operation.depth = 9  # type: ignore[misc]  # the field is read-only
 
 
-def test_no_operation_has_so_short_a_header() -> None:
+def test_too_short_header_is_refused() -> None:
     for header in (b"", b"\x80", bytes(23)):
         with pytest.raises(Malformed):
             decode_envelope(encode([header, bytes(64), []]))
@@ -330,6 +327,6 @@ def test_no_operation_has_so_short_a_header() -> None:
         b"\x83\x58\x20" + bytes(32) + b"\x58\x40" + bytes(64),
     ],
 )
-def test_an_envelope_has_one_form(data: bytes) -> None:
+def test_non_canonical_or_truncated_envelope_is_refused(data: bytes) -> None:
     with pytest.raises(Malformed):
         decode_envelope(data)

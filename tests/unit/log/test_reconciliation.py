@@ -36,7 +36,7 @@ def named(vector: dict[str, Any]) -> str:
     return str(vector["about"])
 
 
-def some(begin: int, end: int) -> list[tuple[int, bytes]]:
+def make_items(begin: int, end: int) -> list[tuple[int, bytes]]:
     return [(number // 3, sha256(b"%d" % number).digest()) for number in range(begin, end)]
 
 
@@ -54,10 +54,10 @@ def exchange(initiator: Reconciliation, responder: Reconciliation) -> tuple[list
         assert answer.reply is not None
         assert answer.have == answer.need == []
         messages += message, answer.reply
-        found = initiator.receive(answer.reply)
-        have.update(found.have)
-        need.update(found.need)
-        message = found.reply
+        result = initiator.receive(answer.reply)
+        have.update(result.have)
+        need.update(result.need)
+        message = result.reply
     return messages, have, need
 
 
@@ -88,13 +88,13 @@ def test_exchanges_match_the_reference(vector: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("vector", VECTORS["answers"], ids=named)
-def test_answers(vector: dict[str, Any]) -> None:
+def test_replies_match_the_reference(vector: dict[str, Any]) -> None:
     """Each message of the test vectors for comparing logs has the expected reply, and leads to the expected ids."""
     side = Reconciliation(SortedItems(made(vector["items"])), vector["initiator"], vector["frame_limit"])
-    found = side.receive(bytes.fromhex(vector["message"]))
-    assert (found.reply and found.reply.hex()) == vector["reply"]
-    assert [id.hex() for id in found.have] == vector["have"]
-    assert [id.hex() for id in found.need] == vector["need"]
+    result = side.receive(bytes.fromhex(vector["message"]))
+    assert (result.reply and result.reply.hex()) == vector["reply"]
+    assert [id.hex() for id in result.have] == vector["have"]
+    assert [id.hex() for id in result.need] == vector["need"]
 
 
 @holds_for("vector", VECTORS["malformed"])
@@ -106,7 +106,7 @@ def test_malformed_messages_are_refused_by_name(vector: dict[str, Any]) -> None:
     assert refused.value.message.endswith(".")
 
 
-def test_a_message_may_be_so_long_and_no_longer() -> None:
+def test_message_over_the_size_limit_is_refused() -> None:
     side = Reconciliation(SortedItems(), False, message_limit=23)
     assert side.receive(b"a" + END + b"\1" + NOTHING) == RoundResult(b"a", [], [])
     with pytest.raises(Malformed) as refused:
@@ -114,7 +114,7 @@ def test_a_message_may_be_so_long_and_no_longer() -> None:
     assert refused.value.rule == "negentropy-size"
 
 
-def test_only_the_initiator_speaks_first_and_once() -> None:
+def test_only_the_initiator_can_initiate_and_only_once() -> None:
     with pytest.raises(Misuse):
         Reconciliation(SortedItems(), False).initiate()
     side = Reconciliation(SortedItems(), True)
@@ -124,24 +124,24 @@ def test_only_the_initiator_speaks_first_and_once() -> None:
 
 
 @pytest.mark.parametrize("limit", [-1, 1, MIN_FRAME - 1])
-def test_a_frame_limit_that_no_answer_fits_is_a_fault_of_the_caller(limit: int) -> None:
+def test_too_small_frame_limit_raises_misuse(limit: int) -> None:
     with pytest.raises(Misuse):
         Reconciliation(SortedItems(), True, limit)
 
 
 def test_frames_stay_within_their_limits() -> None:
-    one, other = some(0, 3000), some(1500, 6000)
+    one, other = make_items(0, 3000), make_items(1500, 6000)
     messages, have, need = exchange(
         Reconciliation(SortedItems(one), True, 5000), Reconciliation(SortedItems(other), False, MIN_FRAME)
     )
     assert max(map(len, messages[::2])) <= 5000
     assert max(map(len, messages[1::2])) <= MIN_FRAME
-    assert have == {id for _, id in some(0, 1500)}
-    assert need == {id for _, id in some(3000, 6000)}
+    assert have == {id for _, id in make_items(0, 1500)}
+    assert need == {id for _, id in make_items(3000, 6000)}
 
 
 def test_the_items_may_change_during_an_exchange() -> None:
-    one, other = SortedItems(some(0, 2000)), SortedItems(some(1000, 3000))
+    one, other = SortedItems(make_items(0, 2000)), SortedItems(make_items(1000, 3000))
     initiator = Reconciliation(one.snapshot(), True, MIN_FRAME)
     responder = Reconciliation(other, False, MIN_FRAME)
     have: set[bytes] = set()
@@ -151,24 +151,28 @@ def test_the_items_may_change_during_an_exchange() -> None:
     while message is not None:
         reply = responder.receive(message).reply
         assert reply is not None
-        found = initiator.receive(reply)
-        have.update(found.have)
-        need.update(found.need)
-        one.discard_many(some(0, 10))
-        one.add_many(some(number, number + 20))
+        result = initiator.receive(reply)
+        have.update(result.have)
+        need.update(result.need)
+        one.discard_many(make_items(0, 10))
+        one.add_many(make_items(number, number + 20))
         if number < 5200:
-            other.add_many(some(number, number + 20))
+            other.add_many(make_items(number, number + 20))
         number += 20
-        message = found.reply
-    assert have == {id for _, id in some(0, 1000)}
-    assert {id for _, id in some(2000, 3000)} <= need <= {id for _, id in [*some(2000, 3000), *some(5000, 5200)]}
+        message = result.reply
+    assert have == {id for _, id in make_items(0, 1000)}
+    assert (
+        {id for _, id in make_items(2000, 3000)}
+        <= need
+        <= {id for _, id in [*make_items(2000, 3000), *make_items(5000, 5200)]}
+    )
 
 
 def full_frame() -> tuple[SortedItems, SortedItems, bytes, int]:
     """Return our log items, the responder's, its message, and the size limit that our last answer just exceeds."""
     ours = [(number, sha256(b"%d" % number).digest()) for number in range(14 * 32)]
     theirs = SortedItems((timestamp, id[::-1]) for timestamp, id in ours[: 13 * 32])
-    # Thirteen ranges of 32 timestamps in which all differs, and a last one in which the responder has nothing.
+    # Thirteen ranges of 32 timestamps in which every id differs, and a last one in which the responder has nothing.
     prints = [b"\x21\0\1" + theirs.fingerprint(lo, lo + 32) for lo in range(0, 13 * 32, 32)]
     question = b"a" + b"".join(prints) + END + b"\1" + NOTHING
     unlimited = Reconciliation(items := SortedItems(ours), True).receive(question).reply
@@ -182,17 +186,17 @@ def test_a_full_frame_does_not_hide_items_where_the_other_side_has_none() -> Non
     reply = initiator.receive(question).reply
     assert reply is not None
     assert reply.endswith(END + b"\1" + items.fingerprint(13 * 32, 14 * 32))
-    # The reference would close with the fingerprint of nothing, and the responder find that it agrees.
-    told = reply[: -len(END + b"\1" + NOTHING)]
-    assert responder.receive(told).reply == responder.receive(told + END + b"\1" + NOTHING).reply
+    # The reference implementation would end with the empty fingerprint, which the responder would take as a match.
+    prefix = reply[: -len(END + b"\1" + NOTHING)]
+    assert responder.receive(prefix).reply == responder.receive(prefix + END + b"\1" + NOTHING).reply
     have: set[bytes] = set()
     need: set[bytes] = set()
     while reply is not None:
         answer = responder.receive(reply).reply
         assert answer is not None
-        found = initiator.receive(answer)
-        have.update(found.have)
-        need.update(found.need)
-        reply = found.reply
+        result = initiator.receive(answer)
+        have.update(result.have)
+        need.update(result.need)
+        reply = result.reply
     assert have == {id for _, id in items}
     assert need == {id for _, id in theirs}

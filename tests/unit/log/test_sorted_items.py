@@ -1,6 +1,4 @@
-"""Tests of the items of a log by which nodes compare it: their order, ranges, fingerprints and snapshots, and the
-memory that they take.
-"""
+"""Tests of the sorted items by which nodes compare logs: order, ranges, fingerprints, snapshots and memory use."""
 
 import tracemalloc
 from collections.abc import Callable
@@ -15,12 +13,12 @@ from protocol.log.sorted_items import INFINITY, SortedItems, decode_item_key, en
 from tests.table_tests import holds_for
 
 
-def id_of(number: int) -> bytes:
+def make_id(number: int) -> bytes:
     return sha256(b"%d" % number).digest()
 
 
-def some(count: int, per_timestamp: int = 3) -> list[tuple[int, bytes]]:
-    return [(number // per_timestamp, id_of(number)) for number in range(count)]
+def make_items(count: int, per_timestamp: int = 3) -> list[tuple[int, bytes]]:
+    return [(number // per_timestamp, make_id(number)) for number in range(count)]
 
 
 def fingerprint(pairs: list[tuple[int, bytes]]) -> bytes:
@@ -50,7 +48,7 @@ def test_an_invalid_item_is_refused(timestamp: int, size: int) -> None:
 
 
 def test_items_are_sorted_by_timestamp_and_id() -> None:
-    pairs = some(500)
+    pairs = make_items(500)
     shuffled = Random(1).sample(pairs, 500)
     items = SortedItems(shuffled)
     assert list(items) == sorted(pairs)
@@ -62,18 +60,18 @@ def test_items_are_sorted_by_timestamp_and_id() -> None:
 
 def test_an_item_is_stored_only_once() -> None:
     items = SortedItems()
-    assert items.add_many([(1, id_of(1)), (2, id_of(2)), (1, id_of(1))]) == 2
-    assert items.add_many([(2, id_of(2)), (1, id_of(3))]) == 1
+    assert items.add_many([(1, make_id(1)), (2, make_id(2)), (1, make_id(1))]) == 2
+    assert items.add_many([(2, make_id(2)), (1, make_id(3))]) == 1
     assert items.add_many([]) == 0
     assert len(items) == 3
-    assert (1, id_of(3)) in items
-    assert (2, id_of(3)) not in items
-    assert (0, id_of(1)) not in items
-    assert (1, id_of(1)) not in SortedItems()
+    assert (1, make_id(3)) in items
+    assert (2, make_id(3)) not in items
+    assert (0, make_id(1)) not in items
+    assert (1, make_id(1)) not in SortedItems()
 
 
 def test_discarding_removes_existing_items() -> None:
-    pairs = some(1000)
+    pairs = make_items(1000)
     items = SortedItems(pairs)
     assert items.discard_many([*pairs[::2], (5, bytes(32)), (99999, bytes(32))]) == 500
     assert list(items) == sorted(pairs[1::2])
@@ -88,27 +86,27 @@ def test_discarding_removes_existing_items() -> None:
 
 @holds_for("count", [0, 1, 2, 31, 48, 64, 65, 200, 1000])
 def test_fingerprints_are_those_of_the_specification(count: int) -> None:
-    pairs = sorted(some(count))
+    pairs = sorted(make_items(count))
     items = SortedItems(pairs)
-    places = sorted({0, 1, 5, 32, 47, 48, 49, 63, 64, 65, count // 2, count - 1, count} & set(range(count + 1)))
-    for lo in places:
-        for hi in places[places.index(lo) :]:
+    positions = sorted({0, 1, 5, 32, 47, 48, 49, 63, 64, 65, count // 2, count - 1, count} & set(range(count + 1)))
+    for lo in positions:
+        for hi in positions[positions.index(lo) :]:
             assert items.fingerprint(lo, hi) == fingerprint(pairs[lo:hi])
-    if len(places) > 1:
-        bounds, prints = items.parts(places)
-        assert prints == [fingerprint(pairs[lo:hi]) for lo, hi in pairwise(places)]
-        assert [items.lower_bound(bound) for bound in bounds] == places[1:-1]
+    if len(positions) > 1:
+        bounds, prints = items.parts(positions)
+        assert prints == [fingerprint(pairs[lo:hi]) for lo, hi in pairwise(positions)]
+        assert [items.lower_bound(bound) for bound in bounds] == positions[1:-1]
 
 
 @pytest.mark.parametrize("count", [1, 2, 3, 64, 100])
-def test_sums_carry_and_wrap(count: int) -> None:
+def test_fingerprint_sums_carry_and_wrap_around(count: int) -> None:
     pairs = [(INFINITY - 1 - number, b"\xff" * 32) for number in range(count)]
     assert SortedItems(pairs).fingerprint(0, count) == fingerprint(pairs)
     assert SortedItems(pairs).parts([0, *{count // 2} - {0}, count])[1][-1] == fingerprint(sorted(pairs)[count // 2 :])
 
 
 def test_fingerprints_follow_every_change() -> None:
-    pairs = sorted(some(400))
+    pairs = sorted(make_items(400))
     items = SortedItems(pairs[:300])
     assert items.fingerprint(0, 300) == fingerprint(pairs[:300])
     items.add_many(pairs[300:])
@@ -118,7 +116,7 @@ def test_fingerprints_follow_every_change() -> None:
     assert items.fingerprint(0, 390) == fingerprint(pairs[10:])
 
 
-def test_lower_bounds_are_found_by_keys_and_by_their_beginnings() -> None:
+def test_lower_bound_accepts_keys_and_key_prefixes() -> None:
     items = SortedItems([(1, b"\x10" * 32), (1, b"\x20" * 32), (3, bytes(32))])
     one = (1).to_bytes(8, "big")
     assert items.lower_bound(b"") == 0
@@ -146,8 +144,8 @@ def test_bounds_between_items_are_as_short_as_possible() -> None:
     ]
 
 
-def test_bounds_part_neighbours_across_all_blocks() -> None:
-    items = SortedItems(some(300, per_timestamp=7))
+def test_bounds_separate_neighbours_across_all_blocks() -> None:
+    items = SortedItems(make_items(300, per_timestamp=7))
     for position, bound in enumerate(items.parts(range(301))[0], start=1):
         below, above = items.keys(position - 1, position + 1)
         assert below < bound <= above
@@ -156,7 +154,7 @@ def test_bounds_part_neighbours_across_all_blocks() -> None:
 
 
 def test_a_range_of_keys_can_be_asked_for_in_pieces() -> None:
-    items = SortedItems(some(200))
+    items = SortedItems(make_items(200))
     low, high = (10).to_bytes(8, "big"), (50).to_bytes(8, "big")
     keys = items.range_keys(low, high)
     assert len(keys) == 120
@@ -168,8 +166,8 @@ def test_a_range_of_keys_can_be_asked_for_in_pieces() -> None:
     assert list(items.iter_from(low))[:120] == keys
 
 
-def test_iteration_sees_the_items_of_its_beginning() -> None:
-    pairs = sorted(some(300))
+def test_iteration_ignores_later_changes() -> None:
+    pairs = sorted(make_items(300))
     items = SortedItems(pairs)
     keys = items.iter_from(encode_item_key(*pairs[100]))
     assert decode_item_key(next(keys)) == pairs[100]
@@ -178,8 +176,8 @@ def test_iteration_sees_the_items_of_its_beginning() -> None:
     assert [decode_item_key(key) for key in keys] == pairs[101:]
 
 
-def test_a_snapshot_and_its_source_change_apart() -> None:
-    pairs = sorted(some(400))
+def test_snapshot_and_its_source_change_independently() -> None:
+    pairs = sorted(make_items(400))
     items = SortedItems(pairs[:300])
     snapshot = items.snapshot()
     items.add_many(pairs[300:])
@@ -192,17 +190,17 @@ def test_a_snapshot_and_its_source_change_apart() -> None:
     assert len(snapshot) == 301
 
 
-def test_positions_outside_are_a_fault_of_the_caller() -> None:
-    items = SortedItems(some(10))
+def test_positions_out_of_range_raise_misuse() -> None:
+    items = SortedItems(make_items(10))
     for lo, hi in ((-1, 5), (5, 11), (6, 5)):
         for ask in (items.keys, items.ids, items.fingerprint, lambda lo, hi: items.parts([lo, hi])):
             with pytest.raises(Misuse):
                 ask(lo, hi)
 
 
-def memory(make: Callable[[], SortedItems]) -> float:
+def measure_item_bytes(make: Callable[[], SortedItems]) -> float:
     """Return how many bytes of memory each item takes in the list that `make` returns."""
-    make()  # whatever is allocated only once is allocated now
+    make()  # warm up, so that one-time allocations are not counted
     tracemalloc.start()
     try:
         before = tracemalloc.get_traced_memory()[0]
@@ -223,15 +221,15 @@ def test_an_item_takes_little_memory(order: str, batch: int) -> None:
     def make() -> SortedItems:
         items = SortedItems()
         for begin in range(0, len(numbers), batch):
-            items.add_many((number // 3, id_of(number)) for number in numbers[begin : begin + batch])
+            items.add_many((number // 3, make_id(number)) for number in numbers[begin : begin + batch])
         return items
 
-    assert 40 < memory(make) < 65
+    assert 40 < measure_item_bytes(make) < 65
 
 
 def test_items_left_after_retention_use_little_memory() -> None:
     # Blocks that are almost empty are joined: otherwise a few items could keep all the blocks in memory.
-    pairs = some(10_000)
+    pairs = make_items(10_000)
 
     def make() -> SortedItems:
         items = SortedItems(pairs)
@@ -240,4 +238,4 @@ def test_items_left_after_retention_use_little_memory() -> None:
         return items
 
     assert len(make()) == 200
-    assert memory(make) < 90
+    assert measure_item_bytes(make) < 90

@@ -50,14 +50,14 @@ def test_a_second_copy_changes_nothing() -> None:
     assert waiting.arrived(op(1)) == [(ANN, b"two")]
 
 
-def test_a_source_with_too_many_loses_its_own_oldest() -> None:
+def test_source_over_the_count_limit_loses_its_oldest_operations() -> None:
     waiting = WaitingQueue(count=2)
     waiting.add(op(2), b"two", [op(1)], BEN)
     assert [waiting.add(op(n), bytes([n]), [op(1)], ANN) for n in (3, 4, 5, 6)] == [[], [], [op(3)], [op(4)]]
     assert waiting.arrived(op(1)) == [(BEN, b"two"), (ANN, b"\5"), (ANN, b"\6")]
 
 
-def test_a_source_with_too_much_loses_its_own_oldest() -> None:
+def test_source_over_the_size_limit_loses_its_oldest_operations() -> None:
     waiting = WaitingQueue(size=100)
     waiting.add(op(2), bytes(100), [op(1)], BEN)
     waiting.add(op(3), bytes(60), [op(1)], ANN)
@@ -65,7 +65,7 @@ def test_a_source_with_too_much_loses_its_own_oldest() -> None:
     assert waiting.add(op(5), bytes(41), [op(1)], ANN) == [op(3)]
     assert waiting.add(op(6), bytes(101), [op(9)], ANN) == [op(4), op(5), op(6)]
     assert waiting.missing() == {op(1)}
-    # Nothing of it is left behind to count against what comes later.
+    # Dropped operations no longer count towards the limit.
     assert waiting.add(op(7), bytes(100), [op(1)], ANN) == []
 
 
@@ -82,9 +82,7 @@ def test_dropping_a_peer_drops_its_waiting_operations() -> None:
 
 
 def test_the_total_is_limited_and_the_peer_with_the_most_loses_first() -> None:
-    """Operations wait here for missing ones. A limit for each author alone would not be enough: a stranger can have any
-    number of keys.
-    """
+    """A limit for each source would not be enough, because a stranger can have any number of keys."""
     waiting = WaitingQueue(10, 100, 4, 50)
     for n in range(4):
         assert waiting.add(op(n), bytes(10), [op(99)], bytes([n]) if n < 2 else BEN) == []

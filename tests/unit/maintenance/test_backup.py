@@ -38,7 +38,7 @@ NOW = 1_790_000_000_000
 ADA = Person("Ada")
 
 
-def said(world: World) -> list[bytes]:
+def encode_log(world: World) -> list[bytes]:
     return [wire(e) for e in world.said]
 
 
@@ -51,10 +51,10 @@ async def test_a_home_is_restored_from_a_backup_made_while_its_node_was_running(
     person = home.person("ana")
     file = tmp_path / "backup.tar"
     async with node_at(home.path, keys=keys_of(world.teller)) as node:
-        await node.service.submit(said(world)[:-1])
+        await node.service.submit(encode_log(world)[:-1])
         made = create_backup(home.config, file, NOW)
         # Operations that arrive during and after the backup belong to the node, not to the backup.
-        await node.service.submit(said(world)[-1:])
+        await node.service.submit(encode_log(world)[-1:])
     assert (made.people, made.councils, made.operations) == (("ana",), 1, len(world.said) - 1)
     assert (file.stat().st_mode & 0o777, file.stat().st_size) == (0o600, made.bytes)
 
@@ -72,14 +72,14 @@ async def test_a_home_is_restored_from_a_backup_made_while_its_node_was_running(
 
 
 @pytest.mark.trio
-async def test_a_home_restored_in_place_notices_it_too(tmp_path: Path) -> None:
+async def test_restore_in_place_is_detected_as_a_copy(tmp_path: Path) -> None:
     """The node must notice that its database is a copy, although the file system may give it the inode number of the
     old one.
     """
     world = World()
     config = Config(tmp_path / "home", LOOPBACK)
     async with node_at(config.home, keys=keys_of(world.teller)) as node:
-        await node.service.submit(said(world))
+        await node.service.submit(encode_log(world))
     create_backup(config, tmp_path / "backup", NOW)
     for path in (config.database_path, config.node_key_path):
         path.unlink()
@@ -88,7 +88,7 @@ async def test_a_home_restored_in_place_notices_it_too(tmp_path: Path) -> None:
         assert node.teller.find_silence_reason(world.council.id) is not None
 
 
-def test_keys_alone_are_worth_a_backup(tmp_path: Path) -> None:
+def test_home_with_only_keys_is_backed_up_and_restored(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
     done = home.moot("backup", str(tmp_path / "b"))
@@ -105,19 +105,19 @@ def test_keys_alone_are_worth_a_backup(tmp_path: Path) -> None:
 def test_the_administrator_of_a_hall_is_told_what_a_backup_lacks(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
-    for name, told in (("", False), ("hall.test", True)):
+    for name, is_warned in (("", False), ("hall.test", True)):
         (home.path / "settings.toml").write_text(f'hall = "{name}"\n')
         assert home.moot("backup", str(tmp_path / "b")).code == 0
         back = Home(tmp_path / f"back {name}")
         (back.path / "settings.toml").unlink()
         done = back.moot("restore", str(tmp_path / "b"))
-        assert (done.code, "Make new invitations" in done.out) == (0, told)
+        assert (done.code, "Make new invitations" in done.out) == (0, is_warned)
 
 
-def test_a_gateway_and_its_halls_reconnect_after_a_restart(tmp_path: Path) -> None:
-    """The backup contains which names the gateway, a public server, has lent to councils' web servers.
+def test_gateway_names_and_leases_are_restored(tmp_path: Path) -> None:
+    """The backup includes the names that a gateway has leased to halls.
 
-    Otherwise it would lend them to someone else, and no phone would find its council.
+    Otherwise the gateway could lease them to others, and phones would not find their councils.
     """
     home, file = Home(tmp_path / "home"), tmp_path / "b"
     give_keys(home.config, NodeKeys(bytes(32), bytes(32)))
@@ -159,7 +159,7 @@ def test_copies_of_receipts_are_restored(tmp_path: Path) -> None:
     assert (back.path / names[0]).read_bytes() == (home.path / names[0]).read_bytes()
 
 
-def test_an_empty_home_has_nothing_to_keep(tmp_path: Path) -> None:
+def test_backup_of_an_empty_home_is_refused(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="nothing to back up"):
         create_backup(Config(tmp_path), tmp_path / "b", NOW)
 
@@ -205,10 +205,10 @@ def test_a_backup_on_the_homes_own_disk_is_warned_about(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
     assert "on the same disk as the data" in home.moot("backup", str(tmp_path / "b")).out
-    there = next(
-        place for place in map(Path, ("/dev/shm", "/var/tmp")) if place.stat().st_dev != tmp_path.stat().st_dev
+    other_disk = next(
+        path for path in map(Path, ("/dev/shm", "/var/tmp")) if path.stat().st_dev != tmp_path.stat().st_dev
     )
-    with tempfile.TemporaryDirectory(dir=there) as stick:
+    with tempfile.TemporaryDirectory(dir=other_disk) as stick:
         assert "on the same disk" not in home.moot("backup", f"{stick}/b").out
 
 
@@ -225,9 +225,7 @@ def test_a_path_that_the_disk_refuses_is_reported(tmp_path: Path) -> None:
 
 
 @pytest.mark.trio
-async def test_a_stick_that_is_pulled_out_is_named_and_not_the_homes_own_disk(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_removed_usb_stick_is_reported_as_the_cause(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     home, stick = Home(tmp_path / "home"), tmp_path / "stick"
     async with node_at(home.path):
         pass
@@ -243,7 +241,7 @@ async def test_a_stick_that_is_pulled_out_is_named_and_not_the_homes_own_disk(
     assert done.err.startswith(f"moot: {stick / 'backup'} is not complete, because its disk or USB stick was removed")
 
 
-def test_a_home_is_never_written_over(tmp_path: Path) -> None:
+def test_restore_never_overwrites_a_home(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
     create_backup(home.config, tmp_path / "b", NOW)
@@ -259,10 +257,10 @@ async def test_the_backup_of_another_home_is_refused_before_its_database_is_read
     homes = [Home(tmp_path / name) for name in ("home", "other")]
     for home in homes:
         async with node_at(home.path) as node:
-            await node.service.submit(said(World()))
+            await node.service.submit(encode_log(World()))
     file = tmp_path / "theirs"
     create_backup(homes[1].config, file, NOW)
-    rewritten(file, lambda name, data: (name, data[:100] if name == "folkmoot.db" else data))
+    rewrite_backup(file, lambda name, data: (name, data[:100] if name == "folkmoot.db" else data))
     assert "already contains Folkmoot's data (folkmoot.db)" in homes[0].moot("restore", str(file)).err
     homes[0].config.database_path.unlink()
     assert "Use a backup of that node" in homes[0].moot("restore", str(file)).err
@@ -280,7 +278,7 @@ def test_backup_is_not_restored_under_a_running_node(tmp_path: Path) -> None:
             restore_backup(other, tmp_path / "b")
 
 
-def test_a_damaged_database_makes_no_backup(tmp_path: Path) -> None:
+def test_backup_of_a_damaged_database_is_refused(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.config.database_path.write_bytes(b"no database at all" * 1000)
     with pytest.raises(Refused, match="moot repair"):
@@ -288,14 +286,14 @@ def test_a_damaged_database_makes_no_backup(tmp_path: Path) -> None:
     assert [path.name for path in tmp_path.iterdir()] == ["home"]
 
 
-def backed_up(tmp_path: Path) -> Path:
+def make_backup(tmp_path: Path) -> Path:
     home = Home(tmp_path / "home")
     home.person("ana")
     create_backup(home.config, tmp_path / "b", NOW)
     return tmp_path / "b"
 
 
-def rewritten(file: Path, change: Callable[[str, bytes], tuple[str, bytes] | None]) -> None:
+def rewrite_backup(file: Path, change: Callable[[str, bytes], tuple[str, bytes] | None]) -> None:
     """Rewrite a backup file with each entry as `change` returns it; None leaves it out."""
     with tarfile.open(file) as tar:
         entries = [(entry.name, content.read()) for entry in tar if (content := tar.extractfile(entry)) is not None]
@@ -308,7 +306,7 @@ def rewritten(file: Path, change: Callable[[str, bytes], tuple[str, bytes] | Non
                 tar.addfile(entry, BytesIO(data))
 
 
-def manifest_with(**changes: object) -> Callable[[str, bytes], tuple[str, bytes]]:
+def change_manifest(**changes: object) -> Callable[[str, bytes], tuple[str, bytes]]:
     return lambda name, data: (
         (name, json.dumps({**json.loads(data), **changes}).encode()) if name == "backup.json" else (name, data)
     )
@@ -323,18 +321,18 @@ def manifest_with(**changes: object) -> Callable[[str, bytes], tuple[str, bytes]
         (lambda name, data: ("notes.txt" if name == "backup.json" else name, data), "backup"),
         (lambda name, data: (name, b"{" if name == "backup.json" else data), "backup-damaged"),
         (lambda name, data: (name, b"[" * 9000 if name == "backup.json" else data), "backup-damaged"),
-        (manifest_with(format="another"), "backup"),
-        (manifest_with(version=2), "backup-version"),
-        (manifest_with(files={"../../etc/passwd": "00"}), "backup-damaged"),
-        (manifest_with(files={"people/../../x.key": "00"}), "backup-damaged"),
-        (manifest_with(more=1), "backup-damaged"),
+        (change_manifest(format="another"), "backup"),
+        (change_manifest(version=2), "backup-version"),
+        (change_manifest(files={"../../etc/passwd": "00"}), "backup-damaged"),
+        (change_manifest(files={"people/../../x.key": "00"}), "backup-damaged"),
+        (change_manifest(more=1), "backup-damaged"),
     ],
 )
 def test_an_invalid_backup_restores_nothing(
     tmp_path: Path, change: Callable[[str, bytes], tuple[str, bytes] | None], rule: str
 ) -> None:
-    file = backed_up(tmp_path)
-    rewritten(file, change)
+    file = make_backup(tmp_path)
+    rewrite_backup(file, change)
     target = Config(tmp_path / "target")
     with pytest.raises(Refused) as refused:
         restore_backup(target, file)
@@ -342,8 +340,8 @@ def test_an_invalid_backup_restores_nothing(
     assert [path.name for path in target.home.iterdir()] == ["lock"]
 
 
-def test_a_link_in_a_backup_is_no_file(tmp_path: Path) -> None:
-    file = backed_up(tmp_path)
+def test_symlink_in_a_backup_is_refused(tmp_path: Path) -> None:
+    file = make_backup(tmp_path)
     with tarfile.open(file) as tar:
         head = tar.extractfile("backup.json")
         assert head is not None
@@ -361,20 +359,20 @@ def test_a_link_in_a_backup_is_no_file(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("size", [0, 100, 600, 1500])
 def test_a_truncated_backup_restores_nothing(tmp_path: Path, size: int) -> None:
-    file = backed_up(tmp_path)
+    file = make_backup(tmp_path)
     os.truncate(file, size)
     with pytest.raises(Refused, match=r"damaged|no backup"):
         restore_backup(Config(tmp_path / "target"), file)
 
 
-def test_a_file_of_another_sort_is_not_called_damaged(tmp_path: Path) -> None:
+def test_unrelated_file_is_reported_as_not_a_backup(tmp_path: Path) -> None:
     (tmp_path / "bench.txt").write_text("We build a bench.\r\n")
     with pytest.raises(Refused, match=r"bench.txt is not a backup\. Backups are made with 'moot backup'\."):
         restore_backup(Config(tmp_path / "target"), tmp_path / "bench.txt")
 
 
 def test_a_restored_key_is_unlocked_with_its_passphrase(tmp_path: Path) -> None:
-    file = backed_up(tmp_path)
+    file = make_backup(tmp_path)
     target = Config(tmp_path / "target")
     restore_backup(target, file)
     opened = Keystore(target.keys_dir, cost=CHEAP).unlock("ana", PASSPHRASE.encode())
@@ -387,12 +385,12 @@ def test_leftovers_of_an_interrupted_backup_are_deleted_by_the_next(tmp_path: Pa
     """
     home = Home(tmp_path / "home")
     home.person("ana")
-    left, at_work = tmp_path / ".folkmoot-part-1", tmp_path / ".folkmoot-part-2"
-    for folder in (left, at_work):
+    leftover, in_use = tmp_path / ".folkmoot-part-1", tmp_path / ".folkmoot-part-2"
+    for folder in (leftover, in_use):
         folder.mkdir()
         (folder / "folkmoot.db").write_bytes(b"half")
-    descriptor = os.open(at_work, os.O_RDONLY)
-    fcntl.flock(descriptor, fcntl.LOCK_EX)  # as a backup does that goes on
+    descriptor = os.open(in_use, os.O_RDONLY)
+    fcntl.flock(descriptor, fcntl.LOCK_EX)  # as a running backup does
     create_backup(home.config, tmp_path / "b", NOW)
     os.close(descriptor)
     assert sorted(path.name for path in tmp_path.iterdir()) == [".folkmoot-part-2", "b", "home"]
@@ -400,55 +398,53 @@ def test_leftovers_of_an_interrupted_backup_are_deleted_by_the_next(tmp_path: Pa
 
 @pytest.mark.long
 def test_a_second_backup_waits_for_the_first(tmp_path: Path) -> None:
-    """One backup is made automatically at night, one by hand. The first is paused in the middle, as by a slow USB
-    stick.
-    """
+    """A manual backup starts while the nightly one is paused, as by a slow USB stick."""
     home, stick = Home(tmp_path / "home"), tmp_path / "stick"
     home.person("ana")
     stick.mkdir()
     with contextlib.closing(Store(home.config.database_path)) as store:
         store.save_fact("ballast", bytes(1 << 24))
-    words = [sys.executable, "-m", "cli", "backup", str(stick / "b"), "--json"]
+    command = [sys.executable, "-m", "cli", "backup", str(stick / "b"), "--json"]
 
-    def begin() -> "subprocess.Popen[str]":
+    def start_backup() -> "subprocess.Popen[str]":
         environment = {**os.environ, "MOOT_HOME": str(home.path)}
-        return subprocess.Popen(words, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        return subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
     with contextlib.ExitStack() as stack:
         while True:
-            earlier = stack.enter_context(begin())
+            earlier = stack.enter_context(start_backup())
             while earlier.poll() is None and not list(stick.glob(".folkmoot-part-*")):
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     earlier.wait(BLINK / 4)
             earlier.send_signal(signal.SIGSTOP)
             if list(stick.glob(".folkmoot-part-*")):
                 break
-            earlier.send_signal(signal.SIGCONT)  # it was quicker
+            earlier.send_signal(signal.SIGCONT)  # it finished before it could be paused
         home.person("ben")
-        later = stack.enter_context(begin())
+        later = stack.enter_context(start_backup())
         assert later.stderr is not None
         assert later.stderr.readline().startswith("Another backup is being written to that file")
         earlier.send_signal(signal.SIGCONT)
-        told = [json.loads(done.communicate()[0])["people"] for done in (earlier, later)]
-    assert told == [["ana"], ["ana", "ben"]]
+        people = [json.loads(done.communicate()[0])["people"] for done in (earlier, later)]
+    assert people == [["ana"], ["ana", "ben"]]
     assert [path.name for path in stick.iterdir()] == ["b"]
     assert restore_backup(Config(tmp_path / "fresh", LOOPBACK), stick / "b").people == ("ana", "ben")
 
 
-def test_the_cleanup_keeps_a_temporary_folder_that_was_just_created(
+def test_temporary_folder_is_recreated_if_a_cleanup_removes_it_before_locking(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Between its creation and its locking, the folder looks like a leftover of an interrupted backup."""
-    made = tempfile.mkdtemp
+    real_mkdtemp = tempfile.mkdtemp
 
-    def cleared(*args: object, **more: object) -> str:
+    def create_then_clean_up(*args: object, **kwargs: object) -> str:
         monkeypatch.undo()
-        name = made(*args, **more)
+        name = real_mkdtemp(*args, **kwargs)
         with open_temporary_folder(tmp_path):  # another user's folder
             assert not os.path.exists(name)
         return name
 
-    monkeypatch.setattr(tempfile, "mkdtemp", cleared)
+    monkeypatch.setattr(tempfile, "mkdtemp", create_then_clean_up)
     with open_temporary_folder(tmp_path) as folder:
         assert list(tmp_path.iterdir()) == [folder]
     assert not list(tmp_path.iterdir())

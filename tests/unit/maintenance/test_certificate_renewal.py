@@ -1,6 +1,4 @@
-"""Tests of the files with which a council's web server gets its certificate: units for systemd, and the script that
-they run.
-"""
+"""Tests of the systemd units and the script with which a hall obtains its certificate."""
 
 import getpass
 import http.client
@@ -129,7 +127,7 @@ def test_systemd_reads_the_files(tmp_path: Path, wildcard: bool) -> None:
     assert made.unit not in done.stderr
 
 
-def test_a_hall_keeps_its_name(tmp_path: Path) -> None:
+def test_hall_name_cannot_be_changed(tmp_path: Path) -> None:
     (tmp_path / "settings.toml").write_text("mdns = false")
     set_hall_name(load_config(tmp_path), "hall.example.org")
     settings = load_config(tmp_path).settings
@@ -139,7 +137,7 @@ def test_a_hall_keeps_its_name(tmp_path: Path) -> None:
         set_hall_name(load_config(tmp_path), "other.example.org")
 
 
-def test_a_hall_keeps_the_name_that_a_gate_lends_it(tmp_path: Path) -> None:
+def test_hall_name_must_match_its_leased_name(tmp_path: Path) -> None:
     (tmp_path / "hall").mkdir()
     (tmp_path / "hall" / "gate.json").write_text(
         '{"edition":1,"holds":{"loans":[{"peer":"","port":1,"name":"mill.gate.org:8443"}]}}'
@@ -161,11 +159,11 @@ def named(tmp_path: Path) -> Path:
     """The data folder of a council's web server with a domain name and a certificate for 90 days."""
     (tmp_path / "settings.toml").write_text('hall = "hall.test"')
     (tmp_path / "hall").mkdir()
-    certify(tmp_path, 90)
+    write_certificate(tmp_path, 90)
     return tmp_path
 
 
-def certify(home: Path, days: int) -> None:
+def write_certificate(home: Path, days: int) -> None:
     """Give a council's web server a certificate that is valid for this many days. home: its data folder."""
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", str(days), "-subj", "/CN=hall.test",
@@ -174,11 +172,11 @@ def certify(home: Path, days: int) -> None:
     )  # fmt: skip
 
 
-def seen(home: Path, days: int = 0, leads: str | None = "192.0.2.1", here: bool = True) -> list[tuple[str, str]]:
-    """Return what `moot doctor` finds about the web server's domain name and certificate `days` days from now.
+def run_doctor(home: Path, days: int = 0, leads: str | None = "192.0.2.1", here: bool = True) -> list[tuple[str, str]]:
+    """Return the findings of `moot doctor` about the hall's domain name and certificate, `days` days from now.
 
-    leads: the address to which the name leads, or None if it does not exist. here: whether that address belongs to this
-    computer.
+    leads: the address that the name resolves to, or None if it does not exist.
+    here: whether that address belongs to this computer.
     """
 
     def resolve(name: str) -> list[str]:
@@ -192,41 +190,41 @@ def seen(home: Path, days: int = 0, leads: str | None = "192.0.2.1", here: bool 
 
 
 def test_the_doctor_checks_the_age_of_the_certificate(named: Path) -> None:
-    assert seen(named)[0][0] == "ok"
-    assert seen(named, 67)[0][0] == "ok"
-    assert seen(named, 68)[0] == (
+    assert run_doctor(named)[0][0] == "ok"
+    assert run_doctor(named, 67)[0][0] == "ok"
+    assert run_doctor(named, 68)[0] == (
         "bad",
         "The certificate of hall.test expires in 21 days. After that, phones cannot open the pages.",
     )
-    state, words = seen(named, 91)[0]
+    state, words = run_doctor(named, 91)[0]
     assert (state, "hall.test expired on" in words) == ("bad", True)
     (named / "settings.toml").write_text('hall = "hall.test:444"')
-    assert seen(named)[0][0] == "ok"
+    assert run_doctor(named)[0][0] == "ok"
     (named / "hall/certificate.pem").write_text("none")
-    assert seen(named)[0][0] == "bad"
+    assert run_doctor(named)[0][0] == "bad"
     (named / "hall/certificate.pem").unlink()
-    assert seen(named)[0] == (
+    assert run_doctor(named)[0] == (
         "note", "hall.test has no certificate here, so the pages only open on this computer.",
     )  # fmt: skip
 
 
-def test_a_short_certificate_is_well_until_it_should_have_been_renewed(named: Path) -> None:
-    certify(named, 45)
-    assert seen(named, 33)[0][0] == "ok"
-    assert seen(named, 34)[0][0] == "bad"
+def test_short_lived_certificate_is_ok_until_renewal_is_overdue(named: Path) -> None:
+    write_certificate(named, 45)
+    assert run_doctor(named, 33)[0][0] == "ok"
+    assert run_doctor(named, 34)[0][0] == "bad"
 
 
-def test_the_doctor_checks_that_the_name_leads_here(named: Path) -> None:
-    assert seen(named)[1] == ("ok", "hall.test leads to this computer (192.0.2.1).")
-    assert seen(named, here=False)[1] == ("note", "hall.test leads to 192.0.2.1, which is not this computer.")
-    assert seen(named, leads=None)[1] == ("bad", "This computer cannot find the name hall.test.")
-    assert seen(named, leads="127.0.1.1")[1][0] == "note"
+def test_doctor_checks_that_the_name_resolves_to_this_computer(named: Path) -> None:
+    assert run_doctor(named)[1] == ("ok", "hall.test leads to this computer (192.0.2.1).")
+    assert run_doctor(named, here=False)[1] == ("note", "hall.test leads to 192.0.2.1, which is not this computer.")
+    assert run_doctor(named, leads=None)[1] == ("bad", "This computer cannot find the name hall.test.")
+    assert run_doctor(named, leads="127.0.1.1")[1][0] == "note"
     assert is_own_ip("127.0.0.1")
     assert not is_own_ip("198.51.100.1")
     (named / "settings.toml").write_text("")
-    assert seen(named) == []
+    assert run_doctor(named) == []
     (named / "settings.toml").write_text('gate = "valley.test"\nrooms = 5\nhost_name = "Valley"\n')
-    assert [line.partition(" ")[0] for _, line in seen(named)] == ["valley.test", "council.valley.test"]
+    assert [line.partition(" ")[0] for _, line in run_doctor(named)] == ["valley.test", "council.valley.test"]
 
 
 @pytest.mark.trio
@@ -234,16 +232,16 @@ async def test_a_visitor_who_types_only_the_name_is_redirected_to_https(
     named: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (port,) = free_ports(1)
-    monkeypatch.setattr(server, "_HTTP", port)  # 80 may be another program's here
+    monkeypatch.setattr(server, "_HTTP", port)  # another program may be using port 80
 
-    def asked() -> tuple[int, str | None]:
-        with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as line:
-            line.request("GET", "/open", headers={"host": "hall.test"})
-            answer = line.getresponse()
-            return answer.status, answer.headers["location"]
+    def request_page() -> tuple[int, str | None]:
+        with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
+            connection.request("GET", "/open", headers={"host": "hall.test"})
+            response = connection.getresponse()
+            return response.status, response.headers["location"]
 
     settings = Settings(listen=("/ip4/127.0.0.1/tcp/0",), mdns=False, api_port=0, hall_port=0, hall="hall.test")
     async with trio.open_nursery() as nursery:
         await nursery.start(partial(serve, Config(named, settings)))
-        assert await trio.to_thread.run_sync(asked) == (308, "https://hall.test/open")
+        assert await trio.to_thread.run_sync(request_page) == (308, "https://hall.test/open")
         nursery.cancel_scope.cancel()

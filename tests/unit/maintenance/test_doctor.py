@@ -51,16 +51,16 @@ def here(tmp_path: Path) -> Iterator[Running]:
         yield node
 
 
-def found(home: Home) -> dict[str, list[tuple[str, str]]]:
+def run_checks(home: Home) -> dict[str, list[tuple[str, str]]]:
     """Return what `moot doctor` finds in each check: the state, and the message with the advice."""
-    out: dict[str, list[tuple[str, str]]] = {}
-    for one in examine_home(home.path):
-        out.setdefault(one.check, []).append((one.state, f"{one.message} {one.advice or ''}"))
-    return out
+    by_check: dict[str, list[tuple[str, str]]] = {}
+    for finding in examine_home(home.path):
+        by_check.setdefault(finding.check, []).append((finding.state, f"{finding.message} {finding.advice or ''}"))
+    return by_check
 
 
-def bad(home: Home) -> list[str]:
-    return [check for check, findings in found(home).items() if any(state == "bad" for state, _ in findings)]
+def list_failed_checks(home: Home) -> list[str]:
+    return [check for check, findings in run_checks(home).items() if any(state == "bad" for state, _ in findings)]
 
 
 def test_a_healthy_node_reports_no_problems(here: Running) -> None:
@@ -68,10 +68,10 @@ def test_a_healthy_node_reports_no_problems(here: Running) -> None:
     assert done.code == 0, done.err
     assert done.out.endswith("No problems found.\n")
     assert "Mill: everything is up to date" in done.out
-    said = here.home.moot("doctor", "--json").json
-    assert said["ok"]
+    report = here.home.moot("doctor", "--json").json
+    assert report["ok"]
     assert {"settings", "home", "keys", "disk", "clock", "database", "node", "council"} <= {
-        one["check"] for one in said["findings"]
+        one["check"] for one in report["findings"]
     }
 
 
@@ -80,12 +80,12 @@ def test_doctor_suggests_a_first_key_without_a_home(tmp_path: Path) -> None:
     assert (first.state, second.state, second.advice) == ("ok", "note", "To start: moot key new NAME")
 
 
-def test_its_advice_can_be_copied_where_a_folders_name_has_a_blank(tmp_path: Path) -> None:
+def test_advice_quotes_a_folder_name_with_a_space(tmp_path: Path) -> None:
     home = Home(tmp_path / "Ana's hall")
     home.path.chmod(0o755)
     (advice,) = [one.advice for one in examine_home(home.path) if one.check == "home" and one.advice]
     subprocess.run(["sh", "-c", advice], check=True)
-    assert [state for state, _ in found(home)["home"]] == ["ok"]
+    assert [state for state, _ in run_checks(home)["home"]] == ["ok"]
 
 
 def test_doctor_finds_unknown_settings(tmp_path: Path) -> None:
@@ -96,24 +96,24 @@ def test_doctor_finds_unknown_settings(tmp_path: Path) -> None:
     assert "'api_prot', which is not a setting" in only.message
 
 
-def test_no_node_runs(tmp_path: Path) -> None:
+def test_stopped_node_is_reported(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     home.person("ana")
     done = home.moot("doctor")
     assert (done.code, done.err) == (1, "moot: 1 problem to fix. Start with 'node'.\n")
     assert "! node: Folkmoot is not running.\n    moot node start\n" in done.out
     home.config.lock_path.write_text("4711")
-    assert "and did not stop normally" in found(home)["node"][0][1]
+    assert "and did not stop normally" in run_checks(home)["node"][0][1]
 
 
-def test_a_node_that_does_not_answer(here: Running) -> None:
+def test_unresponsive_node_is_reported(here: Running) -> None:
     """The file in which the node records how it can be reached contains a wrong port."""
     here.home.config.run_path.write_text(json.dumps({"pid": 1, "port": 1}))
-    assert "does not respond" in found(here.home)["node"][0][1]
+    assert "does not respond" in run_checks(here.home)["node"][0][1]
 
 
 def test_doctor_advises_a_restart_after_an_update(here: Running, tmp_path: Path) -> None:
-    assert "version" not in found(here.home)
+    assert "version" not in run_checks(here.home)
     for part in ("node", "protocol"):
         shutil.copytree(ROOT / part, tmp_path / "new" / part)
     shutil.copy(ROOT / "cli.py", tmp_path / "new")
@@ -130,9 +130,9 @@ def test_doctor_advises_a_restart_after_an_update(here: Running, tmp_path: Path)
 def test_doctor_finds_keys_that_others_can_read(here: Running) -> None:
     here.home.config.node_key_path.chmod(0o644)
     (here.home.config.keys_dir / "ana.key").chmod(0o640)
-    told = " ".join(message for _, message in found(here.home)["keys"])
-    assert f"chmod 600 {here.home.config.node_key_path}" in told
-    assert f"chmod 600 {here.home.config.keys_dir / 'ana.key'}" in told
+    messages = " ".join(message for _, message in run_checks(here.home)["keys"])
+    assert f"chmod 600 {here.home.config.node_key_path}" in messages
+    assert f"chmod 600 {here.home.config.keys_dir / 'ana.key'}" in messages
 
 
 def test_doctor_finds_a_damaged_database_until_it_is_repaired(tmp_path: Path) -> None:
@@ -143,65 +143,65 @@ def test_doctor_finds_a_damaged_database_until_it_is_repaired(tmp_path: Path) ->
     with home.config.database_path.open("r+b") as file:
         file.seek(5 * 4096)
         file.write(os.urandom(4096 * 3))
-    ((state, words), *_) = found(home)["database"]
+    ((state, words), *_) = run_checks(home)["database"]
     assert state == "bad"
     assert "moot repair" in words
     assert home.moot("repair").code == 0
-    assert [state for state, _ in found(home)["database"]] == ["ok", "note"]
+    assert [state for state, _ in run_checks(home)["database"]] == ["ok", "note"]
 
 
-def test_a_port_that_is_taken(tmp_path: Path) -> None:
+def test_port_in_use_is_reported(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
         (home.path / "settings.toml").write_text(SETTINGS.replace("tcp/0", f"tcp/{port}"))
-        assert f"Port {port}, for peers, is used" in found(home)["ports"][0][1]
+        assert f"Port {port}, for peers, is used" in run_checks(home)["ports"][0][1]
 
 
-def test_an_address_that_this_computer_does_not_have(tmp_path: Path) -> None:
+def test_unavailable_listen_address_is_reported(tmp_path: Path) -> None:
     """The settings contain an address of this computer that it no longer has, since the router assigned another one."""
     home = Home(tmp_path / "home")
     (home.path / "settings.toml").write_text(SETTINGS.replace("127.0.0.1/tcp/0", "203.0.113.7/tcp/4747"))
-    assert "does not have the address 203.0.113.7" in found(home)["ports"][0][1]
+    assert "does not have the address 203.0.113.7" in run_checks(home)["ports"][0][1]
 
 
-def test_a_clock_that_was_set_after_the_node_started(tmp_path: Path) -> None:
+def test_clock_set_after_startup_causes_no_restart_advice(tmp_path: Path) -> None:
     """A small computer without a battery starts with a time in the past, until it reaches a time server."""
     real = time.time_ns
     with contextlib.ExitStack() as stack:
         with pytest.MonkeyPatch.context() as early:
             early.setattr(time, "time_ns", lambda: real() - 10**18)
             home = stack.enter_context(running(tmp_path / "home")).home
-        seen = found(home)
+        seen = run_checks(home)
         assert ([state for state, _ in seen["settings"]], "version" in seen) == (["ok"], False)
 
 
-def test_settings_that_the_running_node_does_not_know_yet(here: Running) -> None:
+def test_settings_changed_since_startup_are_reported(here: Running) -> None:
     later = here.node.started_at / 1000 + 60
     os.utime(here.home.config.settings_path, (later, later))
-    assert "still uses the old settings" in found(here.home)["settings"][1][1]
+    assert "still uses the old settings" in run_checks(here.home)["settings"][1][1]
 
 
-def test_a_port_of_the_newer_protocol_that_is_taken(tmp_path: Path) -> None:
+def test_ipv6_port_in_use_is_reported(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     with socket.create_server(("::1", 0), family=socket.AF_INET6) as taken:
         port = taken.getsockname()[1]
         (home.path / "settings.toml").write_text(SETTINGS.replace("ip4/127.0.0.1/tcp/0", f"ip6/::1/tcp/{port}"))
-        assert f"Port {port}, for peers, is used" in found(home)["ports"][0][1]
+        assert f"Port {port}, for peers, is used" in run_checks(home)["ports"][0][1]
 
 
-def test_a_router_that_forwards_to_a_port_that_the_node_did_not_get(
+def test_announced_port_that_the_node_could_not_bind_is_reported(
     tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "executable", warm_moot.python)
     home = Home(tmp_path / "home")
     (home.path / "settings.toml").write_text('mdns = false\nannounce = ["/dns4/hall.example.org/tcp/4747"]\n')
     with contextlib.ExitStack() as held:
-        with contextlib.suppress(OSError):  # someone has it already
+        with contextlib.suppress(OSError):  # the port is already in use
             held.enter_context(socket.create_server(("", PORT)))
         assert home.moot("node", "start").code == 0
     try:
-        assert "If a router forwards a port, it has to be" in found(home)["ports"][0][1]
+        assert "If a router forwards a port, it has to be" in run_checks(home)["ports"][0][1]
     finally:
         home.moot("node", "stop")
 
@@ -211,13 +211,13 @@ def test_unreachable_peers_are_reported(here: Running, tmp_path: Path) -> None:
         peer = other.home.moot("node", "status", "--json").json
         here.home.moot("node", "peers", "add", f"{peer['addresses'][0]}/p2p/{peer['peer']}")
         while here.node.host.list_connected_peers() != {other.node.host.peer}:
-            assert "peers" in found(here.home)
-        assert found(here.home)["peers"][0][0] == "ok"
+            assert "peers" in run_checks(here.home)
+        assert run_checks(here.home)["peers"][0][0] == "ok"
     while here.node.host.list_connected_peers():
-        assert "peers" in found(here.home)
-    assert "None of the 1 known computers can be reached" in found(here.home)["peers"][0][1]
+        assert "peers" in run_checks(here.home)
+    assert "None of the 1 known computers can be reached" in run_checks(here.home)["peers"][0][1]
     here.home.moot("node", "peers", "away", peer["peer"])
-    assert [state for state, _ in found(here.home)["peers"]] == ["note"], "nobody is missed who is kept away"
+    assert [state for state, _ in run_checks(here.home)["peers"]] == ["note"], "nobody is missed who is kept away"
 
 
 def test_members_who_share_one_node_need_no_peers(here: Running) -> None:
@@ -225,14 +225,14 @@ def test_members_who_share_one_node_need_no_peers(here: Running) -> None:
     ticket = here.home.sign("--as", "ana", "invite", "--json").json["ticket"]
     here.home.sign("--as", "ben", "join", ticket)
     here.home.sign("--as", "ana", "admit", "ben", "--wait", "--seconds", PATIENCE)
-    assert "peers" not in found(here.home)
+    assert "peers" not in run_checks(here.home)
 
 
 def test_doctor_explains_how_a_waiting_teller_resumes(here: Running) -> None:
     (council,) = here.node.service.councils
     here.node.store.save_fact(f"teller-silent:{council.hex()}", b"restored")
-    assert bad(here.home) == ["teller"]
-    assert "moot node resume" in found(here.home)["teller"][0][1]
+    assert list_failed_checks(here.home) == ["teller"]
+    assert "moot node resume" in run_checks(here.home)["teller"][0][1]
 
 
 def test_faults_that_the_node_survived_are_reported(here: Running) -> None:
@@ -240,14 +240,14 @@ def test_faults_that_the_node_survived_are_reported(here: Running) -> None:
     for number in range(2):
         with faults.isolate("sync", "a sync with 12D3KooWBen"):
             raise KeyError(number)
-    ((state, words),) = found(here.home)["faults"]
+    ((state, words),) = run_checks(here.home)["faults"]
     assert state == "note"
     assert "An error occurred 2 times while Folkmoot compared a council with another computer's" in words
     assert "a sync with 12D3KooWBen: KeyError: 1" in words
     assert str(here.home.config.log_path) in words
 
 
-def test_health_needs_no_token_and_tells_of_a_failed_disk(here: Running) -> None:
+def test_health_needs_no_token_but_metrics_do(here: Running) -> None:
     url = f"http://127.0.0.1:{here.port}"
     answer = httpx.get(f"{url}/health")
     assert (answer.status_code, answer.json()) == (200, {"ok": True, "rule": None, "message": None})
@@ -255,16 +255,16 @@ def test_health_needs_no_token_and_tells_of_a_failed_disk(here: Running) -> None
     assert httpx.get(f"{url}/metrics").status_code == 401
 
 
-def test_a_failed_disk_ends_the_node_wherever_it_shows(tmp_path: Path) -> None:
+def test_failed_database_read_stops_the_node(tmp_path: Path) -> None:
     """A failed read for the node's API has the same result as a failed write: an error in one sentence, and the node
     stops.
     """
     with pytest.raises(BaseExceptionGroup) as ended:
-        read_what_is_gone(tmp_path / "home")
+        read_deleted_operation(tmp_path / "home")
     assert ended.group_contains(StoreFailed)
 
 
-def read_what_is_gone(path: Path) -> None:
+def read_deleted_operation(path: Path) -> None:
     """Ask a running node for an operation that was deleted from its database, and wait until the node ends."""
     with running(path) as here:
         here.home.person("ana")
@@ -284,11 +284,11 @@ def test_documented_metrics_are_exactly_the_served_ones(here: Running) -> None:
     answer = httpx.get(f"http://127.0.0.1:{here.port}/metrics", headers={"authorization": f"Bearer {token}"})
     assert answer.headers["content-type"].startswith("text/plain; version=0.0.4")
     families = {family.name: family for family in text_string_to_metric_families(answer.text)}
-    told = {
+    served = {
         sample.name for name, family in families.items() if name.startswith("folkmoot") for sample in family.samples
     }
     page = (ROOT / "docs" / "reference" / "files.md").read_text()
-    assert told == set(re.findall(r"(?m)^\| `(folkmoot_\w+)`", page))
+    assert served == set(re.findall(r"(?m)^\| `(folkmoot_\w+)`", page))
     (sample,) = families["folkmoot_council_operations"].samples
     (council,) = here.node.service.councils.values()
     assert sample.value == len(council)
@@ -299,8 +299,8 @@ def test_a_teller_whose_clock_is_far_from_the_others_is_named() -> None:
     teller = TellerAnswer(
         "did:key:z", "12D3", name=None, here=True, connected=True, silent=None, astray="the clock is 90 seconds ahead"
     )
-    (found,) = examine_teller("Mill", teller, False)
-    assert (found.check, found.state, found.message) == ("clock", "bad", "Mill: the clock is 90 seconds ahead.")
+    (finding,) = examine_teller("Mill", teller, False)
+    assert (finding.check, finding.state, finding.message) == ("clock", "bad", "Mill: the clock is 90 seconds ahead.")
 
 
 def test_a_tellers_doubt_about_its_clock_is_explained_on_its_own_computer(tmp_path: Path) -> None:
@@ -316,26 +316,26 @@ def test_a_tellers_doubt_about_its_clock_is_explained_on_its_own_computer(tmp_pa
         silent=f"the teller has stopped, because {doubt}",
         astray=None,
     )
-    found = [
+    findings = [
         Finding(check="clock", state="note", message="This computer's clock shows 3.", advice=None),
         *examine_teller("Mill", teller, True),
     ]
-    assert [line.words for line in build_doctor_messages(found, load_language())] == [
+    assert [line.words for line in build_doctor_messages(findings, load_language())] == [
         "The clock on this computer is wrong."
     ]
 
 
-def test_a_teller_that_signs_what_does_not_follow_is_named(here: Running) -> None:
+def test_unjustified_epoch_is_reported_until_a_valid_one_exists(here: Running) -> None:
     council = next(iter(here.node.service.councils.values()))
     keys = NodeKeys.load_or_create(here.home.config.node_key_path)
     record = seal_epoch(council.head, council.heads(), [], council.head)
     signature = sign_epoch(keys.teller_seed, record.digest)
-    false = carry(council, record, [(derive_public_key(keys.teller_seed), signature)], keys.teller_seed)
-    assert here.home.client().send("/v1/operations", false.encode(), Outcome).rule == "epoch-reasons"
-    assert "epoch" in bad(here.home)
+    forged = carry(council, record, [(derive_public_key(keys.teller_seed), signature)], keys.teller_seed)
+    assert here.home.client().send("/v1/operations", forged.encode(), Outcome).rule == "epoch-reasons"
+    assert "epoch" in list_failed_checks(here.home)
     shown = here.home.moot("council", "show").out
     assert "Warning: its tellers signed an epoch 1 that does not follow from the log here" in shown
-    # Once another epoch of that number is there, it is over.
+    # The warning ends once a valid epoch with that number exists.
     here.home.sign("motion", "charter", "--purpose", "to grind", "--wait", "--seconds", "60")
     assert "Warning" not in here.home.moot("council", "show").out
 
@@ -356,7 +356,7 @@ def test_doctor_reports_unknown_rules_of_a_council(tmp_path: Path, monkeypatch: 
     with running(home.path):
         for envelope in world.said:
             home.client().send("/v1/operations", envelope.encode(), Outcome)
-        assert "does not support (folkmoot/9)" in found(home)["rules"][0][1]
+        assert "does not support (folkmoot/9)" in run_checks(home)["rules"][0][1]
         assert "Install the latest version of Folkmoot" in home.moot("council", "show").out
 
 
@@ -369,5 +369,5 @@ def test_doctor_reports_unknown_rules_to_a_teller(tmp_path: Path) -> None:
     with running(home.path):
         for envelope in world.said:
             home.client().send("/v1/operations", envelope.encode(), Outcome)
-        while "rules" not in found(home):
+        while "rules" not in run_checks(home):
             pass

@@ -1,8 +1,4 @@
-"""Tests of what `moot doctor` finds about a council's web server behind a gateway, a public server that forwards phones
-to it.
-
-It says which side fails, and what to do.
-"""
+"""Tests of `moot doctor` for a hall behind a gateway: it reports which side fails, and what to do."""
 
 import pytest
 
@@ -30,7 +26,7 @@ NAME = "mill.gate.test"
         (LookAnswer(NAME, near=False, led=True, indoors=True), "bad", "phones cannot open the pages from elsewhere."),
     ],
 )
-def test_each_fault_has_its_sentence(seen: LookAnswer, state: str, says: str) -> None:
+def test_each_connection_state_has_its_message(seen: LookAnswer, state: str, says: str) -> None:
     found, *_ = examine_gate_connection(seen)
     assert (found.check, found.state) == ("gate", state)
     assert says in found.message

@@ -23,7 +23,7 @@ async def write_council(home: Path, world: World) -> None:
         await node.service.submit([wire(one) for one in world.said])
 
 
-def kept(folder: Path) -> list[str]:
+def list_files(folder: Path) -> list[str]:
     return sorted(path.name for path in folder.iterdir())
 
 
@@ -39,7 +39,7 @@ async def test_host_is_restored_with_its_councils(tmp_path: Path) -> None:
     await write_council(host.home / "rooms" / FORD, World())
     done = back_up_host(host, folder, NOW)
     assert (done.written, done.unchanged, done.failed) == (2, 0, {})
-    assert kept(folder) == [f"{MILL}.backup", "host.backup", f"{FORD}.backup"], "one has no council yet"
+    assert list_files(folder) == [f"{MILL}.backup", "host.backup", f"{FORD}.backup"], "one has no council yet"
     assert find_last_copy_time(host) == NOW
 
     world.say(Person("Ada"), "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("Hi",))
@@ -78,8 +78,8 @@ async def test_the_backup_of_a_deleted_council_stays_for_a_month(
     back_up_host(host, folder, NOW)
     os.rename(host.home / "rooms" / MILL, tmp_path / "gone")
     back_up_host(host, folder, NOW)
-    assert kept(folder) == [f"{MILL}.deleted", "host.backup"]
+    assert list_files(folder) == [f"{MILL}.deleted", "host.backup"]
     later = (folder / f"{MILL}.deleted").stat().st_ctime + 31 * 86_400
     monkeypatch.setattr("node.maintenance.host_backup.time.time", lambda: later)
     back_up_host(host, folder, NOW)
-    assert kept(folder) == ["host.backup"]
+    assert list_files(folder) == ["host.backup"]

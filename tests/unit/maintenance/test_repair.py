@@ -30,13 +30,13 @@ from tests.homes import Home
 from tests.network.councils import HALL, keys_of
 from tests.small_councils import Person, World, wire
 
-# All damage copies of one database: they stay on one worker.
+# All tests damage copies of one database, so they share one worker.
 pytestmark = pytest.mark.xdist_group("repair")
 
 ADA = Person("Ada")
 
 
-def talk(count: int = 160) -> World:
+def build_commented_world(count: int = 160) -> World:
     """Return a council with many comments, some of them too large to be sent inside an operation."""
     world = World()
     for n in range(count):
@@ -45,17 +45,15 @@ def talk(count: int = 160) -> World:
     return world
 
 
-async def kept(home: Path, world: World) -> Config:
+async def create_home(home: Path, world: World) -> Config:
     """Return the data folder of a stopped node that has the council."""
     async with node_at(home, keys=keys_of(world.teller)) as node:
-        await hand_in(node, world, world.said)
+        await submit_with_attachments(node, world, world.said)
     return Config(home, LOOPBACK)
 
 
-async def hand_in(node: Node, world: World, said: Sequence[Envelope]) -> None:
-    """Submit operations to a node with all their attachments, including those that are too large to be sent inside an
-    operation.
-    """
+async def submit_with_attachments(node: Node, world: World, said: Sequence[Envelope]) -> None:
+    """Submit operations to a node with all their attachments, including those too large to be sent inline."""
     await node.service.submit([wire(e) for e in said])
     for envelope in said:
         for index, (content, inline) in enumerate(
@@ -67,12 +65,12 @@ async def hand_in(node: Node, world: World, said: Sequence[Envelope]) -> None:
 
 @pytest.fixture(scope="module")
 def world() -> World:
-    return talk()
+    return build_commented_world()
 
 
 @pytest.fixture(scope="module")
 def begun(tmp_path_factory: pytest.TempPathFactory, world: World) -> Config:
-    return trio.run(kept, tmp_path_factory.mktemp("begun") / "home", world)
+    return trio.run(create_home, tmp_path_factory.mktemp("begun") / "home", world)
 
 
 @pytest.fixture
@@ -83,11 +81,11 @@ def home(tmp_path: Path, begun: Config) -> Config:
 
 def test_a_sound_database_is_left_alone(home: Config, world: World) -> None:
     before = home.database_path.read_bytes()
-    found = repair_database(home)
-    assert (found.damage, found.kept) == ([], None)
-    (one,) = found.councils.values()
-    assert (one.operations, one.lost) == (len(world.said), 0)
-    assert found.contents == sum(1 for e in world.said for c in e.contents if c is not None and c.salt)
+    report = repair_database(home)
+    assert (report.damage, report.kept) == ([], None)
+    (council,) = report.councils.values()
+    assert (council.operations, council.lost) == (len(world.said), 0)
+    assert report.contents == sum(1 for e in world.said for c in e.contents if c is not None and c.salt)
     assert home.database_path.read_bytes() == before
     assert not [path for path in home.home.iterdir() if path.name.startswith(".folkmoot")]
 
@@ -100,17 +98,17 @@ def test_a_flipped_byte_is_found_and_reported(home: Config, world: World) -> Non
         db.execute("update operations set raw = ? where id = ?", (wrong, victim.id))
         db.commit()
     with pytest.raises(Refused, match="moot repair"):
-        trio.run(start, home.home)
-    found = repair_database(home)
-    assert found.kept == home.home / "folkmoot-damaged-1.db"
-    (one,) = found.councils.values()
+        trio.run(start_and_stop, home.home)
+    report = repair_database(home)
+    assert report.kept == home.home / "folkmoot-damaged-1.db"
+    (council,) = report.councils.values()
     # The operations that build on the lost one can be checked only after it is back.
-    assert (one.operations, one.lost, one.unplaced) == (100, 1, len(world.said) - 101)
+    assert (council.operations, council.lost, council.unplaced) == (100, 1, len(world.said) - 101)
     assert repair_database(home).damage == []
-    trio.run(start, home.home)
+    trio.run(start_and_stop, home.home)
 
 
-async def start(home: Path) -> None:
+async def start_and_stop(home: Path) -> None:
     async with node_at(home):
         pass
 
@@ -119,9 +117,9 @@ def test_a_changed_attachment_is_fetched_again(home: Config, world: World) -> No
     with closing(sqlite3.connect(home.database_path)) as db:
         db.execute("update contents set data = x'00' where key = (select min(key) from contents)")
         db.commit()
-    found = repair_database(home)
-    assert (found.contents_lost, found.damage) == (1, ["attachments differ from what was signed"])
-    assert found.contents_missing == 1, "the node will fetch it again"
+    report = repair_database(home)
+    assert (report.contents_lost, report.damage) == (1, ["attachments differ from what was signed"])
+    assert report.contents_missing == 1, "the node will fetch it again"
     store = Store(home.database_path)
     assert len(store.list_missing_attachments(1, 10)) == 1
     store.close()
@@ -131,28 +129,28 @@ def test_a_changed_attachment_is_fetched_again(home: Config, world: World) -> No
 def test_a_truncated_file_is_read_as_far_as_possible(home: Config, world: World, part: float) -> None:
     os.truncate(home.database_path, int(home.database_path.stat().st_size * part) // 4096 * 4096)
     with pytest.raises(Refused, match="moot repair"):
-        trio.run(start, home.home)
-    found = repair_database(home)
-    assert found.kept is not None
-    assert found.damage
-    assert world.council.id in found.councils
+        trio.run(start_and_stop, home.home)
+    report = repair_database(home)
+    assert report.kept is not None
+    assert report.damage
+    assert world.council.id in report.councils
     assert repair_database(home).damage == []
-    trio.run(start, home.home)
+    trio.run(start_and_stop, home.home)
 
 
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in (1, 2))])
 def test_only_data_on_damaged_pages_is_lost(home: Config, world: World, seed: int) -> None:
-    chance = random.Random(seed)
+    rng = random.Random(seed)
     pages = home.database_path.stat().st_size // 4096
     with home.database_path.open("r+b") as file:
-        for page in chance.sample(range(16, pages), 3):
+        for page in rng.sample(range(16, pages), 3):
             file.seek(page * 4096)
-            file.write(chance.randbytes(4096))
-    found = repair_database(home)
-    (one,) = found.councils.values()
-    assert found.damage
-    if one.council is not None:
-        trio.run(start, home.home)
+            file.write(rng.randbytes(4096))
+    report = repair_database(home)
+    (council,) = report.councils.values()
+    assert report.damage
+    if council.council is not None:
+        trio.run(start_and_stop, home.home)
     assert repair_database(home).damage == []
 
 
@@ -178,7 +176,7 @@ def test_backup_replaces_an_unreadable_database(home: Config, tmp_path: Path) ->
     assert (home.home / "folkmoot-damaged-1.db").read_bytes() == rubbish
 
 
-def test_without_room_for_a_second_one_it_stays_as_it_is(home: Config) -> None:
+def test_repair_without_disk_space_leaves_the_database_unchanged(home: Config) -> None:
     with closing(Store(home.database_path)) as store:
         store.save_fact("large", bytes(2_000_000))
     before = home.database_path.read_bytes()
@@ -213,22 +211,22 @@ async def test_lost_operations_are_fetched_from_another_node(tmp_path: Path, wor
     everything.
     """
     hall, member = tmp_path / "hall", tmp_path / "member"
-    config = await kept(hall, world)
+    config = await create_home(hall, world)
     os.truncate(config.database_path, config.database_path.stat().st_size // 2 // 4096 * 4096)
     repair_database(config)
     ana = NodeKeys(ADA.node_seed, ADA.seed)
     with trio.fail_after(60):
-        async with node_at(member, keys=ana) as one:
-            await one.service.submit([wire(e) for e in world.said])
-            async with node_at(hall) as other:
-                assert "restored from a copy" in (other.teller.find_silence_reason(world.council.id) or "")
-                await other.peer_connections.add_peer(parse_address(address(one)))
-                await connected(other, one.host.peer)
-                held = other.service.councils
-                await settled(other, lambda: len(held[world.council.id]) == len(world.said))
+        async with node_at(member, keys=ana) as source:
+            await source.service.submit([wire(e) for e in world.said])
+            async with node_at(hall) as repaired:
+                assert "restored from a copy" in (repaired.teller.find_silence_reason(world.council.id) or "")
+                await repaired.peer_connections.add_peer(parse_address(address(source)))
+                await connected(repaired, source.host.peer)
+                held = repaired.service.councils
+                await settled(repaired, lambda: len(held[world.council.id]) == len(world.said))
                 assert (
-                    other.service.get_council(world.council.id).digest()
-                    == one.service.get_council(world.council.id).digest()
+                    repaired.service.get_council(world.council.id).digest()
+                    == source.service.get_council(world.council.id).digest()
                 )
 
 
@@ -243,7 +241,7 @@ async def test_local_operations_are_added_again_after_their_dependencies(
 
     place: where the database is damaged.
     """
-    config = await kept(tmp_path / "hall", world)
+    config = await create_home(tmp_path / "hall", world)
     with closing(sqlite3.connect(config.database_path)) as db:
         db.execute("update operations set raw = x'00' where id = ?", (world.said[place].operation.id,))
         db.commit()
@@ -258,10 +256,9 @@ async def test_local_operations_are_added_again_after_their_dependencies(
                 await hall.service.fetch_council(world.council.id, [(member.host.peer, ())])
                 await hall.peer_connections.add_peer(parse_address(address(member)))
                 for node in (hall, member):
-                    await settled(node, partial(whole, node, world))
-                await OrphanSubmitter(
-                    hall.service, config.home, 0.0
-                ).submit_all()  # as the node does by itself, less often
+                    await settled(node, partial(has_whole_log, node, world))
+                # The node also does this by itself, but less often.
+                await OrphanSubmitter(hall.service, config.home, 0.0).submit_all()
     assert not bundle.exists()
     assert repair_database(config).damage == []
 
@@ -272,9 +269,9 @@ async def test_a_backup_restores_operations_that_no_other_node_has(tmp_path: Pat
     half = len(world.said) // 2
     home = tmp_path / "home"
     async with node_at(home, keys=keys_of(world.teller)) as node:
-        await hand_in(node, world, world.said[:half])
+        await submit_with_attachments(node, world, world.said[:half])
         create_backup(Config(home, LOOPBACK), tmp_path / "half.backup", 1)
-        await hand_in(node, world, world.said[half:])
+        await submit_with_attachments(node, world, world.said[half:])
     config = Config(home, LOOPBACK)
     with closing(sqlite3.connect(config.database_path)) as db:
         db.execute("update operations set raw = x'00' where row = 1")
@@ -285,12 +282,12 @@ async def test_a_backup_restores_operations_that_no_other_node_has(tmp_path: Pat
     assert (done.restored_operations, done.operations) == (half, half)
     async with node_at(home) as node:
         await OrphanSubmitter(node.service, home, 0.0).submit_all()
-        assert whole(node, world)
+        assert has_whole_log(node, world)
     assert restore_backup(config, tmp_path / "half.backup").restored_operations == 0
     assert not list(home.glob(BUNDLE_PATTERN))
 
 
-def test_the_backup_of_every_night_does_not_take_the_place_of_what_a_repair_lost(
+def test_backup_from_before_a_repair_is_not_overwritten(
     home: Config, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A backup from before the damage must stay until its data is recovered.
@@ -310,7 +307,7 @@ def test_the_backup_of_every_night_does_not_take_the_place_of_what_a_repair_lost
     (earlier,) = tmp_path.glob("a.backup.before-repair-*")
     assert (done.code, earlier.read_bytes()) == (0, before)
     assert f"moot restore {earlier}" in done.out
-    for made in (1, read_clock()):  # however wrong a clock was, one is kept
+    for made in (1, read_clock()):  # the earlier backup is kept however wrong the clock was
         create_backup(home, file, made)
     assert Home(home.home).moot("backup", str(file), "--json").json["earlier"] is None
     assert restore_backup(home, earlier).restored_operations
@@ -334,21 +331,21 @@ async def test_an_unreadable_file_left_by_a_repair_is_kept(tmp_path: Path) -> No
 
 
 @pytest.mark.trio
-async def test_a_file_of_early_operations_is_deleted_once_they_are_accepted(tmp_path: Path, world: World) -> None:
+async def test_bundle_of_orphaned_operations_is_deleted_once_they_are_accepted(tmp_path: Path, world: World) -> None:
     bundle = tmp_path / BUNDLE_PATTERN.replace("*", "1")
     with trio.fail_after(60):
         async with node_at(tmp_path) as node, trio.open_nursery() as nursery:
             nursery.start_soon(OrphanSubmitter(node.service, tmp_path, 0.0).watch)
-            await hand_in(node, world, world.said[:50])
+            await submit_with_attachments(node, world, world.said[:50])
             bundle.write_bytes(pack_header(BundleHeader(world.council.id, 1, ())) + pack_envelope(world.said[51]))
-            await hand_in(node, world, world.said[50:51])
+            await submit_with_attachments(node, world, world.said[50:51])
             while bundle.exists():
                 await trio.lowlevel.checkpoint()
             assert world.said[51].operation.id in node.service.get_council(world.council.id)
             nursery.cancel_scope.cancel()
 
 
-def whole(node: Node, world: World) -> bool:
+def has_whole_log(node: Node, world: World) -> bool:
     """Return whether a node has every operation of the council, with its attachments."""
     service, id = node.service, world.council.id
     return id in service.councils and all(
@@ -370,9 +367,10 @@ def whole(node: Node, world: World) -> bool:
 def test_a_council_without_its_founding_operation_has_to_be_fetched(
     home: Config, world: World, nodes: tuple[tuple[bytes, tuple[str, ...]], ...], told: str
 ) -> None:
-    """The council is fetched from the nodes that provided it before, even if many others have been met since.
+    """The council is fetched from the nodes that provided it before, even if many others have been seen since.
 
-    nodes: the former ones. told: what the command says.
+    nodes: the nodes that provided it.
+    told: part of the message of the pending download.
     """
     with closing(Store(home.database_path)) as store:
         store.save_pending_join(PendingJoin(world.council.id, world.council.id, b"", nodes, "admitted", ""))
@@ -392,7 +390,7 @@ def test_a_council_without_its_founding_operation_has_to_be_fetched(
     store.close()
 
 
-def test_the_command_says_what_it_did(home: Config, world: World) -> None:
+def test_repair_command_reports_its_result(home: Config, world: World) -> None:
     shown = Home(home.home).moot("repair")
     assert shown.out.startswith("Nothing is damaged: every hash, signature and rule holds.")
     with closing(sqlite3.connect(home.database_path)) as db:

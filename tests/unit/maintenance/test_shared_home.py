@@ -28,7 +28,7 @@ class Keeper(Home):
         monkeypatch.setattr("node.maintenance.systemd._SYSTEM", units)
         monkeypatch.setattr("node.maintenance.systemd.PACKAGED", units / "packaged")
         monkeypatch.setenv("XDG_DATA_HOME", str(units / "own"))
-        self.path = ""  # type: ignore[assignment]  # as MOOT_HOME, which no one set
+        self.path = ""  # type: ignore[assignment]  # MOOT_HOME is not set
         self.units = units
 
     def installed(self, home: Path) -> Unit:
@@ -49,24 +49,24 @@ def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Keeper,
         keeper.installed(hall.home.path)
         url = hall.home.client().get("/v1/hall", HallAnswer).url
 
-        def told(*words: str) -> Done:
+        def run_moot(*words: str) -> Done:
             done = keeper.moot(*words)
             assert f"that all users of this computer share, in {hall.home.path}." in done.err
             return done
 
-        found = told("doctor").out
-        assert "Folkmoot is running, version" in found
-        assert "A hall's computer does not need one" in found
-        assert told("hall", "--no-browser").out == f"{url}\n"
-        assert "Folkmoot has been running here since" in told("node", "status").out
-        assert "Backed up to" in told("backup", str(tmp_path / "hall.backup")).out
+        report = run_moot("doctor").out
+        assert "Folkmoot is running, version" in report
+        assert "A hall's computer does not need one" in report
+        assert run_moot("hall", "--no-browser").out == f"{url}\n"
+        assert "Folkmoot has been running here since" in run_moot("node", "status").out
+        assert "Backed up to" in run_moot("backup", str(tmp_path / "hall.backup")).out
         assert "Start a council." in ask(SimpleNamespace(url=url), "GET", "/", accept="text/html").said.decode()
         # No one has a key in a hall's home, and none is asked for.
         shown = hall.home.moot("hall", "--json")
         assert (shown.code, shown.json) == (0, {"url": url, "device": None})
 
 
-def test_others_read_what_to_type(keeper: Keeper, tmp_path: Path) -> None:
+def test_user_without_access_is_shown_the_command_to_type(keeper: Keeper, tmp_path: Path) -> None:
     assert "To start: moot key new NAME" in keeper.moot("doctor").out
     unit = keeper.installed(tmp_path / "closed")
     for words, root in (
@@ -80,17 +80,17 @@ def test_others_read_what_to_type(keeper: Keeper, tmp_path: Path) -> None:
         assert f"To use that one, type: {unit.format_command(*words, root=root)}" in done.err
 
 
-def test_the_package_has_a_unit_of_its_own(keeper: Keeper, tmp_path: Path) -> None:
+def test_packaged_unit_is_used_unless_another_is_installed(keeper: Keeper, tmp_path: Path) -> None:
     unit = Unit(tmp_path / "hall", HALL, "folkmoot")
     (tmp_path / "packaged").mkdir()
     (tmp_path / "packaged" / UNIT_NAME).write_text(unit.text())
     assert (find_shared_unit(), find_packaged_unit(unit.home)) == (unit, tmp_path / "packaged" / UNIT_NAME)
     assert find_unit(unit.home) is not None
-    keeper.installed(tmp_path / "another")  # which goes before the package's
+    keeper.installed(tmp_path / "another")  # takes precedence over the packaged unit
     assert find_packaged_unit(unit.home) is None
 
 
-def first_page(home: Home) -> str:
+def fetch_home_page(home: Home) -> str:
     """Return the first page of the council in Ana's browser, which signs in with her key from this computer."""
     seed = Keystore(home.config.keys_dir).unlock("ana", PASSPHRASE.encode()).device_seed
     ana = SimpleNamespace(device=lambda: derive_public_key(seed), device_seed=lambda: seed)
@@ -103,9 +103,9 @@ def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_pat
     with running(tmp_path / "home") as node:
         node.home.person("ana")
         node.home.sign("council", "found", "--name", "Mill Street")
-        assert "<details" not in first_page(node.home).partition("<main")[0]
+        assert "<details" not in fetch_home_page(node.home).partition("<main")[0]
         node.home.sign("council", "found", "--from", "Mill Street", "--people", "6")
-        top = first_page(node.home).partition("<main")[0]
+        top = fetch_home_page(node.home).partition("<main")[0]
         assert len(re.findall(r"Mill Street</span> <small>\d+ \w+, \d+(:\d\d)? [ap]m</small></a>", top)) == 2
 
 
@@ -127,8 +127,8 @@ def test_a_backup_is_restored_although_the_node_was_already_started(tmp_path: Pa
     start(load_config(new.path))
     try:
         assert "Mill" in new.moot("council", "list").out
-        assert "This hall was restored from a backup made on" in first_page(new)
-        again = new.moot("restore", str(tmp_path / "hall.backup"))  # now someone uses it
+        assert "This hall was restored from a backup made on" in fetch_home_page(new)
+        again = new.moot("restore", str(tmp_path / "hall.backup"))  # the node has a council now
         assert "Use that one, or stop it first" in again.err
     finally:
         stop(load_config(new.path))

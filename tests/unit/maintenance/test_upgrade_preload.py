@@ -19,10 +19,8 @@ pytestmark = pytest.mark.trio
 __all__ = ["early", "home"]
 
 
-async def test_the_next_start_finds_it_read(home: Home) -> None:
-    """The new version has read the log in advance. That leaves the database unchanged. Later operations are read at the
-    start.
-    """
+async def test_next_start_uses_the_preloaded_log(home: Home) -> None:
+    """Preloading leaves the database unchanged, and the next start reads only the operations that arrived later."""
     world = await village(home)
     running = home.start()
     kept = home.path.parent / "states" / "1"
@@ -30,9 +28,9 @@ async def test_the_next_start_finds_it_read(home: Home) -> None:
     before = home.path.read_bytes()
     assert preload_logs(load_config(home.path.parent)) == len(world.said)
     assert home.path.read_bytes() == before
-    more = len(world.said)
+    preloaded = len(world.said)
     chat(world, world.said[-1].operation.id, 3)
-    await running.submit([wire(envelope) for envelope in world.said[more:]])
+    await running.submit([wire(envelope) for envelope in world.said[preloaded:]])
     assert same(home.start(), world)
     assert home.heard == 3
 
@@ -40,17 +38,17 @@ async def test_the_next_start_finds_it_read(home: Home) -> None:
 async def test_operations_that_arrive_meanwhile_are_left_for_the_start(home: Home) -> None:
     world = await village(home)
     running, beside = home.start(), Store(home.path, read_only=True)
-    more = len(world.said)
+    preloaded = len(world.said)
     chat(world, world.said[-1].operation.id, 3)
-    await running.submit([wire(envelope) for envelope in world.said[more:]])
-    assert beside.count() == (1, more)
+    await running.submit([wire(envelope) for envelope in world.said[preloaded:]])
+    assert beside.count() == (1, preloaded)
 
 
 async def test_empty_home_preloads_nothing(tmp_path: Path) -> None:
     assert preload_logs(load_config(tmp_path)) == 0
 
 
-async def test_an_older_home_waits_for_its_node(home: Home) -> None:
+async def test_preload_refuses_an_older_database_version(home: Home) -> None:
     await village(home)
     home.change("pragma user_version=1")
     with pytest.raises(Refused, match="updated when its node starts"):

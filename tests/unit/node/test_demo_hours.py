@@ -1,4 +1,4 @@
-"""Tests of the hours that people help each other in the demonstration of a street."""
+"""Tests of the time bank entries in the demonstration of a street."""
 
 from node.demo.hours import _HELPED
 
@@ -8,8 +8,10 @@ def test_no_hours_in_the_demonstration_wait_for_nina() -> None:
 
     The members who confirm work for everyone are chosen by their keys, which differ each time.
     """
-    unconfirmed = [(gave, had) for wrote, gave, had, *_, confirmed in _HELPED if wrote == gave and confirmed is None]
+    unconfirmed = [
+        (giver, receiver) for author, giver, receiver, *_, confirmed in _HELPED if author == giver and confirmed is None
+    ]
     assert unconfirmed
-    for gave, had in unconfirmed:
-        assert had != "Nina"
-        assert had or gave == "Nina"
+    for giver, receiver in unconfirmed:
+        assert receiver != "Nina"
+        assert receiver or giver == "Nina"

@@ -27,7 +27,7 @@ def fail(*_: Any) -> Iterator[Any]:
     yield
 
 
-def faults(hall: Opened) -> int:
+def pop_fault_count(hall: Opened) -> int:
     """Return the number of faults in features since the last call."""
     return hall.node.arrival_counts.faults.counts.pop("features", 0)
 
@@ -45,9 +45,9 @@ async def test_other_features_open_items_are_listed_when_one_feature_fails(
         assert registry.list_pending_items(service, council)
         assert [*registry.list_debts(service, council)]
         assert [*registry.list_responsibilities(service, council)]
-        assert faults(hall) == 3
+        assert pop_fault_count(hall) == 3
         assert "Now" in await hall.page(c.people["Cyd"].person)
-        assert faults(hall) > 0
+        assert pop_fault_count(hall) > 0
 
 
 async def test_pages_open_when_a_part_of_them_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -65,11 +65,11 @@ async def test_pages_open_when_a_part_of_them_fails(tmp_path: Path, monkeypatch:
         ):
             if hasattr(module, name):
                 monkeypatch.setattr(module, name, fail)
-    monkeypatch.setattr(features, "_defines", hasattr)  # they come from here now
+    monkeypatch.setattr(features, "_defines", hasattr)  # the patched hooks are defined in this module
     async with opened(tmp_path, c.world) as hall:
         for path in ("", "/decided", "/us", "/new"):
             await hall.page(c.people["Cyd"].person, path)
-            assert faults(hall) > 0
+            assert pop_fault_count(hall) > 0
 
 
 async def test_item_has_a_link_when_the_template_with_its_buttons_fails(
@@ -81,7 +81,7 @@ async def test_item_has_a_link_when_the_template_with_its_buttons_fails(
     monkeypatch.setattr(features, "_defines", hasattr)
     async with opened(tmp_path, c.world) as hall:
         assert re.search(r'class="do" href="[^"]*/quick/', await hall.page(c.people["Cyd"].person))
-        assert faults(hall) == 1
+        assert pop_fault_count(hall) == 1
 
 
 async def test_pages_open_when_a_hook_for_one_item_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -103,7 +103,7 @@ async def test_pages_open_when_a_hook_for_one_item_fails(tmp_path: Path, monkeyp
         for path in ("", "/us", f"/w/{format_operation_id(entry)}", f"/new?quick={format_operation_id(question)}"):
             await hall.page(c.people["Ada"].person, path)
         assert called == {"find_page_path", "show_entry", "prefill_form", "build_answer_form"}
-        assert faults(hall) >= len(called)
+        assert pop_fault_count(hall) >= len(called)
 
 
 async def test_other_decisions_are_listed_when_one_cannot_be_described(
@@ -119,9 +119,9 @@ async def test_other_decisions_are_listed_when_one_cannot_be_described(
     async with opened(tmp_path, c.world) as hall:
         found = decisions.list_decisions(hall.node.service, hall.node.service.councils[c.council.id])
         assert [one.kind for one in found] == ["adopt"]
-        assert faults(hall) == 1
+        assert pop_fault_count(hall) == 1
         await hall.page(c.people["Ben"].person, "/decided")
-        assert faults(hall) > 0
+        assert pop_fault_count(hall) > 0
 
 
 @pytest.mark.parametrize(
@@ -142,22 +142,24 @@ async def test_lists_open_when_a_line_in_them_fails(tmp_path: Path, monkeypatch:
         for path in ("", "/proposals", "/decided"):
             for who in ("Ada", "Cyd"):
                 await hall.page(c.people[who].person, path)
-        assert faults(hall) > 0
+        assert pop_fault_count(hall) > 0
 
 
-async def test_other_items_wait_when_one_cannot_be_described(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_other_inbox_items_are_listed_when_one_cannot_be_described(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     c = after("Ada propose; Ada office Ben")
     build = inbox._build_inbox_item
 
-    def build_some(*given: Any) -> Any:
-        return next(fail()) if given[3].kind == "motion" else build(*given)
+    def build_some(*args: Any) -> Any:
+        return next(fail()) if args[3].kind == "motion" else build(*args)
 
     monkeypatch.setattr(inbox, "_build_inbox_item", build_some)
     async with opened(tmp_path, c.world) as hall:
         service = hall.node.service
         found = inbox.list_inbox_items(service, service.councils[c.council.id], c.member("Cyd"))
         assert [one.kind for one in found] == ["proposal"]
-        assert faults(hall) == 1
+        assert pop_fault_count(hall) == 1
 
 
 async def test_news_are_listed_without_the_part_that_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -166,4 +168,4 @@ async def test_news_are_listed_without_the_part_that_fails(tmp_path: Path, monke
     async with opened(tmp_path, c.world) as hall:
         found = list_news(hall.node.service, hall.node.service.councils[c.council.id], c.member("Ada"), 0)
         assert [one.kind for one in found] == ["answered"]
-        assert faults(hall) == 1
+        assert pop_fault_count(hall) == 1

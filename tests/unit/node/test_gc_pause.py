@@ -7,7 +7,7 @@ import pytest
 from node.gc_pause import paused_gc
 
 
-def test_nothing_is_sought_within_and_everything_is_as_before_after_it() -> None:
+def test_gc_is_disabled_until_the_outermost_pause_ends() -> None:
     assert gc.isenabled()
     with paused_gc():
         assert not gc.isenabled()
@@ -17,8 +17,7 @@ def test_nothing_is_sought_within_and_everything_is_as_before_after_it() -> None
     assert gc.isenabled()
 
 
-def test_a_fault_within_changes_nothing_of_that() -> None:
-    """After an error during the pause, the garbage collection is on again, too."""
+def test_gc_is_enabled_again_after_an_exception() -> None:
     with pytest.raises(ZeroDivisionError), paused_gc():
         raise ZeroDivisionError
     assert gc.isenabled()

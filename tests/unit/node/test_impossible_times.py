@@ -1,4 +1,4 @@
-"""Tests of operations with times that no calendar has: pages omit them, and members' own programs refuse them."""
+"""Tests of times beyond the year 9999: pages omit such operations, and a member's own node refuses them."""
 
 from pathlib import Path
 
@@ -23,7 +23,7 @@ TIMES = pytest.mark.parametrize("at", [YEAR_10000, 8_640_000_000_000_001, LATEST
 
 @TIMES
 @pytest.mark.trio
-async def test_pages_open_when_a_meeting_is_called_for_a_time_that_no_calendar_has(at: int, tmp_path: Path) -> None:
+async def test_pages_open_despite_a_meeting_at_an_out_of_range_time(at: int, tmp_path: Path) -> None:
     c = after("Ada propose; Ada call_us")
     called = c.say("Ben", "meet.call", {"at": at, "title": 0}, texts=("On the moon",))
     ada = c.people["Ada"].person
@@ -35,7 +35,7 @@ async def test_pages_open_when_a_meeting_is_called_for_a_time_that_no_calendar_h
 
 @TIMES
 @pytest.mark.trio
-async def test_a_time_that_no_calendar_has_is_refused_here_and_taken_from_other_nodes(at: int, tmp_path: Path) -> None:
+async def test_out_of_range_time_is_refused_locally_but_accepted_from_peers(at: int, tmp_path: Path) -> None:
     c = after("Ada propose")
     async with opened(tmp_path, c.world) as hall:
         c.say("Ben", "meet.call", {"at": at})
@@ -47,14 +47,14 @@ async def test_a_time_that_no_calendar_has_is_refused_here_and_taken_from_other_
         assert isinstance(await submit_signed(hall.node.service, envelope), AlreadyStored)
 
 
-def test_a_deadline_that_no_calendar_has_is_refused() -> None:
+def test_out_of_range_deadline_is_refused() -> None:
     with pytest.raises(Refused, match="too far in the future"):
         parse_deadline("999999w", None, 0)
     assert parse_deadline(None, "9998-12-31 12:00", 0) < LAST_CALENDAR_TIME
 
 
 @TIMES
-def test_calendars_and_feeds_have_the_last_day_instead(at: int) -> None:
+def test_calendars_and_feeds_clamp_out_of_range_times(at: int) -> None:
     calendar = build_calendar("Us", [CalendarEvent(b"b" * 32, "vote", "Never", at=at)], "https://hall.example", 0)
     assert b"DTSTART:99990101T000000Z" in calendar
     feed = build_atom_feed("Us", [FeedEntry("urn:x", "Never", "/", at)], "https://hall.example", "urn:y", 0)

@@ -16,7 +16,7 @@ from node.isolated_tasks import FaultCounter, IsolatedNursery, flatten_exception
 pytestmark = pytest.mark.trio
 
 
-async def test_a_fault_ends_its_own_task_alone(autojump_clock: MockClock) -> None:
+async def test_fault_ends_only_its_own_task(autojump_clock: MockClock) -> None:
     faults, done = FaultCounter(), trio.Event()
 
     async def fail() -> None:
@@ -27,28 +27,28 @@ async def test_a_fault_ends_its_own_task_alone(autojump_clock: MockClock) -> Non
         done.set()
 
     async with trio.open_nursery() as nursery:
-        ward = IsolatedNursery(nursery, "sync", faults)
-        ward.start_isolated(fail)
-        ward.start_isolated(work)
+        isolated = IsolatedNursery(nursery, "sync", faults)
+        isolated.start_isolated(fail)
+        isolated.start_isolated(work)
     assert done.is_set()
     assert faults.counts == {"sync": 1}
     assert faults.latest["sync"].endswith("KeyError: 'a field'")
 
 
 async def test_a_failing_task_is_restarted_at_growing_intervals(autojump_clock: MockClock) -> None:
-    begun: list[float] = []
+    starts: list[float] = []
 
     async def fail() -> None:
-        begun.append(trio.current_time())
-        if len(begun) < 12:
-            raise ValueError(len(begun))
+        starts.append(trio.current_time())
+        if len(starts) < 12:
+            raise ValueError(len(starts))
 
     start = trio.current_time()
     async with trio.open_nursery() as nursery:
         IsolatedNursery(nursery, "sync").keep_running(fail)
-    pauses = [round(later - earlier) for earlier, later in itertools.pairwise(begun)]
+    pauses = [round(later - earlier) for earlier, later in itertools.pairwise(starts)]
     assert pauses == [2, 4, 8, 16, 32, 64, 128, 256, 300, 300, 300]
-    assert begun[0] == start
+    assert starts[0] == start
 
 
 async def test_a_restarted_task_ends_with_its_scope_even_while_waiting(autojump_clock: MockClock) -> None:
@@ -66,18 +66,18 @@ async def test_a_restarted_task_ends_with_its_scope_even_while_waiting(autojump_
 
 
 async def test_retry_interval_is_reset_after_a_long_time_without_faults(autojump_clock: MockClock) -> None:
-    begun: list[float] = []
+    starts: list[float] = []
 
     async def fail() -> None:
-        begun.append(trio.current_time())
-        if len(begun) == 4:
+        starts.append(trio.current_time())
+        if len(starts) == 4:
             await trio.sleep(1000)
-        if len(begun) < 6:
+        if len(starts) < 6:
             raise ValueError
 
     async with trio.open_nursery() as nursery:
         IsolatedNursery(nursery, "sync").keep_running(fail)
-    assert [round(b - a) for a, b in itertools.pairwise(begun)] == [2, 4, 8, 1002, 4]
+    assert [round(b - a) for a, b in itertools.pairwise(starts)] == [2, 4, 8, 1002, 4]
 
 
 @pytest.mark.parametrize("ground", [StoreFailed("The disk is full."), trio.TrioInternalError()])
@@ -128,15 +128,15 @@ async def test_a_failure_during_the_start_is_raised_to_the_caller_only() -> None
         raise ValueError("no")
 
     async with trio.open_nursery() as nursery:
-        ward = IsolatedNursery(nursery, "connections", faults)
+        isolated = IsolatedNursery(nursery, "connections", faults)
         with pytest.raises(ValueError, match="no"):
-            await ward.start(task, False)
+            await isolated.start(task, False)
         assert not faults.counts
-        assert await ward.start(task, True) == 7
+        assert await isolated.start(task, True) == 7
     assert faults.counts == {"connections": 1}
 
 
-async def test_the_log_has_each_sort_once_with_its_traceback(caplog: pytest.LogCaptureFixture) -> None:
+async def test_each_kind_of_fault_is_logged_once_with_its_traceback(caplog: pytest.LogCaptureFixture) -> None:
     faults = FaultCounter()
     for number in range(5):
         with faults.isolate("sync", f"peer {number}"):

@@ -18,8 +18,8 @@ VALLEY = Thing("bafyreivvvvvvvvvvvv", "The valley")
 THINGS = [LONGER, MILL, CAFE, VALLEY]
 
 
-def found(given: str, things: list[Thing] = THINGS) -> list[Thing]:
-    return find_by_name(things, given, lambda one: [one.name, one.own], lambda one: [one.id])
+def find_things(typed: str, things: list[Thing] = THINGS) -> list[Thing]:
+    return find_by_name(things, typed, lambda one: [one.name, one.own], lambda one: [one.id])
 
 
 @holds_for(
@@ -41,23 +41,23 @@ def found(given: str, things: list[Thing] = THINGS) -> list[Thing]:
     ],
 )
 def test_things_are_found_by_the_names_people_use(given: str, meant: list[Thing]) -> None:
-    assert found(given) == meant
+    assert find_things(given) == meant
 
 
 def test_a_copied_id_takes_precedence_over_an_equal_name() -> None:
     thief = Thing("bafyreizzzzzzzzzzzz", MILL.id)
     key = Thing("did:key:z6MkhaXgBZDv", "Ben")
-    assert found(MILL.id, [thief, MILL]) == [MILL]
-    assert found("did:key:z6Mkha", [Thing("did:key:z6Mkzzz", "did:key:z6Mkha"), key]) == [key]
-    assert found("z6Mkha", [key]) == [key]
-    assert found("z6Mk", [key]) == []
+    assert find_things(MILL.id, [thief, MILL]) == [MILL]
+    assert find_things("did:key:z6Mkha", [Thing("did:key:z6Mkzzz", "did:key:z6Mkha"), key]) == [key]
+    assert find_things("z6Mkha", [key]) == [key]
+    assert find_things("z6Mk", [key]) == []
 
 
 def test_first_names_and_exact_letters_are_matched_first() -> None:
     petname, own = Thing("1", "Ben", "Benjamin"), Thing("2", "Jo", "Ben")
-    assert found("ben", [own, petname]) == [petname]
-    assert found("jo", [own, petname]) == [own]
-    assert found("BEN", [Thing("3", "ben"), Thing("4", "BEN")]) == [Thing("4", "BEN")]
+    assert find_things("ben", [own, petname]) == [petname]
+    assert find_things("jo", [own, petname]) == [own]
+    assert find_things("BEN", [Thing("3", "ben"), Thing("4", "BEN")]) == [Thing("4", "BEN")]
     assert match_whole_names([Thing("5", None)], "", lambda one: [one.name]) == []
 
 
@@ -69,7 +69,7 @@ def test_typographic_and_invisible_characters_are_normalized() -> None:
     assert normalized_name("STRASSE") == normalized_name("Straße")
 
 
-def test_names_that_differ_in_their_vowels_are_two() -> None:
+def test_names_with_different_vowel_signs_do_not_match() -> None:
     nina = Thing("1", "नीना")
-    assert found("नीना", [nina]) == [nina]
-    assert found("नाना", [nina]) == []
+    assert find_things("नीना", [nina]) == [nina]
+    assert find_things("नाना", [nina]) == []

@@ -12,7 +12,7 @@ KEY = bytes.fromhex("1ed1e8fae2c4a144b8be8fd4b47bf3d3b34b871c3cacf6010f0e42d474f
 TEXT = "12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq"
 
 
-def test_a_peer_id_and_its_key() -> None:
+def test_peer_id_converts_to_and_from_its_key() -> None:
     assert peer_id_text(KEY) == TEXT
     assert parse_node_key(TEXT) == KEY
 
@@ -38,7 +38,7 @@ def test_addresses_are_read_and_written(text: str, address: Address) -> None:
     assert str(parse_address(named)) == named
 
 
-def test_ip_addresses_are_written_one_way() -> None:
+def test_ip_addresses_are_normalised() -> None:
     assert str(parse_address("/ip6/2001:0DB8:0:0::1/tcp/4001")) == "/ip6/2001:db8::1/tcp/4001"
 
 

@@ -41,13 +41,13 @@ def test_a_copy_that_fails_leaves_no_empty_file(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("number", "bears"), [(errno.EINVAL, True), (errno.EIO, False)])
-def test_a_folder_that_cannot_be_written_down_at_once(
+def test_folder_sync_ignores_missing_support_but_not_io_errors(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, number: int, bears: bool
 ) -> None:
-    """A file is saved, and then its folder is synced to disk. File systems that cannot do that are accepted, but a
-    failing disk raises an error.
+    """A file system that cannot sync a folder is tolerated, but a failing disk raises an error.
 
-    number: that of the error. bears: whether the program accepts it.
+    number: the errno.
+    bears: whether the error is ignored.
     """
 
     def refuse(_: int) -> None:

@@ -32,9 +32,9 @@ async def test_second_node_in_one_home_is_refused(tmp_path: Path) -> None:
         pass
 
 
-async def test_a_home_in_which_a_command_is_at_work(tmp_path: Path) -> None:
+async def test_home_locked_by_another_command_is_refused(tmp_path: Path) -> None:
     config = Config(tmp_path)
-    config.run_path.write_text(json.dumps({"pid": 4711, "port": 1}))  # it is repaired because its node was killed
+    config.run_path.write_text(json.dumps({"pid": 4711, "port": 1}))  # left by a killed node
     with lock_home(config), pytest.raises(Refused, match="Another command, such as"), lock_home(config):
         pass
 
@@ -43,20 +43,20 @@ async def test_a_node_starts_while_another_process_checks_its_lock(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     config = Config(tmp_path, Settings())
-    config.lock_path.write_bytes(b"4747")  # the last one was killed
-    looking = config.lock_path.open("rb")
-    fcntl.flock(looking, fcntl.LOCK_SH)
+    config.lock_path.write_bytes(b"4747")  # left by a killed node
+    checker = config.lock_path.open("rb")
+    fcntl.flock(checker, fcntl.LOCK_SH)
 
-    def has_looked(config: Config) -> int | None:
-        looking.close()
+    def finish_check(config: Config) -> int | None:
+        checker.close()
         return process_of(config)
 
-    monkeypatch.setattr("node.home_lock.process_of", has_looked)
+    monkeypatch.setattr("node.home_lock.process_of", finish_check)
     with lock_home(config) as killed:
         assert killed == 4747
 
 
-def leaf(error: BaseException) -> BaseException:
+def unwrap_error(error: BaseException) -> BaseException:
     while isinstance(error, BaseExceptionGroup):
         error = error.exceptions[0]
     return error
@@ -71,7 +71,7 @@ async def test_a_port_in_use_is_reported(tmp_path: Path) -> None:
                 pass
 
 
-def ports(node: Node) -> set[int]:
+def get_ports(node: Node) -> set[int]:
     return {int(address.split("/")[4]) for address in node.host.addresses}
 
 
@@ -80,17 +80,17 @@ async def test_two_homes_on_one_machine_share_no_port(tmp_path: Path) -> None:
     async with trio.open_nursery() as nursery:
         first, _ = await nursery.start(partial(serve, Config(tmp_path / "first", settings)))
         second, api = await nursery.start(partial(serve, Config(tmp_path / "second", settings)))
-        kept = ports(second)
-        assert not ports(first) & kept
+        kept = get_ports(second)
+        assert not get_ports(first) & kept
         assert PORT not in kept
         assert (
             len({json.loads((tmp_path / name / "run.json").read_bytes())["port"] for name in ("first", "second")}) == 2
         )
         nursery.cancel_scope.cancel()
-    # Tickets and enrolments name the port: the home keeps to it, though the usual one is free by now.
+    # Tickets and enrolments contain the port, so the node keeps it although the default port is free now.
     async with trio.open_nursery() as nursery:
         second, again = await nursery.start(partial(serve, Config(tmp_path / "second", settings)))
-        assert ports(second) == kept
+        assert get_ports(second) == kept
         assert again == api
         nursery.cancel_scope.cancel()
 
@@ -102,7 +102,7 @@ async def test_a_peer_without_its_key_in_the_settings_is_refused(tmp_path: Path)
             pass
 
 
-async def fail(home: Path) -> None:
+async def run_with_failing_disk(home: Path) -> None:
     """Run a node whose disk accepts no more data. home: its data folder."""
     async with node_at(home) as node:
         node.store._db.execute("pragma query_only=on")
@@ -114,8 +114,8 @@ async def fail(home: Path) -> None:
 async def test_a_disk_that_fails_ends_the_node(tmp_path: Path) -> None:
     with trio.fail_after(60):
         with pytest.raises(BaseExceptionGroup) as raised:
-            await fail(tmp_path)
-    assert isinstance(leaf(raised.value), StoreFailed)
+            await run_with_failing_disk(tmp_path)
+    assert isinstance(unwrap_error(raised.value), StoreFailed)
 
 
 async def test_node_stops_if_the_disk_cannot_be_written(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -157,7 +157,7 @@ async def test_an_older_database_in_the_home_is_noticed(tmp_path: Path) -> None:
         assert "restored from a copy" in (node.teller.find_silence_reason(world.council.id) or "")
 
 
-async def test_a_whole_home_that_was_put_back_is_noticed(tmp_path: Path) -> None:
+async def test_home_restored_from_a_folder_copy_is_detected(tmp_path: Path) -> None:
     """The data folder was copied while the node was stopped, as the guide says to make a backup."""
     world = World()
     home, backup = tmp_path / "home", tmp_path / "backup"
@@ -166,7 +166,7 @@ async def test_a_whole_home_that_was_put_back_is_noticed(tmp_path: Path) -> None
     shutil.copytree(home, backup)
     async with node_at(home) as node:
         assert node.teller.find_silence_reason(world.council.id) is None
-    # The old one still takes room, so the new one cannot get its place on the disk.
+    # The old folder stays on the disk, so the copy cannot reuse its inode numbers.
     home.rename(tmp_path / "broken")
     shutil.copytree(backup, home)
     async with node_at(home) as node:

@@ -21,7 +21,7 @@ from tests.child_processes import child
 from tests.homes import running
 from tests.local_browser import Browser
 
-_HANDED = """
+_INHERIT_SOCKETS = """
 import os, sys
 port, *handed = map(int, sys.argv[1:])
 for place, one in enumerate(handed):
@@ -29,17 +29,17 @@ for place, one in enumerate(handed):
 os.environ |= {"LISTEN_PID": str(os.getpid()), "LISTEN_FDS": str(len(handed))}
 """
 """What systemd does before it starts a program, as Python code."""
-_RUNS = """
+_OPEN_SOCKETS = """
 from node.ports import _open_on_localhost
 print([one.getsockname()[0] for one in _open_on_localhost(port)], _open_on_localhost(0)[0].getsockname()[1] != port)
 """
-_STANDS_BY = """
+_SERVE_EXPLANATION = """
 from node.web import startup_page
 startup_page.HALL_PORT = port
 startup_page.serve_explanation(("The disk is full.", "<b>"), "moot: as it says itself", 600)
 """
 
-_STARTS = """
+_SERVE_PROGRESS = """
 from node.web import startup_page
 startup_page.HALL_PORT = port
 startup_page.READ_PROGRESS.percent = 40
@@ -61,54 +61,56 @@ def sockets() -> Iterator[list[socket.socket]]:
         yield [first, second]
 
 
-def started(code: str, sockets: list[socket.socket]) -> contextlib.AbstractContextManager["subprocess.Popen[str]"]:
+def start_with_sockets(
+    code: str, sockets: list[socket.socket]
+) -> contextlib.AbstractContextManager["subprocess.Popen[str]"]:
     """Start Python code that receives these sockets as from systemd."""
     handed = [one.fileno() for one in sockets]
-    words = [sys.executable, "-c", _HANDED + code, str(sockets[0].getsockname()[1]), *map(str, handed)]
-    return child(words, pass_fds=handed, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    command = [sys.executable, "-c", _INHERIT_SOCKETS + code, str(sockets[0].getsockname()[1]), *map(str, handed)]
+    return child(command, pass_fds=handed, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
 
 def test_a_node_uses_the_sockets_that_systemd_holds(sockets: list[socket.socket]) -> None:
-    with started(_RUNS, sockets) as node:
+    with start_with_sockets(_OPEN_SOCKETS, sockets) as node:
         assert node.communicate()[0] == "['127.0.0.1', '::1'] True\n"
 
 
 def test_startup_page_explains_why_the_node_is_off(sockets: list[socket.socket]) -> None:
-    with started(_STANDS_BY, sockets) as standing:
-        for one in sockets:
-            host, port = one.getsockname()[:2]
-            with contextlib.closing(http.client.HTTPConnection(host, port)) as line:
-                line.request("GET", "/c/anything", headers={"accept-language": "de"})
-                answer = line.getresponse()
-                page = answer.read().decode()
-            assert (answer.status, answer.headers["cache-control"]) == (503, "no-store")
+    with start_with_sockets(_SERVE_EXPLANATION, sockets) as standing:
+        for listener in sockets:
+            host, port = listener.getsockname()[:2]
+            with contextlib.closing(http.client.HTTPConnection(host, port)) as connection:
+                connection.request("GET", "/c/anything", headers={"accept-language": "de"})
+                response = connection.getresponse()
+                page = response.read().decode()
+            assert (response.status, response.headers["cache-control"]) == (503, "no-store")
             assert '<html lang="de" dir="ltr">' in page
             assert "Die Festplatte ist voll." in page
             assert "&lt;b&gt;" in page
             assert "moot: as it says itself" in page
         standing.terminate()
-    # Now no one answers, and no other program gets the address.
+    # Nothing responds now, but the address stays bound, so no other program can take it.
     with socket.create_connection(sockets[0].getsockname()), pytest.raises(OSError, match="in use"):
         socket.create_server(sockets[0].getsockname())
 
 
 def test_visitors_during_the_start_see_its_progress(sockets: list[socket.socket]) -> None:
-    with started(_STARTS, sockets) as starting:
-        page = asked(sockets[1], "de")
+    with start_with_sockets(_SERVE_PROGRESS, sockets) as starting:
+        page = request_page(sockets[1], "de")
         assert "Einen Moment" in page
         assert "40 von 100" in page
         assert starting.stdout is not None
         assert starting.communicate("\n")[0] == "it is over\n"
     with socket.create_connection(sockets[0].getsockname()):
-        pass  # it waits there for the pages
+        pass  # the connection is queued until the pages start
 
 
-def asked(one: socket.socket, language: str) -> str:
-    with contextlib.closing(http.client.HTTPConnection(*one.getsockname()[:2])) as line:
-        line.request("GET", "/", headers={"accept-language": language})
-        answer = line.getresponse()
-        assert answer.status == 503
-        return answer.read().decode()
+def request_page(one: socket.socket, language: str) -> str:
+    with contextlib.closing(http.client.HTTPConnection(*one.getsockname()[:2])) as connection:
+        connection.request("GET", "/", headers={"accept-language": language})
+        response = connection.getresponse()
+        assert response.status == 503
+        return response.read().decode()
 
 
 def test_each_fault_has_its_advice(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -119,7 +121,7 @@ def test_each_fault_has_its_advice(monkeypatch: pytest.MonkeyPatch) -> None:
     )
 
 
-def test_the_usual_address_leads_to_where_the_pages_are(
+def test_default_port_redirects_to_the_pages(
     sockets: list[socket.socket], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Systemd opens the usual address of the pages, which then leads to the real one.
@@ -128,20 +130,20 @@ def test_the_usual_address_leads_to_where_the_pages_are(
     """
     monkeypatch.setattr(
         "node.web.server.default_port.list_inherited_sockets",
-        lambda port: [one.dup() for one in sockets] if port == HALL_PORT else [],
+        lambda port: [listener.dup() for listener in sockets] if port == HALL_PORT else [],
     )
     with running(tmp_path / "home") as node:
         pages = Browser.at(node.home.config).port
-        for one in sockets:
-            host, port = one.getsockname()[:2]
-            with contextlib.closing(http.client.HTTPConnection(host, port)) as line:
-                line.request("GET", "/keeper")
-                answer = line.getresponse()
-                answer.read()
-            assert (answer.status, answer.headers["location"]) == (307, f"http://localhost:{pages}/keeper")
+        for listener in sockets:
+            host, port = listener.getsockname()[:2]
+            with contextlib.closing(http.client.HTTPConnection(host, port)) as connection:
+                connection.request("GET", "/keeper")
+                response = connection.getresponse()
+                response.read()
+            assert (response.status, response.headers["location"]) == (307, f"http://localhost:{pages}/keeper")
 
 
-def test_a_package_says_that_it_is_too_old_for_this_python() -> None:
+def test_package_reports_an_unsupported_python_version() -> None:
     """The test starts the command from a checkout, where it does not know for which version of Python it was compiled."""
     command = Path(__file__).parents[3] / "scripts" / "package" / "moot.py"
     done = subprocess.run([sys.executable, command, "node", "run"], capture_output=True, text=True, check=False)

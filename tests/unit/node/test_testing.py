@@ -18,22 +18,22 @@ from node.testing import hall_at
 def test_an_app_gets_a_hall_with_two_members_in_a_few_lines(tmp_path: Path) -> None:
     with hall_at(tmp_path / "street", "ana", "ben") as hall:
 
-        def asked(url: str, path: str, headers: dict[str, str]) -> tuple[int, bytes]:
-            with closing(http.client.HTTPConnection(urlsplit(url).netloc, timeout=60)) as line:
-                line.request("GET", path, headers=headers)
-                answer = line.getresponse()
-                return answer.status, answer.read()
+        def fetch(url: str, path: str, headers: dict[str, str]) -> tuple[int, bytes]:
+            with closing(http.client.HTTPConnection(urlsplit(url).netloc, timeout=60)) as connection:
+                connection.request("GET", path, headers=headers)
+                response = connection.getresponse()
+                return response.status, response.read()
 
-        status, roll = asked(hall.api, f"/v1/councils/{hall.council}/roll", hall.headers)
+        status, roll = fetch(hall.api, f"/v1/councils/{hall.council}/roll", hall.headers)
         assert (status, [one["name"] for one in json.loads(roll)]) == (200, ["ana", "ben"])
-        assert asked(hall.pages, "/", {})[0] == 403  # for members
+        assert fetch(hall.pages, "/", {})[0] == 403  # for members
         assert hall.by("ben", "propose", "A bench", "--text", "Of larch.")["proposal"]
         assert len(hall.secrets("ana").device_seed) == 32
     with pytest.raises(ConnectionRefusedError):
-        asked(hall.api, "/health", {})
+        fetch(hall.api, "/health", {})
 
 
-def test_processes_beside_each_other_get_ports_of_their_own() -> None:
+def test_port_reservations_do_not_overlap() -> None:
     mine, theirs = _reserve_ports(), _reserve_ports()
     assert not {next(mine) for _ in range(50)} & {next(theirs) for _ in range(50)}
 

@@ -45,11 +45,11 @@ def test_ballot_keys_survive_a_restart_until_deleted(tmp_path: Path) -> None:
     assert BALLOT.hex() not in file.read_text()
 
 
-def test_its_chance_is_the_systems(tmp_path: Path) -> None:
+def test_key_file_uses_system_randomness(tmp_path: Path) -> None:
     assert BallotKeyFile(tmp_path).chance is secrets.randbelow
 
 
-def test_a_damaged_file_is_named(tmp_path: Path) -> None:
+def test_damaged_key_file_is_refused(tmp_path: Path) -> None:
     BallotKeyFile(tmp_path).keep(KEY, 1)
     (file,) = tmp_path.iterdir()
     file.write_text("{")

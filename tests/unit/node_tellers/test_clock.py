@@ -48,7 +48,7 @@ def computer(tmp_path: Path) -> Computer:
     return Computer(Store(tmp_path / "store.db"))
 
 
-def test_time_that_passes_is_believed(computer: Computer) -> None:
+def test_steadily_advancing_clock_is_trusted(computer: Computer) -> None:
     clock = computer.clock()
     for _ in range(100):
         computer.pass_by(5 * HOUR)
@@ -57,7 +57,7 @@ def test_time_that_passes_is_believed(computer: Computer) -> None:
     assert clock() == NOON + 500 * HOUR
 
 
-def test_a_clock_that_was_set_back_while_the_node_runs(computer: Computer) -> None:
+def test_clock_set_back_is_doubted_until_it_catches_up(computer: Computer) -> None:
     clock = computer.clock()
     computer.pass_by(HOUR)
     clock.save_time()
@@ -67,13 +67,13 @@ def test_a_clock_that_was_set_back_while_the_node_runs(computer: Computer) -> No
     assert clock.find_doubt() is None
 
 
-def test_a_time_server_may_set_it_back_a_little(computer: Computer) -> None:
+def test_small_backward_correction_is_trusted(computer: Computer) -> None:
     clock = computer.clock()
     computer.set_to -= 60_000
     assert clock.find_doubt() is None
 
 
-def test_a_computer_that_starts_in_the_past(computer: Computer) -> None:
+def test_start_in_the_past_is_doubted_until_synchronised(computer: Computer) -> None:
     """A computer without a battery starts with a clock in 1970, or at the time when it was switched off."""
     clock = computer.clock()
     computer.pass_by(HOUR)
@@ -81,12 +81,12 @@ def test_a_computer_that_starts_in_the_past(computer: Computer) -> None:
     computer.since_start, computer.set_to = 0, 1000
     again = computer.clock()
     assert "1970" in (again.find_doubt() or "")
-    # The time server is heard, and all is well at once.
+    # The doubt ends as soon as a time server is reached.
     computer.set_to, computer.time_server = NOON + 9 * HOUR, True
     assert again.find_doubt() is None
 
 
-def test_a_computer_that_starts_in_the_future(computer: Computer) -> None:
+def test_correction_after_a_start_in_the_future_is_trusted_once_synchronised(computer: Computer) -> None:
     """Another operating system set the computer's clock to local time; a time server corrects this a moment later."""
     computer.set_to += 2 * HOUR
     clock = computer.clock()
@@ -95,7 +95,7 @@ def test_a_computer_that_starts_in_the_future(computer: Computer) -> None:
     computer.time_server = True
     assert clock.find_doubt() is None
     clock.save_time()
-    # The line is gone, and with it the time server: what it said is remembered.
+    # The time server is no longer reachable, but the time that it confirmed is remembered.
     computer.time_server = False
     assert clock.find_doubt() is None
     assert computer.clock().find_doubt() is None
@@ -145,17 +145,17 @@ def test_a_date_far_ahead_is_certain_after_a_day_or_if_someone_confirms_it(compu
         assert computer.clock().get_certain_time() == computer.set_to, confirm
 
 
-def test_a_leap_ahead_is_believed_only_of_a_time_server(computer: Computer) -> None:
+def test_forward_jump_is_trusted_only_with_a_time_server(computer: Computer) -> None:
     clock = computer.clock()
     computer.set_to += 5 * HOUR
     assert "jumped ahead by 5 hours to " in (clock.find_doubt() or "")
     clock.save_time()
     computer.set_to -= 5 * HOUR
-    assert clock.find_doubt() is None  # what was in doubt was not remembered
+    assert clock.find_doubt() is None  # the doubtful time was not saved
     computer.set_to += 5 * HOUR
     computer.time_server = True
     assert clock.find_doubt() is None
-    computer.time_server = False  # the line is gone
+    computer.time_server = False  # offline again
     assert clock.find_doubt() is None
 
 
@@ -177,7 +177,7 @@ def test_the_teller_waits_while_the_clock_is_in_doubt(computer: Computer) -> Non
     clock = computer.clock()
     teller = Teller(service, computer.store, world.teller.seed, clock=clock)
     assert teller.find_silence_reason(world.council.id) is None
-    assert teller._sleep() == 20  # a time server may set it right meanwhile, and not be heard any more later
+    assert teller._sleep() == 20  # wakes often, as a time server may be reachable only briefly
     computer.set_to -= 5 * HOUR
     assert (teller.find_silence_reason(world.council.id) or "").startswith(
         "the teller has stopped, because this computer's clock"
@@ -188,9 +188,7 @@ def test_the_teller_waits_while_the_clock_is_in_doubt(computer: Computer) -> Non
 
 
 def test_pages_say_whom_a_vote_waits_for(computer: Computer) -> None:
-    """If the clock of a teller jumped, pages name it as the reason if it is the only one, but not if enough others are
-    online.
-    """
+    """Pages blame this teller's clock only if the vote cannot be counted without this teller."""
     world = World()
     service = CouncilService(computer.store, computer.now, world.teller.node, world.teller.key)
     teller = Teller(service, computer.store, world.teller.seed, clock=computer.clock())
@@ -213,18 +211,18 @@ def test_pages_say_whom_a_vote_waits_for(computer: Computer) -> None:
 @pytest.mark.parametrize(
     ("returned", "error", "heard"), [(0, 20_000, True), (5, 20_000, True), (5, 16_000_000, False), (-1, 0, None)]
 )
-def test_a_clock_beside_windows_is_kept_right_too(
+def test_synchronisation_is_detected_with_a_local_time_hardware_clock(
     monkeypatch: pytest.MonkeyPatch, returned: int, error: int, heard: bool | None
 ) -> None:
-    """On a computer with Windows, the hardware clock has local time.
+    """With Windows installed, the hardware clock has local time, and the kernel reports `TIME_ERROR` (5) even in sync.
 
-    The kernel then reports `TIME_ERROR` (5) although a time server is reached. returned, error: its answer. heard: what
-    the program concludes.
+    returned, error: the result and the maximum error from `adjtimex`.
+    heard: the expected result of `synchronised`.
     """
 
-    def adjtimex(said: Any) -> int:
-        assert not said.raw.strip(b"\0"), "it sets nothing"
-        struct.pack_into("@Illl", said, 0, 0, 0, 0, error)
+    def adjtimex(timex: Any) -> int:
+        assert not timex.raw.strip(b"\0"), "it sets nothing"
+        struct.pack_into("@Illl", timex, 0, 0, 0, 0, error)
         return returned
 
     monkeypatch.setattr(clocks.ctypes, "CDLL", lambda _: SimpleNamespace(adjtimex=adjtimex))

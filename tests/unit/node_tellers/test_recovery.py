@@ -18,7 +18,7 @@ HALL = Teller("hall")
 NAMES = {ADA.node: "Ada", BEN.node: "Ben", CLEO.node: "Cleo"}
 
 
-class AtTheHall(Person):
+class HallUser(Person):
     """A person who has no node of her own, but uses the one that is also the council's teller."""
 
     @property
@@ -26,7 +26,7 @@ class AtTheHall(Person):
         return seed("node", HALL.name)
 
 
-class Desk:
+class RecoveringTeller:
     """A teller whose database was restored from a copy, with a clock that the test sets."""
 
     def __init__(self, path: Path, node: bytes = HALL.node) -> None:
@@ -41,22 +41,22 @@ class Desk:
         return self.recall.describe_wait(world.council.id, lambda node: NAMES.get(node, "the hall")) or ""
 
 
-async def desk(folder: Path, world: World, node: bytes = HALL.node) -> Desk:
-    made = Desk(folder / "hall.db", node)
-    await made.service.submit([wire(envelope) for envelope in world.said])
-    return made
+async def create_teller(folder: Path, world: World, node: bytes = HALL.node) -> RecoveringTeller:
+    teller = RecoveringTeller(folder / "hall.db", node)
+    await teller.service.submit([wire(envelope) for envelope in world.said])
+    return teller
 
 
-def three() -> World:
+def build_three_member_world() -> World:
     world = World()
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
     return world
 
 
-async def test_after_an_ordinary_end_it_waits_for_seconds_and_says_nothing(tmp_path: Path) -> None:
-    world = three()
-    hall = await desk(tmp_path, world)
+async def test_teller_waits_five_seconds_without_a_message_after_a_clean_shutdown(tmp_path: Path) -> None:
+    world = build_three_member_world()
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id)
     assert hall.recall.is_waiting(world.council.id)
     assert hall.asked == [None]
@@ -68,14 +68,14 @@ async def test_after_an_ordinary_end_it_waits_for_seconds_and_says_nothing(tmp_p
 
 
 async def test_teller_waits_ten_minutes_after_a_crash_and_after_a_quick_restart(tmp_path: Path) -> None:
-    world = three()
-    hall = await desk(tmp_path, world)
+    world = build_three_member_world()
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id, cut_off=True)
     hall.now += 60
     assert "was not shut down properly" in hall.why(world)
     assert "for at most 9 more minutes" in hall.why(world)
     assert hall.recall.is_waiting_briefly(world.council.id)
-    hall = Desk(tmp_path / "hall.db")
+    hall = RecoveringTeller(tmp_path / "hall.db")
     hall.recall.begin(world.council.id)  # this time the node had been stopped
     hall.now += 599
     assert "for at most 1 more minute" in hall.why(world)
@@ -86,16 +86,16 @@ async def test_teller_waits_ten_minutes_after_a_crash_and_after_a_quick_restart(
 
 
 async def test_a_restored_teller_waits_until_it_heard_from_enough_nodes(tmp_path: Path) -> None:
-    world = three()
+    world = build_three_member_world()
     council = world.council.id
-    hall = await desk(tmp_path, world)
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(council, restored=True)
     hall.now += 1e9
     assert "waits to hear from 2 of Ada, Ben and Cleo what it signed since" in hall.why(world)
     assert not hall.recall.is_waiting_briefly(council)
     hall.recall.handle_answered(council, BEN.node)
     assert not hall.recall.handle_synced(council, BEN.node)
-    hall.recall.handle_answered(council, BEN.node)  # who was heard is not asked again
+    hall.recall.handle_answered(council, BEN.node)  # a node that has synced is not asked again
     assert hall.asked == [None, BEN.node]
     assert "waits to hear from Ada or Cleo what" in hall.why(world)
     assert hall.recall.handle_synced(council, ADA.node)
@@ -106,7 +106,7 @@ async def test_a_restored_teller_waits_until_it_heard_from_enough_nodes(tmp_path
 async def test_a_restored_teller_waits_for_most_other_tellers(tmp_path: Path) -> None:
     names = ("hall", "mill", "school", "barn")
     world = World(charter=small_charter(tellers="4"), tellers=tuple(Teller(name) for name in names))
-    hall = await desk(tmp_path, world)
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id, restored=True)
     assert "waits to hear from the hall what" in hall.why(world)
     for name in names[1:]:
@@ -117,17 +117,17 @@ async def test_a_restored_teller_waits_for_most_other_tellers(tmp_path: Path) ->
 
 async def test_a_teller_without_other_nodes_does_not_wait(tmp_path: Path) -> None:
     world = World(founder=Person(HALL.name))
-    hall = await desk(tmp_path, world)
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id, restored=True)
     assert not hall.recall.is_waiting(world.council.id)
 
 
-async def test_a_copy_that_is_older_than_the_first_member(tmp_path: Path) -> None:
+async def test_restored_teller_waits_if_an_invited_person_may_have_joined(tmp_path: Path) -> None:
     """The copy of the teller's database lists only the founder. An invited person may have joined since then."""
     founder = Person(HALL.name)
     world = World(founder=founder)
     world.invite(founder)
-    hall = await desk(tmp_path, world)
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id, restored=True)
     assert "waits to hear from someone who has joined since" in hall.why(world)
     hall.recall.finish(world.council.id)
@@ -135,11 +135,11 @@ async def test_a_copy_that_is_older_than_the_first_member(tmp_path: Path) -> Non
     assert not hall.recall.is_waiting(world.council.id)
 
 
-async def test_a_log_from_a_stick_soon_shows_whether_there_are_other_members(tmp_path: Path) -> None:
+async def test_teller_keeps_waiting_only_if_an_imported_log_has_other_members(tmp_path: Path) -> None:
     founder = Person(HALL.name)
     world = World(founder=founder)
     begun = len(world.said)
-    hall = await desk(tmp_path, world)
+    hall = await create_teller(tmp_path, world)
     hall.recall.mark_incomplete(world.council.id)
     hall.recall.begin(world.council.id, coming=True)
     assert hall.recall.finish_expired() == 5
@@ -164,9 +164,9 @@ async def test_if_members_have_only_phones_a_person_has_to_confirm_a_restored_co
     """
     founder = Person(HALL.name)
     world = World(founder=founder)
-    world.admit(AtTheHall("Ben"), founder)
+    world.admit(HallUser("Ben"), founder)
     council = world.council.id
-    hall = await desk(tmp_path, world)
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(council)
     assert not hall.recall.is_waiting(council), "nothing speaks for a copy"
     assert hall.recall.find_possible_sources(council) is None
@@ -179,8 +179,8 @@ async def test_if_members_have_only_phones_a_person_has_to_confirm_a_restored_co
 
 
 async def test_a_teller_back_after_days_first_checks_whether_others_replaced_it(tmp_path: Path) -> None:
-    world = three()
-    hall = await desk(tmp_path, world)
+    world = build_three_member_world()
+    hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id, away=True)
     hall.now += 60
     assert "this node was off for days, and there may be new tellers by now" in hall.why(world)

@@ -27,8 +27,8 @@ class Hall:
         self.teller = NodeTeller(self.service, self.store, HALL.seed, restored=restored)
 
     async def hear(self, world: World, begin: int = 0) -> None:
-        said = world.said[begin:]
-        await self.service.submit([wire(e) for e in said])
+        envelopes = world.said[begin:]
+        await self.service.submit([wire(e) for e in envelopes])
 
     def number(self, world: World) -> int:
         return self.service.get_council(world.council.id).head.number
@@ -39,7 +39,7 @@ def hall(tmp_path: Path) -> Hall:
     return Hall(tmp_path / "hall.db")
 
 
-def asking(world: World, who: Person, *others: Person) -> bytes:
+def propose_admission(world: World, who: Person, *others: Person) -> bytes:
     request = world.request(world.invite(ADA), who)
     motion = world.move(ADA, {"kind": "admit", "request": request}, (request,))
     for other in others:
@@ -49,7 +49,7 @@ def asking(world: World, who: Person, *others: Person) -> bytes:
 
 async def test_a_teller_signs_due_operations_and_every_node_agrees(hall: Hall) -> None:
     world = World()
-    asking(world, BEN)
+    propose_admission(world, BEN)
     await hall.hear(world)
     await hall.teller.sign_due_operations(world.council.id)
     assert hall.number(world) == 1
@@ -71,19 +71,19 @@ async def test_a_teller_signs_nothing_while_nothing_is_due(hall: Hall) -> None:
 
 async def test_a_teller_does_not_sign_for_other_councils(hall: Hall) -> None:
     world = World(tellers=(Teller("elsewhere"),))
-    asking(world, BEN)
+    propose_admission(world, BEN)
     await hall.hear(world)
     assert hall.teller.list_councils() == []
     await hall.teller.sign_due_operations(world.council.id)
     assert hall.number(world) == 0
 
 
-async def test_a_running_teller_works_by_itself(hall: Hall) -> None:
+async def test_running_teller_signs_due_epochs_automatically(hall: Hall) -> None:
     world = World()
     with trio.fail_after(30):
         async with trio.open_nursery() as nursery:
             nursery.start_soon(hall.teller.run)
-            asking(world, BEN)
+            propose_admission(world, BEN)
             await hall.hear(world)
             while hall.number(world) < 1:
                 await hall.service.changed.wait()
@@ -92,7 +92,7 @@ async def test_a_running_teller_works_by_itself(hall: Hall) -> None:
 
 async def test_operations_due_before_the_start_are_signed_at_the_start(tmp_path: Path) -> None:
     world = World()
-    asking(world, BEN)
+    propose_admission(world, BEN)
     await Hall(tmp_path / "hall.db").hear(world)
     hall = Hall(tmp_path / "hall.db")
     with trio.fail_after(30):
@@ -108,16 +108,16 @@ async def test_teller_stopped_after_signing_publishes_the_same_record(tmp_path: 
     one.
     """
     world = World()
-    asking(world, BEN)
+    propose_admission(world, BEN)
     hall = Hall(tmp_path / "hall.db")
     await hall.hear(world)
     record = hall.service.get_council(world.council.id).compose()
     assert record is not None
-    assert hall.teller._find_due(world.council.id) is not None  # noted, and then never said
+    assert hall.teller._find_due(world.council.id) is not None  # saved, but never published
 
     hall = Hall(tmp_path / "hall.db")
     before = len(world.said)
-    asking(world, CLEO)
+    propose_admission(world, CLEO)
     await hall.hear(world, before)
     other = hall.service.get_council(world.council.id).compose()
     assert other is not None
@@ -132,12 +132,12 @@ async def test_a_restored_teller_waits_for_half_of_the_others(tmp_path: Path) ->
     """The teller runs on an old copy of its database. Only the members have what it has signed since."""
     world = World()
     for who in (BEN, CLEO):
-        world.admit(who, *world_members(world))
+        world.admit(who, *list_members(world))
     hall = Hall(tmp_path / "hall.db")
     await hall.hear(world)
     old = len(world.said)
 
-    first = asking(world, Person("Dan"), BEN, CLEO)
+    first = propose_admission(world, Person("Dan"), BEN, CLEO)
     record = world.epoch()
     assert record is not None
 
@@ -150,7 +150,7 @@ async def test_a_restored_teller_waits_for_half_of_the_others(tmp_path: Path) ->
     hall.teller.handle_synced(world.council.id, ADA.node)
     hall.teller.handle_synced(world.council.id, Person("stranger").node)
     assert hall.teller.find_silence_reason(world.council.id) is not None
-    # It stays so over another start.
+    # The teller stays silent after a restart.
     hall = Hall(tmp_path / "hall.db")
     assert hall.teller.find_silence_reason(world.council.id) is not None
     hall.teller.handle_synced(world.council.id, ADA.node)
@@ -160,12 +160,12 @@ async def test_a_restored_teller_waits_for_half_of_the_others(tmp_path: Path) ->
     assert hall.service.get_council(world.council.id).head.digest == record.digest
 
 
-def world_members(world: World) -> list[Person]:
+def list_members(world: World) -> list[Person]:
     by_key = {person.key: person for person in (ADA, BEN, CLEO)}
     return [by_key[member.person] for member in world.council.head.members.values()]
 
 
-async def test_without_other_nodes_nothing_can_be_missing(tmp_path: Path) -> None:
+async def test_restored_teller_without_other_nodes_does_not_wait(tmp_path: Path) -> None:
     world = World(founder=Person(HALL.name))
     await Hall(tmp_path / "hall.db").hear(world)
     hall = Hall(tmp_path / "hall.db", restored=True)
@@ -194,7 +194,7 @@ async def test_a_person_can_confirm_that_nothing_is_missing(tmp_path: Path) -> N
 async def test_one_of_several_tellers_enters_no_epoch_alone(hall: Hall) -> None:
     names = ("hall", "mill", "school", "barn")
     world = World(charter=small_charter(tellers="4"), tellers=tuple(Teller(name) for name in names))
-    asking(world, BEN)
+    propose_admission(world, BEN)
     await hall.hear(world)
     await hall.teller.sign_due_operations(world.council.id)
     assert hall.number(world) == 0
@@ -203,34 +203,34 @@ async def test_one_of_several_tellers_enters_no_epoch_alone(hall: Hall) -> None:
 async def test_four_tellers_agree_on_an_epoch(tmp_path: Path) -> None:
     tellers = tuple(Teller(name) for name in ("hall", "mill", "school", "barn"))
     world = World(charter=small_charter(tellers="4"), tellers=tellers)
-    asking(world, BEN)
+    propose_admission(world, BEN)
     halls = []
-    for each in tellers:
-        one = Hall(tmp_path / f"{each.name}.db")
-        one.teller = NodeTeller(one.service, one.store, each.seed)
-        await one.hear(world)
-        halls.append(one)
+    for teller in tellers:
+        hall = Hall(tmp_path / f"{teller.name}.db")
+        hall.teller = NodeTeller(hall.service, hall.store, teller.seed)
+        await hall.hear(world)
+        halls.append(hall)
     id = world.council.id
     # Every operation goes to all, until no one has anything to sign.
-    while any([await _say(one, halls, id) for one in halls]):
+    while any([await _sign_and_broadcast(hall, halls, id) for hall in halls]):
         pass
-    assert [one.number(world) for one in halls] == [1, 1, 1, 1]
-    assert len({one.service.get_council(id).digest() for one in halls}) == 1
+    assert [hall.number(world) for hall in halls] == [1, 1, 1, 1]
+    assert len({hall.service.get_council(id).digest() for hall in halls}) == 1
 
 
-async def _say(one: Hall, halls: list[Hall], council: bytes) -> bool:
-    known = set(one.service.get_council(council).dag.ids)
-    await one.teller.sign_due_operations(council)
-    news = [operation for operation in one.service.get_council(council).dag.ids if operation not in known]
+async def _sign_and_broadcast(signer: Hall, halls: list[Hall], council: bytes) -> bool:
+    known = set(signer.service.get_council(council).dag.ids)
+    await signer.teller.sign_due_operations(council)
+    news = [operation for operation in signer.service.get_council(council).dag.ids if operation not in known]
     for other in halls:
-        await other.service.submit(one.service.load_envelopes(council, news))
+        await other.service.submit(signer.service.load_envelopes(council, news))
     return bool(news)
 
 
 async def test_teller_stops_signing_if_a_copy_of_its_home_signs(tmp_path: Path) -> None:
     """A peer sends an operation with the teller's own signature, written after the teller started."""
     world = World()
-    asking(world, BEN)
+    propose_admission(world, BEN)
     hall, copy = Hall(tmp_path / "hall.db"), Hall(tmp_path / "copy.db", now=NOW + 3_600_000)
     hall.service.observe(hall.teller)
     for one in (hall, copy):
@@ -246,11 +246,11 @@ async def test_teller_stops_signing_if_a_copy_of_its_home_signs(tmp_path: Path) 
 
 async def test_signatures_of_a_running_copy_silence_a_teller(hall: Hall, tmp_path: Path) -> None:
     world = World()
-    asking(world, BEN)
+    propose_admission(world, BEN)
     copy = Hall(tmp_path / "copy.db")
     for one in (hall, copy):
         await one.hear(world)
-    asking(world, CLEO)
+    propose_admission(world, CLEO)
     await copy.hear(world, len(world.said) - 3)
     for one in (hall, copy):
         await one.teller.sign_due_operations(world.council.id)
@@ -285,7 +285,7 @@ async def test_a_silenced_teller_does_not_wake_up(tmp_path: Path) -> None:
     assert not hall.service.get_council(world.council.id).box.ballots[ballot].certified
 
 
-async def test_a_council_restored_from_its_parts_is_identical(tmp_path: Path) -> None:
+async def test_restored_teller_signs_nothing_while_its_log_arrives_piecemeal(tmp_path: Path) -> None:
     """The log arrives operation by operation after the database was lost. At the council's founding there was no other
     member.
 
@@ -322,7 +322,7 @@ async def test_teller_named_late_in_a_log_reads_it_all_before_signing(hall: Hall
     assert asked == [world.council.id]
 
 
-async def test_a_device_that_was_revoked_before_its_office_does_not_vote(hall: Hall) -> None:
+async def test_vote_of_a_device_revoked_before_the_tellers_appointment_is_not_counted(hall: Hall) -> None:
     """The signed state that appointed this teller does not contain the revocation of Ben's device.
 
     The revocation still came before the end of each later ballot.
@@ -356,15 +356,15 @@ async def test_a_teller_processes_a_batch_as_a_whole(hall: Hall, monkeypatch: py
     If the first admission took effect alone, the others would need that person's assent.
     """
     world = World()
-    asked = [world.request(world.invite(ADA), Person(name)) for name in ("Ben", "Cleo", "Dan")]
+    requests = [world.request(world.invite(ADA), Person(name)) for name in ("Ben", "Cleo", "Dan")]
     begun = len(world.said)
-    for request in asked:
+    for request in requests:
         world.move(ADA, {"kind": "admit", "request": request}, (request,))
     monkeypatch.setattr("node.councils.council_service._MAX_STEP", 0.0)  # as on a computer that is very slow
     async with trio.open_nursery() as nursery:
         nursery.start_soon(hall.teller.run)
-        for some in (world.said[:begun], world.said[begun:]):
-            await hall.service.submit([wire(envelope) for envelope in some])
+        for batch in (world.said[:begun], world.said[begun:]):
+            await hall.service.submit([wire(envelope) for envelope in batch])
             await trio.testing.wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
-    assert hall.service.get_council(world.council.id).head.members.keys() >= set(asked)
+    assert hall.service.get_council(world.council.id).head.members.keys() >= set(requests)

@@ -35,8 +35,8 @@ class Node:
         self.service.load()
         self.teller = NodeTeller(self.service, self.store, HALL.seed)
 
-    async def hear(self, *said: Envelope) -> None:
-        await self.service.submit([wire(e) for e in said])
+    async def hear(self, *envelopes: Envelope) -> None:
+        await self.service.submit([wire(e) for e in envelopes])
 
     def said(self, council: bytes, id: bytes) -> Envelope | None:
         envelope = self.service.find_envelope(council, id)
@@ -91,7 +91,7 @@ async def test_an_unsaved_vote_has_no_time_of_arrival(tmp_path: Path) -> None:
     assert cast not in kept.service.get_council(mill.world.council.id)
 
 
-async def test_a_clock_far_from_most_tellers_abstains_and_says_so(
+async def test_teller_with_a_deviating_clock_abstains_and_logs_it(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     mill = Mill(*TELLERS)
@@ -106,18 +106,18 @@ async def test_a_clock_far_from_most_tellers_abstains_and_says_so(
     assert "300 seconds behind" in (node.teller.find_clock_problem(id) or "")
     assert "The teller abstains: this computer's clock" in caplog.text
     await node.teller.sign_due_operations(id)
-    assert _said(node, id) == []
+    assert _list_signed(node, id) == []
     cast = mill.cast()
     await node.hear(mill.world.said[-1])
     assert node.teller.received(cast) is None
 
-    # Set right, it goes on: what came meanwhile came at the latest now.
+    # Once its clock is corrected, the teller resumes, and dates the votes that arrived meanwhile to now.
     node.now = NOON + MINUTE
     for teller in (MILL, SCHOOL):
         node.teller.handle_clock_offset(teller.node, 0)
     assert node.teller.find_clock_problem(id) is None
     await node.teller.sign_due_operations(id)
-    assert [envelope.operation.kind for envelope in _said(node, id)] == ["teller.accept"]
+    assert [envelope.operation.kind for envelope in _list_signed(node, id)] == ["teller.accept"]
     assert node.teller.received(cast) == NOON + MINUTE
     assert node.store.load_receipts()[cast] == NOON + MINUTE
 
@@ -139,7 +139,7 @@ async def test_a_member_whose_clock_is_ahead_can_vote_and_is_informed(tmp_path: 
         node.teller.clocks.describe_own_offset() or ""
     )
     assert ballots.build_vote_draft(node.service, council, ballot, ada, "yes").revision == 0
-    # A peer that says that it is later ends no ballot.
+    # A peer whose clock is ahead does not make the ballot end early.
     node.now = NOON
     node.teller.handle_clock_offset(MILL.node, 120 * MINUTE)
     assert "is 2 hours behind those" in (node.teller.clocks.describe_own_offset() or "")
@@ -172,7 +172,7 @@ async def test_one_peers_wrong_clock_casts_no_doubt_on_a_synchronised_one(tmp_pa
     assert "is 2 hours behind" in (teller.clocks.describe_peer_offset(MILL.node) or "")
 
 
-def _said(node: Node, council: bytes) -> list[Envelope]:
+def _list_signed(node: Node, council: bytes) -> list[Envelope]:
     held = node.service.get_council(council)
     found = [node.said(council, id) for id in held.dag.ids]
     return [envelope for envelope in found if envelope is not None]
@@ -184,9 +184,8 @@ async def test_one_wrong_clock_does_not_silence_other_tellers(tmp_path: Path) ->
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
     node.teller.handle_clock_offset(MILL.node, 3_600_000)
-    assert "behind" in (
-        node.teller.find_clock_problem(id) or ""
-    )  # with a single peer it cannot tell whose clock is right
+    # With a single peer, the teller cannot tell whose clock is right.
+    assert "behind" in (node.teller.find_clock_problem(id) or "")
     node.teller.handle_clock_offset(SCHOOL.node, -2_000)
     assert node.teller.find_clock_problem(id) is None
     node.teller.handle_clock_offset(BARN.node, -3_600_000)
@@ -213,7 +212,7 @@ async def test_a_sole_teller_has_no_clock_to_compare_with(tmp_path: Path) -> Non
     assert node.teller.find_clock_problem(bytes(32)) is None
 
 
-async def test_hearing_from_the_others_after_a_restoration_does_not_make_a_wrong_clock_right(tmp_path: Path) -> None:
+async def test_sync_after_a_restore_does_not_clear_a_clock_doubt(tmp_path: Path) -> None:
     mill = Mill(HALL)
     council, ada = mill.world.council.id, mill.world.founder.node
     node = Node(tmp_path / "hall.db")
@@ -224,7 +223,7 @@ async def test_hearing_from_the_others_after_a_restoration_does_not_make_a_wrong
     teller = NodeTeller(node.service, node.store, HALL.seed, restored=True, clock=watch)
     teller.handle_synced(council, ada)
     assert "went back from" in (teller.find_silence_reason(council) or "")
-    teller.resume_signing(council)  # a person looked at it
+    teller.resume_signing(council)  # a person has checked the clock
     assert teller.find_silence_reason(council) is None
 
 
@@ -237,23 +236,26 @@ async def test_a_vote_received_before_the_clock_was_set_back_is_confirmed_at_onc
     await node.hear(mill.world.said[-1])
     for node.now in (NOON, NOON + MINUTE):
         await node.teller.sign_due_operations(mill.world.council.id)
-    assert [said.operation.kind for said in _said(node, mill.world.council.id)] == ["teller.accept", "teller.seen"]
+    assert [envelope.operation.kind for envelope in _list_signed(node, mill.world.council.id)] == [
+        "teller.accept",
+        "teller.seen",
+    ]
 
 
 async def test_a_teller_whose_clock_was_set_back_waits_no_longer_for_the_others(tmp_path: Path) -> None:
     world = World(charter=small_charter(tellers="4"), tellers=TELLERS, clock=NOON)
     request = world.request(world.invite(world.founder), Person("Ben"))
     world.move(world.founder, {"kind": "admit", "request": request}, (request,))
-    id, said = world.council.id, []
-    for each in TELLERS:
-        node = Node(tmp_path / f"{each.name}.db", at=NOON + 120 * MINUTE)
-        node.teller = NodeTeller(node.service, node.store, each.seed)
+    id, signed_counts = world.council.id, []
+    for teller in TELLERS:
+        node = Node(tmp_path / f"{teller.name}.db", at=NOON + 120 * MINUTE)
+        node.teller = NodeTeller(node.service, node.store, teller.seed)
         await node.hear(*world.said)
         before = len(node.service.get_council(id).dag.ids)
         for node.now in (NOON + 120 * MINUTE, NOON, NOON + MINUTE):
             await node.teller.sign_due_operations(id)
-        said.append(len(node.service.get_council(id).dag.ids) - before)
-    assert min(said) == 1  # without a proposal they prevote nil, and the proposer prevotes too
+        signed_counts.append(len(node.service.get_council(id).dag.ids) - before)
+    assert min(signed_counts) == 1  # without a proposal they prevote nil, and the proposer prevotes too
 
 
 async def test_a_ballot_ends_in_time_though_the_computer_was_asleep(tmp_path: Path, mock_clock: MockClock) -> None:
@@ -264,9 +266,11 @@ async def test_a_ballot_ends_in_time_though_the_computer_was_asleep(tmp_path: Pa
     async with trio.open_nursery() as nursery:
         nursery.start_soon(node.teller.run)
         await trio.testing.wait_all_tasks_blocked()
-        node.now = NOON + 60 * MINUTE + 20_000  # it woke at the deadline; what measures the spans stood still before
+        node.now = NOON + 60 * MINUTE + 20_000  # Trio's clock stood still while the computer slept
         mock_clock.jump(20)
         await trio.testing.wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
-    closes = [said.operation.body for said in _said(node, id) if said.operation.kind == "teller.close"]
+    closes = [
+        envelope.operation.body for envelope in _list_signed(node, id) if envelope.operation.kind == "teller.close"
+    ]
     assert [close["attended"] for close in closes] == [True]

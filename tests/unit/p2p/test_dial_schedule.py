@@ -27,9 +27,7 @@ def test_absent_peers_are_dialled_at_growing_intervals(
     tries = list(accumulate(waits))
 
     def longest(away: float) -> float:
-        """Return the longest wait, in seconds, until the node tries again to reach a peer that comes back after this
-        many seconds.
-        """
+        """Return the longest wait in seconds before redialling a peer that returns after `away` seconds."""
         return JITTER * next(wait for wait, at in zip(waits, tries, strict=True) if at > away)
 
     assert all(one <= other for one, other in pairwise(waits))
@@ -46,14 +44,10 @@ def test_addresses_are_listed_once_in_the_order_of_trust() -> None:
 
 
 @pytest.mark.trio
-async def test_a_roll_that_changes_while_relays_are_asked_is_a_reason_to_ask_again_soon(
+async def test_relays_are_queried_again_soon_if_the_roll_changes_during_a_query(
     tmp_path: Path, autojump_clock: object
 ) -> None:
-    """Relays are nodes through which others can be reached. The list of members changes while this node asks them whom
-    they reach.
-
-    Otherwise a new member who can be reached through only one peer waits until the next regular request.
-    """
+    """Otherwise a new member who is reachable only through a relay would wait until the next regular query."""
     store = Store(tmp_path / "folkmoot.db")
     relay = SimpleNamespace(list_relays=lambda: [b"relay"])
     neighbours = PeerConnections(None, CouncilService(store, lambda: 0, seed("node")), store, lambda: 0.5, relay=relay)
@@ -61,7 +55,7 @@ async def test_a_roll_that_changes_while_relays_are_asked_is_a_reason_to_ask_aga
 
     async def look(_: bytes) -> None:
         happened.append("asked")
-        if len(happened) == 20:  # by now it asks seldom
+        if len(happened) == 20:  # the interval is long by now
             neighbours._rolls_changed.set()
             neighbours._rolls_changed = trio.Event()
             nursery.start_soon(later)

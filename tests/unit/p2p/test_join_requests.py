@@ -33,7 +33,7 @@ def clock(begin: float = 0) -> int:
     return round((trio.current_time() - begin) * 1000)
 
 
-class Door:
+class InvitingNode:
     """The only connected node that the invitation code names. It receives the request to join and always answers
     `answer`.
     """
@@ -55,7 +55,7 @@ class Door:
 
 
 @asynccontextmanager
-async def waiting(service: CouncilService, pace: RetryIntervals = PACE) -> AsyncIterator[Door]:
+async def open_join_request(service: CouncilService, pace: RetryIntervals = PACE) -> AsyncIterator[InvitingNode]:
     """Let Ben ask to join with an invitation code that names one node, or restart his node after he has asked.
 
     Yield the node that receives his requests. pace: the intervals between attempts.
@@ -72,17 +72,17 @@ async def waiting(service: CouncilService, pace: RetryIntervals = PACE) -> Async
 
     host = SimpleNamespace(list_connected_peers=lambda: {hall})
     async with trio.open_nursery() as nursery:
-        new = CouncilDownloads(host, service, IsolatedNursery(nursery, "sync"), Random(0), pace, ask, None)
-        door = Door(new, asked)
-        new.send_operation = door.deliver
-        new.start_download(asked)
+        downloads = CouncilDownloads(host, service, IsolatedNursery(nursery, "sync"), Random(0), pace, ask, None)
+        door = InvitingNode(downloads, asked)
+        downloads.send_operation = door.deliver
+        downloads.start_download(asked)
         yield door
         nursery.cancel_scope.cancel()
 
 
 async def test_a_waiting_request_is_sent_at_growing_intervals(tmp_path: Path, autojump_clock: object) -> None:
     service = CouncilService(Store(tmp_path / "folkmoot.db"), lambda: 0, seed("node"))
-    async with waiting(service) as door:
+    async with open_join_request(service) as door:
         assert await door.during(60) > 8, "who just asked stands there and waits"
         await door.during(DAY)
         assert 200 < await door.during(DAY) < 400
@@ -98,7 +98,7 @@ async def test_a_waiting_request_is_sent_at_growing_intervals(tmp_path: Path, au
             await wait_all_tasks_blocked()
             assert door.brought - before == times, reason
         often = 0
-        for _ in range(100):  # a line that breaks every minute
+        for _ in range(100):  # a connection that drops every minute
             door.new.retry_now(peer=hall)
             often += await door.during(60)
         assert 100 <= often < 300
@@ -115,7 +115,7 @@ async def test_a_request_with_an_unknown_ticket_is_repeated_at_growing_intervals
     So it does not know the invitation yet.
     """
     service = CouncilService(Store(tmp_path / "folkmoot.db"), lambda: 0, seed("node"))
-    async with waiting(service) as door:
+    async with open_join_request(service) as door:
         door.answer = LATER_REFUSAL
         await door.during(DAY)
         assert await door.during(60) < 2
@@ -123,45 +123,43 @@ async def test_a_request_with_an_unknown_ticket_is_repeated_at_growing_intervals
         door.new.retry_now(peer=seed("hall"))
         assert await door.during(60) > 8
         await door.during(DAY)
-        door.new.retry_now(peer=seed("hall"))  # a line that breaks now and then brings nothing new
+        door.new.retry_now(peer=seed("hall"))  # a mere reconnect does not reset the interval
         assert await door.during(60) < 5
 
 
-async def test_a_request_is_brought_again_to_a_node_that_may_know_better_later(
-    tmp_path: Path, autojump_clock: object
-) -> None:
+async def test_refused_request_is_resent_unless_its_ticket_has_expired(tmp_path: Path, autojump_clock: object) -> None:
     """Later decisions of the council may change whether the invitation is valid, but not when it expired."""
     service = CouncilService(Store(tmp_path / "folkmoot.db"), clock, seed("node"))
 
-    def told() -> tuple[str, str]:
+    def get_status() -> tuple[str, str]:
         (pending,) = service.list_pending_joins()
         return pending.state, pending.message
 
-    async with waiting(service) as door:
+    async with open_join_request(service) as door:
         for rule in ("ticket-used", "ticket-withdrawn", "member", "device-ended"):
             door.answer = RefusalFrame(rule, f"No: {rule}.")
             await door.during(600)
-            assert told() == ("refused", f"No: {rule}.")
+            assert get_status() == ("refused", f"No: {rule}.")
             door.answer = CLOSED_REFUSAL
             assert await door.during(600)
-            assert told() == ("refused", f"No: {rule}."), "it was told nothing new"
+            assert get_status() == ("refused", f"No: {rule}."), "it was told nothing new"
             door.answer = None
             await door.during(600)
-            assert told() == ("delivered", "")
+            assert get_status() == ("delivered", "")
         door.answer = RefusalFrame("ticket-expired", "It is too late.")
         await door.during(600)
-        assert told() == ("refused", "It is too late.")
+        assert get_status() == ("refused", "It is too late.")
         assert not await door.during(DAY)
         assert not service.list_open_joins()
 
 
 async def test_a_refused_request_is_not_sent_for_ever(tmp_path: Path, autojump_clock: object) -> None:
-    slow = RetryIntervals(ask=3600, ask_most=3600)  # the days of a test cost something too
+    slow = RetryIntervals(ask=3600, ask_most=3600)  # long intervals keep the simulated days cheap
     for starts_again in (False, True):
         service = CouncilService(
             Store(tmp_path / f"{starts_again}.db"), partial(clock, trio.current_time()), seed("node")
         )
-        async with waiting(service, slow) as door:
+        async with open_join_request(service, slow) as door:
             await door.during(40 * DAY)
             assert await door.during(DAY), "nobody refused it"
             door.answer = RefusalFrame("ticket-used", "It is used up.")
@@ -171,7 +169,7 @@ async def test_a_refused_request_is_not_sent_for_ever(tmp_path: Path, autojump_c
                 await door.during(DAY)
                 assert not await door.during(DAY)
         if starts_again:
-            async with waiting(service, slow) as door:
+            async with open_join_request(service, slow) as door:
                 assert not await door.during(DAY)
         assert not service.list_open_joins()
         assert [(pending.state, pending.message) for pending in service.list_pending_joins()] == [
@@ -187,6 +185,6 @@ async def test_an_admission_by_one_node_is_not_undone_by_another(tmp_path: Path)
         return SyncReport(refused=CLOSED_REFUSAL)
 
     asked = await service.fetch_council(seed("council"), [(seed("one"), ()), (seed("other"), ())])
-    new = CouncilDownloads(None, service, None, None, None, ask, None)
-    await new._ask_for(asked, seed("one"))
+    downloads = CouncilDownloads(None, service, None, None, None, ask, None)
+    await downloads._ask_for(asked, seed("one"))
     assert [pending.state for pending in service.list_pending_joins()] == ["admitted"]

@@ -27,9 +27,9 @@ async def test_a_resting_peer_is_woken_only_for_something_new(tmp_path: Path) ->
         peers.note_end(peer)
         assert peers.compute_pause(peer) == math.inf
 
-        said = len(world.said)
+        submitted = len(world.said)
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("A boat?",))
-        await submit(node, [wire(one) for one in world.said[said:]])
+        await submit(node, [wire(one) for one in world.said[submitted:]])
         assert peers.compute_pause(peer) <= 0, "it counts the votes, so it is woken at once"
         pauses = []
         for _ in range(14):  # it does not answer
@@ -44,7 +44,7 @@ async def test_a_resting_peer_is_woken_only_for_something_new(tmp_path: Path) ->
         assert RestingPeers(node.service).compute_pause(peer) == math.inf
 
 
-async def test_a_peer_that_counts_no_votes_is_not_woken_for_each_word(tmp_path: Path) -> None:
+async def test_resting_peer_that_is_not_a_teller_is_woken_after_a_delay(tmp_path: Path) -> None:
     world = World()
     world.admit(BEN, ADA)
     async with node_at(tmp_path / "hall", keys=keys_of(world.teller)) as node:
@@ -53,7 +53,7 @@ async def test_a_peer_that_counts_no_votes_is_not_woken_for_each_word(tmp_path: 
         peers.note_resting(BEN.node)
         peers.note_equal(world.council.id, BEN.node)
         peers.note_end(BEN.node)
-        said = len(world.said)
+        submitted = len(world.said)
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("A boat?",))
-        await submit(node, [wire(one) for one in world.said[said:]])
+        await submit(node, [wire(one) for one in world.said[submitted:]])
         assert 60 < peers.compute_pause(BEN.node) <= 120

@@ -63,7 +63,7 @@ frames: st.SearchStrategy[Frame] = st.one_of(
 )
 
 
-def rule(data: bytes) -> str:
+def get_refusal_rule(data: bytes) -> str:
     with pytest.raises(Malformed) as error:
         decode_frame(data)
     return error.value.rule
@@ -75,7 +75,7 @@ def test_a_frame_is_read_as_it_was_written(frame: Frame) -> None:
 
 
 @given(st.binary(max_size=200) | frames.map(lambda frame: encode_frame(frame)[:-1] + b"x"))
-def test_no_bytes_do_more_than_be_refused(data: bytes) -> None:
+def test_arbitrary_bytes_are_refused_or_round_trip(data: bytes) -> None:
     try:
         frame = decode_frame(data)
     except Malformed:
@@ -128,7 +128,7 @@ HELLO = {"version": 1, "council": b"c" * 32, "operations": 1, "first": 0, "epoch
     ],
 )
 def test_an_invalid_message_is_refused(value: object) -> None:
-    assert rule(encode(value)) == "frame"
+    assert get_refusal_rule(encode(value)) == "frame"
 
 
 def test_a_greeting_of_another_version_is_recognised_with_any_fields() -> None:
@@ -145,4 +145,4 @@ def test_the_largest_frames_fit() -> None:
     assert len(encode_frame(OperationsRequest((b"x" * 32,) * 16_384))) <= MAX_FRAME
     # A batch ends with the envelope that passes its limit.
     assert len(encode_frame(Operations((b"x" * 200_000, b"x" * 62_143, b"x" * MAX_ENVELOPE)))) <= MAX_FRAME
-    assert rule(encode(["compare", b"x" * MAX_FRAME])) == "size"
+    assert get_refusal_rule(encode(["compare", b"x" * MAX_FRAME])) == "size"

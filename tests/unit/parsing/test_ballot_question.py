@@ -42,7 +42,7 @@ def test_a_copied_example_cannot_run_commands_of_the_opener(name: str) -> None:
     assert describe_answer_format(parse_question("score", [name, name + "?"], 1, ["best=9"], 10)) == '"1=9, 2=0"'
 
 
-def test_an_option_called_like_a_number_takes_no_votes_of_that_number() -> None:
+def test_option_named_like_a_number_does_not_capture_votes_by_number() -> None:
     question = parse_question("approval", ["$(date)", "1", "#1", "Red"], 1, [], 10)
     assert describe_answer_format(question).startswith('"#1, 1" ')
     assert [parse_choice(question, text) for text in ("#1", "1", "#3", "red")] == [[0], [1], [2], [3]]

@@ -87,7 +87,7 @@ def test_a_vote_for_an_option_called_nobody_counts_for_that_option() -> None:
     assert parse_choice(every, format_choice(every, [])) == []
 
 
-def test_an_option_is_named_whole_whatever_signs_are_in_it() -> None:
+def test_option_name_may_contain_separators() -> None:
     options = ["Rent = 2", "Beans, peas", "Both > none"]
     assert parse_choice(BallotQuestion("approval/1", options), "Beans, peas") == [1]
     ranked = BallotQuestion("irv/1", options)
@@ -96,7 +96,7 @@ def test_an_option_is_named_whole_whatever_signs_are_in_it() -> None:
     assert parse_choice(ranked, "beans, peas > Rent = 2") == [[1], [0]]
 
 
-def test_the_beginning_of_two_names_is_none() -> None:
+def test_ambiguous_prefix_is_refused() -> None:
     with pytest.raises(Refused, match="matches several options"):
         parse_choice(BallotQuestion("approval/1", ["Stove", "Stool"]), "sto")
 
@@ -107,7 +107,7 @@ def test_an_options_name_takes_precedence_over_its_number() -> None:
     assert parse_choice(question, "#1") == [0]
 
 
-def test_an_option_called_like_two_others_takes_no_votes_of_theirs() -> None:
+def test_option_named_like_a_list_of_others_is_refused_as_ambiguous() -> None:
     question = BallotQuestion("approval/1", ["Keep", "Sell", "Keep, Sell", "Rent, let"])
     with pytest.raises(Refused, match="also a list of others"):
         parse_choice(question, "keep, sell")
@@ -116,6 +116,6 @@ def test_an_option_called_like_two_others_takes_no_votes_of_theirs() -> None:
     assert parse_choice(question, "rent, let") == [3]
 
 
-def test_an_option_writes_no_line_of_its_own_in_a_refusal() -> None:
+def test_option_name_cannot_inject_a_line_into_a_refusal() -> None:
     with pytest.raises(Refused, match=r"is not an option. Choose from: 1\. Red Adopted, 2\. Blue\."):
         parse_choice(BallotQuestion("approval/1", ["Red\nAdopted", "Blue"]), "green")

@@ -48,7 +48,7 @@ def test_invalid_and_past_days_are_refused(typed: str, rule: str) -> None:
 @given(
     st.text(letters, max_size=20) | st.from_regex(r"[0-9]{1,12}[dhw. ]?[0-9.]{0,8}", fullmatch=True, alphabet=letters)
 )
-def test_anything_typed_is_a_day_to_come_or_refused(typed: str) -> None:
+def test_any_input_is_refused_or_parsed_as_today_or_later(typed: str) -> None:
     try:
         found = parse_future_day(typed, NOW)
     except Refused:
@@ -56,13 +56,13 @@ def test_anything_typed_is_a_day_to_come_or_refused(typed: str) -> None:
     assert date.fromisoformat(found) >= today(NOW)
 
 
-def test_a_day_begins_at_midnight_here() -> None:
+def test_day_starts_at_local_midnight() -> None:
     at = day_start("2027-03-01")
     assert today(at) == date(2027, 3, 1)
     assert today(at - 1) == date(2027, 3, 1) - timedelta(days=1)
 
 
-def test_a_day_begins_elsewhere_at_another_time_and_never_on_the_day_before() -> None:
+def test_day_start_follows_the_time_zone_even_if_midnight_is_skipped() -> None:
     assert day_start("2027-03-01", ZoneInfo("Pacific/Kiritimati")) == day_start("2027-03-01", UTC) - 14 * 3_600_000
     havana = ZoneInfo("America/Havana")  # where the clocks skip midnight itself
     assert today(day_start("2027-03-14", havana), havana) == date(2027, 3, 14)

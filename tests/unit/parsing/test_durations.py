@@ -16,7 +16,7 @@ from tests.table_tests import holds_for
     ("text", "seconds"),
     [("0", 0), ("90s", 90), ("30m", 1_800), ("2h", 7_200), ("3d", 259_200), ("1w", 604_800), ("1d 12h", 129_600)],
 )
-def test_a_span_is_read(text: str, seconds: int) -> None:
+def test_duration_is_parsed(text: str, seconds: int) -> None:
     assert parse_duration(text) == seconds
 
 
@@ -69,7 +69,7 @@ def middle_of_europe(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("middle_of_europe")
-def test_a_deadline_in_the_hour_that_the_clocks_skip_is_not_an_earlier_one() -> None:
+def test_deadline_in_the_skipped_hour_moves_forward() -> None:
     at = datetime.fromtimestamp(parse_deadline(None, "2027-03-28 02:30", 0) / 1000, UTC)
     assert at == datetime(2027, 3, 28, 1, 30, tzinfo=UTC)  # 03:30 in summer time
 
@@ -91,12 +91,12 @@ def test_durations_are_right_when_the_clocks_change(now: str, text: str, span: f
     assert parse_deadline(None, text, begun) - begun == span * 3_600_000
 
 
-def test_a_day_ends_at_24_hours() -> None:
+def test_hour_24_is_midnight_of_the_next_day() -> None:
     assert parse_deadline(None, "2026-12-31 24:00", 0) == parse_deadline(None, "2027-01-01 00:00", 0)
 
 
 @pytest.mark.usefixtures("middle_of_europe")
-def test_a_time_that_is_read_elsewhere_says_in_which_zone_it_is() -> None:
+def test_zoned_time_is_formatted_and_parsed_with_its_offset() -> None:
     summer = 1_800_000_000_000 + 150 * 86_400_000
     assert format_local_time(summer, ZONED_TIME_FORMAT) == "2027-06-14 10:00 UTC+02:00"
     for text in ("2027-06-14 10:00 UTC+02:00", "2027-06-14 08:00 UTC"):

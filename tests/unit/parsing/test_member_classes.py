@@ -18,7 +18,7 @@ def test_classes_that_each_have_to_agree_are_described() -> None:
     assert words == "each class has to approve it too: users (everyone else); workers (Ana, Cleo)"
 
 
-def test_classes_with_shares() -> None:
+def test_class_shares_are_parsed_and_described() -> None:
     shares = ["workers=2/6", "the users = 2/3"]
     data = parse_classes(["workers=ana", "the  users"], shares, member_of)
     assert data is not None

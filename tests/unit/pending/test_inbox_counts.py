@@ -24,15 +24,15 @@ async def test_pages_mails_and_notifications_count_open_tasks_alike(tmp_path: Pa
     assert c.valley is not None
     async with opened(tmp_path / "home", c.world) as hall:
         await hall.node.service.submit([wire(one) for one in c.valley.world.said])
-        for name in c.here()[3:]:  # the others are in the valley for themselves, too
+        for name in c.here()[3:]:  # the others are also direct members of the valley
             who, me = c.people[name], c.member(name) or b""
             page = unescape(await hall.page(who.person, device=who.device))
             mail = build_digest(hall.hall, "hall@example.org", me, Mailbox(c.council.id, "one@example.org", "en"))
-            told = "" if mail is None else mail[0].get_content().partition("\n")[0].strip()
-            rung = build_push_message(hall.hall, who.person.device(who.device), (), 0, Language()).words
-            number = re.search(r", (one|\d+) thing", told)
+            headline = "" if mail is None else mail[0].get_content().partition("\n")[0].strip()
+            pushed = build_push_message(hall.hall, who.person.device(who.device), (), 0, Language()).words
+            number = re.search(r", (one|\d+) thing", headline)
             assert page.count("data-item=") == (0 if number is None else int(number[1].replace("one", "1"))), (
                 name,
-                told,
+                headline,
             )
-            assert list(rung) == [told], (name, told)
+            assert list(pushed) == [headline], (name, headline)

@@ -41,11 +41,11 @@ async def test_all_members_are_asked_about_a_new_phone_until_one_admits_it(tmp_p
         assert page.count("Ben has a new phone.") == 1
         assert "Nothing is waiting for you." not in page
         assert "There is a new phone in your name. Is it yours?" in await hall.page(BEN)
-        told = build_digest(hall.hall, "hall@example.org", cyd, Mailbox(world.council.id, "cyd@example.org", "en"))
-        assert told is not None
-        assert "Ben has a new phone." in told[0].get_content()
-        rung = build_push_message(hall.hall, CYD.device(), (), world.clock, Language())
-        assert rung.today, "it cannot wait for tomorrow"
+        mail = build_digest(hall.hall, "hall@example.org", cyd, Mailbox(world.council.id, "cyd@example.org", "en"))
+        assert mail is not None
+        assert "Ben has a new phone." in mail[0].get_content()
+        push = build_push_message(hall.hall, CYD.device(), (), world.clock, Language())
+        assert push.today, "it cannot wait for tomorrow"
         (turn,) = list_inbox_items(hall.node.service, world.council, cyd)
         assert (turn.kind, turn.page, turn.command) == ("phone", "#today", "moot hall")
         world.say(
@@ -60,14 +60,14 @@ async def test_all_members_are_asked_about_a_new_phone_until_one_admits_it(tmp_p
 async def test_new_phone_that_one_council_has_removed_no_longer_waits_in_another(tmp_path: Path) -> None:
     street, garden = World(ADA, named=True), World(BEN, small_charter("Garden"), named=True)
     admitted(street, BEN, [ADA])
-    there, here = (BEN.enrolment(membership(world, BEN), 1) for world in (garden, street))
-    del there["person"], here["person"]
-    street.say(ADA, "device.enrol", {"membership": membership(street, BEN), **here})
+    in_garden, in_street = (BEN.enrolment(membership(world, BEN), 1) for world in (garden, street))
+    del in_garden["person"], in_street["person"]
+    street.say(ADA, "device.enrol", {"membership": membership(street, BEN), **in_street})
     street.epoch()
     async with opened(tmp_path, street) as hall:
         await hall.node.service.submit([wire(one) for one in garden.said])
         council = hall.node.service.councils[garden.council.id]
-        hall.hall.new_phones.add_phone(NewPhone(membership(garden, BEN), **there))
+        hall.hall.new_phones.add_phone(NewPhone(membership(garden, BEN), **in_garden))
         assert [one.device for one in hall.hall.list_new_phones(council)] == [BEN.device(1)]
         revoke(street, BEN, 1)
         street.epoch()

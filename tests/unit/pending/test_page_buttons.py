@@ -28,20 +28,20 @@ WEEK: Final = (
     # Two of them change a text at once.
     "Cyd propose; Dov part; Ada agree 21; Ada change 21; Dov change 21; Dov meet; "
     "Ada remove Dov; Ada offer; Ben join 28; Ada send 28; Ben help_all; Ada no 31; Ada office Ben; Cyd call_us; "
-    # Two of them want the same.
+    # Two of them propose the same motion.
     "Cyd office Ben"
 )
 """What simulated members do in a week, with nothing settled at its end. A number refers to an earlier action."""
-BOOKS: Final = ("/money", "/till", "/year", "/hours", "/orders", "/rota", "/meet", "/signup")
+ACTIVITY_PAGES: Final = ("/money", "/till", "/year", "/hours", "/orders", "/rota", "/meet", "/signup")
 """Pages about activities, which the page "Us" or the button "New" leads to."""
-BESIDE: Final = {
+UNDECLARED_KINDS: Final = {
     "book.receipt", "comment.write", "device.enrol", "device.revoke", "talk.edit", "talk.erase", "talk.rule", "talk.summary", "talk.touch",
 }  # fmt: skip
 """Operations that anyone can write about anything, and withdraw, and keys for printed letters. They answer no question."""
-SAVED: Final = (".csv", ".xlsx", "/proof")
+DOWNLOAD_SUFFIXES: Final = (".csv", ".xlsx", "/proof")
 
 
-class _Seen(NamedTuple):
+class _PageActions(NamedTuple):
     """The actions on a member's pages. `offered`: each kind of operation with its subject.
 
     `pressed`: each button with the things that it names.
@@ -51,24 +51,23 @@ class _Seen(NamedTuple):
     pressed: list[tuple[str, str, frozenset[str]]]
 
 
-def _begin(every: Set[str], hall: Opened, c: Commune) -> list[str]:
-    """Return the council's main pages, the pages of all activities, and the pages to which open questions lead, for a
-    check of their buttons.
+def _list_start_pages(ids: Set[str], hall: Opened, c: Commune) -> list[str]:
+    """Return the pages where the crawl starts: the main pages, each activity's page, and those of the pending items.
 
-    every: the ids of the open questions.
+    ids: the ids of the pending items.
     """
     asked = [
         (one.id, load_item_kinds()[ask.kind].page)
         for one in all_open(hall.node.service, c.council)
         for ask in one.requests
     ]
-    pages = {page.format(id=id).partition("#")[0] for id, page in asked if id in every and page}
-    return ["", "/us", "/proposals", *BOOKS, *(f"/{one}" for one in sorted(pages))]
+    pages = {page.format(id=id).partition("#")[0] for id, page in asked if id in ids and page}
+    return ["", "/us", "/proposals", *ACTIVITY_PAGES, *(f"/{one}" for one in sorted(pages))]
 
 
-async def _look(hall: Opened, c: Commune, name: str, ids: Set[str]) -> _Seen:
+async def _crawl_pages(hall: Opened, c: Commune, name: str, ids: Set[str]) -> _PageActions:
     who, path = c.people[name], f"/c/{format_operation_id(c.council.id)}"
-    todo, done, offered = deque(_begin(ids, hall, c)), set[str](), set[tuple[str, str]]()
+    todo, done, offered = deque(_list_start_pages(ids, hall, c)), set[str](), set[tuple[str, str]]()
     pressed = list[tuple[str, str, frozenset[str]]]()
     for one in c.council.meetings.all():
         if get_stage(one, c.world.clock) == "on":  # the leader ends it, and anyone can lead
@@ -79,45 +78,49 @@ async def _look(hall: Opened, c: Commune, name: str, ids: Set[str]) -> _Seen:
             continue
         done.add(at)
         html = await hall.page(who.person, at, device=who.device)
-        todo += [one for one in links(html, path) if any(id in one for id in ids) and not one.endswith(SAVED)]
+        todo += [
+            one for one in links(html, path) if any(id in one for id in ids) and not one.endswith(DOWNLOAD_SUFFIXES)
+        ]
         for button in buttons(html, at):
             kinds = signs()[button.act]
             offered |= {(kind, id) for kind in kinds for id in button.about | button.page}
-            pressed += [(button.act, id, kinds) for id in button.about & ids if kinds - BESIDE]
-    return _Seen(offered, pressed)
+            pressed += [(button.act, id, kinds) for id in button.about & ids if kinds - UNDECLARED_KINDS]
+    return _PageActions(offered, pressed)
 
 
-def _undoes() -> Mapping[str, set[str]]:
-    found = defaultdict[str, set[str]](set)
+def _load_undo_kinds() -> Mapping[str, set[str]]:
+    undo_kinds = defaultdict[str, set[str]](set)
     for feature in load_features().values():
-        for deed, back in feature.undo_operations.items():
-            found[deed].add(back)
-    return found
+        for action, undo in feature.undo_operations.items():
+            undo_kinds[action].add(undo)
+    return undo_kinds
 
 
 async def _check(home: Path, c: Commune, *names: str) -> None:
-    undoes = _undoes()
+    undoes = _load_undo_kinds()
     async with opened(home, c.world) as hall:
         if c.valley is not None:
             await hall.node.service.submit([wire(one) for one in c.valley.world.said])
         ids = {one.id for one in all_open(hall.node.service, c.council)}
         for name in names:
-            seen = await _look(hall, c, name, ids)
+            seen = await _crawl_pages(hall, c, name, ids)
             declared = {id: get_member_actions(hall.node.service, c.council, id, c.member(name) or b"") for id in ids}
             for act, id, kinds in seen.pressed:
-                its = declared[id]
-                assert kinds & its.allowed.union(*(undoes[deed] for deed in its.undoable)), (
+                actions = declared[id]
+                assert kinds & actions.allowed.union(*(undoes[deed] for deed in actions.undoable)), (
                     name,
                     act,
                     "is not declared",
                 )
-            for id, its in declared.items():
-                assert {deed for deed in its.allowed if (deed, id) not in seen.offered} == set(), (
+            for id, actions in declared.items():
+                assert {deed for deed in actions.allowed if (deed, id) not in seen.offered} == set(), (
                     name,
                     "finds no button",
                 )
-                kept = {deed for deed in its.undoable if not any((back, id) in seen.offered for back in undoes[deed])}
-                assert kept == set(), (name, "finds no button that takes it back")
+                missing = {
+                    deed for deed in actions.undoable if not any((back, id) in seen.offered for back in undoes[deed])
+                }
+                assert missing == set(), (name, "finds no button that takes it back")
 
 
 async def test_buttons_match_the_declared_actions(tmp_path: Path) -> None:

@@ -1,6 +1,4 @@
-"""Provide the functions for secret ballots that need randomness, with the system's randomness, as a node calls them.
-Tests use them.
-"""
+"""The randomised functions for secret ballots, bound to the system's randomness as in a node."""
 
 from functools import partial
 from secrets import randbelow

@@ -15,7 +15,7 @@ from tests.unit.secret_ballots.symbolic_openings import World, alike
 PROFILES = [(1, 1), (3, 2), (3, 3), pytest.param(4, 3, marks=pytest.mark.long)]
 
 
-def worlds(tellers: int, q: int, liars: set[int], **how: bool) -> tuple[World, World]:
+def build_worlds(tellers: int, q: int, liars: set[int], **how: bool) -> tuple[World, World]:
     return World(tellers, q, liars, False, **how), World(tellers, q, liars, True, **how)
 
 
@@ -25,10 +25,10 @@ def test_fewer_than_q_tellers_learn_nothing_from_any_two_openings(tellers: int, 
     stops after any number of tellers.
     """
     for liars in combinations(range(tellers), q - 1):
-        number = len(worlds(tellers, q, set(liars))[0].quorums)
+        number = len(build_worlds(tellers, q, set(liars))[0].quorums)
         for first, second in [(0, 0), *permutations(range(number), 2)]:
             for turns in range(q + 1):
-                pair = worlds(tellers, q, set(liars))
+                pair = build_worlds(tellers, q, set(liars))
                 for world in pair:
                     world.open(first, turns)
                     world.open(second, q)
@@ -37,13 +37,13 @@ def test_fewer_than_q_tellers_learn_nothing_from_any_two_openings(tellers: int, 
 
 @pytest.mark.long
 @pytest.mark.parametrize(("tellers", "q"), [(7, 5), (8, 7)])
-def test_some_of_the_larger_profiles(tellers: int, q: int) -> None:
+def test_random_coalitions_learn_nothing_in_larger_profiles(tellers: int, q: int) -> None:
     """In larger groups of tellers, random coalitions of fewer than q learn nothing about the votes either."""
-    chance = Random(tellers)
+    rng = Random(tellers)
     for _ in range(60):
-        pair = worlds(tellers, q, set(chance.sample(range(tellers), q - 1)))
-        first, second = chance.sample(range(len(pair[0].quorums)), 2)
-        turns = chance.randint(0, q)
+        pair = build_worlds(tellers, q, set(rng.sample(range(tellers), q - 1)))
+        first, second = rng.sample(range(len(pair[0].quorums)), 2)
+        turns = rng.randint(0, q)
         for world in pair:
             world.open(first, turns)
             world.open(second, q)
@@ -54,13 +54,13 @@ def test_some_of_the_larger_profiles(tellers: int, q: int) -> None:
 def test_q_tellers_read_every_vote(tellers: int, q: int) -> None:
     """As many tellers as a quorum can read the votes together. This shows that the model notices if votes can be read."""
     for liars in combinations(range(tellers), q):
-        one, other = worlds(tellers, q, set(liars))
+        one, other = build_worlds(tellers, q, set(liars))
         assert not alike(one.seen, other.seen)
 
 
 def test_one_key_for_two_ballots_reveals_no_vote() -> None:
     for liar in range(3):
-        pair = worlds(3, 2, {liar})
+        pair = build_worlds(3, 2, {liar})
         for world in pair:
             world.open(0, 2)
             world.cast(" again")
@@ -69,8 +69,8 @@ def test_one_key_for_two_ballots_reveals_no_vote() -> None:
         assert alike(pair[0].seen, pair[1].seen)
 
 
-def test_one_r_for_all_copies_lets_a_single_teller_read() -> None:
-    one, other = worlds(3, 2, {1}, shared=True)
+def test_shared_randomness_lets_a_single_teller_read_votes() -> None:
+    one, other = build_worlds(3, 2, {1}, shared=True)
     assert not alike(one.seen, other.seen)
 
 
@@ -79,7 +79,7 @@ def test_a_repeated_shuffle_links_votes_to_voters() -> None:
 
     Then the differences a' - a'' of the results equal the differences a - a2 of one voter's copies.
     """
-    pair = worlds(3, 2, {1}, repeated=True)
+    pair = build_worlds(3, 2, {1}, repeated=True)
     for world in pair:
         world.open(0, 1)
         world.open(1, 2)
@@ -90,7 +90,7 @@ def test_two_openings_that_differ_by_one_vote_reveal_it() -> None:
     """Anyone who reads the log sees the difference between the two decrypted lists of votes; no teller has to be
     dishonest.
     """
-    pair = worlds(3, 2, set())
+    pair = build_worlds(3, 2, set())
     for world in pair:
         world.open(0, 2)
         world.open(1, 2, without=0)
@@ -98,7 +98,7 @@ def test_two_openings_that_differ_by_one_vote_reveal_it() -> None:
 
 
 @pytest.mark.parametrize(("tellers", "q"), [(3, 2), (4, 3)])
-def test_a_vote_made_of_another_sealed_vote(tellers: int, q: int) -> None:
+def test_vote_derived_from_another_sealed_vote_reveals_nothing(tellers: int, q: int) -> None:
     """A voter makes her vote from a point of another voter's encrypted vote. She knows the point, so her proof is
     valid.
 
@@ -106,7 +106,7 @@ def test_a_vote_made_of_another_sealed_vote(tellers: int, q: int) -> None:
     """
     for liars in combinations(range(tellers), q - 1):
         for first, second in permutations(range(3), 2):
-            pair = worlds(tellers, q, set(liars), related=True)
+            pair = build_worlds(tellers, q, set(liars), related=True)
             for world in pair:
                 world.open(first, q - 1)
                 world.open(second, q)

@@ -30,13 +30,13 @@ BALLOT = b"b" * 32
     [(1, 1, 1), (3, 2, 1), (3, 3, 3), (4, 3, 2), (7, 5, 3), (6, 5, 4), (8, 7, 6)],
     ids=["1", "3-absence", "3-liar", "4", "7", "7, six named", "10, eight named"],
 )
-def test_how_many_liars_read_a_vote(named: int, q: int, liars: int) -> None:
-    everybody = [set(quorum) for quorum in combinations(range(named), q)]
-    fewest = min([q, *(len(one & other) for one, other in combinations(everybody, 2))])
+def test_liars_needed_to_read_a_vote_equal_the_smallest_quorum_overlap(named: int, q: int, liars: int) -> None:
+    quorums = [set(quorum) for quorum in combinations(range(named), q)]
+    fewest = min([q, *(len(one & other) for one, other in combinations(quorums, 2))])
     assert fewest == liars == (q if named == q else 2 * q - named)
 
 
-def decide(tellers: list[bytes], q: int, f: int, groups: dict[bytes, list[bytes]]) -> Agreement:
+def run_split_agreement(tellers: list[bytes], q: int, f: int, groups: dict[bytes, list[bytes]]) -> Agreement:
     """Let each group of tellers agree on a value while it is isolated from the others, then put all messages into one
     log; return the result.
 
@@ -51,42 +51,44 @@ def decide(tellers: list[bytes], q: int, f: int, groups: dict[bytes, list[bytes]
         log += at
     agreement = Agreement(AgreementContext(tuple(tellers), f, q, 0, lambda *_: True))
     assert [agreement.add(message) for message in log] == [None] * len(log)  # nothing breaks V1 to V4
-    assert len(groups) == 1 or tellers[0] in agreement.equivocators()  # but it shows who lied
+    assert len(groups) == 1 or tellers[0] in agreement.equivocators()  # but the liar is exposed
     return agreement
 
 
 @pytest.mark.parametrize(("number", "q", "f", "liars"), [(3, 2, 0, 1), (4, 3, 1, 2)], ids=["3-absence", "4"])
 def test_fewer_than_q_liars_learn_a_vote(number: int, q: int, f: int, liars: int) -> None:
-    """Two honest tellers have no contact: one decrypts all votes, the other all but the first voter's. The difference
-    is that voter's vote.
+    """Two isolated honest tellers decrypt lists that differ by the first voter's vote, which reveals that vote.
 
-    number: that of the tellers. q: how many are a quorum. f: how many may be dishonest. liars: how many are.
+    number: the number of tellers.
+    q: the size of a quorum.
+    f: how many tellers may be dishonest.
+    liars: how many are dishonest.
     """
     tellers = [bytes([65 + at]) for at in range(number)]
     one, other = tellers[: liars + 1], tellers[:liars] + tellers[liars + 1 :]
     assert len(one) == len(other) == q
     for groups, opened in (({b"all": one}, b"all"), ({b"less": other}, b"less"), ({b"all": one, b"less": other}, None)):
-        said = decide(tellers, q, f, groups).precommits[0]
-        assert find_agreed_value({(0, value): set(voters) for value, voters in said.items()}, q) == opened
-    # So a teller that sees both before its turn takes none. Here no teller does.
+        precommits = run_split_agreement(tellers, q, f, groups).precommits[0]
+        assert find_agreed_value({(0, value): set(voters) for value, voters in precommits.items()}, q) == opened
+    # A teller that sees both values before its turn decrypts neither. Below, no honest teller sees both.
 
-    made = [new_key(teller) for teller in tellers]
-    keys = [verify_ballot_key(published, teller) for (_, published), teller in zip(made, tellers, strict=True)]
-    sums, secrets = compute_quorum_keys(keys, q), dict(zip(keys, (x for x, _ in made), strict=True))
-    words = [bytes([answer]).ljust(29, b"\0") for answer in (1, 0, 0, 1)]
-    cast = [verify_sealed_vote(seal(word, sums, bytes([at])), sums, 1, bytes([at])) for at, word in enumerate(words)]
+    key_pairs = [new_key(teller) for teller in tellers]
+    keys = [verify_ballot_key(published, teller) for (_, published), teller in zip(key_pairs, tellers, strict=True)]
+    sums, secrets = compute_quorum_keys(keys, q), dict(zip(keys, (x for x, _ in key_pairs), strict=True))
+    votes = [bytes([answer]).ljust(29, b"\0") for answer in (1, 0, 0, 1)]
+    cast = [verify_sealed_vote(seal(word, sums, bytes([at])), sums, 1, bytes([at])) for at, word in enumerate(votes)]
 
-    found = []
+    results = []
     for value, members, counted in ((b"all", one, cast), (b"less", other, cast[1:])):
         left = tuple(key for key, teller in zip(keys, tellers, strict=True) if teller in members)
-        place = list_quorums(keys, q).index(left)
-        rows = [each[place] for each in counted]
+        index = list_quorums(keys, q).index(left)
+        rows = [each[index] for each in counted]
         while left:
-            context = encode_turn_context(BALLOT, value, place, left[0])
+            context = encode_turn_context(BALLOT, value, index, left[0])
             rows = verify_turn(rows, left, take_turn(rows, left, secrets[left[0]], context), context)
             left = left[1:]
-        found.append(decode_votes(rows))
-    all_of_them, less = found
+        results.append(decode_votes(rows))
+    all_of_them, less = results
     for vote in less:
         all_of_them.remove(vote)
-    assert all_of_them == [words[0]]
+    assert all_of_them == [votes[0]]

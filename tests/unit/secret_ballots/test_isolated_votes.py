@@ -15,18 +15,18 @@ CHOSEN = frozenset({b"\0", b"\1", b"\2"})
 """The votes of three voters: the one that the dishonest tellers want to know, and two of their own."""
 
 
-def counted(q: int, f: int, liars: int, *, secret: bool) -> frozenset[bytes]:
+def find_counted_votes(q: int, f: int, liars: int, *, secret: bool) -> frozenset[bytes]:
     """Return the votes that count in a ballot that q tellers close, `liars` of them dishonest.
 
-    f: how many tellers may be dishonest. secret: whether the votes are.
+    f: how many tellers may be dishonest.
     """
     closes = [
         TellerClose(bytes([teller]), bytes([teller]), CHOSEN if teller < liars else VOTERS, b"", 0, True)
         for teller in range(q)
     ]
-    found = determine_outcome(closes, f, 0, 0, 0, secret=secret)
-    assert isinstance(found, CountedCasts)
-    return found.casts
+    outcome = determine_outcome(closes, f, 0, 0, 0, secret=secret)
+    assert isinstance(outcome, CountedCasts)
+    return outcome.casts
 
 
 @pytest.mark.parametrize(
@@ -35,10 +35,10 @@ def counted(q: int, f: int, liars: int, *, secret: bool) -> frozenset[bytes]:
     ids=["1", "3-absence", "3-liar and 4", "7", "10"],
 )
 def test_dishonest_tellers_cannot_isolate_votes_in_a_secret_ballot(q: int, f: int, fewest: int) -> None:
-    assert counted(q, f, fewest, secret=False) == CHOSEN
-    assert counted(q, f, fewest - 1, secret=False) == VOTERS
+    assert find_counted_votes(q, f, fewest, secret=False) == CHOSEN
+    assert find_counted_votes(q, f, fewest - 1, secret=False) == VOTERS
     for liars in range(q):
-        assert counted(q, f, liars, secret=True) == VOTERS
+        assert find_counted_votes(q, f, liars, secret=True) == VOTERS
 
 
 def test_one_close_is_enough_for_a_secret_vote_though_all_others_list_none() -> None:
@@ -57,6 +57,6 @@ def test_a_liar_and_an_offline_teller_can_isolate_a_vote() -> None:
     count only among the dishonest one's own, and so reveal it. The one that was offline lists only the votes that it
     had before, unless it syncs before it closes the ballot.
     """
-    for listed, found in ((frozenset({b"\0"}), CHOSEN), (VOTERS, VOTERS)):
+    for listed, expected in ((frozenset({b"\0"}), CHOSEN), (VOTERS, VOTERS)):
         closes = [TellerClose(b"a", b"a", CHOSEN, b"", 0, True), TellerClose(b"c", b"c", listed, b"", 0, False)]
-        assert determine_outcome(closes, 0, 0, 0, 0) == CountedCasts(found)
+        assert determine_outcome(closes, 0, 0, 0, 0) == CountedCasts(expected)

@@ -34,7 +34,7 @@ from protocol.secret_ballots.threshold_encryption import (
 VOTES = [bytes([number]) + bytes(28) for number in range(5)]
 
 
-class Noted:
+class RecordingRandom:
     """Repeatable randomness for encrypting votes, which records the numbers that it returned."""
 
     def __init__(self, seed: str) -> None:
@@ -42,32 +42,32 @@ class Noted:
         self.scalars: list[int] = []
 
     def __call__(self, below: int) -> int:
-        found = self._random.randrange(below)
+        value = self._random.randrange(below)
         if below == GROUP_ORDER - 1:
-            self.scalars.append(found + 1)
-        return found
+            self.scalars.append(value + 1)
+        return value
 
 
 def sealed(key: bytes, seed: str) -> list[CiphertextRow]:
     """Return five different votes, encrypted for one teller."""
-    chance = Noted(seed)
+    chance = RecordingRandom(seed)
     return [verify_sealed_vote(seal_vote(vote, [key], b"", chance), [key], 1, b"")[0] for vote in VOTES]
 
 
-def test_each_order_of_a_shuffle_is_as_likely() -> None:
-    found = []
-    for given in product(range(4), range(3), range(2)):
-        numbers = iter(given)
-        found.append(tuple(_draw_order(4, lambda below, numbers=numbers: next(numbers))))
-    assert sorted(found) == sorted(permutations(range(4)))
+def test_every_shuffle_order_is_equally_likely() -> None:
+    orders = []
+    for draws in product(range(4), range(3), range(2)):
+        numbers = iter(draws)
+        orders.append(tuple(_draw_order(4, lambda below, numbers=numbers: next(numbers))))
+    assert sorted(orders) == sorted(permutations(range(4)))
 
 
 @pytest.mark.parametrize("seed", ["one", "two", "three"])
-def test_the_last_turn_shows_the_votes_in_an_order_that_is_not_the_voters(seed: str) -> None:
+def test_last_turn_publishes_the_votes_in_shuffled_order(seed: str) -> None:
     """The last teller publishes the decrypted votes, and everyone can read their order in the log."""
-    x, published = create_ballot_key(b"", Noted(seed))
+    x, published = create_ballot_key(b"", RecordingRandom(seed))
     key, rows = published[:32], sealed(published[:32], seed)
-    turn = take_turn(rows, [key], x, b"", Noted(seed))
+    turn = take_turn(rows, [key], x, b"", RecordingRandom(seed))
     opened = [b for ((_, b),) in verify_turn(rows, [key], turn, b"")]
     in_order = [encode_point(vote) for vote in VOTES]
     assert sorted(opened) == sorted(in_order)
@@ -76,11 +76,11 @@ def test_the_last_turn_shows_the_votes_in_an_order_that_is_not_the_voters(seed: 
 
 
 @pytest.mark.parametrize("options", [1, 40])
-def test_a_votes_proof_has_numbers_of_its_own(options: int) -> None:
+def test_vote_proof_uses_fresh_nonces(options: int) -> None:
     """A vote is encrypted with a random number r. If its proof used r again, anyone could compute r from the log, and
     with it the vote.
     """
-    chance, width = Noted("a vote"), -(-options // 29)
+    chance, width = RecordingRandom("a vote"), -(-options // 29)
     sums = compute_quorum_keys([multiply_base(number) for number in (5, 6, 7)], 2)
     part = seal_vote(bytes(29 * width), sums, b"", chance)
     assert numbers_of_its_own(part, 3 * width)
@@ -94,32 +94,35 @@ def numbers_of_its_own(part: bytes, pairs: int) -> bool:
     """
     a = [part[at : at + 32] for at in range(0, 64 * pairs, 64)]
     e, *answers = read_scalars(part[64 * pairs :])
-    said = [add_points([multiply_base(s), multiply_point(-e, point)]) for s, point in zip(answers, a, strict=True)]
-    return len({*a, *said}) == 2 * pairs
+    commitments = [
+        add_points([multiply_base(s), multiply_point(-e, point)]) for s, point in zip(answers, a, strict=True)
+    ]
+    return len({*a, *commitments}) == 2 * pairs
 
 
 def test_two_turns_with_one_key_do_not_reveal_it() -> None:
     """A teller decrypts votes twice with one key. If the proofs of both used the same random number, (s - s') / (e -
     e') would be the key.
     """
-    x, published = create_ballot_key(b"", Noted("a key"))
+    x, published = create_ballot_key(b"", RecordingRandom("a key"))
     rows = sealed(published[:32], "votes")
     (e, s), (other_e, other_s) = (
-        read_scalars(take_turn(rows, [published[:32]], x, b"", Noted(seed)).proof_of_layers) for seed in ("one", "two")
+        read_scalars(take_turn(rows, [published[:32]], x, b"", RecordingRandom(seed)).proof_of_layers)
+        for seed in ("one", "two")
     )
     assert (s - other_s) * pow(e - other_e, -1, GROUP_ORDER) % GROUP_ORDER != x
 
 
-def test_each_answer_of_a_turn_hides_behind_a_number_of_its_own() -> None:
+def test_each_response_of_a_turn_uses_its_own_nonce() -> None:
     """A teller proves that she only shuffled the votes. If two answers s' of the proof were hidden by the same random
     number, they would show which vote was moved where.
     """
-    x, published = create_ballot_key(b"", Noted("a key"))
-    key, rows, chance = published[:32], sealed(published[:32], "votes"), Noted("a turn")
+    x, published = create_ballot_key(b"", RecordingRandom("a key"))
+    key, rows, chance = published[:32], sealed(published[:32], "votes"), RecordingRandom("a turn")
     turn = take_turn(rows, [key], x, b"", chance)
-    given = dict.fromkeys(chance.scalars)
-    assert len(given) == len(chance.scalars)
-    of_points = {multiply_base(number): number for number in given}
+    drawn = dict.fromkeys(chance.scalars)
+    assert len(drawn) == len(chance.scalars)
+    of_points = {multiply_base(number): number for number in drawn}
     number = len(rows)
     c, links = read_points(turn.proof.places), read_points(turn.proof.chain)
     e, s1, s2, s3, s4, *rest = read_scalars(turn.proof.scalars)
@@ -132,10 +135,10 @@ def test_each_answer_of_a_turn_hides_behind_a_number_of_its_own() -> None:
         product_of_all = product_of_all * weight % GROUP_ORDER
 
     used = []
-    for s in moved:  # one input alone fits each, and without the number no one can tell which
-        (found,) = [s - e * weight for weight in u if (s - e * weight) % GROUP_ORDER in given]
-        used.append(found % GROUP_ORDER)
-    said = [
+    for s in moved:  # exactly one input fits each, and only the nonce shows which
+        (nonce,) = [s - e * weight for weight in u if (s - e * weight) % GROUP_ORDER in drawn]
+        used.append(nonce % GROUP_ORDER)
+    commitments = [
         add_points([multiply_base(s1), multiply_point(-e, subtract_points(add_points(c), add_points(hs)))]),
         add_points(
             [multiply_base(s2), multiply_point(-e, subtract_points(links[-1], multiply_point(product_of_all, first)))]
@@ -151,8 +154,8 @@ def test_each_answer_of_a_turn_hides_behind_a_number_of_its_own() -> None:
     ]
     before = sum_products(u, [a for ((a, _),) in rows])
     after = [a for ((a, _),) in outputs]
-    # s4 is taken away in its equation, so its number is, too.
-    said.append(
+    # s4 is subtracted in its equation, so its nonce is negated too.
+    commitments.append(
         multiply_point(
             -1,
             add_points(
@@ -166,7 +169,7 @@ def test_each_answer_of_a_turn_hides_behind_a_number_of_its_own() -> None:
         )
     )
     for s, weighed, weight, link, last in zip(chain, moved, used, links, [first, *links[:-1]], strict=True):
-        said.append(
+        commitments.append(
             add_points(
                 [
                     multiply_base(s),
@@ -177,6 +180,6 @@ def test_each_answer_of_a_turn_hides_behind_a_number_of_its_own() -> None:
             )
         )
     e, s = read_scalars(turn.proof_of_layers)
-    used += [of_points[point] for point in said] + [(s - e * x) % GROUP_ORDER]
+    used += [of_points[point] for point in commitments] + [(s - e * x) % GROUP_ORDER]
     assert len(used) == len(set(used)) == 2 * number + 5
-    assert set(used) <= given.keys()
+    assert set(used) <= drawn.keys()

@@ -12,7 +12,7 @@ from protocol.secret_ballots.opening_turns import TurnPosition, find_agreed_valu
 GRACE = 60
 
 
-def run(n: int, q: int, chance: Random, slowest: int) -> tuple[int, int]:
+def simulate_opening(n: int, q: int, chance: Random, slowest: int) -> tuple[int, int]:
     """Simulate the decryption of one ballot, second by second.
 
     n: the number of tellers. q: how many are a quorum. slowest: the longest time that a message takes, in seconds.
@@ -23,20 +23,21 @@ def run(n: int, q: int, chance: Random, slowest: int) -> tuple[int, int]:
     dying = chance.sample(tellers, chance.randint(0, n - q))
     death = {teller: chance.choice([0, chance.randrange(4 * q * slowest)]) for teller in dying}
     begun = {teller: chance.randrange(slowest) for teller in tellers}
-    comes: dict[bytes, dict[TurnPosition, int]] = {teller: {} for teller in tellers}
+    arrivals: dict[bytes, dict[TurnPosition, int]] = {teller: {} for teller in tellers}
     for now in range(100_000):
         for teller in tellers:
             if now < begun[teller] or now >= death.get(teller, now + 1):
                 continue
-            came = {place: at for place, at in comes[teller].items() if at <= now}
-            turn = find_next_turn(quorums, came, begun[teller], now, GRACE)
+            arrived = {position: at for position, at in arrivals[teller].items() if at <= now}
+            turn = find_next_turn(quorums, arrived, begun[teller], now, GRACE)
             if turn is None:
-                return now, len(comes[teller])
+                return now, len(arrivals[teller])
             number, spoken = turn
-            if quorums[number][spoken] == teller and turn not in comes[teller]:
-                for other in tellers:  # what was on its way when she died still comes; nothing before what it builds on
+            if quorums[number][spoken] == teller and turn not in arrivals[teller]:
+                # A turn arrives even if its teller has failed since, but never before the turn that it builds on.
+                for other in tellers:
                     at = now + 1 + (0 if other == teller else chance.randrange(slowest))
-                    comes[other][turn] = max(at, comes[other].get((number, spoken - 1), 0))
+                    arrivals[other][turn] = max(at, arrivals[other].get((number, spoken - 1), 0))
     raise AssertionError("the votes were never opened")
 
 
@@ -46,16 +47,16 @@ def run(n: int, q: int, chance: Random, slowest: int) -> tuple[int, int]:
 )
 @pytest.mark.parametrize("slowest", [5, 200])
 def test_a_quorum_that_is_left_opens_the_votes(n: int, q: int, slowest: int) -> None:
-    """n: the number of tellers. q: how many of them can decrypt the votes together.
+    """Up to n - q of the n tellers fail at random times.
 
     slowest: the longest time that a message takes, in seconds, which may be far longer than tellers wait.
     """
-    found = [run(n, q, Random(f"{n} {q} {slowest} {number}"), slowest) for number in range(6)]
+    runs = [simulate_opening(n, q, Random(f"{n} {q} {slowest} {number}"), slowest) for number in range(6)]
     if slowest < GRACE:
-        assert max(turns for _, turns in found) <= q * (1 + n - q)
-        assert max(seconds for seconds, _ in found) <= (n - q) * (GRACE + q * slowest) + (q + 1) * slowest
+        assert max(turns for _, turns in runs) <= q * (1 + n - q)
+        assert max(seconds for seconds, _ in runs) <= (n - q) * (GRACE + q * slowest) + (q + 1) * slowest
     else:
-        assert max(turns for _, turns in found) <= q * len(list(combinations(range(n), q)))
+        assert max(turns for _, turns in runs) <= q * len(list(combinations(range(n), q)))
 
 
 def test_only_an_agreed_value_is_opened() -> None:

@@ -38,12 +38,8 @@ VECTORS = loads((FOLDER / "secret.json").read_text())
 YES, NO = (bytes([answer]).ljust(29, b"\0") for answer in (0, 1))
 
 
-def any_times(real: Callable[[int, bytes], bytes]) -> Callable[[int, bytes], bytes]:
-    """Return a multiplication of curve points like that of a library which does not check whether a point is in the
-    subgroup.
-
-    real: the function that does check.
-    """
+def skip_subgroup_check(real: Callable[[int, bytes], bytes]) -> Callable[[int, bytes], bytes]:
+    """Wrap the point multiplication `real` so that it accepts points outside the subgroup, as a lax library would."""
 
     def times(scalar: int, point: bytes) -> bytes:
         if point == NEUTRAL_POINT or elliptic_curve_group.crypto_core_ed25519_is_valid_point(point):
@@ -59,19 +55,19 @@ def no_subgroup_check(monkeypatch: pytest.MonkeyPatch) -> None:
     def split(data: bytes) -> list[bytes]:
         return [data[at : at + 32] for at in range(0, len(data), 32)]
 
-    times = any_times(elliptic_curve_group.multiply_point)
+    times = skip_subgroup_check(elliptic_curve_group.multiply_point)
     for module in (elliptic_curve_group, shuffle, threshold_encryption):
         monkeypatch.setattr(module, "multiply_point", times)
         monkeypatch.setattr(module, "read_points", split)
 
 
-def read(which: str) -> list[CiphertextRow]:
+def verify_refused_vote(which: str) -> list[CiphertextRow]:
     refused = VECTORS["refused"][which]
     sums = [bytes.fromhex(key) for key in VECTORS["sums"]]
     return verify_sealed_vote(bytes.fromhex(refused["sealed"]), sums, 1, bytes.fromhex(refused["context"]))
 
 
-def turned(which: str | None) -> list[CiphertextRow]:
+def verify_turns(which: str | None) -> list[CiphertextRow]:
     """Return the encrypted votes after the second teller's shuffle in the test vectors, or after one that is refused.
 
     which: the name of the refused one.
@@ -94,20 +90,20 @@ def turned(which: str | None) -> list[CiphertextRow]:
 
 @pytest.mark.usefixtures("no_subgroup_check")
 def test_points_outside_the_group_pass_without_the_check() -> None:
-    assert read("a point outside the group, e odd")
-    destroyed = decode_votes(turned("two layers outside the group"))
-    assert destroyed.count(None) > decode_votes(turned(None)).count(None)
+    assert verify_refused_vote("a point outside the group, e odd")
+    destroyed = decode_votes(verify_turns("two layers outside the group"))
+    assert destroyed.count(None) > decode_votes(verify_turns(None)).count(None)
 
 
 def test_points_outside_the_group_are_refused() -> None:
     for which in ("a point outside the group, e odd", "a point outside the group, e even"):
         with pytest.raises(Malformed, match="outside the group"):
-            read(which)
+            verify_refused_vote(which)
     with pytest.raises(Malformed, match="outside the group"):
-        turned("two layers outside the group")
+        verify_turns("two layers outside the group")
 
 
-def ballot(number: int = 3) -> tuple[int, bytes, list[CiphertextRow]]:
+def build_ballot(number: int = 3) -> tuple[int, bytes, list[CiphertextRow]]:
     x, published = new_key(b"")
     key = published[:32]
     return x, key, [verify_sealed_vote(seal(YES, [key], b""), [key], 1, b"")[0] for _ in range(number)]
@@ -119,11 +115,11 @@ def test_false_shuffle_passes_only_if_weights_are_known_first(fixed: bool, monke
 
     She chooses one and destroys the other. fixed: whether she knows the weights first.
     """
-    x, key, rows = ballot()
+    x, key, rows = build_ballot()
     weights, final = shuffle._compute_weights, shuffle._compute_final_challenge
     if fixed:
         monkeypatch.setattr(shuffle, "_compute_weights", lambda *_: [3, 5, 7])
-    gap = subtract_points(encode_point(NO), encode_point(YES))  # the first becomes a no
+    gap = subtract_points(encode_point(NO), encode_point(YES))  # turns the first vote into a no
     share = elliptic_curve_group.multiply_point(-3 * pow(5, -1, GROUP_ORDER), gap)
     (a, b), (c, d) = rows[0][0], rows[1][0]
     made: list[CiphertextRow] = [((a, add_points([b, gap])),), ((c, add_points([d, share])),), rows[2]]
@@ -140,7 +136,9 @@ def test_false_shuffle_passes_only_if_weights_are_known_first(fixed: bool, monke
 
 
 @pytest.mark.parametrize("bound", [False, True])
-def test_weights_that_do_not_depend_on_the_commitments(bound: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_false_shuffle_passes_only_if_weights_ignore_the_commitments(
+    bound: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A dishonest teller learns the weights u first, and then commits to a matrix that is valid only for them.
 
     It halves one vote and doubles another. bound: whether the weights depend on her commitments.
@@ -179,7 +177,7 @@ def test_shifted_layers_pass_only_without_random_weights(fixed: bool, monkeypatc
 
     fixed: whether the weights in the sum are known beforehand.
     """
-    x, key, rows = ballot()
+    x, key, rows = build_ballot()
     if fixed:
         monkeypatch.setattr(threshold_encryption, "_compute_layer_weights", lambda *_: [1, 1, 1])
     turn = take_turn(rows, [key], x, b"")
@@ -193,7 +191,7 @@ def test_shifted_layers_pass_only_without_random_weights(fixed: bool, monkeypatc
             verify_turn(rows, [key], bad, b"")
 
 
-def test_a_key_without_proof_reads_alone() -> None:
+def test_rogue_key_without_proof_lets_one_teller_read_votes() -> None:
     """Ben, a teller, claims that his key is x * G minus Ana's key. If he need not prove that he knows its secret, he
     can read the votes alone.
     """

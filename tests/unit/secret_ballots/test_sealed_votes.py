@@ -1,8 +1,4 @@
-"""Tests of a secret election with 30 voters and 3 tellers, of whom two are enough and one goes offline; and of
-forgeries that are refused.
-
-Run with the project's checkout on PYTHONPATH: its own rules count the decrypted votes.
-"""
+"""Tests of a secret ballot with 30 voters and 3 tellers, one of which goes offline, and of refused forgeries."""
 
 from collections.abc import Callable
 from random import Random
@@ -64,10 +60,8 @@ class Council:
         return verify_sealed_vote(sealed, self.sums, wide, ballot + voter.to_bytes(32, "big"))
 
 
-def context(number: int, teller: bytes) -> bytes:
-    """Return the context in which a teller's proof of decrypting votes is valid: the ballot, the quorum's number and
-    the teller.
-    """
+def turn_context(number: int, teller: bytes) -> bytes:
+    """Return the proof context of a teller's turn in the quorum with this `number`."""
     return encode_turn_context(BALLOT, VALUE, number, teller)
 
 
@@ -79,25 +73,25 @@ def open_votes(council: Council, taken: list[list[CiphertextRow]], present: set[
     for number, quorum in enumerate(council.quorums):
         rows, left = [each[number] for each in taken], quorum
         while left and left[0] in present:
-            turn = take_turn(rows, left, council.secrets[left[0]], context(number, left[0]))
-            rows = verify_turn(rows, left, turn, context(number, left[0]))
+            turn = take_turn(rows, left, council.secrets[left[0]], turn_context(number, left[0]))
+            rows = verify_turn(rows, left, turn, turn_context(number, left[0]))
             left = left[1:]
         if not left:
             return decode_votes(rows)
     raise AssertionError("too few tellers are left: nobody can read these votes any more")
 
 
-def random_choice(sort: ChoiceType, options: int, chance: Random) -> Any:
-    if sort == "question":
-        return chance.choice(ANSWERS)
-    if sort == "approvals":
-        return [option for option in range(options) if chance.random() < 0.4]
-    if sort == "grades":
-        return [chance.choice([None, 0, 1, 2, 3, 4, 5]) for _ in range(options)]
-    if sort == "rankings":
-        order = chance.sample(range(options), chance.randint(0, options))
+def random_choice(kind: ChoiceType, options: int, rng: Random) -> Any:
+    if kind == "question":
+        return rng.choice(ANSWERS)
+    if kind == "approvals":
+        return [option for option in range(options) if rng.random() < 0.4]
+    if kind == "grades":
+        return [rng.choice([None, 0, 1, 2, 3, 4, 5]) for _ in range(options)]
+    if kind == "rankings":
+        order = rng.sample(range(options), rng.randint(0, options))
         return [[option] for option in order]
-    return [[project, 1 + chance.randrange(9)] for project in range(options) if chance.random() < 0.5]
+    return [[project, 1 + rng.randrange(9)] for project in range(options) if rng.random() < 0.5]
 
 
 RULES: list[tuple[str, ChoiceType, int, dict[str, Any]]] = [
@@ -120,18 +114,18 @@ RULES: list[tuple[str, ChoiceType, int, dict[str, Any]]] = [
 def test_thirty_votes_are_opened_although_one_teller_vanishes(
     rule: str, sort: ChoiceType, options: int, settings: dict[str, Any]
 ) -> None:
-    council, chance = Council(), Random(rule)
-    choices = [random_choice(sort, options, chance) for _ in range(30)]
+    council, rng = Council(), Random(rule)
+    choices = [random_choice(sort, options, rng) for _ in range(30)]
     cast = [council.cast(voter, encode_choice(sort, ANSWERS, options, choice)) for voter, choice in enumerate(choices)]
     assert len({len(sealed) for sealed in cast}) == 1  # the size reveals nothing
     taken = [council.take(voter, sealed, wide=count_points(options)) for voter, sealed in enumerate(cast)]
 
-    opened = open_votes(council, taken, {council.keys[0], council.keys[2]})  # the second never speaks
-    found = [decode_choice(sort, ANSWERS, options, settings.get("best", 0), vote) for vote in opened]
+    opened = open_votes(council, taken, {council.keys[0], council.keys[2]})  # the second is offline
+    decoded = [decode_choice(sort, ANSWERS, options, settings.get("best", 0), vote) for vote in opened]
 
     question = BallotQuestion(rule, [f"option {n}" for n in range(options)], 3 if "stv" in rule else 1, settings)
     openly = tally_votes(question, [(1, choice) for choice in choices], 30, 30, b"seed")
-    secretly = tally_votes(question, [(1, choice) for choice in found], 30, 30, b"seed")
+    secretly = tally_votes(question, [(1, choice) for choice in decoded], 30, 30, b"seed")
     assert isinstance(secretly, dict)
     assert secretly == openly
 
@@ -156,7 +150,7 @@ def test_copied_vote_is_refused(council: Council) -> None:
         council.take(2, sealed)
 
 
-def test_a_copied_ballot_that_looks_different(council: Council) -> None:
+def test_reencrypted_copy_of_a_vote_is_refused(council: Council) -> None:
     """Someone copies another voter's encrypted vote, and encrypts it again, so that no byte is the same.
 
     But she does not know the whole randomness, so she cannot prove that the vote is hers.
@@ -174,7 +168,7 @@ def test_a_copied_ballot_that_looks_different(council: Council) -> None:
         council.take(2, again + own[len(again) :])
 
 
-def test_a_ballot_replayed_in_another(council: Council) -> None:
+def test_vote_replayed_in_another_ballot_is_refused(council: Council) -> None:
     with pytest.raises(Malformed, match="vote's proof"):
         council.take(1, council.cast(1, bytes(MESSAGE_SIZE), OTHER))
 
@@ -192,7 +186,7 @@ def test_a_vote_with_different_choices_for_two_quorums_is_invalid(council: Counc
             verify_sealed_vote(seal_points(columns, council.sums, who), council.sums, 1, who)
 
 
-def test_a_key_made_to_cancel_the_others(council: Council) -> None:
+def test_rogue_key_is_refused(council: Council) -> None:
     """A secret vote is encrypted with the tellers' common key. With the key x * G minus the others' keys, a teller
     could read votes alone.
 
@@ -221,19 +215,19 @@ def test_keys_that_cancel_out_are_refused() -> None:
 def test_two_votes_are_not_opened(council: Council, taken: list[list[CiphertextRow]]) -> None:
     key = council.keys[0]
     with pytest.raises(Misuse, match="fewer than three"):
-        take_turn([each[0] for each in taken[:2]], council.quorums[0], council.secrets[key], context(0, key))
+        take_turn([each[0] for each in taken[:2]], council.quorums[0], council.secrets[key], turn_context(0, key))
 
 
 Change = Callable[[list[CiphertextRow]], list[CiphertextRow]]
 
 
-def lie(
+def take_dishonest_turn(
     council: Council, rows: list[CiphertextRow], change: Change, patch: pytest.MonkeyPatch
 ) -> tuple[tuple[bytes, ...], Turn]:
-    """Let the first teller change the encrypted votes before her shuffle, while everything that she hashes is about the
-    real ones.
+    """Let the first teller shuffle altered votes while hashing the real ones. Return the quorum and her turn.
 
-    rows: the votes. patch: restores the code afterwards. Return the quorum and her step.
+    rows: the real votes.
+    patch: restores the code afterwards.
     """
     quorum, made = council.quorums[0], change(list(rows))
     weights, final = shuffle._compute_weights, shuffle._compute_final_challenge
@@ -243,7 +237,7 @@ def lie(
             within.setattr(
                 shuffle, "_compute_final_challenge", lambda what, key, _, *rest: final(what, key, rows, *rest)
             )
-        return quorum, take_turn(made, quorum, council.secrets[quorum[0]], context(0, quorum[0]))
+        return quorum, take_turn(made, quorum, council.secrets[quorum[0]], turn_context(0, quorum[0]))
 
 
 CHANGES: dict[str, Callable[[list[CiphertextRow], CiphertextRow], list[CiphertextRow]]] = {
@@ -267,42 +261,44 @@ def test_changed_shuffle_is_refused(
 ) -> None:
     marks = [bytes([1 + voter]) * 2 * MESSAGE_SIZE for voter in range(6)]
     *rows, own = [council.take(v, council.cast(v, mark), wide=2)[0] for v, mark in enumerate(marks)]
-    quorum, turn = lie(council, rows, lambda rows: rows, monkeypatch)
-    verify_turn(rows, quorum, turn, context(0, quorum[0]))
-    quorum, turn = lie(council, rows, lambda rows: change(rows, own), monkeypatch)
+    quorum, turn = take_dishonest_turn(council, rows, lambda rows: rows, monkeypatch)
+    verify_turn(rows, quorum, turn, turn_context(0, quorum[0]))
+    quorum, turn = take_dishonest_turn(council, rows, lambda rows: change(rows, own), monkeypatch)
     with pytest.raises(Malformed, match="shuffle"):
-        verify_turn(rows, quorum, turn, context(0, quorum[0]))
+        verify_turn(rows, quorum, turn, turn_context(0, quorum[0]))
 
 
-def honest(council: Council, taken: list[list[CiphertextRow]]) -> tuple[list[CiphertextRow], tuple[bytes, ...], Turn]:
+def take_honest_turn(
+    council: Council, taken: list[list[CiphertextRow]]
+) -> tuple[list[CiphertextRow], tuple[bytes, ...], Turn]:
     """Return the votes that are encrypted for the first quorum of tellers, that quorum, and its first teller's honest
     step in decrypting them.
 
     taken: the votes, each of them encrypted once for each quorum.
     """
     rows, quorum = [each[0] for each in taken], council.quorums[0]
-    return rows, quorum, take_turn(rows, quorum, council.secrets[quorum[0]], context(0, quorum[0]))
+    return rows, quorum, take_turn(rows, quorum, council.secrets[quorum[0]], turn_context(0, quorum[0]))
 
 
-def test_every_part_of_a_turn_is_covered(council: Council, taken: list[list[CiphertextRow]]) -> None:
-    rows, quorum, turn = honest(council, taken[:4])
-    verify_turn(rows, quorum, turn, context(0, quorum[0]))
+def test_changing_any_part_of_a_turn_invalidates_it(council: Council, taken: list[list[CiphertextRow]]) -> None:
+    rows, quorum, turn = take_honest_turn(council, taken[:4])
+    verify_turn(rows, quorum, turn, turn_context(0, quorum[0]))
     with pytest.raises(Malformed):
-        verify_turn(rows, quorum, turn, context(1, quorum[0]))  # it belongs to another opening
+        verify_turn(rows, quorum, turn, turn_context(1, quorum[0]))  # it belongs to another opening
     whole = {"rows": turn.rows, "layers": turn.layers, "proof_of_layers": turn.proof_of_layers}
     for name, data in whole.items():
-        for at in range(0, len(data), 32):  # another good value in each place
+        for at in range(0, len(data), 32):  # another valid value at each position
             other = multiply_base(secret()) if name != "proof_of_layers" else write_scalars([secret()])
             changed = Turn(**{**vars(turn), name: data[:at] + other + data[at + 32 :]})
             with pytest.raises(Malformed):
-                verify_turn(rows, quorum, changed, context(0, quorum[0]))
+                verify_turn(rows, quorum, changed, turn_context(0, quorum[0]))
     for name, data in vars(turn.proof).items():
         for at in range(0, len(data), 32):
             other = write_scalars([secret()]) if name == "scalars" else multiply_base(secret())
             proof = type(turn.proof)(**{**vars(turn.proof), name: data[:at] + other + data[at + 32 :]})
             with pytest.raises(Malformed):
                 verify_turn(
-                    rows, quorum, Turn(turn.rows, proof, turn.layers, turn.proof_of_layers), context(0, quorum[0])
+                    rows, quorum, Turn(turn.rows, proof, turn.layers, turn.proof_of_layers), turn_context(0, quorum[0])
                 )
 
 
@@ -310,7 +306,7 @@ def test_wrong_partial_decryption_is_refused(council: Council, taken: list[list[
     """A teller removes her layer of encryption from each vote. With a changed layer, one vote would turn into another:
     M + D becomes M' + D.
     """
-    rows, quorum, turn = honest(council, taken)
+    rows, quorum, turn = take_honest_turn(council, taken)
     yes, no = (encode_point(bytes([answer]).ljust(MESSAGE_SIZE, b"\0")) for answer in (0, 1))
     wrong = add_points([turn.layers[:32], subtract_points(yes, no)])
     with pytest.raises(Malformed, match="layers' proof"):
@@ -318,7 +314,7 @@ def test_wrong_partial_decryption_is_refused(council: Council, taken: list[list[
             rows,
             quorum,
             Turn(turn.rows, turn.proof, wrong + turn.layers[32:], turn.proof_of_layers),
-            context(0, quorum[0]),
+            turn_context(0, quorum[0]),
         )
 
 
@@ -326,9 +322,9 @@ def test_layer_of_another_key_is_refused(council: Council, taken: list[list[Ciph
     """If a teller removed the layer of another key, all votes would become unreadable."""
     quorum = council.quorums[0]
     rows = [each[0] for each in taken]
-    turn = take_turn(rows, quorum, secret(), context(0, quorum[0]))
+    turn = take_turn(rows, quorum, secret(), turn_context(0, quorum[0]))
     with pytest.raises(Malformed, match="layers' proof"):
-        verify_turn(rows, quorum, turn, context(0, quorum[0]))
+        verify_turn(rows, quorum, turn, turn_context(0, quorum[0]))
 
 
 def test_fewer_than_a_quorum_read_nothing(council: Council, taken: list[list[CiphertextRow]]) -> None:
@@ -339,21 +335,19 @@ def test_fewer_than_a_quorum_read_nothing(council: Council, taken: list[list[Cip
     assert decode_votes(alone) == [None] * len(taken)
 
 
-def test_why_each_quorum_has_its_own_randomness(council: Council, taken: list[list[CiphertextRow]]) -> None:
+def test_each_quorums_copy_has_its_own_randomness(council: Council, taken: list[list[CiphertextRow]]) -> None:
     """A vote is encrypted once for each quorum of tellers.
 
     With the same random number r in all copies, one teller could read a vote: the differences between the copies reveal
     r times the other tellers' keys.
     """
     vote, r = encode_point(bytes([2]).ljust(MESSAGE_SIZE, b"\0")), secret()
-    (a, ab, ac, bc) = (
-        multiply_base(r),
-        *(add_points([vote, multiply_point(r, key)]) for key in council.sums),
-    )  # quorums AB, AC, BC
+    # The quorums are AB, AC and BC.
+    (a, ab, ac, bc) = (multiply_base(r), *(add_points([vote, multiply_point(r, key)]) for key in council.sums))
     mine = multiply_point(council.secrets[council.keys[1]], a)  # r * B, by B herself
     hers = subtract_points(mine, subtract_points(ab, ac))  # r * C
     assert subtract_points(bc, add_points([mine, hers])) == vote
-    for rows in taken:  # so it is never done
+    for rows in taken:  # real votes use a different r for each quorum
         assert len({first for row in rows for first, _ in row}) == len(council.sums)
 
 
@@ -370,14 +364,14 @@ def test_data_of_the_wrong_length_is_refused(council: Council, taken: list[list[
     sealed = council.cast(1, bytes(MESSAGE_SIZE))
     with pytest.raises(Malformed, match="vote has another size"):
         council.take(1, sealed + bytes(32))
-    rows, quorum, turn = honest(council, taken[:3])
+    rows, quorum, turn = take_honest_turn(council, taken[:3])
     parts = turn.parts()
     assert read_turn(*parts, 3, 1) == turn
     with pytest.raises(Malformed, match="turn has another length"):
         read_turn(*parts, 4, 1)
     short = Turn(turn.rows, turn.proof, turn.layers[32:], turn.proof_of_layers)
     with pytest.raises(Malformed, match="not as many layers"):
-        verify_turn(rows, quorum, short, context(0, quorum[0]))
+        verify_turn(rows, quorum, short, turn_context(0, quorum[0]))
     with pytest.raises(Malformed, match="in the middle of a ballot"):
         read_rows(turn.rows[:64], 2)
     with pytest.raises(Misuse, match="29 bytes"):
@@ -385,6 +379,6 @@ def test_data_of_the_wrong_length_is_refused(council: Council, taken: list[list[
 
 
 def test_invalid_bytes_decode_to_no_choice() -> None:
-    for sort, nothing in (("question", "abstain"), ("grades", [None, None]), ("approvals", [])):
-        assert decode_choice(sort, ANSWERS, 2, 5, bytes([200]) * MESSAGE_SIZE) == nothing
-        assert decode_choice(sort, ANSWERS, 2, 5, None) == nothing
+    for kind, blank in (("question", "abstain"), ("grades", [None, None]), ("approvals", [])):
+        assert decode_choice(kind, ANSWERS, 2, 5, bytes([200]) * MESSAGE_SIZE) == blank
+        assert decode_choice(kind, ANSWERS, 2, 5, None) == blank

@@ -46,16 +46,11 @@ def prove(
     chained: Matrix,
     added: bytes = NEUTRAL_POINT,
 ) -> tuple[list[CiphertextRow], ShuffleProof]:
-    """Return shuffled votes with a proof that uses three matrices.
+    """Return shuffled votes with a proof that uses three matrices. An honest prover uses one permutation for all.
 
-    If the prover is honest, all are the same permutation.
-
-    committed: in the commitments.
-
-    used: in the votes and the answers.
-
-    chained: in the chain.
-
+    committed: the matrix in the commitments.
+    used: the matrix in the votes and the responses.
+    chained: the matrix in the chain.
     added: a further change to the first vote, such as the difference of two votes.
     """
     ((a, b), (c, d)) = used
@@ -86,14 +81,14 @@ def prove(
 
     w1, w2, w3, w4 = (secret() for _ in range(4))
     w5, w6 = [secret(), secret()], [secret(), secret()]
-    said = [multiply_base(w1), multiply_base(w2), add_points([multiply_base(w3), sum_products(w6, hs)])]
-    said.append(add_points([multiply_base(-w4), sum_products(w6, [row[0][0] for row in outputs])]))
-    said.append(add_points([multiply_point(-w4, key), sum_products(w6, [row[0][1] for row in outputs])]))
-    said += [
+    commitments = [multiply_base(w1), multiply_base(w2), add_points([multiply_base(w3), sum_products(w6, hs)])]
+    commitments.append(add_points([multiply_base(-w4), sum_products(w6, [row[0][0] for row in outputs])]))
+    commitments.append(add_points([multiply_point(-w4, key), sum_products(w6, [row[0][1] for row in outputs])]))
+    commitments += [
         add_points([multiply_base(w5[0]), multiply_point(w6[0], first)]),
         add_points([multiply_base(w5[1]), multiply_point(w6[1], one)]),
     ]
-    e = shuffle._compute_final_challenge(b"", key, inputs, outputs, b"".join(cs), b"".join(links), said)
+    e = shuffle._compute_final_challenge(b"", key, inputs, outputs, b"".join(cs), b"".join(links), commitments)
     s = [e, w1 + e * sum(r), w2 + e * (rs[0] * along[1] + rs[1]), w3 + e * (r[0] * u[0] + r[1] * u[1])]
     s.append(w4 + e * (moved[0] * fresh[0] + moved[1] * fresh[1]))
     s += [x + e * y for x, y in zip(w5, rs, strict=True)] + [x + e * y for x, y in zip(w6, moved, strict=True)]
@@ -118,10 +113,10 @@ EQUATIONS = ["s1", "s2", "s3", "s4 a", "s4 b", "chain", "chain"]
         (SAME, SAME, SAME, NEUTRAL_POINT, set()),
         (SWAP, SWAP, SWAP, NEUTRAL_POINT, set()),
         (SCALED, SCALED, SCALED, NEUTRAL_POINT, {"s1"}),  # a row that does not add up to 1
-        (SHEARED, SHEARED, SHEARED, NEUTRAL_POINT, {"s2"}),  # the product of the weights is another
+        (SHEARED, SHEARED, SHEARED, NEUTRAL_POINT, {"s2"}),  # the product of the weights differs
         (SAME, SCALED, SCALED, NEUTRAL_POINT, {"s3"}),  # not what was committed to
         (SWAP, SWAP, SWAP, GAP, {"s4 b"}),  # one vote becomes another
-        (SHEARED, SHEARED, SAME, NEUTRAL_POINT, {"chain"}),  # the chain is of other weights
+        (SHEARED, SHEARED, SAME, NEUTRAL_POINT, {"chain"}),  # the chain uses other weights
     ],
     ids=["honest", "honest swap", "s1", "s2", "s3", "s4", "chain"],
 )

@@ -56,7 +56,7 @@ tickets = st.builds(
 )
 
 
-def rule(text: str) -> str:
+def get_refusal_rule(text: str) -> str:
     with pytest.raises(Malformed) as error:
         parse_ticket(text)
     assert re.fullmatch(r"['A-Z].*[.]", error.value.message)
@@ -68,13 +68,13 @@ def test_a_ticket_is_read_as_it_was_written(ticket: Ticket) -> None:
     assert parse_ticket(format_ticket(ticket)) == ticket
 
 
-def test_a_ticket_names_the_first_of_many_addresses_and_none_that_cannot_be_read() -> None:
+def test_ticket_selects_the_first_eight_usable_addresses() -> None:
     bridges = [f"/ip4/172.{number}.0.1/tcp/4747" for number in range(17, 32)]
     odd = ["", "$(date)", "/ip4/192.0.2.7/udp/4747/quic-v1", f"/ip4/192.0.2.7/tcp/1/p2p/{format_node_key(bytes(32))}"]
     assert select_addresses(NODE, [*odd, *bridges]) == tuple(bridges[:8])
 
 
-def test_the_longest_ticket_still_fits_into_a_picture() -> None:
+def test_longest_ticket_fits_into_a_qr_code() -> None:
     longest = [f"/dns4/{'a' * 10}{number}/tcp/1" for number in range(8)] + [f"/dns4/{'a' * 63}.{'b' * 63}/tcp/4747"] * 2
     nodes = tuple(TicketNode(NODE, select_addresses(NODE, longest)) for _ in range(8))
     ticket = replace(TICKET, name="\U0001f33b" * 80, nodes=nodes, depth=1 << 60, epoch=1 << 60)
@@ -85,7 +85,7 @@ def test_the_longest_ticket_still_fits_into_a_picture() -> None:
 @pytest.mark.parametrize("between", ["-\n ", "\n> ", "=\n", "\u200b", "\u00ad"])
 def test_ticket_is_read_despite_capitals_and_line_breaks(between: str) -> None:
     text = format_ticket(TICKET)
-    spread = between.join(text[place : place + 7] for place in range(0, len(text), 7))
+    spread = between.join(text[start : start + 7] for start in range(0, len(text), 7))
     assert parse_ticket(f"  <{spread.upper()}>.\n") == TICKET
 
 
@@ -102,29 +102,29 @@ def test_lookalike_letters_in_a_ticket_are_accepted() -> None:
 @given(st.data())
 def test_any_mistyped_letter_is_found(data: st.DataObject) -> None:
     text = format_ticket(TICKET)
-    place = data.draw(st.integers(9, len(text) - 1))
-    letter = data.draw(st.sampled_from([a for a in "0123456789abcdefghjkmnpqrstvwxyz" if a != text[place]]))
-    assert rule(text[:place] + letter + text[place + 1 :]) == "ticket-checksum"
+    index = data.draw(st.integers(9, len(text) - 1))
+    letter = data.draw(st.sampled_from([a for a in "0123456789abcdefghjkmnpqrstvwxyz" if a != text[index]]))
+    assert get_refusal_rule(text[:index] + letter + text[index + 1 :]) == "ticket-checksum"
 
 
 @given(st.integers(5, len(format_ticket(TICKET)) - 1))
-def test_a_ticket_that_was_cut_is_called_incomplete(kept: int) -> None:
+def test_truncated_ticket_is_reported_as_incomplete(kept: int) -> None:
     text = format_ticket(TICKET)[:kept]
     # If a ticket has lost its length letters, no one can tell how much is missing.
-    assert rule(text) in (("ticket-length",) if kept > 9 else ("ticket-length", "ticket-checksum"))
+    assert get_refusal_rule(text) in (("ticket-length",) if kept > 9 else ("ticket-length", "ticket-checksum"))
 
 
 def test_an_invalid_ticket_is_identified_as_such() -> None:
-    assert rule("") == "ticket"
-    assert rule("bafyrei" * 5) == "ticket"
-    assert rule("moot1" + "a" * 20_000) == "ticket"
-    assert rule("mootdevice1" + "a" * 20) == "ticket"
-    assert rule("moot join " + format_ticket(TICKET)) == "ticket"
-    assert rule("moot2" + format_ticket(TICKET)[5:]) == "ticket-version"
-    assert rule(format_ticket(TICKET)[:30] + "u" + format_ticket(TICKET)[31:]) == "ticket-letter"
+    assert get_refusal_rule("") == "ticket"
+    assert get_refusal_rule("bafyrei" * 5) == "ticket"
+    assert get_refusal_rule("moot1" + "a" * 20_000) == "ticket"
+    assert get_refusal_rule("mootdevice1" + "a" * 20) == "ticket"
+    assert get_refusal_rule("moot join " + format_ticket(TICKET)) == "ticket"
+    assert get_refusal_rule("moot2" + format_ticket(TICKET)[5:]) == "ticket-version"
+    assert get_refusal_rule(format_ticket(TICKET)[:30] + "u" + format_ticket(TICKET)[31:]) == "ticket-letter"
 
 
-def _resealed(value: object) -> str:
+def _encode_raw_ticket(value: object) -> str:
     """Return an invitation code (ticket) that contains this value, with the correct length and checksum."""
     from hashlib import sha256
 
@@ -133,18 +133,18 @@ def _resealed(value: object) -> str:
     data += sha256(b"moot1" + data).digest()[:5]
     bits = "".join(f"{byte:08b}" for byte in data)
     bits += "0" * (-len(bits) % 5)
-    letters = [alphabet[int(bits[place : place + 5], 2)] for place in range(0, len(bits), 5)]
+    letters = [alphabet[int(bits[start : start + 5], 2)] for start in range(0, len(bits), 5)]
     length = f"{len(letters):020b}"
     return (
-        "moot1" + "".join(alphabet[int(length[place : place + 5], 2)] for place in range(0, 20, 5)) + "".join(letters)
+        "moot1" + "".join(alphabet[int(length[start : start + 5], 2)] for start in range(0, 20, 5)) + "".join(letters)
     )
 
 
 GOOD: list[object] = [1, b"c" * 32, "name", b"i" * 32, b"s" * 32, 1, 0, [[NODE, ["/ip4/10.0.0.1/tcp/1"]]]]
 
 
-def test_the_resealed_form_is_the_real_one() -> None:
-    assert parse_ticket(_resealed(GOOD)).name == "name"
+def test_hand_encoded_ticket_is_parsed() -> None:
+    assert parse_ticket(_encode_raw_ticket(GOOD)).name == "name"
 
 
 @holds_for(
@@ -164,21 +164,21 @@ def test_the_resealed_form_is_the_real_one() -> None:
         (7, [[NODE, ["/ip4/10.0.0.1/tcp/1/p2p/12D3KooWGzh44MQYSmyC9c5YFkJCEaD4kyBUjMFbAfVLt2Gn9C5s"]]]),
     ],
 )
-def test_a_ticket_with_a_strange_field_is_refused(place: int, value: object) -> None:
+def test_ticket_with_an_invalid_field_is_refused(place: int, value: object) -> None:
     fields = list(GOOD)
     fields[place] = value
-    assert rule(_resealed(fields)) in ("ticket", "peer-text")
+    assert get_refusal_rule(_encode_raw_ticket(fields)) in ("ticket", "peer-text")
 
 
-def test_an_address_that_is_none_is_refused() -> None:
-    assert rule(_resealed([*GOOD[:7], [[NODE, ["nowhere"]]]])) == "address"
+def test_ticket_with_an_invalid_address_is_refused() -> None:
+    assert get_refusal_rule(_encode_raw_ticket([*GOOD[:7], [[NODE, ["nowhere"]]]])) == "address"
 
 
 def test_a_ticket_of_another_version_or_shape_is_refused() -> None:
     for later in (6, True, "2", [1]):
-        assert rule(_resealed([later, *GOOD[1:]])) == "ticket-version"
-    assert rule(_resealed("moot")) == "ticket-version"
-    assert rule(_resealed(GOOD[:7])) == "ticket"
+        assert get_refusal_rule(_encode_raw_ticket([later, *GOOD[1:]])) == "ticket-version"
+    assert get_refusal_rule(_encode_raw_ticket("moot")) == "ticket-version"
+    assert get_refusal_rule(_encode_raw_ticket(GOOD[:7])) == "ticket"
 
 
 def test_an_unreadable_ticket_is_not_created() -> None:
@@ -186,7 +186,7 @@ def test_an_unreadable_ticket_is_not_created() -> None:
         format_ticket(Ticket(b"", "", b"", b"", 1, 0, ()))
 
 
-def test_the_secret_is_not_shown_by_accident() -> None:
+def test_repr_hides_the_seed() -> None:
     assert TICKET.seed.hex() not in repr(TICKET)
     assert repr(TICKET.seed) not in repr(TICKET)
 
@@ -195,7 +195,7 @@ def test_the_author_of_requests_is_the_invitations_key() -> None:
     assert TICKET.author == derive_public_key(b"\x03" * 32)
 
 
-def test_a_ticket_can_be_drawn() -> None:
+def test_ticket_is_rendered_as_a_qr_code() -> None:
     assert "▄" in qr_text(TICKET)
     assert qr_svg(TICKET).startswith("<svg")
     assert qr_png(TICKET).startswith(b"\x89PNG")

@@ -28,7 +28,7 @@ from tests.table_tests import holds_for
         ("24/12", None),
     ],
 )
-def test_amounts_as_people_and_banks_write_them(cell: str, value: Fraction | None) -> None:
+def test_common_amount_formats_are_parsed(cell: str, value: Fraction | None) -> None:
     assert AmountReader([]).read(cell, 1) == value
 
 
@@ -39,7 +39,7 @@ def test_other_cells_determine_the_decimal_separator() -> None:
 
 
 @pytest.mark.parametrize("others", [[], ["12,50", "12.50"], ["7"]])
-def test_an_ambiguous_amount_is_asked_about(others: list[str]) -> None:
+def test_ambiguous_amount_is_refused(others: list[str]) -> None:
     with pytest.raises(
         Malformed, match=r"Line 3: '1\.234' can be read as two different amounts. Write 1234 or 1\.2340"
     ):

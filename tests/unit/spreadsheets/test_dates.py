@@ -39,7 +39,7 @@ from tests.table_tests import holds_for
         "115/05/03",
     ],
 )
-def test_days_as_banks_and_people_write_them(cell: str) -> None:
+def test_common_date_formats_are_parsed(cell: str) -> None:
     assert DateReader([]).read(cell, 1) == date(2026, 5, 3)
 
 
@@ -50,7 +50,7 @@ def test_the_other_cells_tell_whether_the_month_comes_first() -> None:
 
 
 @pytest.mark.parametrize("others", [[], ["14/03/2026", "03/14/2026"]])
-def test_a_day_that_two_people_read_differently_is_asked_about(others: list[str]) -> None:
+def test_ambiguous_date_is_refused(others: list[str]) -> None:
     with pytest.raises(Malformed, match="Line 7: '03/04/2026' can be read as two different days"):
         DateReader(others).read("03/04/2026", 7)
 

@@ -42,14 +42,14 @@ def test_names_are_read_as_they_were_written(text: str, saved: str, unsure: bool
         ("김민준", "cp949"),
     ],
 )
-def test_names_that_would_certainly_be_wrong_are_not_taken(name: str, saved: str) -> None:
+def test_file_whose_names_would_be_garbled_is_refused(name: str, saved: str) -> None:
     with pytest.raises(Malformed, match=r"save it as \.xlsx") as fault:
         decode_lines(f"date,name\n2027-01-01,{name}".encode(saved))
     assert fault.value.rule == "file.letters"
 
 
 @pytest.mark.parametrize("amount", ["£50.00", "-£50.00", "£ -50.00", "50.00 £", "50£"])
-def test_sign_of_money_does_not_make_an_encoding_uncertain(amount: str) -> None:
+def test_currency_symbol_does_not_make_an_encoding_uncertain(amount: str) -> None:
     lines = ["Name,Amount (£)", f"Novak,{amount}"]
     assert decode_lines("\n".join(lines).encode("cp1252")) == (lines, False)
 

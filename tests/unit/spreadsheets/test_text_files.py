@@ -16,7 +16,7 @@ from protocol.errors import Malformed
 from tests.table_tests import holds_for
 
 
-def written(folder: Path, data: bytes) -> Path:
+def write_file(folder: Path, data: bytes) -> Path:
     path = folder / "file.blt"
     path.write_bytes(data)
     return path
@@ -24,35 +24,37 @@ def written(folder: Path, data: bytes) -> Path:
 
 @pytest.mark.parametrize("mark", [b"", b"\xef\xbb\xbf"])
 @pytest.mark.parametrize("end", [b"\n", b"\r\n", b"\r"])
-def test_utf8_with_and_without_a_mark_and_every_line_end(tmp_path: Path, mark: bytes, end: bytes) -> None:
-    assert load_lines(written(tmp_path, mark + "Łódź".encode() + end + b"2")) == (["Łódź", "2"], ())
+def test_utf8_is_read_with_or_without_a_bom_and_with_any_line_ending(tmp_path: Path, mark: bytes, end: bytes) -> None:
+    assert load_lines(write_file(tmp_path, mark + "Łódź".encode() + end + b"2")) == (["Łódź", "2"], ())
 
 
 def test_utf16_with_a_byte_order_mark_is_decoded(tmp_path: Path) -> None:
-    assert load_lines(written(tmp_path, "Łódź\n2".encode("utf-16"))) == (["Łódź", "2"], ())
+    assert load_lines(write_file(tmp_path, "Łódź\n2".encode("utf-16"))) == (["Łódź", "2"], ())
 
 
-def test_names_that_look_the_same_are_the_same(tmp_path: Path) -> None:
-    assert load_lines(written(tmp_path, "Zoe\u0308\u00a0L > Ben\n".encode())) == (["Zo\u00eb L > Ben", ""], ())
+def test_accents_and_spaces_are_normalised(tmp_path: Path) -> None:
+    assert load_lines(write_file(tmp_path, "Zoe\u0308\u00a0L > Ben\n".encode())) == (["Zo\u00eb L > Ben", ""], ())
 
 
 def test_other_separators_stay_inside_a_line(tmp_path: Path) -> None:
-    assert load_lines(written(tmp_path, "a\u2028b\x0cc\x85d".encode())) == (["a\u2028b\x0cc\x85d"], ())
+    assert load_lines(write_file(tmp_path, "a\u2028b\x0cc\x85d".encode())) == (["a\u2028b\x0cc\x85d"], ())
 
 
 @pytest.mark.parametrize("name", ["utf-16-le", "utf-16-be"])
 def test_utf16_without_a_byte_order_mark_is_decoded(tmp_path: Path, name: str) -> None:
-    assert load_lines(written(tmp_path, "Łódź and Mill\n2".encode(name))) == (["Łódź and Mill", "2"], ())
+    assert load_lines(write_file(tmp_path, "Łódź and Mill\n2".encode(name))) == (["Łódź and Mill", "2"], ())
 
 
 def test_one_byte_in_another_encoding_does_not_affect_its_neighbours(tmp_path: Path) -> None:
-    assert load_lines(written(tmp_path, "Zoë > Ren".encode() + b"\xe9 > " + "Łuk".encode()))[0] == ["Zoë > René > Łuk"]
+    assert load_lines(write_file(tmp_path, "Zoë > Ren".encode() + b"\xe9 > " + "Łuk".encode()))[0] == [
+        "Zoë > René > Łuk"
+    ]
 
 
 @pytest.mark.parametrize("end", [b"\n", b"\r\n", b"\r"])
 def test_one_line_in_another_encoding_does_not_affect_others(tmp_path: Path, end: bytes) -> None:
     data = end.join([b"\xef\xbb\xbf1", "Zoë".encode(), "Jörg".encode("windows-1252"), "René".encode("latin-1"), b""])
-    lines, (note,) = load_lines(written(tmp_path, data))
+    lines, (note,) = load_lines(write_file(tmp_path, data))
     assert lines == ["1", "Zoë", "Jörg", "René", ""]
     assert note.startswith("Line 3 (and 1 more lines): the text is not UTF-8, so it was read as Windows-1252")
 
@@ -70,15 +72,15 @@ def test_one_line_in_another_encoding_does_not_affect_others(tmp_path: Path, end
 )
 def test_binary_files_are_refused(tmp_path: Path, data: bytes, rule: str, said: str) -> None:
     with pytest.raises(Malformed, match=said) as fault:
-        load_lines(written(tmp_path, data))
+        load_lines(write_file(tmp_path, data))
     assert fault.value.rule == rule
 
 
 def test_file_beyond_the_size_limit_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(text_files, "MAX_BYTES", 8)
-    assert load_lines(written(tmp_path, b"12345678")) == (["12345678"], ())
+    assert load_lines(write_file(tmp_path, b"12345678")) == (["12345678"], ())
     with pytest.raises(Malformed, match="larger than") as fault:
-        load_lines(written(tmp_path, b"123456789"))
+        load_lines(write_file(tmp_path, b"123456789"))
     assert fault.value.rule == "file.size"
 
 
@@ -136,7 +138,7 @@ def test_amounts_are_exact(written: str, value: int | Fraction | None) -> None:
         ("5 apples", None),
     ],
 )
-def test_money_has_spaces_and_no_thousands_that_could_be_a_fraction(written: str, value: int | Fraction | None) -> None:
+def test_money_is_parsed_unless_its_separators_are_ambiguous(written: str, value: int | Fraction | None) -> None:
     assert parse_money(written) == value
 
 
@@ -153,7 +155,7 @@ def test_quoted_text_is_shortened_for_a_sentence() -> None:
 
 
 def test_text_that_is_not_utf8_is_read_as_windows_1252_with_a_note(tmp_path: Path) -> None:
-    lines, notes = load_lines(written(tmp_path, '2 1\n0\n"José – L"\n'.encode("windows-1252")))
+    lines, notes = load_lines(write_file(tmp_path, '2 1\n0\n"José – L"\n'.encode("windows-1252")))
     assert lines[2] == '"José – L"'
     assert len(notes) == 1
     assert notes[0].startswith("Line 3: the text is not UTF-8, so it was read as Windows-1252")

@@ -15,11 +15,11 @@ ONE_CELL = '<table:table-cell office:value-type="string"{}><text:p>Ann</text:p><
 
 
 @pytest.mark.parametrize("data", [xlsx(sheet(ROWS)), ods(table(ROWS))], ids=["xlsx", "ods"])
-def test_cells_as_people_see_them(data: bytes) -> None:
+def test_cells_are_read_as_displayed(data: bytes) -> None:
     assert read_sheets(data) == [("Sheet1", READ)]
 
 
-def test_sheets_that_are_empty_or_hidden_are_passed_over() -> None:
+def test_empty_and_hidden_sheets_are_skipped() -> None:
     data = xlsx(sheet([]), sheet(ROWS), sheet([["secret"]]), sheet([["more"]]), hidden=(3,))
     assert [name for name, _ in read_sheets(data)] == ["Sheet2", "Sheet4"]
 
@@ -60,7 +60,7 @@ def test_unsafe_workbooks_are_refused_before_the_library_reads_them(data: bytes,
     assert ". " in fault.value.message, "a second sentence says what to do"
 
 
-def test_formats_to_the_end_of_the_sheet_are_no_cells() -> None:
+def test_formatted_empty_cells_are_ignored() -> None:
     far = '<row r="1"><c r="A1"><v>1</v></c><c r="XFD1" s="3"/></row><row r="1048576"><c r="XFD1048576" s="3"/></row>'
     assert read_sheets(xlsx(far)) == [("Sheet1", [(1, ["1"])])]
 
@@ -73,13 +73,13 @@ def test_a_workbook_that_unpacks_to_too_much_is_refused(monkeypatch: pytest.Monk
         read_sheets(data)
 
 
-def test_a_part_that_is_larger_than_it_says() -> None:
+def test_zip_entry_larger_than_declared_is_refused() -> None:
     data = BytesIO()
     with ZipFile(data, "w", ZIP_DEFLATED) as file:
         file.writestr("content.xml", "x" * 5000)
-    said, true = (5000).to_bytes(4, "little"), (50).to_bytes(4, "little")
+    real_size, false_size = (5000).to_bytes(4, "little"), (50).to_bytes(4, "little")
     with pytest.raises(Malformed, match="damaged"):
-        read_sheets(data.getvalue().replace(said, true))
+        read_sheets(data.getvalue().replace(real_size, false_size))
 
 
 def test_pictures_are_never_unpacked(monkeypatch: pytest.MonkeyPatch) -> None:

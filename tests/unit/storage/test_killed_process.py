@@ -35,19 +35,19 @@ trio.run(main, Path(sys.argv[1]), lines)
 
 
 @pytest.mark.parametrize("acknowledged", [1, pytest.param(7, marks=pytest.mark.long), 40])
-def test_killed_at_any_moment_nothing_acknowledged_is_lost(tmp_path: Path, acknowledged: int) -> None:
+def test_acknowledged_operations_survive_a_kill(tmp_path: Path, acknowledged: int) -> None:
     world = World()
     for n in range(60):
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{n}",))
-    said = [wire(e) for e in world.said]
-    (tmp_path / "said").write_text("\n".join(data.hex() for data in said))
+    envelopes = [wire(e) for e in world.said]
+    (tmp_path / "said").write_text("\n".join(data.hex() for data in envelopes))
     command = [sys.executable, "-c", _WRITER, str(tmp_path / "store.db"), str(tmp_path / "said")]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=Path.cwd()) as writer:
         assert writer.stdout is not None
-        heard = [writer.stdout.readline().split() for _ in range(acknowledged)]
+        outcomes = [writer.stdout.readline().split() for _ in range(acknowledged)]
         os.kill(writer.pid, signal.SIGKILL)
-        heard += [line.split() for line in writer.stdout.read().splitlines()]
-    assert {name for name, _ in heard} == {"Accepted"}
+        outcomes += [line.split() for line in writer.stdout.read().splitlines()]
+    assert {name for name, _ in outcomes} == {"Accepted"}
     saved = [row.id.hex() for chunk in Store(tmp_path / "store.db").load_operation_chunks() for row in chunk]
-    assert saved[: len(heard)] == [id for _, id in heard]
-    assert len(saved) - len(heard) in (0, 1)
+    assert saved[: len(outcomes)] == [id for _, id in outcomes]
+    assert len(saved) - len(outcomes) in (0, 1)

@@ -19,7 +19,7 @@ FOLDER = Path(__file__).parents[2] / "vectors"
 ADA = Person("Ada")
 
 
-def kept_then() -> World:
+def build_version_1_world() -> World:
     """Return the council whose operations are in the first version's database in the test vectors."""
     world = World(charter=small_charter(rules=["folkmoot/1"]))
     world.proposal(ADA)
@@ -27,17 +27,17 @@ def kept_then() -> World:
     return world
 
 
-def version(path: Path) -> int:
+def read_schema_version(path: Path) -> int:
     with closing(sqlite3.connect(path)) as db:
         found = db.execute("pragma user_version").fetchone()[0]
     assert isinstance(found, int)
     return found
 
 
-def test_the_database_of_the_first_program_is_read(tmp_path: Path) -> None:
+def test_version_1_database_is_read(tmp_path: Path) -> None:
     path = tmp_path / "folkmoot.db"
     shutil.copy(FOLDER / "store-1.db", path)
-    world = kept_then()
+    world = build_version_1_world()
     service = CouncilService(Store(path), lambda: 0, ADA.node, world.teller.key)
     assert service.load() == len(world.said)
     assert service.get_council(world.council.id).digest() == world.council.digest()
@@ -53,13 +53,13 @@ def test_newer_schema_keeps_existing_data(tmp_path: Path, monkeypatch: pytest.Mo
     steps = (*database._SCHEMA, "create table songs (name text); insert into songs values ('one');")
     monkeypatch.setattr(database, "_SCHEMA", steps)
     Store(path).close()
-    assert version(path) == len(steps)
+    assert read_schema_version(path) == len(steps)
     service = CouncilService(Store(path), lambda: 0, ADA.node)
-    assert service.load() == len(kept_then().said)
-    Store(path).close()  # once is enough
+    assert service.load() == len(build_version_1_world().said)
+    Store(path).close()  # the step must not run again
     with closing(sqlite3.connect(path)) as db:
         assert db.execute("select * from songs").fetchall() == [("one",)]
-    # The earlier program leaves it alone, and says what to do.
+    # The earlier version refuses the newer database, and says what to do.
     monkeypatch.setattr(database, "_SCHEMA", steps[:-1])
     with pytest.raises(Refused, match=r"written by a newer version of Folkmoot\. Install that version again"):
         Store(path)
@@ -75,8 +75,8 @@ def test_a_step_that_fails_leaves_the_database_as_it_was(tmp_path: Path, monkeyp
     with pytest.raises(Refused, match="cannot be used"):
         Store(path)
     monkeypatch.setattr(database, "_SCHEMA", steps)
-    assert version(path) == len(steps)
+    assert read_schema_version(path) == len(steps)
     service = CouncilService(Store(path), lambda: 0, ADA.node)
-    assert service.load() == len(kept_then().said)
+    assert service.load() == len(build_version_1_world().said)
     with closing(sqlite3.connect(path)) as db:
         assert not db.execute("select * from sqlite_master where name = 'songs'").fetchall()

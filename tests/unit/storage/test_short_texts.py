@@ -1,4 +1,4 @@
-"""Tests of the short texts that a database's store keeps in memory: it drops those that are erased."""
+"""Tests of the store's in-memory cache of short texts, which must drop erased ones."""
 
 from pathlib import Path
 
@@ -15,7 +15,7 @@ def store(tmp_path: Path) -> Store:
     return Store(tmp_path / "folkmoot.db")
 
 
-def write(store: Store, **texts: str) -> dict[str, AttachmentPlace]:
+def save_texts(store: Store, **texts: str) -> dict[str, AttachmentPlace]:
     """Save each text as an attachment of a different operation. Return where each is stored, by name."""
     places = dict(zip(texts, (AttachmentPlace(row, 1) for row in store.reserve_rows(len(texts))), strict=True))
     store.save(
@@ -28,12 +28,12 @@ def write(store: Store, **texts: str) -> dict[str, AttachmentPlace]:
 def test_objections_are_found_whenever_they_arrived(store: Store, early: bool) -> None:
     if early:
         assert store.list_rows_by_prefix(NO) == set()
-    places = write(store, no="✗ Too dear", blank="\n  ✗", yes="Yes ✗", long=NO + "x" * 20_000)
+    places = save_texts(store, no="✗ Too dear", blank="\n  ✗", yes="Yes ✗", long=NO + "x" * 20_000)
     assert store.list_rows_by_prefix(NO) == {places["no"].row, places["blank"].row}
 
 
 def test_erased_texts_are_dropped_from_memory(store: Store) -> None:
-    places = write(store, one="✗ One", other="✗ Other", third="✗ Third")
+    places = save_texts(store, one="✗ One", other="✗ Other", third="✗ Third")
     assert [store.find_attachment(place) is not None for place in places.values()] == [True] * 3
     assert len(store.list_rows_by_prefix(NO)) == 3
     store.save(StoreBatch(erased={places["one"]}))
@@ -42,9 +42,9 @@ def test_erased_texts_are_dropped_from_memory(store: Store) -> None:
     assert store.list_rows_by_prefix(NO) == {places["third"].row}
 
 
-def test_however_many_are_read_few_are_kept(store: Store, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_text_cache_is_bounded(store: Store, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.storage.store._MAX_CACHED_TEXTS", 2)
-    places = write(store, **{f"t{number}": f"{number}" for number in range(5)})
+    places = save_texts(store, **{f"t{number}": f"{number}" for number in range(5)})
     for _ in range(2):
         assert [found.data for place in places.values() if (found := store.find_attachment(place))] == [
             b"0",

@@ -31,22 +31,22 @@ def store(tmp_path: Path) -> Store:
     return Store(tmp_path / "folkmoot.db")
 
 
-def again(store: Store) -> Store:
+def reopen_store(store: Store) -> Store:
     """Close a database's store and open it again, as a restarted node does."""
     store.close()
     return Store(store.path)
 
 
-def operations(store: Store, count: int) -> list[SavedOperation]:
+def make_operations(store: Store, count: int) -> list[SavedOperation]:
     council = store.get_council_number(COUNCIL)
     return [SavedOperation(row, council, b"%032d" % row, b"raw %d" % row) for row in store.reserve_rows(count)]
 
 
 def test_operations_are_loaded_in_the_order_of_saving(store: Store) -> None:
-    saved = operations(store, 7)
+    saved = make_operations(store, 7)
     store.save(StoreBatch(operations=[*saved[:4]]))
     store.save(StoreBatch(operations=[*saved[4:]]))
-    store = again(store)
+    store = reopen_store(store)
     assert list(store.load_operation_chunks(at_once=3)) == [saved[:3], saved[3:6], saved[6:]]
     assert store.load_raw(saved[5].row) == saved[5].raw
     assert store.reserve_rows(2)[0] == saved[-1].row + 1
@@ -58,12 +58,12 @@ def test_loading_a_missing_row_raises_an_error(store: Store) -> None:
         store.load_raw(99)
 
 
-def test_nothing_is_saved_in_a_file_that_was_taken_away(store: Store) -> None:
+def test_saving_to_a_replaced_or_deleted_file_fails(store: Store) -> None:
     """The database file is replaced while the node runs.
 
     SQLite would continue without an error, and everything would be lost when the process ends.
     """
-    first, second = operations(store, 2)
+    first, second = make_operations(store, 2)
     store.save(StoreBatch(operations=[first]))
     copy = store.path.with_name("copy")
     shutil.copy(store.path, copy)
@@ -76,7 +76,7 @@ def test_nothing_is_saved_in_a_file_that_was_taken_away(store: Store) -> None:
 
 
 def test_a_batch_is_saved_whole_or_not_at_all(store: Store) -> None:
-    first, second = operations(store, 2)
+    first, second = make_operations(store, 2)
     store.save(StoreBatch(operations=[first]))
     with pytest.raises(StoreFailed):
         store.save(
@@ -87,34 +87,34 @@ def test_a_batch_is_saved_whole_or_not_at_all(store: Store) -> None:
     assert [*store.load_operation_chunks()] == [[first]]
     assert store.find_attachment(AttachmentPlace(2, 0)) is None
     store.save(StoreBatch(operations=[second]))
-    assert [*again(store).load_operation_chunks()] == [[first, second]]
+    assert [*reopen_store(store).load_operation_chunks()] == [[first, second]]
 
 
 def test_power_cut_loses_only_the_last_unsynced_operations(store: Store, tmp_path: Path) -> None:
-    saved = operations(store, 40)
+    saved = make_operations(store, 40)
     log = store.path.with_name(f"{store.path.name}-wal")
     store.save(StoreBatch(operations=[*saved[:10]]))
     safe = log.stat().st_size
     for at in range(10, 40, 10):
         store.save(StoreBatch(operations=[*saved[at : at + 10]]), wait_for_disk=False)
     written = log.read_bytes()
-    left = set()
+    counts = set()
     for size in (*range(safe, len(written), 512), len(written)):
         cut = tmp_path / f"{size}.db"
         cut.write_bytes(store.path.read_bytes())
         cut.with_name(f"{cut.name}-wal").write_bytes(written[:size])
-        found = Store(cut)
-        kept = [operation for some in found.load_operation_chunks() for operation in some]
-        found.close()
+        recovered = Store(cut)
+        kept = [operation for chunk in recovered.load_operation_chunks() for operation in chunk]
+        recovered.close()
         assert kept == saved[: len(kept)]
-        left.add(len(kept))
-    assert left == {10, 20, 30, 40}
+        counts.add(len(kept))
+    assert counts == {10, 20, 30, 40}
 
 
 @pytest.mark.skipif(
     which("strace") is None, reason="there is no strace here, which shows whether the disk is waited for"
 )
-def test_the_disk_is_waited_for_once_when_all_is_settled(tmp_path: Path) -> None:
+def test_flush_syncs_deferred_saves_once(tmp_path: Path) -> None:
     program = f"""
 import os
 from pathlib import Path
@@ -136,7 +136,7 @@ os.write(2, b"end ")
     assert steps[steps.index("save") :].startswith("save sync save save save settle sync settle end"), steps
 
 
-def test_contents_are_wanted_until_they_come_or_are_erased(store: Store) -> None:
+def test_attachments_are_listed_as_missing_until_saved_or_erased(store: Store) -> None:
     council = store.get_council_number(COUNCIL)
     places = [AttachmentPlace(1, 0), AttachmentPlace(1, 63), AttachmentPlace(2, 0)]
     store.save(StoreBatch(missing=[(place, council) for place in places]))
@@ -165,7 +165,7 @@ def test_small_contents_are_those_that_fit_into_an_envelope(store: Store) -> Non
 
 
 def test_a_large_content_is_packed_without_all_of_it_in_memory(store: Store) -> None:
-    place, whole = AttachmentPlace(operations(store, 1)[0].row, 2), Content(SALT, randbytes(14 << 20))
+    place, whole = AttachmentPlace(make_operations(store, 1)[0].row, 2), Content(SALT, randbytes(14 << 20))
     store.save(StoreBatch(contents=[SavedAttachment(place, whole)]))
     file = store.open_attachment(place)
     assert file is not None
@@ -187,7 +187,7 @@ def test_a_large_content_is_packed_without_all_of_it_in_memory(store: Store) -> 
 
 
 def test_rows_are_read_in_the_order_asked_for(store: Store) -> None:
-    saved = operations(store, 60)
+    saved = make_operations(store, 60)
     store.save(StoreBatch(operations=[*saved]))
     wanted = [saved[place] for place in (40, 3, 4, 5, 9, 59, 0)]
     assert store.load_raws([each.row for each in wanted]) == [each.raw for each in wanted]
@@ -208,8 +208,8 @@ def test_erased_data_is_nowhere_in_the_files(store: Store) -> None:
         assert b"z" * 16 not in data
 
 
-def test_rows_that_are_dropped_take_their_contents_with_them(store: Store) -> None:
-    first, second = operations(store, 2)
+def test_dropping_a_row_deletes_its_attachments(store: Store) -> None:
+    first, second = make_operations(store, 2)
     council = first.council
     store.save(
         StoreBatch(
@@ -230,9 +230,9 @@ def test_rows_that_are_dropped_take_their_contents_with_them(store: Store) -> No
 
 def test_data_erased_during_a_backup_is_gone_after_it(store: Store) -> None:
     secret = b"the words that she took back " * 200
-    (said,) = operations(store, 1)
-    place = AttachmentPlace(said.row, 0)
-    store.save(StoreBatch(operations=[said], contents=[SavedAttachment(place, Content(SALT, secret))]))
+    (operation,) = make_operations(store, 1)
+    place = AttachmentPlace(operation.row, 0)
+    store.save(StoreBatch(operations=[operation], contents=[SavedAttachment(place, Content(SALT, secret))]))
     log = store.path.with_name(store.path.name + "-wal")
     with closing(sqlite3.connect(store.path, isolation_level=None)) as backup:
         backup.execute("begin")
@@ -245,7 +245,7 @@ def test_data_erased_during_a_backup_is_gone_after_it(store: Store) -> None:
     assert secret[:29] not in store.path.read_bytes() + log.read_bytes()
 
 
-def test_on_each_branch_a_teller_signs_another_epoch_of_one_number(store: Store, tmp_path: Path) -> None:
+def test_signed_epochs_with_one_number_are_stored_per_branch(store: Store, tmp_path: Path) -> None:
     ada, ben = Person("Ada"), Person("Ben")
     signed = []
     for away in (ada, ben):
@@ -270,18 +270,18 @@ def test_on_each_branch_a_teller_signs_another_epoch_of_one_number(store: Store,
         db.commit()
     fresh = tmp_path / "fresh.db"
     Store(fresh).close()
-    with closing(SalvageReader(store.path)) as wreck:
-        wreck.copy_tables(fresh, ["signed_epochs"])
+    with closing(SalvageReader(store.path)) as reader:
+        reader.copy_tables(fresh, ["signed_epochs"])
     for path in (fresh, store.path):
-        with closing(Store(path)) as again:
-            assert again.load_signed_epoch(COUNCIL, 3, read_previous_digest(signed[0])) == signed[0]
+        with closing(Store(path)) as reopened:
+            assert reopened.load_signed_epoch(COUNCIL, 3, read_previous_digest(signed[0])) == signed[0]
 
 
 def test_a_teller_signs_the_first_record_stored_for_an_epoch(store: Store) -> None:
     assert store.load_signed_epoch(COUNCIL, 1) is None
     assert store.save_signed_epoch(COUNCIL, 1, b"first") == b"first"
     assert store.save_signed_epoch(COUNCIL, 1, b"second") == b"first"
-    store = again(store)
+    store = reopen_store(store)
     assert store.save_signed_epoch(COUNCIL, 1, b"second") == b"first"
     assert store.load_signed_epoch(COUNCIL, 1) == b"first"
     assert store.save_signed_epoch(COUNCIL, 2, b"second") == b"second"
@@ -299,7 +299,7 @@ def test_peers_are_remembered(store: Store) -> None:
     store.remember_peer(b"k" * 32, ("/ip4/10.0.0.1/tcp/1",), "ticket")
     store.remember_peer(b"k" * 32, ("/ip4/10.0.0.2/tcp/1",), "enrolment")
     store.save_peer_seen(b"k" * 32, 5)
-    assert again(store).load_peers() == [SavedPeer(b"k" * 32, ("/ip4/10.0.0.2/tcp/1",), "enrolment", 5)]
+    assert reopen_store(store).load_peers() == [SavedPeer(b"k" * 32, ("/ip4/10.0.0.2/tcp/1",), "enrolment", 5)]
 
 
 def test_a_peers_last_address_is_kept_unless_a_person_gave_others(store: Store) -> None:
@@ -322,16 +322,15 @@ def test_peers_are_forgotten(store: Store) -> None:
     assert store.load_peers() == []
 
 
-def test_keeping_away_lasts_and_ends(store: Store) -> None:
+def test_latest_block_of_each_peer_survives_a_restart(store: Store) -> None:
     """Blocked peers are stored in the database with the end of the block and the reason; the latest ones count."""
     store.block_peer(b"k" * 32, None, "asked")
     store.block_peer(b"l" * 32, 7, "broke a rule")
     store.block_peer(b"k" * 32, 9, "asked again")
-    assert again(store).load_blocked_peers() == {b"k" * 32: (9, "asked again"), b"l" * 32: (7, "broke a rule")}
+    assert reopen_store(store).load_blocked_peers() == {b"k" * 32: (9, "asked again"), b"l" * 32: (7, "broke a rule")}
 
 
-def test_let_near(store: Store) -> None:
-    """A peer that was blocked and is unblocked is no longer listed as blocked."""
+def test_unblocked_peer_is_no_longer_listed(store: Store) -> None:
     store.block_peer(b"k" * 32, None, "asked")
     store.unblock_peer(b"k" * 32)
     assert store.load_blocked_peers() == {}
@@ -342,13 +341,13 @@ def test_petnames_are_stored_and_removed(store: Store) -> None:
     store.set_petname(b"p" * 32, "Anna")
     store.set_petname(b"q" * 32, "Ben")
     store.set_petname(b"q" * 32, None)
-    assert again(store).petnames() == {b"p" * 32: "Anna"}
+    assert reopen_store(store).petnames() == {b"p" * 32: "Anna"}
 
 
 def test_requests_to_join_are_kept_until_dropped(store: Store) -> None:
     pending = PendingJoin(b"r" * 32, COUNCIL, b"raw", ((b"k" * 32, ("/ip4/10.0.0.1/tcp/1",)),), "waiting", "")
     store.save_pending_join(pending)
-    store = again(store)
+    store = reopen_store(store)
     assert store.load_pending_joins() == [pending]
     later = pending._replace(state="refused", message="The ticket is used up.")
     store.save_pending_join(later)
@@ -363,7 +362,7 @@ def test_facts_are_stored_and_removed(store: Store) -> None:
     store.save_fact("a", b"2")
     store.save_fact("b", b"1")
     store.save_fact("b", None)
-    store = again(store)
+    store = reopen_store(store)
     assert (store.load_fact("a"), store.load_fact("b")) == (b"2", None)
 
 
@@ -402,23 +401,23 @@ def test_a_newer_store_is_left_alone(store: Store) -> None:
         Store(store.path)
 
 
-def test_a_file_that_is_no_database_is_refused(tmp_path: Path) -> None:
+def test_file_that_is_not_a_database_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "folkmoot.db"
     path.write_bytes(b"not a database, but long enough to be looked at" * 100)
     with pytest.raises(Refused, match="is damaged"):
         Store(path)
 
 
-def test_a_folder_that_is_not_there_is_refused(tmp_path: Path) -> None:
+def test_missing_folder_is_refused(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="cannot be opened"):
         Store(tmp_path / "missing" / "folkmoot.db")
 
 
 def test_a_full_disk_is_reported_and_loses_nothing(store: Store) -> None:
-    (first,) = operations(store, 1)
+    (first,) = make_operations(store, 1)
     store.save(StoreBatch(operations=[first]))
     # SQLite's own limit simulates a full disk: the same error code, the same path.
     store._db.execute("pragma max_page_count=1")
     with pytest.raises(StoreFailed, match="the disk is full"):
         store.save(StoreBatch(contents=[SavedAttachment(AttachmentPlace(1, 0), Content(SALT, b"x" * 5_000_000))]))
-    assert [*again(store).load_operation_chunks()] == [[first]]
+    assert [*reopen_store(store).load_operation_chunks()] == [[first]]

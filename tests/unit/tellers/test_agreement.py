@@ -48,10 +48,10 @@ def rounds_end(round: int, *deps: AgreementMessage, who: tuple[bytes, ...] = TEL
 
 def fold(*messages: AgreementMessage) -> Agreement:
     """Return the state of an agreement with these messages of tellers, each of which must count."""
-    found = agreement()
+    state = agreement()
     for one in messages:
-        assert found.add(one) is None, one
-    return found
+        assert state.add(one) is None, one
+    return state
 
 
 def polka(
@@ -70,46 +70,46 @@ END = rounds_end(0)
 
 
 def test_a_quorum_of_precommits_of_one_round_decides() -> None:
-    found = fold(PROPOSAL, *POLKA, *PRECOMMITS[:2])
-    assert (found.decided, found.polka) == (None, (0, V))
-    assert found.add(PRECOMMITS[2]) is None
-    assert (found.decided, found.polka) == ((0, V), (0, V))
-    assert found.signatures(0, V) == [(A, GOOD), (B, GOOD), (C, GOOD)]
-    assert found.signatures(1, V) == []
+    state = fold(PROPOSAL, *POLKA, *PRECOMMITS[:2])
+    assert (state.decided, state.polka) == (None, (0, V))
+    assert state.add(PRECOMMITS[2]) is None
+    assert (state.decided, state.polka) == ((0, V), (0, V))
+    assert state.signatures(0, V) == [(A, GOOD), (B, GOOD), (C, GOOD)]
+    assert state.signatures(1, V) == []
 
 
 def test_the_agreement_does_not_depend_on_the_order_of_messages() -> None:
     for order in permutations(POLKA):
-        found = fold(PROPOSAL, *order, *PRECOMMITS)
-        assert (found.decided, found.polka) == ((0, V), (0, V))
-        assert found.quorum(found.prevotes, 0, V) == tuple(one.id for one in POLKA)
+        state = fold(PROPOSAL, *order, *PRECOMMITS)
+        assert (state.decided, state.polka) == ((0, V), (0, V))
+        assert state.quorum(state.prevotes, 0, V) == tuple(one.id for one in POLKA)
 
 
 def test_a_repeated_message_changes_nothing() -> None:
-    found = fold(PROPOSAL)
-    assert found.add(PROPOSAL) is None
-    assert found.said[A] == [PROPOSAL]
+    state = fold(PROPOSAL)
+    assert state.add(PROPOSAL) is None
+    assert state.said[A] == [PROPOSAL]
 
 
 def test_precommits_of_different_rounds_decide_nothing() -> None:
     again = message(B, "propose", 1, V, *POLKA, *END[:3], valid_round=0)
     second = polka(1, V, again, *END[:3])
     late = message(C, "precommit", 1, V, *second, *END[:3])
-    found = fold(PROPOSAL, *POLKA, *PRECOMMITS[:2], *END, again, *second, late)
-    assert found.decided is None
-    assert found.polka == (1, V)
+    state = fold(PROPOSAL, *POLKA, *PRECOMMITS[:2], *END, again, *second, late)
+    assert state.decided is None
+    assert state.polka == (1, V)
 
 
 def test_the_lowest_round_that_decides_is_the_decision() -> None:
     again = message(B, "propose", 1, V, *POLKA, *END[:3], valid_round=0)
     second = polka(1, V, again, *END[:3])
     decided = [message(teller, "precommit", 1, V, *second, *END[:3]) for teller in (A, B, C)]
-    found = fold(PROPOSAL, *POLKA, *END, again, *second, *decided)
-    assert found.decided == (1, V)
+    state = fold(PROPOSAL, *POLKA, *END, again, *second, *decided)
+    assert state.decided == (1, V)
     for late in PRECOMMITS:
-        assert found.add(late) is None
-    assert found.decided == (0, V)
-    assert found.polka == (1, V)
+        assert state.add(late) is None
+    assert state.decided == (0, V)
+    assert state.polka == (1, V)
 
 
 @holds_for(
@@ -118,7 +118,7 @@ def test_the_lowest_round_that_decides_is_the_decision() -> None:
         (message(b"x" * 32, "prevote", 0, NIL_VALUE), "teller"),
         (message(A, "prevote", 1, NIL_VALUE), "V1"),
         (message(A, "prevote", 1, NIL_VALUE, *END[:2]), "V1"),
-        # Two precommits of one teller are not those of two.
+        # Two precommits of the same teller count only once.
         (message(A, "prevote", 1, NIL_VALUE, *END[:2], PRECOMMITS[0]), "V1"),
         (message(A, "prevote", 2, NIL_VALUE, *END), "V1"),
         (message(B, "propose", 0, V), "V2"),
@@ -137,57 +137,57 @@ def test_the_lowest_round_that_decides_is_the_decision() -> None:
     ],
 )
 def test_an_unjustified_message_has_no_effect(wrong: AgreementMessage, rule: str) -> None:
-    found = fold(PROPOSAL, *POLKA, PRECOMMITS[0], *END)
-    refusal = found.add(wrong)
+    state = fold(PROPOSAL, *POLKA, PRECOMMITS[0], *END)
+    refusal = state.add(wrong)
     assert refusal is not None
     assert refusal.rule == rule
-    assert wrong.id not in found.valid
+    assert wrong.id not in state.valid
 
 
 def test_a_referenced_message_counts_only_if_it_is_valid() -> None:
-    found = fold(PROPOSAL)
+    state = fold(PROPOSAL)
     stranger = message(b"x" * 32, "prevote", 0, V, PROPOSAL)
-    assert found.add(stranger) is not None
+    assert state.add(stranger) is not None
     for one in POLKA[:2]:
-        assert found.add(one) is None
-    refusal = found.add(message(D, "precommit", 0, V, *POLKA[:2], stranger))
+        assert state.add(one) is None
+    refusal = state.add(message(D, "precommit", 0, V, *POLKA[:2], stranger))
     assert refusal is not None
     assert refusal.rule == "V4"
 
 
-def test_a_teller_that_says_two_things_counts_once_for_each_and_is_shown() -> None:
+def test_equivocating_teller_counts_once_per_value_and_is_reported() -> None:
     other = message(A, "propose", 0, W)
     both = [message(D, "prevote", 0, V, PROPOSAL), message(D, "prevote", 0, W, other)]
-    found = fold(PROPOSAL, other, *both, message(D, "prevote", 0, V, PROPOSAL, other))
-    assert set(found.prevotes[0][V]) == {D}
-    assert found.tellers_in(found.prevotes, 0) == {D}
-    proofs = found.equivocators()
-    assert proofs == {A: (PROPOSAL.id, other.id), D: (min(found.prevotes[0][V][D]), both[1].id)}
+    state = fold(PROPOSAL, other, *both, message(D, "prevote", 0, V, PROPOSAL, other))
+    assert set(state.prevotes[0][V]) == {D}
+    assert state.tellers_in(state.prevotes, 0) == {D}
+    proofs = state.equivocators()
+    assert proofs == {A: (PROPOSAL.id, other.id), D: (min(state.prevotes[0][V][D]), both[1].id)}
     assert fold(PROPOSAL, *POLKA).equivocators() == {}
 
 
 def test_round_is_joined_once_more_than_f_tellers_are_in_it() -> None:
-    found = fold(*END)
-    assert found.add(message(A, "prevote", 1, NIL_VALUE, *END)) is None
-    assert found.highest_round(0) == 0
-    assert found.add(message(D, "precommit", 1, NIL_VALUE, *END)) is None
-    assert found.highest_round(0) == 1
-    assert found.highest_round(1) == 1
-    assert found.silent(2)
-    assert not found.silent(1)
+    state = fold(*END)
+    assert state.add(message(A, "prevote", 1, NIL_VALUE, *END)) is None
+    assert state.highest_round(0) == 0
+    assert state.add(message(D, "precommit", 1, NIL_VALUE, *END)) is None
+    assert state.highest_round(0) == 1
+    assert state.highest_round(1) == 1
+    assert state.silent(2)
+    assert not state.silent(1)
 
 
 def test_a_quorum_is_named_by_one_message_of_each_teller() -> None:
-    found = fold(PROPOSAL, *POLKA, *[message(teller, "prevote", 0, NIL_VALUE) for teller in TELLERS])
-    assert found.quorum(found.prevotes, 0, V) == tuple(one.id for one in POLKA)
-    whatever = found.quorum(found.prevotes, 0)
-    assert len(whatever) == 3
-    assert len({found.valid[id].author for id in whatever}) == 3
-    assert found.quorum(found.prevotes, 5) == ()
+    state = fold(PROPOSAL, *POLKA, *[message(teller, "prevote", 0, NIL_VALUE) for teller in TELLERS])
+    assert state.quorum(state.prevotes, 0, V) == tuple(one.id for one in POLKA)
+    any_value = state.quorum(state.prevotes, 0)
+    assert len(any_value) == 3
+    assert len({state.valid[id].author for id in any_value}) == 3
+    assert state.quorum(state.prevotes, 5) == ()
 
 
-def test_tellers_propose_in_turn_from_a_place_that_the_instance_gives() -> None:
+def test_proposers_rotate_from_an_offset_given_by_the_instance() -> None:
     order, first = order_proposers((6).to_bytes(32, "big"), reversed(TELLERS))
     assert (order, first) == (TELLERS, 2)
-    found = Agreement(AgreementContext(order, 1, 3, first, lambda *_: True))
-    assert [found.proposer(round) for round in range(5)] == [C, D, A, B, C]
+    state = Agreement(AgreementContext(order, 1, 3, first, lambda *_: True))
+    assert [state.proposer(round) for round in range(5)] == [C, D, A, B, C]

@@ -19,20 +19,20 @@ from protocol.tellers.ballot_close import (
 ONE, TWO, THREE = (bytes([n]) * 32 for n in (1, 2, 3))
 
 
-def closes(*said: tuple[str, bool], at: int = 1_000) -> list[TellerClose]:
+def make_closes(*tellers: tuple[str, bool], at: int = 1_000) -> list[TellerClose]:
     """Return what each teller signs when it closes a ballot.
 
-    said: for each teller, the votes that it lists, as letters, and whether it was online at the end. at: the time of
-    the first, in ms.
+    tellers: for each teller, the votes that it lists, as letters, and whether it was online at the end.
+    at: the time of the first close, in ms.
     """
     return [
         TellerClose(bytes([n]), bytes([n]), frozenset(letter.encode() for letter in casts), b"", at + n, attended)
-        for n, (casts, attended) in enumerate(said)
+        for n, (casts, attended) in enumerate(tellers)
     ]
 
 
 def test_a_cast_counts_when_more_than_f_closes_list_it() -> None:
-    value = closes(("ab", True), ("ac", True), ("a", True), ("bd", False))
+    value = make_closes(("ab", True), ("ac", True), ("a", True), ("bd", False))
     assert determine_outcome(value, 1, 0, 10, 3) == CountedCasts(frozenset({b"a", b"b"}))
     assert determine_outcome(value, 0, 0, 10, 3) == CountedCasts(frozenset({b"a", b"b", b"c", b"d"}))
 
@@ -42,8 +42,8 @@ def test_a_teller_counts_once_however_many_closes_it_has() -> None:
     assert determine_outcome(twice, 1, 0, 10, 3) == CountedCasts(frozenset())
 
 
-def test_with_too_few_that_attended_the_ballot_goes_on_and_at_last_lapses() -> None:
-    value = closes(("a", True), ("a", True), ("a", False), ("a", False))
+def test_ballot_with_too_few_attending_tellers_is_extended_and_finally_lapses() -> None:
+    value = make_closes(("a", True), ("a", True), ("a", False), ("a", False))
     # The second greatest clock: one teller may lie.
     assert determine_outcome(value, 1, 2, 500, 3) == ExtendedBallot(1_002 + 500)
     assert determine_outcome(value, 0, 2, 500, 3) == CountedCasts(frozenset({b"a"}))
@@ -51,17 +51,17 @@ def test_with_too_few_that_attended_the_ballot_goes_on_and_at_last_lapses() -> N
 
 
 def test_newer_rules_extend_a_ballot_once_and_count_it_where_no_teller_may_lie() -> None:
-    value = closes(("a", False), ("ab", False))
+    value = make_closes(("a", False), ("ab", False))
     assert determine_outcome(value, 0, 0, 500, 3, lasting=True) == ExtendedBallot(1_001 + 500)
     assert determine_outcome(value, 0, 1, 500, 3, lasting=True) == CountedCasts(frozenset({b"a", b"b"}))
     assert determine_outcome(value, 0, 0, 500, 0, lasting=True) == CountedCasts(frozenset({b"a", b"b"}))
-    four = closes(("a", False), ("a", False), ("a", False))  # one of them may lie, and another be late
+    four = make_closes(("a", False), ("a", False), ("a", False))  # one of them may lie, and another be late
     assert determine_outcome(four, 1, 2, 500, 3, lasting=True) == ExtendedBallot(1_001 + 500)
     assert determine_outcome(four, 1, 3, 500, 3, lasting=True) == LapsedBallot()
 
 
 def test_one_teller_that_lies_about_the_time_moves_no_deadline() -> None:
-    value = closes(("", False), ("", False), ("", False))
+    value = make_closes(("", False), ("", False), ("", False))
     liar = TellerClose(b"z", b"z", frozenset(), b"", 1 << 62, True)
     assert determine_outcome([*value, liar], 1, 0, 500, 3) == ExtendedBallot(1_002 + 500)
 

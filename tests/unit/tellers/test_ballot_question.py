@@ -42,7 +42,7 @@ BUDGET = BallotQuestion("equal-shares-cost/1", ["Bench", "Tree"], settings={"bud
         (BallotQuestion("majority-simple/1", settings={"quorum": ["at_least", 1, 0]}), "threshold.share"),
         (BallotQuestion("schulze-winning/1", STOVE, settings={"status_quo": "Nothing"}), "question-setting"),
         (BallotQuestion("score/1", STOVE), "question-setting"),
-        # One opening that no node could hold in its memory.
+        # A scale so large that no node could hold the count in memory.
         (BallotQuestion("majority-judgement/1", STOVE, settings={"best": 1 << 62}), "election.scale"),
         (BallotQuestion("equal-shares-cost/1", STOVE, settings={"budget": 10, "costs": [1]}), "question-costs"),
         (BallotQuestion("equal-shares-cost/1", STOVE, settings={"budget": 10, "costs": "free"}), "choice"),
@@ -96,7 +96,7 @@ def test_rounds_too_long_for_a_record_are_replaced_with_a_digest(
     assert is_result_adopted(result)
 
 
-def test_so_many_lots_that_a_record_cannot_hold_them_are_a_digest_too(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_lots_too_long_for_a_record_are_replaced_with_a_digest(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(question_module, "MAX_RESULT", 1_000)
     result = tally_votes(BallotQuestion("irv/1", [f"option {n}" for n in range(40)]), [(1, [])] * 3, 3, 3, bytes(32))
     assert not isinstance(result, Refusal)

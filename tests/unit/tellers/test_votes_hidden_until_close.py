@@ -46,13 +46,13 @@ def test_a_choice_or_salt_of_the_wrong_length_is_not_sealed() -> None:
         seal_box(TELLERS[0], b"short", "yes")
 
 
-def test_to_a_key_outside_the_group_nothing_is_sealed() -> None:
+def test_no_box_is_sealed_for_a_key_outside_the_group() -> None:
     low_order = bytes([1]) + bytes(31)
     assert seal_box(low_order, SECRET, "yes") is None
     assert unpack_boxes(seal_boxes((low_order, TELLERS[0]), SECRET, "yes")).keys() == {TELLERS[0]}
 
 
-def test_nonsense_in_a_box_opens_to_nothing() -> None:
+def test_opening_an_invalid_box_returns_none() -> None:
     assert open_box(HALL, b"too short") is None
     key = crypto_sign_ed25519_pk_to_curve25519(TELLERS[0])
     padded = SECRET + (2).to_bytes(2, "big") + b"\xff\xff".ljust(MAX_CHOICE, b"\0")
@@ -77,7 +77,7 @@ def test_the_boxes_of_a_cast_are_one_for_each_teller() -> None:
         [[b"a", b"1"], [b"a", b"2"]],
     ],
 )
-def test_boxes_that_are_none_are_malformed(wrong: object) -> None:
+def test_invalid_box_lists_are_malformed(wrong: object) -> None:
     with pytest.raises(Malformed) as caught:
         unpack_boxes(encode(wrong))
     assert caught.value.rule == "cast-boxes"

@@ -9,7 +9,7 @@ from node.transport.events import Connected, Disconnected, Discovered, Event, Ev
 pytestmark = pytest.mark.trio
 
 
-async def waiting(events: EventStream) -> list[Event]:
+async def drain_events(events: EventStream) -> list[Event]:
     events.close()
     return [event async for event in events]
 
@@ -17,7 +17,7 @@ async def waiting(events: EventStream) -> list[Event]:
 async def test_events_arrive_in_order() -> None:
     events = EventStream([Connected(b"a", "here")])
     events.add(Connected(b"b", "there"))
-    assert await waiting(events) == [Connected(b"a", "here"), Connected(b"b", "there")]
+    assert await drain_events(events) == [Connected(b"a", "here"), Connected(b"b", "there")]
 
 
 async def test_a_peer_that_disconnected_before_it_was_noticed_is_not_reported() -> None:
@@ -26,7 +26,7 @@ async def test_a_peer_that_disconnected_before_it_was_noticed_is_not_reported() 
         events.add(Connected(number.to_bytes(2, "big"), "x"))
         events.add(Disconnected(number.to_bytes(2, "big")))
     events.add(Connected(b"stays", "x"))
-    assert await waiting(events) == [Connected(b"stays", "x")]
+    assert await drain_events(events) == [Connected(b"stays", "x")]
 
 
 async def test_a_peer_that_reconnects_is_reported_again() -> None:
@@ -36,14 +36,14 @@ async def test_a_peer_that_reconnects_is_reported_again() -> None:
     events.add(Connected(b"a", "y"))
     assert await anext(events) == Connected(b"a", "y")
     events.add(Disconnected(b"a"))
-    assert await waiting(events) == [Disconnected(b"a")]
+    assert await drain_events(events) == [Disconnected(b"a")]
 
 
-async def test_only_so_many_discoveries_wait_and_the_newest_stay() -> None:
+async def test_only_the_newest_discoveries_stay_queued() -> None:
     events = EventStream([Connected(b"a", "x")])
     for number in range(1000):
         events.add(Discovered(number.to_bytes(2, "big"), ()))
-    first, *found = await waiting(events)
+    first, *found = await drain_events(events)
     assert first == Connected(b"a", "x"), "they push nothing else out"
     assert [event.peer for event in found] == [number.to_bytes(2, "big") for number in range(744, 1000)]
 
@@ -53,7 +53,7 @@ async def test_late_listeners_get_the_earlier_discoveries() -> None:
     for number in range(300):
         board.publish(Discovered(number.to_bytes(2, "big"), ("old",)))
     board.publish(Discovered(bytes(1) + bytes([200]), ("new",)))
-    found = await waiting(board.subscribe([Connected(b"a", "x")]))
+    found = await drain_events(board.subscribe([Connected(b"a", "x")]))
     assert found[0] == Connected(b"a", "x")
     assert found[-1] == Discovered(bytes(1) + bytes([200]), ("new",))
     assert len(found) == 257
@@ -77,7 +77,7 @@ async def test_subscriber_waits_for_the_next_event() -> None:
     assert [event async for event in board.subscribe([])] == []
 
 
-async def test_a_reader_that_is_gone_is_forgotten() -> None:
+async def test_garbage_collected_subscriber_is_removed() -> None:
     board = EventBoard()
     events = board.subscribe([])
     assert len(board._listeners) == 1

@@ -20,8 +20,8 @@ class Pieces:
         return self.left.pop(0) if self.left else b""
 
 
-async def read(line: Pieces, count: int) -> bytes:
-    return await libp2p.io.msgio.read_exactly(line, count)
+async def read(connection: Pieces, count: int) -> bytes:
+    return await libp2p.io.msgio.read_exactly(connection, count)
 
 
 async def test_data_in_one_piece_is_returned_without_a_copy() -> None:
@@ -34,9 +34,9 @@ async def test_data_in_many_pieces_is_joined() -> None:
 
 
 async def test_reading_no_bytes_reads_nothing_from_the_connection() -> None:
-    line = Pieces(b"next")
-    assert await read(line, 0) == b""
-    assert line.left == [b"next"]
+    connection = Pieces(b"next")
+    assert await read(connection, 0) == b""
+    assert connection.left == [b"next"]
 
 
 async def test_an_end_within_a_message_is_reported() -> None:
