@@ -8,30 +8,30 @@ import { obey, text } from './obey.mjs'
 
 let repo, handle
 
-const held = () => handle.doc().entries.length
-// No one edits the texts of others. A plain string would have one operation for each character.
-const more = () => handle.change(doc => { doc.entries.push(new ImmutableString(text(doc.entries.length))) })
+const countEntries = () => handle.doc().entries.length
+// Entries are never edited, so they are immutable. A plain string would cost one operation for each character.
+const addEntry = () => handle.change(doc => { doc.entries.push(new ImmutableString(text(doc.entries.length))) })
 
 await obey({
-  more,
+  more: addEntry,
   async serve (folder, entries) {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
     await once(server, 'listening')
     repo = new Repo({ storage: new NodeFSStorageAdapter(folder), network: [new WebSocketServerAdapter(server)] })
     handle = repo.create({ entries: [] })
-    while (held() < entries) more()
+    while (countEntries() < entries) addEntry()
     await repo.flush()
     return { url: handle.url, port: server.address().port }
   },
-  async open (folder, at) {
-    const line = new WebSocketClientAdapter(`ws://127.0.0.1:${at.port}`)
-    repo = new Repo({ storage: new NodeFSStorageAdapter(folder), network: [line] })
-    handle = await repo.find(at.url)
+  async open (folder, remote) {
+    const adapter = new WebSocketClientAdapter(`ws://127.0.0.1:${remote.port}`)
+    repo = new Repo({ storage: new NodeFSStorageAdapter(folder), network: [adapter] })
+    handle = await repo.find(remote.url)
   },
   async until (entries) {
-    while (held() < entries) await once(handle, 'change')
+    while (countEntries() < entries) await once(handle, 'change')
     await repo.flush()
   },
-  held,
+  held: countEntries,
   close: () => repo.shutdown()
 })

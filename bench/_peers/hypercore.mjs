@@ -6,31 +6,31 @@ import { obey, text } from './obey.mjs'
 
 let core, socket
 
-const gone = () => {} // the other side closes without notice
+const ignore = () => {} // the other side closes without notice
 
-function replicate (socket, asked) {
-  const stream = core.replicate(asked)
-  stream.on('error', gone)
-  socket.on('error', gone)
+function replicate (socket, isInitiator) {
+  const stream = core.replicate(isInitiator)
+  stream.on('error', ignore)
+  socket.on('error', ignore)
   socket.pipe(stream).pipe(socket)
 }
 
-const more = () => core.append(text(core.length))
+const addEntry = () => core.append(text(core.length))
 
 await obey({
-  more,
+  more: addEntry,
   async serve (folder, entries) {
     core = new Hypercore(folder)
     await core.ready()
-    while (core.length < entries) await more()
+    while (core.length < entries) await addEntry()
     const server = createServer(socket => replicate(socket, false)).listen(0, '127.0.0.1')
     await once(server, 'listening')
     return { key: core.key.toString('hex'), port: server.address().port }
   },
-  async open (folder, at) {
-    core = new Hypercore(folder, Buffer.from(at.key, 'hex'))
+  async open (folder, remote) {
+    core = new Hypercore(folder, Buffer.from(remote.key, 'hex'))
     await core.ready()
-    replicate(socket = connect(at.port, '127.0.0.1'), true)
+    replicate(socket = connect(remote.port, '127.0.0.1'), true)
   },
   until: entries => core.download({ start: 0, end: entries }).done(),
   held: () => core.count(0, core.length),

@@ -40,23 +40,23 @@ async function follow (name) {
   })
 }
 
-const more = () => db.add(text(latest))
+const addEntry = () => db.add(text(latest))
 
 await obey({
-  more,
+  more: addEntry,
   async serve (folder, entries) {
     await start(folder)
     await follow('entries')
-    while (latest < entries) await more()
+    while (latest < entries) await addEntry()
     return { address: db.address, peer: ipfs.libp2p.getMultiaddrs()[0].toString() }
   },
-  async open (folder, at) {
-    const known = existsSync(folder)
+  async open (folder, remote) {
+    const isKnown = existsSync(folder)
     await start(folder)
     // Heads are exchanged when a connected peer subscribes, so listen before connecting if possible.
-    if (known) await follow(at.address)
-    await ipfs.libp2p.dial(multiaddr(at.peer))
-    if (!known) await follow(at.address)
+    if (isKnown) await follow(remote.address)
+    await ipfs.libp2p.dial(multiaddr(remote.peer))
+    if (!isKnown) await follow(remote.address)
   },
   async until (entries) {
     while (latest < entries) await new Promise(resolve => { changed = resolve })

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 
-// The node, or this package, does not accept something. The message is for people, `rule` for programs.
+// The error for a request that the node or this package refuses. The message is for people, `rule` for programs.
 export class Refused extends Error {
   constructor(rule, message) {
     super(message);
@@ -27,39 +27,39 @@ export class NodeClient {
     try {
       const { port } = JSON.parse(await readFile(join(home, "run.json"), "utf8"));
       return new NodeClient(home, port, (await readFile(join(home, "api.token"), "utf8")).trim());
-    } catch (why) {
-      if (why.code === "ENOENT") throw notRunning(home);
-      throw new Refused("run-file", `The files with which programs find the node cannot be read (${why.message}). They are in ${home}.`);
+    } catch (error) {
+      if (error.code === "ENOENT") throw notRunning(home);
+      throw new Refused("run-file", `The files with which programs find the node cannot be read (${error.message}). They are in ${home}.`);
     }
   }
 
   // Return the node's answer. body: JSON as text, or CBOR as bytes.
   async ask(method, path, body) {
-    const answer = await this.#fetch(method, path, body);
-    return answer.json().catch(() => {
+    const response = await this.#fetch(method, path, body);
+    return response.json().catch(() => {
       throw stopped();
     });
   }
 
   // Yield the events in a council as {name, data}. The first one, `ready`, means that none after it will be missed.
   async *events(council) {
-    const end = new AbortController();
-    const answer = await this.#fetch("GET", `/v1/events?council=${council}`, undefined, end.signal);
+    const controller = new AbortController();
+    const response = await this.#fetch("GET", `/v1/events?council=${council}`, undefined, controller.signal);
     try {
       let text = "";
-      for await (const piece of answer.body.pipeThrough(new TextDecoderStream())) {
+      for await (const piece of response.body.pipeThrough(new TextDecoderStream())) {
         const blocks = (text + piece).replaceAll("\r\n", "\n").split("\n\n");
         text = blocks.pop();
         for (const block of blocks) {
           const fields = block.split("\n").map((line) => line.split(/: (.*)/s));
-          const all = (wanted) => fields.filter(([name]) => name === wanted).map(([, value]) => value).join("\n");
-          if (all("event")) yield { name: all("event"), data: JSON.parse(all("data")) };
+          const valueOf = (wanted) => fields.filter(([name]) => name === wanted).map(([, value]) => value).join("\n");
+          if (valueOf("event")) yield { name: valueOf("event"), data: JSON.parse(valueOf("data")) };
         }
       }
-    } catch (why) {
-      throw why instanceof TypeError ? stopped() : why;
+    } catch (error) {
+      throw error instanceof TypeError ? stopped() : error;
     } finally {
-      end.abort();
+      controller.abort();
     }
     throw stopped();
   }
@@ -67,12 +67,12 @@ export class NodeClient {
   async #fetch(method, path, body, signal) {
     const headers = { authorization: `Bearer ${this.#token}`, prefer: "handling=strict" };
     if (body !== undefined) headers["content-type"] = typeof body === "string" ? "application/json" : "application/cbor";
-    const answer = await fetch(this.#base + path, { method, headers, body, signal }).catch(() => {
+    const response = await fetch(this.#base + path, { method, headers, body, signal }).catch(() => {
       throw notRunning(this.#home);
     });
-    if (answer.ok) return answer;
-    if (answer.status === 401) throw notRunning(this.#home);  // another home's node has this port now
-    const said = await answer.json().catch(() => ({}));
-    throw new Refused(said.rule ?? "answer", said.message ?? `Another program answers on the node's port (status ${answer.status}). Restart the node: moot node stop, then: moot node start`);
+    if (response.ok) return response;
+    if (response.status === 401) throw notRunning(this.#home);  // another home's node has this port now
+    const reply = await response.json().catch(() => ({}));
+    throw new Refused(reply.rule ?? "answer", reply.message ?? `Another program answers on the node's port (status ${response.status}). Restart the node: moot node stop, then: moot node start`);
   }
 }

@@ -1,6 +1,6 @@
 // Types of what program.js exports. It needs Node.js.
 
-/** The node does not accept something. The message is a sentence for people, `rule` a short name for programs. */
+/** The error for a request that the node refuses. The message is a sentence for people, `rule` a short name for programs. */
 export class Refused extends Error {
   constructor(rule: string, message: string);
   readonly rule: string;

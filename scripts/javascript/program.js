@@ -36,16 +36,16 @@ export class Program {
   static async open(file, home = process.env.MOOT_HOME || join(process.env.XDG_DATA_HOME || join(homedir(), ".local", "share"), "folkmoot")) {
     const { name, council, seed } = await readKey(file);
     const [client, key] = [await NodeClient.open(home), await keyOf(unhex(seed))];
-    const own = personText(key.publicKey);
+    const publicKey = personText(key.publicKey);
     const roll = await client.ask("GET", `/v1/councils/${council}/roll`);
-    const me = roll.find(({ devices, programs }) => devices.includes(own) || own in programs);
+    const me = roll.find(({ devices, programs }) => devices.includes(publicKey) || publicKey in programs);
     if (me) return new Program(client, key, council, me);
     throw new Refused("not-enrolled", `The council does not list the key of ${name}: it has not been recorded yet, or was removed. To see it: moot device list`);
   }
 
   get(path, query = {}) {
-    const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
-    return this.#client.ask("GET", `/v1/councils/${this.council}${path}${given.length ? `?${new URLSearchParams(given)}` : ""}`);
+    const params = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
+    return this.#client.ask("GET", `/v1/councils/${this.council}${path}${params.length ? `?${new URLSearchParams(params)}` : ""}`);
   }
 
   async *events() {
@@ -65,7 +65,7 @@ export class Program {
     if (question.answers.length && !question.answers.includes(choice)) {
       throw new Refused("choice", `${JSON.stringify(choice)} is not an answer to this question. Answer one of ${question.answers.join(", ")}.`);
     }
-    const draft = (said) => this.#post(`/ballots/${ballot}/draft`, { membership: this.me.membership, ...said });
+    const draft = (fields) => this.#post(`/ballots/${ballot}/draft`, { membership: this.me.membership, ...fields });
     const next = await draft({});
     // The node checks an open choice. It must not see a hidden or a secret one.
     if (!next.hidden && !next.secret) await draft({ choice });
@@ -82,10 +82,10 @@ export class Program {
       attachment: (content) => files.push(bytesOf(content)) - 1,
       part: (content) => files.length + parts.push(bytesOf(content)) - 1,  // parts come after all other attachments
     };
-    const convert = (type, value) => (Array.isArray(value) ? value.map((one) => convert(type, one)) : isContent(type, value) ? attach[type](value) : value);
+    const convert = (type, value) => (Array.isArray(value) ? value.map((item) => convert(type, item)) : isContent(type, value) ? attach[type](value) : value);
     const body = {};
-    for (const last of [false, true]) {
-      for (const [name, value] of Object.entries(fields)) if ((types[name] === "part") === last) body[name] = types[name] ? convert(types[name], value) : value;
+    for (const isPart of [false, true]) {
+      for (const [name, value] of Object.entries(fields)) if ((types[name] === "part") === isPart) body[name] = types[name] ? convert(types[name], value) : value;
     }
     return this.#submit(kind, body, needs, { files, parts });
   }
@@ -94,25 +94,25 @@ export class Program {
     return this.#client.ask("POST", `/v1/councils/${this.council}${path}`, JSON.stringify(body));
   }
 
-  // Sign an operation, hand it in, and return its id. needs: the ids that its body names.
+  // Sign an operation, submit it, and return its id. needs: the ids that its body refers to.
   async #submit(kind, body, needs, contents) {
     const { depth, deps } = await this.#post("/draft", { needs });
-    const made = await envelope({ council: parseOperation(this.council), author: this.#key, depth, deps: deps.map(parseOperation), kind, body, ...contents });
-    const id = operationText(made.id);
-    const { without_effect: reason } = await this.#client.ask("POST", "/v1/operations", made.bytes);
-    for (const [place, content] of made.later) await this.#client.ask("PUT", `/v1/councils/${this.council}/operations/${id}/contents/${place}`, encode(content));
+    const operation = await envelope({ council: parseOperation(this.council), author: this.#key, depth, deps: deps.map(parseOperation), kind, body, ...contents });
+    const id = operationText(operation.id);
+    const { without_effect: reason } = await this.#client.ask("POST", "/v1/operations", operation.bytes);
+    for (const [index, content] of operation.later) await this.#client.ask("PUT", `/v1/councils/${this.council}/operations/${id}/contents/${index}`, encode(content));
     if (reason) throw new Refused("without-effect", `This was recorded, but has no effect: ${reason}`);
     return id;
   }
 }
 
 async function readKey(file) {
-  const text = await readFile(file, "utf8").catch((why) => {
-    throw new Refused("program-key", `${file} cannot be read (${why.code}). To make a key for a program: moot device program`);
+  const text = await readFile(file, "utf8").catch((error) => {
+    throw new Refused("program-key", `${file} cannot be read (${error.code}). To make a key for a program: moot device program`);
   });
   try {
-    const held = JSON.parse(text);
-    if (held.format === "folkmoot program key" && /^[0-9a-f]{64}$/.test(held.seed)) return held;
+    const keyFile = JSON.parse(text);
+    if (keyFile.format === "folkmoot program key" && /^[0-9a-f]{64}$/.test(keyFile.seed)) return keyFile;
   } catch {
     // the same message as for another JSON file
   }

@@ -1,5 +1,5 @@
-// The page around an app: it reads the council's data for the app, and asks the member before anything is signed in her
-// name.
+// The page that hosts an app's frame. It reads the council's data for the app, and asks the member before anything is
+// signed in their name.
 import { earlier } from "./files.js";
 import { operationText } from "./ids.js";
 import { keepFile } from "./shared_files.js";
@@ -7,164 +7,163 @@ import { Away, call, handIn, handInAll, place, preparedAll } from "./submit_oper
 import { ask } from "./moved_buttons.js";
 import { idIn, wishes } from "./app_requests.js";
 
-const NOES = 3, LOADS = 3, SPAN = 60000, MADE = 20 << 20;
-const wrong = (message) => {
+const MAX_REFUSALS = 3, MAX_RELOADS = 3, REFUSAL_WINDOW_MS = 60000, MAX_DOWNLOAD_BYTES = 20 << 20;
+const fail = (message) => {
   throw new Error(message);
 };
 const element = (id) => document.getElementById(id);
-const filled = (name, ...inside) => {
-  const made = document.createElement(name);
-  made.append(...inside);
-  return made;
+const create = (name, ...children) => {
+  const node = document.createElement(name);
+  node.append(...children);
+  return node;
 };
 
-// --- the question ---
+// --- the confirmation dialog ---
 
-let asked = null;  // what the question shows
+let pending = null;  // the request that the dialog shows
 
-// Show what the app adds by itself. For an entry or a member, this is their name and not an id of 59 characters.
-function row(value, { yes, no }, called) {
+// Render the data that the app attaches. The id of an entry or a member, 59 characters long, is shown as its name.
+function renderValue(value, { yes, no }, nameOf) {
   if (typeof value === "boolean") return value ? yes : no;
   if (value === null) return "–";
-  if (typeof value !== "object") return filled("bdi", called(value) ?? value);
-  const rows = Object.entries(value).map(([name, one]) => filled("li", ...(Array.isArray(value) ? [] : [filled("bdi", name), ": "]), row(one, { yes, no }, called)));
-  return filled("ul", ...rows);
+  if (typeof value !== "object") return create("bdi", nameOf(value) ?? value);
+  const rows = Object.entries(value).map(([name, item]) => create("li", ...(Array.isArray(value) ? [] : [create("bdi", name), ": "]), renderValue(item, { yes, no }, nameOf)));
+  return create("ul", ...rows);
 }
-async function picture(bytes) {
-  const whole = Object.assign(new Image(), { alt: "", src: URL.createObjectURL(new Blob([bytes], { type: "image/jpeg" })) });
-  await whole.decode();
-  return whole;
+async function renderPicture(bytes) {
+  const image = Object.assign(new Image(), { alt: "", src: URL.createObjectURL(new Blob([bytes], { type: "image/jpeg" })) });
+  await image.decode();
+  return image;
 }
-async function sheet({ title, text, files = [], word, data }, called) {
-  const made = element("one").content.cloneNode(true).firstElementChild;
-  const put = (name, ...inside) => {
-    const part = made.querySelector(`[data-put=${name}]`);
-    if (inside.length) (part.querySelector("ul") ?? part).append(...inside);
+async function renderEntry({ title, text, files = [], word, data }, nameOf) {
+  const preview = element("one").content.cloneNode(true).firstElementChild;
+  const fill = (name, ...children) => {
+    const part = preview.querySelector(`[data-put=${name}]`);
+    if (children.length) (part.querySelector("ul") ?? part).append(...children);
     else part.remove();
   };
-  put("title", ...(title ? [title] : []));
-  put("text", ...(text ? text.split("\n").map((line) => filled("p", line)) : []));
-  put("files", ...(await Promise.all(files.map(picture))));
-  const { dataset } = made.querySelector("[data-put=adds] ul");
-  put("adds", filled("li", filled("bdi", word)), ...(data ? row(data, dataset, called).childNodes : []));
-  return made;
+  fill("title", ...(title ? [title] : []));
+  fill("text", ...(text ? text.split("\n").map((line) => create("p", line)) : []));
+  fill("files", ...(await Promise.all(files.map(renderPicture))));
+  const { dataset } = preview.querySelector("[data-put=adds] ul");
+  fill("adds", create("li", create("bdi", word)), ...(data ? renderValue(data, dataset, nameOf).childNodes : []));
+  return preview;
 }
 
-async function question(dialog, sort, wanted, called) {
+async function askMember(dialog, kind, requests, nameOf) {
   const [form, yes] = [dialog.querySelector("form"), dialog.querySelector("button:not([type])")];
-  element("words").replaceChildren(...(await Promise.all(wanted.map(({ shown }) => sheet(shown, called)))));
-  for (const part of form.querySelectorAll("[data-for]")) part.hidden = !part.dataset.for.split(" ").includes(sort);
+  element("words").replaceChildren(...(await Promise.all(requests.map(({ shown }) => renderEntry(shown, nameOf)))));
+  for (const part of form.querySelectorAll("[data-for]")) part.hidden = !part.dataset.for.split(" ").includes(kind);
   form.querySelector("[role=status]").textContent = "";
   dialog.showModal();
-  dialog.scrollTop = 0;  // "Yes" is below the last text, so she passes all of them
+  dialog.scrollTop = 0;  // "Yes" is below the last text, so the member scrolls past all of them
   ask(yes);
-  return new Promise((done) => (asked = { said: wanted.map(({ said }) => said), titles: wanted.map(({ shown }) => shown.title), done, signed: null }));
+  return new Promise((resolve) => (pending = { said: requests.map(({ said }) => said), titles: requests.map(({ shown }) => shown.title), done: resolve, signed: null }));
 }
 
-// "Yes" is a form like all others: if the connection breaks, the next press sends the same signed bytes again.
+// "Yes" submits an ordinary form: if the connection breaks, the next press sends the same signed bytes again.
 const idsOf = ({ signed }) => signed.map(({ id }) => operationText(id));
 export async function permit({ council, device }, _, __, form) {
-  const mine = asked;
-  mine.signed ??= await preparedAll(device, council, mine.said);
-  const { signed } = mine;
+  const request = pending;
+  request.signed ??= await preparedAll(device, council, request.said);
+  const { signed } = request;
   try {
     const together = signed.length > 1 && !signed.some(({ later }) => later.length);
     if (together) await handInAll(council, signed.map(({ bytes }) => bytes));
-    else for (const one of signed) await handIn(council, one);
-  } catch (why) {
-    if (!(why instanceof Away)) mine.signed = null;  // it was refused, and has to be signed again
-    throw why;
+    else for (const operation of signed) await handIn(council, operation);
+  } catch (error) {
+    if (!(error instanceof Away)) request.signed = null;  // it was refused, and has to be signed again
+    throw error;
   }
-  mine.ids = idsOf(mine);
-  if (mine === asked) form.closest("dialog").close();
+  request.ids = idsOf(request);
+  if (request === pending) form.closest("dialog").close();
   return { stay: true };
 }
 
 // --- the app ---
 
-// Return the present list. Of a long one, only the changes are sent, with their positions.
-function changed(before, { entries, places, gone = [] }, member) {
-  const fresh = entries.map((one) => ({ ...one, mine: one.member === member }));
-  if (!before) return fresh;
-  const out = new Set([...gone, ...fresh.map(({ id }) => id)]), all = before.filter(({ id }) => !out.has(id));
-  fresh.forEach((one, number) => all.splice(places[number], 0, one));
+// Return the current list of entries. For a long list, the hall only sends the changes, with their positions.
+function applyChanges(previous, { entries, places, gone = [] }, member) {
+  const fresh = entries.map((entry) => ({ ...entry, mine: entry.member === member }));
+  if (!previous) return fresh;
+  const removed = new Set([...gone, ...fresh.map(({ id }) => id)]), all = previous.filter(({ id }) => !removed.has(id));
+  fresh.forEach((entry, index) => all.splice(places[index], 0, entry));
   return all;
 }
 
 export function openApp({ path, council }, frame) {
   const dialog = element("ask"), { src, app, version, called } = frame.dataset, { member } = document.querySelector(".me").dataset;
-  const get = (place) => call(`${path}/${place}`, undefined, "application/json", "GET");
-  const tell = (what) => frame.contentWindow?.postMessage(what, "*");  // a frame without an origin has no better name; frame-src determines what can be in it
-  const pressed = () => navigator.userActivation.isActive;
+  const get = (route) => call(`${path}/${route}`, undefined, "application/json", "GET");
+  const post = (message) => frame.contentWindow?.postMessage(message, "*");  // a frame without an origin can only be addressed as "*"; frame-src limits what it loads
+  const hasUserActivation = () => navigator.userActivation.isActive;
 
-  // The hall is asked when something has changed, and not each time the app asks. An app that never stops asking thus
-  // keeps no node busy.
-  let [list, asking, people, open] = [{ mark: "", entries: [] }, null, null, null];
-  const once = (kept, load, forget) => kept ?? load().catch((why) => {
+  // Responses are cached until something changes, so an app that polls without pause cannot overload the node.
+  let [list, entriesPromise, peoplePromise, mattersPromise] = [{ mark: "", entries: [] }, null, null, null];
+  const cached = (promise, load, forget) => promise ?? load().catch((error) => {
     forget();
-    throw why;
+    throw error;
   });
-  async function fetched() {
-    const now = await get(`a/${app}/entries?have=${list.mark}`);
-    if (now.entries) list = { mark: now.mark, entries: changed(now.places && list.entries, now, member) };
+  async function fetchEntries() {
+    const reply = await get(`a/${app}/entries?have=${list.mark}`);
+    if (reply.entries) list = { mark: reply.mark, entries: applyChanges(reply.places && list.entries, reply, member) };
     return list.entries;
   }
-  const entries = () => (asking = once(asking, fetched, () => (asking = null)));
-  const members = () => (people = once(people, () => get("people"), () => (people = null)));
-  const matters = () => (open = once(open, () => get("open"), () => (open = null)));
+  const entries = () => (entriesPromise = cached(entriesPromise, fetchEntries, () => (entriesPromise = null)));
+  const members = () => (peoplePromise = cached(peoplePromise, () => get("people"), () => (peoplePromise = null)));
+  const matters = () => (mattersPromise = cached(mattersPromise, () => get("open"), () => (mattersPromise = null)));
 
-  // --- what the app asks of the member ---
+  // --- requests that need the member's consent ---
 
-  let [noes, busy] = [[], false];
-  async function speak(sort, given) {
-    if (noes.length === NOES) return null;
-    if (busy || dialog.open) wrong("one question at a time: await the answer to the one before");
+  let [refusals, busy] = [[], false];
+  async function requestConsent(kind, args) {
+    if (refusals.length === MAX_REFUSALS) return null;
+    if (busy || dialog.open) fail("one question at a time: await the answer to the one before");
     busy = true;
     try {
-      const all = await entries(), who = await members();
+      const all = await entries(), people = await members();
       const title = (value) => all.find(({ id }) => id === value)?.title;
-      const name = (value) => (title(value) ? `“${title(value)}”` : who.find(({ member }) => member === value)?.name);
-      const ids = await question(dialog, sort, await wishes[sort](given, { app, version, entries: all }), name);
-      noes = ids ? [] : [...noes.filter((time) => time > Date.now() - SPAN), Date.now()];
-      element("quiet").hidden = noes.length < NOES;
-      if (ids) asking = null;
-      return sort === "sayAll" ? ids : (ids?.[0] ?? null);
+      const name = (value) => (title(value) ? `“${title(value)}”` : people.find(({ member }) => member === value)?.name);
+      const ids = await askMember(dialog, kind, await wishes[kind](args, { app, version, entries: all }), name);
+      refusals = ids ? [] : [...refusals.filter((time) => time > Date.now() - REFUSAL_WINDOW_MS), Date.now()];
+      element("quiet").hidden = refusals.length < MAX_REFUSALS;
+      if (ids) entriesPromise = null;
+      return kind === "sayAll" ? ids : (ids?.[0] ?? null);
     } finally {
       busy = false;
     }
   }
 
-  // The response to a "Yes" was lost, and she pressed "No": the operation may have arrived anyway.
-  const lost = new Set();
-  async function arrived(one) {
-    const ids = idsOf(one);
-    await place(council, ids);  // the hall knows them, or says that it does not
-    lost.delete(one);
-    const [told, link] = [element("arrived"), element("arrived").querySelector("a")];
-    Object.assign(link, { textContent: one.titles.join(" · "), href: `${path}/w/${one.said[0][0] === "talk.erase" ? one.said[0][2].needs[0] : ids[0]}` });
-    told.hidden = false;
-    asking = null;
+  // Requests that may have arrived although the member pressed "No", because the response to "Yes" was lost.
+  const unconfirmed = new Set();
+  async function checkArrival(request) {
+    const ids = idsOf(request);
+    await place(council, ids);  // throws if the hall does not have these operations
+    unconfirmed.delete(request);
+    const [notice, link] = [element("arrived"), element("arrived").querySelector("a")];
+    Object.assign(link, { textContent: request.titles.join(" · "), href: `${path}/w/${request.said[0][0] === "talk.erase" ? request.said[0][2].needs[0] : ids[0]}` });
+    notice.hidden = false;
+    entriesPromise = null;
     return ids;
   }
   dialog.querySelector("[type=button]").addEventListener("click", () => dialog.close());
   dialog.addEventListener("close", async () => {  // also by Escape, and by going back on a phone
     frame.focus();
-    const one = asked;
-    if (one.ids || !one.signed) return one.done(one.ids ?? null);
-    lost.add(one);
-    one.done(await arrived(one).catch(() => null));
+    const request = pending;
+    if (request.ids || !request.signed) return request.done(request.ids ?? null);
+    unconfirmed.add(request);
+    request.done(await checkArrival(request).catch(() => null));
   });
 
   // --- what the app reads ---
 
-  let before = Promise.resolve();  // one picture after the other, so that an app that never stops asking keeps no node busy
-  const answers = {
+  let pictureQueue = Promise.resolve();  // pictures load one at a time, so that an app cannot overload the node
+  const handlers = {
     list: entries,
     now: matters,
     picture: async ({ id, place = 0 }) => {
-      const one = (await entries()).find((one) => one.id === id), file = one?.files[place] ?? wrong("there is no such picture");
-      const next = before.then(() => earlier(`${path}/operations/${id}/contents/${file}`));
-      before = next.catch(() => {});
+      const entry = (await entries()).find((entry) => entry.id === id), file = entry?.files[place] ?? fail("there is no such picture");
+      const next = pictureQueue.then(() => earlier(`${path}/operations/${id}/contents/${file}`));
+      pictureQueue = next.catch(() => {});
       return (await next).arrayBuffer();
     },
     here: async () => ({
@@ -174,107 +173,108 @@ export function openApp({ path, council }, frame) {
   };
   addEventListener("message", async ({ source, data }) => {
     if (source !== frame.contentWindow) return;
-    if (typeof data?.wrong === "string") return mistake(data.wrong);
-    if (typeof data?.leads === "string") return leads(data.leads);
-    if (data?.made?.file instanceof Blob) return made(data.made);
-    if (data?.prints) return prints(data.prints);
+    if (typeof data?.wrong === "string") return showError(data.wrong);
+    if (typeof data?.leads === "string") return offerLink(data.leads);
+    if (data?.made?.file instanceof Blob) return offerDownload(data.made);
+    if (data?.prints) return printFrame(data.prints);
     if (typeof data?.number !== "number") return;
     const { number, what, given } = data;
     try {
-      if (Object.hasOwn(wishes, what)) return tell({ number, answer: await speak(what, given ?? {}) });
-      if (!Object.hasOwn(answers, what)) wrong(`this hall does not know '${what}'`);
-      tell({ number, answer: await answers[what](given ?? {}) });
-    } catch (why) {
-      tell({ number, refused: why instanceof Away ? "The hall cannot be reached." : why.message });
+      if (Object.hasOwn(wishes, what)) return post({ number, answer: await requestConsent(what, given ?? {}) });
+      if (!Object.hasOwn(handlers, what)) fail(`this hall does not know '${what}'`);
+      post({ number, answer: await handlers[what](given ?? {}) });
+    } catch (error) {
+      post({ number, refused: error instanceof Away ? "The hall cannot be reached." : error.message });
     }
   });
 
-  // Only for people who write or try the app. Otherwise, it could write on the hall's own page.
-  function mistake(words) {
-    const told = element("mistakes");
-    if (told && told.children.length < 20) told.append(filled("p", words.slice(0, 300)));
+  // Show an error of the app, but only to people who write or test it. Otherwise, an app could put text on the hall's
+  // page.
+  function showError(message) {
+    const errors = element("mistakes");
+    if (errors && errors.children.length < 20) errors.append(create("p", message.slice(0, 300)));
   }
 
-  // She sees the address of a link before she opens it. Without a press it is ignored, since an app could write on the
-  // hall's page with it.
-  function leads(address) {
-    if (!pressed() || !/^(https?|mailto|tel|sms|geo):/.test(address)) return;
-    const [told, to] = [element("leads"), new URL(address)];
-    const [link, ours, page, words] = [told.querySelector("a"), to.origin === location.origin, to.host !== "", to.host + to.pathname + to.search];
-    const shown = words.length > 80 ? `${words.slice(0, 79)}…` : words;
-    Object.assign(link, { href: to.href, textContent: ours ? link.dataset.open : shown, target: ours || !page ? "" : "_blank" });
-    told.querySelector("[data-ours]").hidden = !ours;
-    told.querySelector("[data-theirs]").hidden = ours || !page;
-    told.querySelector("[data-program]").hidden = page;
-    show(told);
+  // Show the address of a link, so that the member sees it before opening it. Without a press the link is ignored,
+  // since an app could use it to put text on the hall's page.
+  function offerLink(address) {
+    if (!hasUserActivation() || !/^(https?|mailto|tel|sms|geo):/.test(address)) return;
+    const [notice, url] = [element("leads"), new URL(address)];
+    const [link, isInternal, isWebPage, label] = [notice.querySelector("a"), url.origin === location.origin, url.host !== "", url.host + url.pathname + url.search];
+    const shown = label.length > 80 ? `${label.slice(0, 79)}…` : label;
+    Object.assign(link, { href: url.href, textContent: isInternal ? link.dataset.open : shown, target: isInternal || !isWebPage ? "" : "_blank" });
+    notice.querySelector("[data-ours]").hidden = !isInternal;
+    notice.querySelector("[data-theirs]").hidden = isInternal || !isWebPage;
+    notice.querySelector("[data-program]").hidden = isWebPage;
+    show(notice);
   }
-  function show(told) {
-    told.hidden = false;
-    told.scrollIntoView({ block: "nearest" });
+  function show(notice) {
+    notice.hidden = false;
+    notice.scrollIntoView({ block: "nearest" });
   }
 
   // A file that an app created is saved, never opened: as a page, it would run with the hall's address.
-  function made({ name, file }) {
-    if (!pressed() || file.size > MADE) return;
-    const told = element("made"), link = told.querySelector("a"), called = String(name).replace(/[\p{C}\\/:*?"<>|]/gu, "").replace(/\s+/g, "-").slice(-40) || "file";
+  function offerDownload({ name, file }) {
+    if (!hasUserActivation() || file.size > MAX_DOWNLOAD_BYTES) return;
+    const notice = element("made"), link = notice.querySelector("a"), fileName = String(name).replace(/[\p{C}\\/:*?"<>|]/gu, "").replace(/\s+/g, "-").slice(-40) || "file";
     URL.revokeObjectURL(link.href);
-    Object.assign(link, { textContent: called, download: called, href: URL.createObjectURL(new Blob([file], { type: "application/octet-stream" })) });
-    keepFile(link, new File([file], called));
-    show(told);
+    Object.assign(link, { textContent: fileName, download: fileName, href: URL.createObjectURL(new Blob([file], { type: "application/octet-stream" })) });
+    keepFile(link, new File([file], fileName));
+    show(notice);
   }
 
   // On paper, a frame has no scroll bars, so make it as long as its contents.
-  function prints({ width, height }) {
-    if (!pressed() || !(height > 0 && height < 50000)) return;
+  function printFrame({ width, height }) {
+    if (!hasUserActivation() || !(height > 0 && height < 50000)) return;
     Object.assign(frame.style, { inlineSize: `${Number(width)}px`, blockSize: `${Number(height)}px`, flex: "none" });
     addEventListener("afterprint", () => frame.removeAttribute("style"), { once: true });
     print();
   }
-  document.addEventListener("securitypolicyviolation", ({ effectiveDirective, blockedURI }) => effectiveDirective === "frame-src" && leads(blockedURI));
+  document.addEventListener("securitypolicyviolation", ({ effectiveDirective, blockedURI }) => effectiveDirective === "frame-src" && offerLink(blockedURI));
 
   // --- opening the app ---
 
-  // A browser that does not know whether someone pressed something does not say either that it opens a frame, and the
-  // hall sends apps only to frames.
+  // Browsers without `userActivation` also do not mark their requests as being for a frame, and the hall only serves
+  // apps to frames.
   if (!navigator.userActivation) return void (element("old").hidden = false);
-  // Only open the frame if the hall answers: a stored frame, or none, would look like the present app.
-  let [loading, ours, again, told] = [null, false, LOADS, null];
-  const heard = (now) => {
-    if (now !== told) tell({ changed: true });
-    told = now;
+  // Only open the frame if the hall responds: a cached or empty frame would be mistaken for the current app.
+  let [loading, expectsLoad, reloadsLeft, lastState] = [null, false, MAX_RELOADS, null];
+  const notifyIfChanged = (state) => {
+    if (state !== lastState) post({ changed: true });
+    lastState = state;
   };
-  const load = () => (loading ??= opened().finally(() => (loading = null)));
-  async function opened() {
-    const there = await fetched().then(() => true, (why) => {
-      if (!(why instanceof Away)) throw why;
+  const load = () => (loading ??= openFrame().finally(() => (loading = null)));
+  async function openFrame() {
+    const isOnline = await fetchEntries().then(() => true, (error) => {
+      if (!(error instanceof Away)) throw error;
       return false;
     });
-    element("gone").hidden = there;
-    frame.hidden = !there;
-    if (!there) return;
-    ours = true;
-    told = JSON.stringify([list.mark, null, null]);
-    frame.src = src;  // only now: an app that is faster than this page would get no answer
+    element("gone").hidden = isOnline;
+    frame.hidden = !isOnline;
+    if (!isOnline) return;
+    expectsLoad = true;
+    lastState = JSON.stringify([list.mark, null, null]);
+    frame.src = src;  // set last, since an app that loads faster than this page would get no answer
   }
   // An app cannot open another page, and if it reloads itself, that request has no session. Both leave an error in the
-  // frame, so the page opens the app again. It only does so a few times, since some apps never stop.
+  // frame, so the page opens the app again. Reloads are limited, since an app may do this in a loop.
   frame.addEventListener("load", () => {
-    if (ours) return void (ours = false);
-    if (!again || frame.hidden) return;
-    again -= 1;
+    if (expectsLoad) return void (expectsLoad = false);
+    if (!reloadsLeft || frame.hidden) return;
+    reloadsLeft -= 1;
     load();
   });
   document.addEventListener("renewed", async () => {
     element("newer").hidden = element("text").dataset.version === version || new URLSearchParams(location.search).has("text");
-    for (const one of lost) await arrived(one).catch(() => {});
+    for (const request of unconfirmed) await checkArrival(request).catch(() => {});
     if (frame.hidden) return load();
-    const had = [people, open];
-    [asking, people, open] = [null, null, null];
-    const now = [entries().then(() => list.mark), had[0] && members(), had[1] && matters()];  // only what the app has read
-    await Promise.all(now).then((all) => heard(JSON.stringify(all)), () => {});  // without a connection, the page is fetched once it is back
+    const loaded = [peoplePromise, mattersPromise];
+    [entriesPromise, peoplePromise, mattersPromise] = [null, null, null];
+    const state = [entries().then(() => list.mark), loaded[0] && members(), loaded[1] && matters()];  // only what the app has read
+    await Promise.all(state).then((all) => notifyIfChanged(JSON.stringify(all)), () => {});  // without a connection, the page is fetched once it is back
   });
   // Presses inside the frame do not reach this page. On a shared computer, a session ends if no one touches the page,
   // so report them.
-  setInterval(() => pressed() && dispatchEvent(new Event("keydown")), 4000);
+  setInterval(() => hasUserActivation() && dispatchEvent(new Event("keydown")), 4000);
   load();
 }

@@ -1,72 +1,73 @@
-// What an app may ask of a member: each request becomes something to sign, and a text that she reads. Requests of any
-// other form are refused.
+// The requests that an app may make of a member. Each becomes an operation to sign and a preview for the member to
+// read. All other requests are refused.
 import { small } from "./files.js";
 import { parseOperation } from "./ids.js";
 
 const ID = /^bafyrei[a-z2-7]{52}$/;
-const TURNING = /[\u202a-\u202e\u2066-\u2069]/u;  // characters that reverse the direction of others
-const SEEN = /[^\p{Default_Ignorable_Code_Point}\p{C}\p{Z}\u2800]/u;  // a visible character
-const AT_ONCE = 20, PICTURES = 4, DATA = 8192, DEEP = 8;
-const wrong = (message) => {
+const BIDI_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/u;  // characters that reverse the direction of others
+const VISIBLE = /[^\p{Default_Ignorable_Code_Point}\p{C}\p{Z}\u2800]/u;  // a visible character
+const MAX_ENTRIES = 20, MAX_PICTURES = 4, MAX_DATA_BYTES = 8192, MAX_DEPTH = 8;
+const fail = (message) => {
   throw new Error(message);
 };
 
-function text(given, what, most) {
-  const fits = typeof given === "string" && SEEN.test(given) && given.length <= most && !TURNING.test(given);
-  return fits ? given.trim() : wrong(`${what}: 1 to ${most} letters that say it to everybody`);
+function checkText(value, field, limit) {
+  const fits = typeof value === "string" && VISIBLE.test(value) && value.length <= limit && !BIDI_CONTROLS.test(value);
+  return fits ? value.trim() : fail(`${field}: 1 to ${limit} letters that say it to everybody`);
 }
-const line = (given, what, most) => (/[\p{Cc}\u2028\u2029]/u.test(given) ? wrong(`${what}: one line; more goes into 'text'`) : text(given, what, most));
+const checkLine = (value, field, limit) => (/[\p{Cc}\u2028\u2029]/u.test(value) ? fail(`${field}: one line; more goes into 'text'`) : checkText(value, field, limit));
 
-function check(value, path, left = DEEP) {
-  if (typeof value === "number" && !Number.isSafeInteger(value)) wrong(`${path} is ${value}: whole numbers only, as 150 cents in place of 1.5 euros`);
-  if (typeof value === "string" && TURNING.test(value)) wrong(`${path}: no letters that turn the others round`);
+function check(value, path, depthLeft = MAX_DEPTH) {
+  if (typeof value === "number" && !Number.isSafeInteger(value)) fail(`${path} is ${value}: whole numbers only, as 150 cents in place of 1.5 euros`);
+  if (typeof value === "string" && BIDI_CONTROLS.test(value)) fail(`${path}: no letters that turn the others round`);
   if (!value || typeof value !== "object") return;
-  if (!left) wrong(`data: at most ${DEEP} maps or lists within each other`);
-  for (const [name, one] of Object.entries(value)) {
+  if (!depthLeft) fail(`data: at most ${MAX_DEPTH} maps or lists within each other`);
+  for (const [name, item] of Object.entries(value)) {
     check(name, path);
-    check(one, `${path}.${name}`, left - 1);
+    check(item, `${path}.${name}`, depthLeft - 1);
   }
 }
-function own(data) {
+function checkData(data) {
   if (data === undefined || data === null) return undefined;
-  const said = JSON.stringify(data);  // dates become text, so that she reads exactly what is signed
+  const json = JSON.stringify(data);  // dates become text, so that the member reads exactly what is signed
   check(data, "data");
-  const plain = JSON.parse(said);
-  if (typeof plain !== "object" || Array.isArray(plain)) wrong("data: a map, as { slices: 12 }");
-  return new TextEncoder().encode(said).length > DATA ? wrong("data: at most 8 KB; what people wrote goes into title and text") : plain;
+  const plain = JSON.parse(json);
+  if (typeof plain !== "object" || Array.isArray(plain)) fail("data: a map, as { slices: 12 }");
+  return new TextEncoder().encode(json).length > MAX_DATA_BYTES ? fail("data: at most 8 KB; what people wrote goes into title and text") : plain;
 }
 
-// Files are pictures, reduced as everywhere else. Nothing is sent that she cannot see.
-async function pictures(files) {
-  if (files.length > PICTURES) wrong(`files: ${PICTURES} pictures at most`);
-  const made = await Promise.all(files.map((file) => (file instanceof Blob ? small(new File([file], "picture", { type: file.type })) : null))).catch(() => wrong("files: this browser cannot open one of the pictures"));
-  return made.includes(null) ? wrong("files: pictures, as <input type=file accept=image/*> gives them") : Promise.all(made.map(async ({ data }) => new Uint8Array(await data.arrayBuffer())));
+// Only pictures can be attached, and they are scaled down like all others. Nothing is sent that the member cannot see.
+async function readPictures(files) {
+  if (files.length > MAX_PICTURES) fail(`files: ${MAX_PICTURES} pictures at most`);
+  const scaled = await Promise.all(files.map((file) => (file instanceof Blob ? small(new File([file], "picture", { type: file.type })) : null))).catch(() => fail("files: this browser cannot open one of the pictures"));
+  return scaled.includes(null) ? fail("files: pictures, as <input type=file accept=image/*> gives them") : Promise.all(scaled.map(async ({ data }) => new Uint8Array(await data.arrayBuffer())));
 }
 
-async function entry([word, title, more], { app, version }) {
-  const { text: longer, data, files: given } = more ?? {};
-  const texts = [line(title, "title", 200), ...(longer === undefined || longer === null || longer === "" ? [] : [text(longer, "text", 5000)])];
-  const [called, counts, files] = [line(word, "the first word", 40), own(data), await pictures([...(given ?? [])])];
+async function buildEntry([word, title, more], { app, version }) {
+  const { text: bodyText, data, files: rawFiles } = more ?? {};
+  const texts = [checkLine(title, "title", 200), ...(bodyText === undefined || bodyText === null || bodyText === "" ? [] : [checkText(bodyText, "text", 5000)])];
+  const [type, values, files] = [checkLine(word, "the first word", 40), checkData(data), await readPictures([...(rawFiles ?? [])])];
   const body = {
-    on: parseOperation(app), version: parseOperation(version), word: called, title: 0,
-    ...(texts[1] && { text: 1 }), ...(counts && { data: counts }), ...(files.length && { files: files.map((_, place) => texts.length + place) }),
+    on: parseOperation(app), version: parseOperation(version), word: type, title: 0,
+    ...(texts[1] && { text: 1 }), ...(values && { data: values }), ...(files.length && { files: files.map((_, index) => texts.length + index) }),
   };
-  return { said: ["app.say", body, { needs: [...new Set([app, version])], texts, files }], shown: { title: texts[0], text: texts[1], files, word: called, data: counts } };
+  return { said: ["app.say", body, { needs: [...new Set([app, version])], texts, files }], shown: { title: texts[0], text: texts[1], files, word: type, data: values } };
 }
 
-// There are no other requests: votes and people have their own pages. here: {app, version, entries}.
+// The only requests that an app can make; votes and membership have their own pages.
+// context: {app, version, entries}.
 export const wishes = {
-  say: async ({ word, title, more }, here) => [await entry([word, title, more], here)],
-  sayAll: async ({ all }, here) => {
-    if (!Array.isArray(all) || !all.length || all.length > AT_ONCE || !all.every(Array.isArray)) wrong(`sayAll: a list of 1 to ${AT_ONCE}, each as [word, title, { data }]`);
-    return Promise.all(all.map((one) => entry(one, here)));
+  say: async ({ word, title, more }, context) => [await buildEntry([word, title, more], context)],
+  sayAll: async ({ all }, context) => {
+    if (!Array.isArray(all) || !all.length || all.length > MAX_ENTRIES || !all.every(Array.isArray)) fail(`sayAll: a list of 1 to ${MAX_ENTRIES}, each as [word, title, { data }]`);
+    return Promise.all(all.map((args) => buildEntry(args, context)));
   },
   erase: async ({ id }, { entries }) => {
-    const one = entries.find((one) => one.id === id && one.mine && one.attachments.length) ?? wrong("erase: an entry of her own that is not erased yet");
-    const body = { operation: parseOperation(id), attachments: one.attachments };
-    return [{ said: ["talk.erase", body, { needs: [id] }], shown: { title: one.title, text: one.text, word: one.word, data: one.data } }];
+    const entry = entries.find((entry) => entry.id === id && entry.mine && entry.attachments.length) ?? fail("erase: an entry of her own that is not erased yet");
+    const body = { operation: parseOperation(id), attachments: entry.attachments };
+    return [{ said: ["talk.erase", body, { needs: [id] }], shown: { title: entry.title, text: entry.text, word: entry.word, data: entry.data } }];
   },
 };
 
-// Return the id in an address: that of the entry whose link she followed.
+// Return the id of the linked entry from the fragment of an address, or null if the fragment is not an id.
 export const idIn = (text) => (ID.test(text) ? text : null);

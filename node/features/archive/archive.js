@@ -5,19 +5,19 @@ import { parseOperation } from "./ids.js";
 import { change } from "./moved_buttons.js";
 import { call } from "./submit_operation.js";
 
-const MOST = 64 << 20;  // bytes that the hall reads
-const LARGE = 1 << 20;  // a file of this size is worth shortening before it is sent
-const ATTACHED = 60000;  // bytes of texts in one operation
-const TEXTS = 60;  // the most texts in one operation
-const AT_ONCE = 12;  // operations in one request, which may have 1 MB
+const MAX_BYTES = 64 << 20;  // the largest upload that the hall reads
+const SHORTEN_FROM_BYTES = 1 << 20;  // a file of this size is worth shortening before it is sent
+const MAX_ATTACHED_BYTES = 60000;  // bytes of texts in one operation
+const MAX_TEXTS = 60;  // in one operation
+const BATCH_SIZE = 12;  // operations in one request, which may have 1 MB
 
 // Most lines in a large export of Loomio are notifications and the like. They are not sent to the hall.
 const TABLE = /"table"\s*:\s*"(\w+)"/;
-const READ = new Set("groups users memberships discussions topics topic_items events comments polls poll_options outcomes stances stance_choices anonymous_ballots anonymous_ballot_choices legacy_anonymous_vote_reasons attachments documents".split(" "));
-const isUseful = (line) => READ.has(TABLE.exec(line.slice(0, 60))?.[1] ?? "groups");
+const USEFUL_TABLES = new Set("groups users memberships discussions topics topic_items events comments polls poll_options outcomes stances stance_choices anonymous_ballots anonymous_ballot_choices legacy_anonymous_vote_reasons attachments documents".split(" "));
+const isUseful = (line) => USEFUL_TABLES.has(TABLE.exec(line.slice(0, 60))?.[1] ?? "groups");
 
 async function shorten(file) {
-  if (file.size < LARGE || !TABLE.test(await file.slice(0, 4096).text()) || !self.TextDecoderStream) return file;
+  if (file.size < SHORTEN_FROM_BYTES || !TABLE.test(await file.slice(0, 4096).text()) || !self.TextDecoderStream) return file;
   const reader = file.stream().pipeThrough(new TextDecoderStream()).getReader(), kept = [];
   let rest = "";
   for (let { done, value } = await reader.read(); !done; { done, value } = await reader.read()) {
@@ -29,110 +29,111 @@ async function shorten(file) {
   return self.CompressionStream ? new Response(short.stream().pipeThrough(new CompressionStream("gzip"))).blob() : short;
 }
 
-const part = (id) => document.getElementById(id);
+const byId = (id) => document.getElementById(id);
 const paragraph = (text) => Object.assign(document.createElement("p"), { textContent: text, dir: "auto" });
-function tick(name, value, text, checked) {
-  const label = part("tick").content.cloneNode(true), box = label.querySelector("input");
+function createCheckbox(name, value, text, checked) {
+  const label = byId("tick").content.cloneNode(true), box = label.querySelector("input");
   Object.assign(box, { name, value, checked });
   label.querySelector("span").textContent = text;
   return label;
 }
 
-let found = null;
+let preview = null;
 export async function archiveFile(_, { large, changed }, __, form) {
   const files = [];
   for (const file of form.elements.file.files) {
-    const bytes = await shorten(file).then((one) => one.arrayBuffer()).catch(() => {
+    const bytes = await shorten(file).then((blob) => blob.arrayBuffer()).catch(() => {
       throw new Error(changed);  // browsers do not read a file that was saved again after it was chosen
     });
     files.push([file.name, new Uint8Array(bytes)]);
   }
-  if (files.reduce((sum, [, { length }]) => sum + length, 0) > MOST) throw new Error(large);
-  found = await call(location.pathname, encode(files), "application/cbor");
+  if (files.reduce((sum, [, { length }]) => sum + length, 0) > MAX_BYTES) throw new Error(large);
+  preview = await call(location.pathname, encode(files), "application/cbor");
   afresh();
-  const { title, archive, groups, told, authors, people } = found;
+  const { title, archive, groups, told, authors, people } = preview;
   change(() => {
-    part("groups").replaceChildren(...groups.map(({ words, chosen }, place) => (groups.length > 1 ? tick("group", place, words, chosen) : paragraph(words))));
-    part("told").replaceChildren(...told.map(paragraph));
-    part("authors").replaceChildren(...authors.map((name) => tick("author", name, name, false)));
-    part("title").value = title;
-    part("title").closest("p").hidden = Boolean(archive);
-    part("leave").hidden = !authors.length;
-    part("add").hidden = !groups.length;
-    part("invite").hidden = !people.length;
-    part("found").hidden = false;
+    byId("groups").replaceChildren(...groups.map(({ words, chosen }, index) => (groups.length > 1 ? createCheckbox("group", index, words, chosen) : paragraph(words))));
+    byId("told").replaceChildren(...told.map(paragraph));
+    byId("authors").replaceChildren(...authors.map((name) => createCheckbox("author", name, name, false)));
+    byId("title").value = title;
+    byId("title").closest("p").hidden = Boolean(archive);
+    byId("leave").hidden = !authors.length;
+    byId("add").hidden = !groups.length;
+    byId("invite").hidden = !people.length;
+    byId("found").hidden = false;
   });
   sessionStorage.setItem("invite", people.join("\n"));
   return { stay: true };
 }
 
 // Return the pages without what these people wrote, as `remove_posts` in queries.py does.
-function without(pages, people) {
+function removePosts(pages, people) {
   if (!people.size) return pages;
-  let began = "";
-  return pages.map((one) => {
-    const { title, posts = [], ...rest } = JSON.parse(one.text);
-    if (one.page === 0) began = posts[0]?.by ?? "";
+  let threadAuthor = "";
+  return pages.map((page) => {
+    const { title, posts = [], ...rest } = JSON.parse(page.text);
+    if (page.page === 0) threadAuthor = posts[0]?.by ?? "";
     const left = posts.map((post) => (people.has(post.by) ? { depth: post.depth, id: post.id, gone: true } : post));
-    return { ...one, text: JSON.stringify({ title: people.has(began) ? "" : title, ...rest, posts: left }) };
+    return { ...page, text: JSON.stringify({ title: people.has(threadAuthor) ? "" : title, ...rest, posts: left }) };
   });
 }
 
 const sizeOf = (text) => new TextEncoder().encode(text).length;
 
-// Return the operations that add these pages to an archive and delete the ones before them, each with a mark.
-function operations(archive, pages) {
-  const made = [], old = new Map();
+// Return the operations that add these pages to an archive and erase their old versions, each with a unique key for
+// `sayMany`.
+function buildOperations(archive, pages) {
+  const batches = [], old = new Map();
   let room = 0;
   for (const page of pages) {
     const size = sizeOf(page.text);
-    if (size > room || made.at(-1).length === TEXTS) {
-      made.push([]);
-      room = ATTACHED;
+    if (size > room || batches.at(-1).length === MAX_TEXTS) {
+      batches.push([]);
+      room = MAX_ATTACHED_BYTES;
     }
-    made.at(-1).push(page);
+    batches.at(-1).push(page);
     room -= size;
     if (page.old) old.set(page.old[0], [...(old.get(page.old[0]) ?? []), page.old[1]]);
   }
-  const add = (some) => ["archive.add", { on: parseOperation(archive), texts: some.map((_, place) => place), pages: some.map(({ entry, page, day }) => [entry, page, day]) }, { needs: [archive], texts: some.map(({ text }) => text) }];
+  const add = (batch) => ["archive.add", { on: parseOperation(archive), texts: batch.map((_, index) => index), pages: batch.map(({ entry, page, day }) => [entry, page, day]) }, { needs: [archive], texts: batch.map(({ text }) => text) }];
   return [
-    ...made.map((some, place) => [`${archive} ${place}`, add(some)]),
+    ...batches.map((batch, index) => [`${archive} ${index}`, add(batch)]),
     ...[...old].map(([operation, attachments]) => [`erase ${operation}`, ["talk.erase", { operation: parseOperation(operation), attachments }, { needs: [operation] }]]),
   ];
 }
 
-// A large archive takes a while: `tell` gets the share that was sent.
-async function sign(here, archive, pages, tell = () => {}) {
-  const made = operations(archive, pages);
-  for (let place = 0; place < made.length; place += AT_ONCE) {
-    tell(place / made.length);
-    await sayMany(here, made.slice(place, place + AT_ONCE));
+// Sign and send the pages. A large archive takes a while, so `onProgress` is called with the fraction that was sent.
+async function sendPages(context, archive, pages, onProgress = () => {}) {
+  const operations = buildOperations(archive, pages);
+  for (let index = 0; index < operations.length; index += BATCH_SIZE) {
+    onProgress(index / operations.length);
+    await sayMany(context, operations.slice(index, index + BATCH_SIZE));
   }
 }
 
 const megabytes = (bytes) => (bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0);
 
-export async function archiveAdd(here, { room, none, progress }, given, form) {
-  const chosen = found.groups.length > 1 ? given.getAll("group").map((place) => found.groups[place]) : found.groups;
-  const pages = without(chosen.flatMap((group) => group.pages), new Set(given.getAll("author")));
+export async function archiveAdd(context, { room, none, progress }, formData, form) {
+  const chosen = preview.groups.length > 1 ? formData.getAll("group").map((index) => preview.groups[index]) : preview.groups;
+  const pages = removePosts(chosen.flatMap((group) => group.pages), new Set(formData.getAll("author")));
   if (!pages.length) throw new Error(none);
   const needed = pages.reduce((sum, { text }) => sum + sizeOf(text), 0);
-  if (needed > found.room) throw new Error(room.replace("{needed}", megabytes(needed)).replace("{room}", megabytes(found.room)));
-  const archive = found.archive ?? (await here.say("archive.open", { title: 0 }, { texts: [given.get("title").trim()] }));
-  const told = form.querySelector("[role=status]");
-  await sign(here, archive, pages, (share) => (told.textContent = progress.replace("{number}", megabytes(needed * share)).replace("{all}", megabytes(needed))));
-  return { go: `${here.path}/archive/${archive}` };
+  if (needed > preview.room) throw new Error(room.replace("{needed}", megabytes(needed)).replace("{room}", megabytes(preview.room)));
+  const archive = preview.archive ?? (await context.say("archive.open", { title: 0 }, { texts: [formData.get("title").trim()] }));
+  const statusLine = form.querySelector("[role=status]");
+  await sendPages(context, archive, pages, (share) => (statusLine.textContent = progress.replace("{number}", megabytes(needed * share)).replace("{all}", megabytes(needed))));
+  return { go: `${context.path}/archive/${archive}` };
 }
 
 // Remove what one person wrote, or a whole entry.
-export async function archiveWithout(here, { archive, entry }, given) {
-  const pages = await call(`${here.path}/archive/${archive}/without`, entry === undefined ? { by: given.get("by") } : { entry: Number(entry) });
+export async function archiveWithout(context, { archive, entry }, formData) {
+  const pages = await call(`${context.path}/archive/${archive}/without`, entry === undefined ? { by: formData.get("by") } : { entry: Number(entry) });
   afresh();
-  await sign(here, archive, pages);
-  return { go: entry === undefined ? location.pathname + location.search : `${here.path}/archive/${archive}` };
+  await sendPages(context, archive, pages);
+  return { go: entry === undefined ? location.pathname + location.search : `${context.path}/archive/${archive}` };
 }
 
-// Only all members together can delete what someone else has signed.
+// Propose to erase a text. Erasing what another member has signed takes a motion.
 export async function archiveErase({ path, say }, { operation, index }) {
   const motion = await say("motion.move", { effect: { kind: "erase", operation: parseOperation(operation), attachment: Number(index) } }, { needs: [operation] });
   return { go: `${path}/m/${motion}` };

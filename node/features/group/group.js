@@ -7,30 +7,31 @@ import { Away, call, place, say } from "./submit_operation.js";
 
 // Found a group and choose its first members in one step. If the response is lost, the next press sends the same
 // operations again.
-let begun = null;
-export async function startGroup({ path, council, device }, { me }, given) {
-  const asked = { name: given.get("name"), purpose: given.get("purpose"), people: given.getAll("people") };
-  if (begun?.asked !== JSON.stringify(asked)) {
-    const { body, people } = await call(`${path}/groups/draft`, asked);
+let pending = null;
+export async function startGroup({ path, council, device }, { me }, formData) {
+  const request = { name: formData.get("name"), purpose: formData.get("purpose"), people: formData.getAll("people") };
+  if (pending?.asked !== JSON.stringify(request)) {
+    const { body, people } = await call(`${path}/groups/draft`, request);
     const time = Date.now() + (await place(council)).ahead;
     const founding = await envelope({ council: new Uint8Array(), author: device, depth: 0, deps: [], kind: "council.found", body: decode(unhex(body)), texts: [me], time });
-    const next = (depth, deps, kind, said) => envelope({ council: founding.id, author: device, depth, deps, kind, body: said, time });
-    // All choices build on the founding alone. Otherwise, someone could join before the last one takes effect.
+    const next = (depth, deps, kind, fields) => envelope({ council: founding.id, author: device, depth, deps, kind, body: fields, time });
+    // Each choice depends only on the founding operation. Otherwise, a person could join before the last one takes
+    // effect.
     const choices = await Promise.all(people.map((person) => next(1, [founding.id], "council.choose", { person: parsePerson(person) })));
     const signed = [founding, ...choices, await next(2, choices.map(({ id }) => id), "merge", {})];
-    begun = { asked: JSON.stringify(asked), bytes: encode(signed.map(({ bytes }) => bytes)) };
+    pending = { asked: JSON.stringify(request), bytes: encode(signed.map(({ bytes }) => bytes)) };
   }
   try {
-    const { council: founded } = await call(`${path}/groups`, begun.bytes, "application/cbor");
+    const { council: founded } = await call(`${path}/groups`, pending.bytes, "application/cbor");
     return { go: `/c/${founded}/us` };
-  } catch (why) {
-    if (!(why instanceof Away)) begun = null;
-    throw why;
+  } catch (error) {
+    if (!(error instanceof Away)) pending = null;
+    throw error;
   }
 }
 
-export async function askToJoin({ path, say }, { empty }, given) {
-  const people = given.getAll("people");
+export async function askToJoin({ path, say }, { empty }, formData) {
+  const people = formData.getAll("people");
   if (!people.length) throw new Error(empty);
   for (const person of people) await say("council.choose", { person: parsePerson(person) });
   return { go: `${path}/us` };
@@ -42,12 +43,12 @@ export async function joinGroup({ path, council, device }, { group, choice, dept
   const [chosen, owner] = [parseOperation(choice), parsePerson(person)];
   const body = { person: owner, device: device.publicKey, context: unhex(context), grant: unhex(grant), possession: await possession(device, owner, chosen), name: 0 };
   const time = Date.now() + (await place(council)).ahead;
-  const made = await envelope({ council: parseOperation(group), author: device, depth: Number(depth) + 1, deps: [chosen], kind: "council.accept", body, texts: [me], time });
-  const { joined } = await call(`${path}/groups/join`, made.bytes, "application/cbor");
+  const operation = await envelope({ council: parseOperation(group), author: device, depth: Number(depth) + 1, deps: [chosen], kind: "council.accept", body, texts: [me], time });
+  const { joined } = await call(`${path}/groups/join`, operation.bytes, "application/cbor");
   return joined ? { go: `/c/${group}` } : {};
 }
 
-// Let the computer to which the council moves keep a copy of a group: the reader lists it there.
+// Enrol the computer to which the council is moving as a node of a group, so that it keeps a copy of the group.
 export async function takeGroupAlong({ device }, { group }) {
   const { node, possession, addresses } = await call(`/c/${group}/groups/along`, {});
   await say(device, group, "node.enrol", { node: unhex(node), possession: unhex(possession), addresses });

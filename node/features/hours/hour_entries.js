@@ -2,14 +2,16 @@
 import { account, lines as sides } from "./entries.js";
 import { parseOperation } from "./ids.js";
 
-// who: a membership here, or `seat:` and the membership of another commune in the parent council.
-const whose = (who) => (who.startsWith("seat:") ? account("seat", who.slice(5)) : account("member", who));
+// Return the account of a person or a commune.
+// who: a membership in this council, or `seat:` and the membership of another commune in the parent council.
+const accountOf = (who) => (who.startsWith("seat:") ? account("seat", who.slice(5)) : account("member", who));
 
-// The account that gave the time goes up, and the one that received it goes down. Without `had`, it was for everyone
-// together.
-export const lines = (gave, had, minutes) => sides(whose(gave), had === undefined ? account("ours") : whose(had), minutes);
+// The account that gave the time goes up, and the one that received it goes down. Without `receiver`, the time was
+// given to the whole council.
+export const lines = (giver, receiver, minutes) => sides(accountOf(giver), receiver === undefined ? account("ours") : accountOf(receiver), minutes);
 
-// entries: one id, or several with spaces between them.
+// Confirm entries, or dispute them if `no` is set.
+// entries: one id, or several separated by spaces.
 export const signed = ({ say }, entries, no) => {
   const needs = entries.split(" ");
   return say("book.sign", { entries: needs.map(parseOperation), ...(no && { no }) }, { needs });

@@ -3,21 +3,22 @@ import { lines, signed } from "./hour_entries.js";
 import { parseOperation } from "./ids.js";
 
 // Other people who took part get an entry of their own, since each only confirms their own part.
-export async function hours({ say }, { me }, given) {
-  const [did, minutes, text] = [given.get("did"), Number(given.get("long")), given.get("what").trim()];
-  const people = new Set([did === "ours" ? me : given.get("who"), ...given.getAll("too")]);
+export async function hours({ say }, { me }, formData) {
+  const [did, minutes, text] = [formData.get("did"), Number(formData.get("long")), formData.get("what").trim()];
+  const people = new Set([did === "ours" ? me : formData.get("who"), ...formData.getAll("too")]);
   for (const who of people) {
-    const [gave, had] = did === "gave" ? [me, who] : [who, did === "ours" ? undefined : me];
-    await say("book.entry", { day: given.get("day"), unit: "min", lines: lines(gave, had, minutes), ...(text && { text: 0 }) }, { texts: text ? [text] : [] });
+    const [giver, receiver] = did === "gave" ? [me, who] : [who, did === "ours" ? undefined : me];
+    await say("book.entry", { day: formData.get("day"), unit: "min", lines: lines(giver, receiver, minutes), ...(text && { text: 0 }) }, { texts: text ? [text] : [] });
   }
 }
 
-// entries: one id, or those of all entries that a member recorded.
-export const so = (here, { entries }) => signed(here, entries);
+// Confirm entries.
+// entries: one id, or the ids of all entries that a member recorded.
+export const so = (context, { entries }) => signed(context, entries);
 // Members who dispute someone else's entry can say why.
-export async function notSo(here, { entries, talk }) {
-  await signed(here, entries, true);
-  return talk === undefined ? {} : { go: `${here.path}/w/${entries}` };
+export async function notSo(context, { entries, talk }) {
+  await signed(context, entries, true);
+  return talk === undefined ? {} : { go: `${context.path}/w/${entries}` };
 }
 
 // Correct an entry. If the member who gave the time does so, no one else has to confirm it. If the member who received
@@ -26,13 +27,13 @@ export const undo = ({ say }, { entry, gave, had, minutes, day }) =>
   say("book.entry", { day, unit: "min", lines: lines(had, gave, Number(minutes)), on: parseOperation(entry) }, { needs: [entry] });
 
 // Give hours away: those who received them need not give any back.
-export async function gift({ say }, { me, day }, given) {
-  const [on, text] = [await say("book.gift", {}), given.get("what").trim()];
-  const body = { day, unit: "min", lines: lines(given.get("who"), me, Number(given.get("long"))), on: parseOperation(on), ...(text && { text: 0 }) };
+export async function gift({ say }, { me, day }, formData) {
+  const [on, text] = [await say("book.gift", {}), formData.get("what").trim()];
+  const body = { day, unit: "min", lines: lines(formData.get("who"), me, Number(formData.get("long"))), on: parseOperation(on), ...(text && { text: 0 }) };
   return say("book.entry", body, { needs: [on], texts: text ? [text] : [] });
 }
 
-export const given = (_, __, chosen) => {
-  const wanted = new URLSearchParams([...chosen].filter(([, value]) => value));
-  return { go: `${location.pathname}?${wanted}` };
+export const given = (_, __, formData) => {
+  const query = new URLSearchParams([...formData].filter(([, value]) => value));
+  return { go: `${location.pathname}?${query}` };
 };

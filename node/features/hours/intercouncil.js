@@ -1,38 +1,39 @@
-// Hours between communes: our delegate records them in the parent council from our own pages, with the key that is only
-// for that. form_actions.js passes these functions on.
+// Hours between communes. A delegate records them in the parent council from their own council's pages, with a separate
+// key for that council. form_actions.js passes these functions on.
 import { kept } from "./browser_storage.js";
 import { lines, signed } from "./hour_entries.js";
 import { parseOperation } from "./ids.js";
 import { voice } from "./submit_operation.js";
 
-const voices = {};
-async function above(parent) {
+const signers = {};
+async function signerFor(parent) {
   const key = await kept(`above ${parent}`);
   if (!key) throw new Error("unspoken");
-  return (voices[parent] ??= voice(key, parent));
+  return (signers[parent] ??= voice(key, parent));
 }
 
-// minutes: above 0 if the first gave them, below 0 if the second did.
-const help = (one, other, minutes) => (minutes > 0 ? lines(one, other, minutes) : lines(other, one, -minutes));
+// Return the lines of an entry.
+// minutes: positive if `first` gave the time, negative if `second` did.
+const linesBetween = (first, second, minutes) => (minutes > 0 ? lines(first, second, minutes) : lines(second, first, -minutes));
 
-// given: for each help the other commune, the minutes, the day, and the entry in our own book, so that two equal ones
-// stay separate.
+// given: one record for each time that help was given: the other commune, the minutes, the day, and the entry in this
+// council's book, which keeps two equal records apart.
 export async function carryHours(_, { parent, seat, given }) {
-  const there = await above(parent);
-  for (const one of given.trim().split(" ")) {
-    const [other, minutes, day, entry] = one.split(",");
-    await there.say("book.entry", { day, unit: "min", lines: help(other, seat, Number(minutes)), mark: parseOperation(entry) });
+  const signer = await signerFor(parent);
+  for (const record of given.trim().split(" ")) {
+    const [other, minutes, day, entry] = record.split(",");
+    await signer.say("book.entry", { day, unit: "min", lines: linesBetween(other, seat, Number(minutes)), mark: parseOperation(entry) });
   }
-  there.done();
+  signer.done();
 }
 
-export const ofUs = ({ say }, { seat, minutes, day, entry }, given) =>
-  say("book.entry", { day, unit: "min", lines: help(`seat:${seat}`, given.get("who"), Number(minutes)), mark: parseOperation(entry) });
+export const ofUs = ({ say }, { seat, minutes, day, entry }, formData) =>
+  say("book.entry", { day, unit: "min", lines: linesBetween(`seat:${seat}`, formData.get("who"), Number(minutes)), mark: parseOperation(entry) });
 
-async function sayThere({ parent, entry }, no) {
-  const there = await above(parent);
-  await signed(there, entry, no);
-  there.done();
+async function signInParent({ parent, entry }, no) {
+  const signer = await signerFor(parent);
+  await signed(signer, entry, no);
+  signer.done();
 }
-export const soAbove = (_, data) => sayThere(data);
-export const notSoAbove = (_, data) => sayThere(data, true);
+export const soAbove = (_, data) => signInParent(data);
+export const notSoAbove = (_, data) => signInParent(data, true);

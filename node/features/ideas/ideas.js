@@ -2,8 +2,8 @@
 import { hex, parseOperation } from "./ids.js";
 import { Away, call } from "./submit_operation.js";
 
-const line = (text) => text.trim().replace(/\s+/g, " ");
-const MOST = 20;  // marks in one operation
+const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+const MAX_MARKS = 20;  // marks in one operation
 
 // --- what people think of the ideas ---
 
@@ -12,9 +12,9 @@ const rowsOf = (form) => [...form.querySelectorAll(".opinions > li")];
 const markOf = (row) => row.querySelector(":checked")?.value ?? "if need be";
 
 // A row that is left empty counts as "OK", and the page says so.
-function tellSilence(form) {
-  const spot = form.querySelector("[data-silence]"), texts = JSON.parse(spot.dataset.silence);
-  spot.textContent = texts[rowsOf(form).filter((row) => !row.querySelector(":checked")).length];
+function showUnanswered(form) {
+  const element = form.querySelector("[data-silence]"), texts = JSON.parse(element.dataset.silence);
+  element.textContent = texts[rowsOf(form).filter((row) => !row.querySelector(":checked")).length];
 }
 
 // A second press on the same button goes back to "OK".
@@ -22,9 +22,9 @@ addEventListener("change", ({ target }) => {
   const form = formOf(target);
   if (!form) return;
   for (const other of form.elements[target.name]) if (other !== target && target.checked) other.checked = false;
-  tellSilence(form);
+  showUnanswered(form);
 });
-addEventListener("reset", ({ target }) => target.dataset.act === "markIdeas" && setTimeout(() => tellSilence(target)));
+addEventListener("reset", ({ target }) => target.dataset.act === "markIdeas" && setTimeout(() => showUnanswered(target)));
 
 // A link to "Change my answer" also opens it.
 function openChange() {
@@ -34,25 +34,25 @@ function openChange() {
 addEventListener("hashchange", openChange);
 openChange();
 
-// The answers as the phone shows them while they wait for a connection.
-function inWords(form) {
-  const pressed = rowsOf(form).map((row) => [row.querySelector("legend").textContent, row.querySelector(":checked")]).filter(([, on]) => on);
+// Return the answers as text, which the phone shows while they wait for a connection.
+function describeAnswers(form) {
+  const pressed = rowsOf(form).map((row) => [row.querySelector("legend").textContent, row.querySelector(":checked")]).filter(([, input]) => input);
   const silence = form.querySelector("[data-silence]");
   if (!pressed.length) return silence.dataset.all;
-  return pressed.map(([title, on]) => `${on.nextElementSibling.textContent}: ${title}`).concat(silence.textContent || []).join("\n");
+  return pressed.map(([title, input]) => `${input.nextElementSibling.textContent}: ${title}`).concat(silence.textContent || []).join("\n");
 }
 
 // Only what has changed is signed, so that an earlier answer from another phone stays. An idea can be sent with the answers.
-export async function markIdeas(here, { ask, here: twice }, given, form) {
-  const { path, say } = here, idea = line(given.get("idea") ?? "");
-  if (idea) await refuseTwice(path, ask, idea, twice);
-  const ids = rowsOf(form).filter((row) => markOf(row) !== row.dataset.mark).map((row) => [row.dataset.idea, parseOperation(row.dataset.idea), markOf(row)]);
-  ids.sort(([, a], [, b]) => (hex(a) < hex(b) ? -1 : 1));
-  for (let from = 0; from < ids.length; from += MOST) {
-    const some = ids.slice(from, from + MOST);
-    const body = { ask: parseOperation(ask), marks: some.map(([, id, says]) => [id, says]) };
-    await say("topic.mark", body, { needs: [...new Set([ask, ...some.map(([text]) => text)])], shown: inWords(form) }).catch((why) => {
-      throw Object.assign(why, why.unsaid && idea && { also: unsaidIdea(ask, idea) });  // both wait on this phone
+export async function markIdeas(context, { ask, here: duplicateMessage }, formData, form) {
+  const { path, say } = context, idea = oneLine(formData.get("idea") ?? "");
+  if (idea) await rejectDuplicate(path, ask, idea, duplicateMessage);
+  const marks = rowsOf(form).filter((row) => markOf(row) !== row.dataset.mark).map((row) => [row.dataset.idea, parseOperation(row.dataset.idea), markOf(row)]);
+  marks.sort(([, a], [, b]) => (hex(a) < hex(b) ? -1 : 1));
+  for (let from = 0; from < marks.length; from += MAX_MARKS) {
+    const batch = marks.slice(from, from + MAX_MARKS);
+    const body = { ask: parseOperation(ask), marks: batch.map(([, id, says]) => [id, says]) };
+    await say("topic.mark", body, { needs: [...new Set([ask, ...batch.map(([text]) => text)])], shown: describeAnswers(form) }).catch((error) => {
+      throw Object.assign(error, error.unsaid && idea && { also: draftIdea(ask, idea) });  // both wait on this phone
     });
   }
   if (idea) await addIdea(say, ask, idea);
@@ -61,43 +61,44 @@ export async function markIdeas(here, { ask, here: twice }, given, form) {
 
 // --- ideas ---
 
-const plain = (text) => line(text).replace(/[.!]+$/, "").toLowerCase();
+const normalise = (text) => oneLine(text).replace(/[.!]+$/, "").toLowerCase();
 
-// from: the idea that its author writes anew.
-const unsaidIdea = (on, idea, from) =>
+// Return the unsigned operation for an idea.
+// from: the earlier idea that its author is rewriting.
+const draftIdea = (on, idea, from) =>
   ({ kind: "topic.idea", body: { ask: parseOperation(on), title: 0, ...(from && { from: [parseOperation(from)] }) }, needs: from ? [on, from] : [on], texts: [idea] });
-const addIdea = (say, ...what) => {
-  const { kind, body, ...contents } = unsaidIdea(...what);
+const addIdea = (say, ...args) => {
+  const { kind, body, ...contents } = draftIdea(...args);
   return say(kind, body, contents);
 };
 
-// twice: what the page says if the idea is there already.
-async function refuseTwice(path, on, idea, twice) {
-  // Without a connection, the idea waits on this phone, and no one knows whether it is there already.
-  const { titles } = await call(`${path}/ideas/${on}/stands`, undefined, undefined, "GET").catch((why) => {
-    if (why instanceof Away) return { titles: [] };
-    throw why;
+// Throw an error with `duplicateMessage` if the same idea exists already.
+async function rejectDuplicate(path, on, idea, duplicateMessage) {
+  // Without a connection, duplicates cannot be detected, and the idea is queued on this phone.
+  const { titles } = await call(`${path}/ideas/${on}/stands`, undefined, undefined, "GET").catch((error) => {
+    if (error instanceof Away) return { titles: [] };
+    throw error;
   });
-  if (titles.some((title) => plain(title) === plain(idea))) throw new Error(twice);
+  if (titles.some((title) => normalise(title) === normalise(idea))) throw new Error(duplicateMessage);
 }
 
-export async function suggest({ path, say }, { on, from, here }, given) {
-  const idea = line(given.get("idea"));
-  await refuseTwice(path, on, idea, here);
+export async function suggest({ path, say }, { on, from, here }, formData) {
+  const idea = oneLine(formData.get("idea"));
+  await rejectDuplicate(path, on, idea, here);
   await addIdea(say, on, idea, from);
   return from ? { go: `${path}/ideas/${on}` } : {};
 }
 
-export const hideIdea = ({ say }, { on }, given) =>
-  say("topic.hide", { on: parseOperation(on), hidden: true, reason: 0 }, { needs: [on], texts: [given.get("reason").trim()] });
+export const hideIdea = ({ say }, { on }, formData) =>
+  say("topic.hide", { on: parseOperation(on), hidden: true, reason: 0 }, { needs: [on], texts: [formData.get("reason").trim()] });
 export const showIdea = ({ say }, { on }) => say("topic.hide", { on: parseOperation(on), hidden: false }, { needs: [on] });
 
 // --- the question ---
 
 // Others find it easier to follow an idea than to write the first one, so the form asks for the author's own.
-export async function askForIdeas({ path, say }, given) {
-  const ask = await say("topic.ask", { title: 0, until: Number(given.get("until")) }, { texts: [line(given.get("title"))] });
-  const idea = line(given.get("idea"));
+export async function askForIdeas({ path, say }, formData) {
+  const ask = await say("topic.ask", { title: 0, until: Number(formData.get("until")) }, { texts: [oneLine(formData.get("title"))] });
+  const idea = oneLine(formData.get("idea"));
   if (idea) await say("topic.idea", { ask: parseOperation(ask), title: 0 }, { needs: [ask], texts: [idea] });
   return { go: `${path}/ideas/${ask}` };
 }

@@ -9,55 +9,55 @@ const line = (who, amount) => ["member", parseOperation(who), amount];
 const entry = (day, { who, whom, unit, amount }, more) =>
   ({ day, unit, lines: [line(who, amount), line(whom, -amount)].sort(([, a], [, b]) => compare(a, b)), ...more });
 
-// What is sent together may have arrived although the connection broke. The next press sends the same signed bytes
-// again.
+// Signed batches that may have arrived although the connection broke. The next press sends the same bytes again.
 const signed = new Map();
-async function together({ device, council }, name, said) {
-  if (!signed.has(name)) signed.set(name, await signAll(device, council, said));
-  await handInAll(council, signed.get(name)).catch((why) => {
-    if (!(why instanceof Away)) signed.delete(name);
-    throw why;
+async function submitBatch({ device, council }, key, operations) {
+  if (!signed.has(key)) signed.set(key, await signAll(device, council, operations));
+  await handInAll(council, signed.get(key)).catch((error) => {
+    if (!(error instanceof Away)) signed.delete(key);
+    throw error;
   });
-  signed.delete(name);
+  signed.delete(key);
 }
 
-const typed = (given) => ({ amount: given.get("amount"), unit: given.get("unit") || null });
-const words = (given) => (given.get("what") ?? "").trim();
+const readAmount = (formData) => ({ amount: formData.get("amount"), unit: formData.get("unit") || null });
+const readText = (formData) => (formData.get("what") ?? "").trim();
 
-// The hall reads the amount and divides it, so that each share is the same cent here and in the terminal.
-export async function paid(here, { me }, given) {
-  const { unit, paid: whole, parts } = await call(`${here.path}/money/shared`, { ...typed(given), people: given.getAll("people") });
-  const [day, text] = [given.get("day"), words(given)];
-  const body = { day, unit, paid: whole, by: parseOperation(me), ...(text && { text: 0 }) };
-  const bill = await here.say("book.bill", body, { texts: text ? [text] : [] });
-  await together(here, bill, parts.map((part) => ["book.entry", entry(day, part, { on: parseOperation(bill) }), { needs: [bill] }]));
+// The hall parses and divides the amount, so that the shares match those in the terminal to the cent.
+export async function paid(context, { me }, formData) {
+  const { unit, paid: total, parts } = await call(`${context.path}/money/shared`, { ...readAmount(formData), people: formData.getAll("people") });
+  const [day, text] = [formData.get("day"), readText(formData)];
+  const body = { day, unit, paid: total, by: parseOperation(me), ...(text && { text: 0 }) };
+  const bill = await context.say("book.bill", body, { texts: text ? [text] : [] });
+  await submitBatch(context, bill, parts.map((part) => ["book.entry", entry(day, part, { on: parseOperation(bill) }), { needs: [bill] }]));
 }
 
 // Record money that one member gave another, as a loan or a repayment.
-export async function handed(here, { me }, given) {
-  const other = given.get("who"), [who, whom] = given.get("did") === "gave" ? [me, other] : [other, me];
-  const { unit, paid: amount } = await call(`${here.path}/money/shared`, { ...typed(given), people: [other] });
-  const text = words(given);
-  return here.say("book.entry", entry(given.get("day"), { who, whom, unit, amount }, text && { text: 0 }), { texts: text ? [text] : [] });
+export async function handed(context, { me }, formData) {
+  const other = formData.get("who"), [who, whom] = formData.get("did") === "gave" ? [me, other] : [other, me];
+  const { unit, paid: amount } = await call(`${context.path}/money/shared`, { ...readAmount(formData), people: [other] });
+  const text = readText(formData);
+  return context.say("book.entry", entry(formData.get("day"), { who, whom, unit, amount }, text && { text: 0 }), { texts: text ? [text] : [] });
 }
 
-// Record that someone paid back everything. even: the saved payments, if this is one of them.
-export const evened = (here, { day, who, whom, unit, amount, even }) =>
-  here.say("book.entry", entry(day, { who, whom, unit, amount: Number(amount) }, even && { on: parseOperation(even) }), { needs: even ? [even] : [] });
+// Record that a debt was paid back in full.
+// even: the id of the settlement plan, if this payment is part of one.
+export const evened = (context, { day, who, whom, unit, amount, even }) =>
+  context.say("book.entry", entry(day, { who, whom, unit, amount: Number(amount) }, even && { on: parseOperation(even) }), { needs: even ? [even] : [] });
 
-export const payBack = (here, debt) => evened(here, debt).then(() => ({ go: `${here.path}/money` }));
+export const payBack = (context, debt) => evened(context, debt).then(() => ({ go: `${context.path}/money` }));
 
-// Save the few payments that settle all balances, if they are still those on the page.
-export async function even(here, { day, unit, gives }) {
-  if ((await call(`${here.path}/money/few`, {}))[unit] !== gives) throw new Error("changed");
-  const words = gives.split(" ");
-  const payments = words.flatMap((who, at) => (at % 3 ? [] : [[parseOperation(who), parseOperation(words[at + 1]), Number(words[at + 2])]]));
-  return here.say("book.even", { day, unit, gives: payments });
+// Save the settlement plan, the few payments that settle all balances, unless it has changed since the page was loaded.
+export async function even(context, { day, unit, gives }) {
+  if ((await call(`${context.path}/money/few`, {}))[unit] !== gives) throw new Error("changed");
+  const fields = gives.split(" ");
+  const payments = fields.flatMap((who, index) => (index % 3 ? [] : [[parseOperation(who), parseOperation(fields[index + 1]), Number(fields[index + 2])]]));
+  return context.say("book.even", { day, unit, gives: payments });
 }
 
 // Choose the people whose shares are added up. This only applies to this phone.
-export async function household({ path }, { people, apart }, given) {
-  await call(`${path}/money/homes`, { people: people?.split(" ") ?? given.getAll("people"), apart: apart !== undefined });
+export async function household({ path }, { people, apart }, formData) {
+  await call(`${path}/money/homes`, { people: people?.split(" ") ?? formData.getAll("people"), apart: apart !== undefined });
   return { go: `${path}/money` };
 }
 

@@ -7,97 +7,97 @@ const field = (row, name) => row.querySelector(`[data-of="${name}"]`);
 
 export const typed = (form) => rowsOf(form).map((row) => FIELDS.map((name) => field(row, name).value.trim()));
 
-// Return the text of a closed row: "Flour: 1 pack = 25 kg, 27.49". A new one has the text that the page provides.
-function label(row) {
+// Set the summary of a closed row: "Flour: 1 pack = 25 kg, 27.49". An empty row gets the page's default text.
+function updateSummary(row) {
   const [name, price, pack, unit] = FIELDS.map((one) => field(row, one).value.trim());
-  const says = row.querySelector("summary"), whole = [pack || 1, unit].filter(Boolean).join(" ");
-  const costs = pack || unit ? says.dataset.pack.replace("{pack}", whole).replace("{price}", price) : price;
-  says.textContent = name ? [name, costs].filter(Boolean).join(": ") : says.dataset.new;
+  const summary = row.querySelector("summary"), packSize = [pack || 1, unit].filter(Boolean).join(" ");
+  const costs = pack || unit ? summary.dataset.pack.replace("{pack}", packSize).replace("{price}", price) : price;
+  summary.textContent = name ? [name, costs].filter(Boolean).join(": ") : summary.dataset.new;
 }
 
-let made = 0;
-function add(form, values = []) {
+let rowCount = 0;
+function addRow(form, values = []) {
   const rows = rowsOf(form), row = rows[0].cloneNode(true);
-  made += 1;
-  for (const [at, name] of FIELDS.entries()) {
-    const one = field(row, name), id = `${name}-${made}`;
-    row.querySelector(`label[for="${one.id}"]`).htmlFor = id;
-    Object.assign(one, { id, value: values[at] ?? "" });
+  rowCount += 1;
+  for (const [index, name] of FIELDS.entries()) {
+    const input = field(row, name), id = `${name}-${rowCount}`;
+    row.querySelector(`label[for="${input.id}"]`).htmlFor = id;
+    Object.assign(input, { id, value: values[index] ?? "" });
   }
-  for (const told of row.querySelectorAll(".over")) told.remove();
+  for (const warning of row.querySelectorAll(".over")) warning.remove();
   row.open = !values.length;
-  label(row);
+  updateSummary(row);
   rows.at(-1).after(row);
   return row;
 }
 
-// What the prices in a list can mean if the list does not say so: the first packs, in each way.
+// The possible readings of an imported list whose prices are ambiguous, each with its first packs as an example.
 let choices = [];
-function ask(form) {
-  const asked = form.querySelector("[data-ways]");
-  asked.querySelector("div").replaceChildren(...choices.map(({ words }, place) => {
+function showChoices(form) {
+  const question = form.querySelector("[data-ways]");
+  question.querySelector("div").replaceChildren(...choices.map(({ words }, index) => {
     const label = Object.assign(document.createElement("label"), { className: "answer", textContent: ` ${words.join("; ")}`, dir: "auto" });
-    label.prepend(Object.assign(document.createElement("input"), { type: "radio", name: "way", value: place, checked: !place }));
+    label.prepend(Object.assign(document.createElement("input"), { type: "radio", name: "way", value: index, checked: !index }));
     return label;
   }));
-  asked.hidden = !choices.length;
+  question.hidden = !choices.length;
 }
 
-async function read(path, given) {
-  const file = given.get("file"), text = given.get("list"), way = choices[given.get("way")];
-  if (way) return { ...way, choices: [], left: "" };
+async function readList(path, formData) {
+  const file = formData.get("file"), text = formData.get("list"), choice = choices[formData.get("way")];
+  if (choice) return { ...choice, choices: [], left: "" };
   const data = file?.size ? new Uint8Array(await file.arrayBuffer()) : new TextEncoder().encode(text);
   if (!data.length) throw new Error("none");
   return call(`${path}/orders/list`, data, "application/octet-stream");
 }
 
-// A list replaces empty rows, and comes after the others.
-export async function takeList({ path }, { taken }, given, form) {
-  const { rows, left, ...found } = await read(path, given);
-  choices = found.choices;
-  ask(form);
+// Import a list of articles. Its rows are added after the filled rows, and empty rows are removed.
+export async function takeList({ path }, { taken }, formData, form) {
+  const { rows, left, ...reply } = await readList(path, formData);
+  choices = reply.choices;
+  showChoices(form);
   if (choices.length) return { stay: true };
   const offer = document.querySelector("form[data-act=offer]");
   const empty = rowsOf(offer).filter((row) => !field(row, "name").value.trim());
-  for (const row of rows) add(offer, row);
+  for (const row of rows) addRow(offer, row);
   for (const row of empty) row.remove();
   form.reset();
   return { stay: true, told: [taken.replace("{number}", rowsOf(offer).length), left].filter(Boolean).join(" ") };
 }
-// Ask about each new list again.
+// Discard the choices when the list changes, so that they are offered again for the new one.
 document.addEventListener("input", ({ target }) => {
   const form = target.closest("form[data-act=takeList]");
-  if (form && target.name !== "way") { choices = []; ask(form); }
+  if (form && target.name !== "way") { choices = []; showChoices(form); }
 });
 
 document.addEventListener("click", ({ target }) => {
   const form = target.closest("form[data-act=offer]");
   if (target.closest("[data-another]")) {
     for (const row of rowsOf(form)) row.open = row.open && !field(row, "name").value.trim();
-    field(add(form), "name").focus();
+    field(addRow(form), "name").focus();
   } else if (target.closest("[data-drop]")) {
     const row = target.closest("[data-article]"), rows = rowsOf(form);
-    if (rows.length === 1) add(form);
+    if (rows.length === 1) addRow(form);
     const next = row.nextElementSibling ?? form.querySelector("[data-another]");
     row.remove();
     (next.querySelector("summary") ?? next).focus();
   }
 });
-document.addEventListener("input", ({ target }) => target.closest("[data-article]") && label(target.closest("[data-article]")));
+document.addEventListener("input", ({ target }) => target.closest("[data-article]") && updateSummary(target.closest("[data-article]")));
 // Open a closed row before the browser shows an error in it.
 document.addEventListener("invalid", ({ target }) => {
   for (let fold = target.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
 }, true);
 
-// The search above a long list leaves the articles whose names contain these letters, whatever their accents and
-// capitals. The detour through capitals makes "ß" equal to "ss", and the Turkish "ı" to "i".
-const plain = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
-function find() {
+// The search above a long list shows only articles whose names contain the typed words, ignoring accents and case.
+// Converting to upper case first makes "ß" equal to "ss", and the Turkish "ı" equal to "i".
+const foldCase = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
+function filterRows() {
   const field = document.querySelector("[data-finds]");
   if (!field) return;
-  const words = plain(field.value).split(/\s+/), rows = [...document.querySelectorAll("[data-found]")];
-  for (const row of rows) row.hidden = !words.every((word) => plain(row.dataset.found).includes(word));
+  const words = foldCase(field.value).split(/\s+/), rows = [...document.querySelectorAll("[data-found]")];
+  for (const row of rows) row.hidden = !words.every((word) => foldCase(row.dataset.found).includes(word));
   document.querySelector("[data-nothing]").hidden = rows.some((row) => !row.hidden);
 }
-document.addEventListener("input", ({ target }) => "finds" in target.dataset && find());
-document.addEventListener("renewed", find);  // new rows
+document.addEventListener("input", ({ target }) => "finds" in target.dataset && filterRows());
+document.addEventListener("renewed", filterRows);  // new rows

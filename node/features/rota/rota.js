@@ -4,42 +4,42 @@ import { parseOperation } from "./ids.js";
 import { away, back } from "./motions.js";
 import { sayAll } from "./submit_operation.js";
 
-// Tasks are identified by their text. If someone writes it a little differently, the existing task is meant.
-const same = (one, other) => one.localeCompare(other, undefined, { sensitivity: "accent" }) === 0;
+// Tasks are identified by their text. A text that differs only in case refers to the existing task.
+const isSameTask = (a, b) => a.localeCompare(b, undefined, { sensitivity: "accent" }) === 0;
 
-export function addTask({ say }, { tasks }, given) {
-  const written = given.get("task").trim().replace(/\s+/g, " ");
-  const days = given.getAll("day").map(Number);
+export function addTask({ say }, { tasks }, formData) {
+  const written = formData.get("task").trim().replace(/\s+/g, " ");
+  const days = formData.getAll("day").map(Number);
   if (!days.length) throw new Error("none");
-  const [people, weeks, since] = [Number(given.get("people")), Number(given.get("weeks")), given.get("since")];
-  const task = JSON.parse(tasks).find((one) => same(one, written)) ?? written;
+  const [people, weeks, since] = [Number(formData.get("people")), Number(formData.get("weeks")), formData.get("since")];
+  const task = JSON.parse(tasks).find((one) => isSameTask(one, written)) ?? written;
   return say("rota.task", { task, days, ...(people > 1 && { people }), ...(weeks > 1 && { weeks, since }) });
 }
 
-export const dropTask = ({ say }, _, given) => say("rota.task", { task: given.get("task"), days: [] });
+export const dropTask = ({ say }, _, formData) => say("rota.task", { task: formData.get("task"), days: [] });
 
-// Publish what was changed about each task. The chosen values are the form's content from then on.
+// Publish the changed preferences for each task, then mark the form's values as saved.
 export async function sayOfTasks({ council, device }, _, __, form) {
-  const changed = [...form.querySelectorAll("select")].filter((one) => one.value && !one.selectedOptions[0].defaultSelected);
+  const changed = [...form.querySelectorAll("select")].filter((select) => select.value && !select.selectedOptions[0].defaultSelected);
   if (!changed.length) throw new Error("none");
-  const said = new Map();
-  for (const { name, value, dataset } of changed) said.set(dataset.task, { ...said.get(dataset.task), task: dataset.task, [name]: value });
-  await sayAll(device, council, [...said.values()].map((body) => ["rota.say", body]));
+  const bodies = new Map();
+  for (const { name, value, dataset } of changed) bodies.set(dataset.task, { ...bodies.get(dataset.task), task: dataset.task, [name]: value });
+  await sayAll(device, council, [...bodies.values()].map((body) => ["rota.say", body]));
   for (const { options } of changed) for (const option of options) option.defaultSelected = option.selected;
 }
 
-export async function setPart({ say }, _, given, form) {
-  await say("rota.part", { quarters: Number(given.get("quarters")) });
+export async function setPart({ say }, _, formData, form) {
+  await say("rota.part", { quarters: Number(formData.get("quarters")) });
   for (const option of form.elements.quarters.options) option.defaultSelected = option.selected;
 }
 
-export async function setNever({ say }, _, given, form) {
-  await say("rota.week", { never: given.getAll("never").map(Number) });
+export async function setNever({ say }, _, formData, form) {
+  await say("rota.week", { never: formData.getAll("never").map(Number) });
   for (const day of form.elements.never) day.defaultChecked = day.checked;
 }
 
-export function addAway({ say }, { away }, given) {
-  const [first, last] = [given.get("first"), given.get("last")];
+export function addAway({ say }, { away }, formData) {
+  const [first, last] = [formData.get("first"), formData.get("last")];
   if (last < first) throw new Error("turned");
   return say("rota.part", { away: [...JSON.parse(away), [first, last]] });
 }
@@ -47,61 +47,61 @@ export function addAway({ say }, { away }, given) {
 export const dropAway = ({ say }, { away, first, last }) =>
   say("rota.part", { away: JSON.parse(away).filter((days) => days.join() !== [first, last].join()) });
 
-// The list belongs to the text of a proposal, and has to be published before anyone agrees.
-export async function proposeList(here, { list }) {
+// The list is attached to a proposal, and has to be published before the first assent.
+export async function proposeList(context, { list }) {
   const { title, text, people, ...body } = JSON.parse(list);
-  const proposal = await here.say("proposal.open", { title: 0, text: 1 }, { texts: [title, text] });
+  const proposal = await context.say("proposal.open", { title: 0, text: 1 }, { texts: [title, text] });
   const named = { ...body, on: parseOperation(proposal), people: people.map(([who, part]) => [parseOperation(who), part]) };
-  await here.say("rota.list", named, { needs: [proposal] });
-  await agree(here, { what: proposal });
-  return { go: `${here.path}/p/${proposal}` };
+  await context.say("rota.list", named, { needs: [proposal] });
+  await agree(context, { what: proposal });
+  return { go: `${context.path}/p/${proposal}` };
 }
 
 export const offerShift = ({ say }, { of, number }) => say("rota.swap", { list: parseOperation(of), shift: Number(number) }, { needs: [of] });
 
-export const askForCover = (here, shift) => offerShift(here, shift).then(() => ({ go: `${here.path}/rota` }));
+export const askForCover = (context, shift) => offerShift(context, shift).then(() => ({ go: `${context.path}/rota` }));
 
 // Offer all tasks of a member who is away then.
-export async function offerShifts(here, { shifts }) {
-  for (const one of shifts.trim().split(" ")) {
-    const [of, number] = one.split(",");
-    await offerShift(here, { of, number });
+export async function offerShifts(context, { shifts }) {
+  for (const shift of shifts.trim().split(" ")) {
+    const [of, number] = shift.split(",");
+    await offerShift(context, { of, number });
   }
 }
 
-// The last day that someone who goes away has chosen. Empty if they do not know it yet.
+// Return the last day of an absence, or an empty string if the member does not know it yet.
 const lastDay = ({ last, until }) => last.value || until.value;
 
-// They are only asked about the shifts until then, and the button names the day.
+// Only offer the shifts up to that day, and name the day on the button.
 addEventListener("input", ({ target: { form } }) => {
   if (form?.dataset.act !== "goAway") return;
   const until = lastDay(form.elements), shifts = [...form.querySelectorAll("[name=shift]")];
-  for (const one of shifts) {
-    one.disabled = Boolean(until) && one.dataset.day > until;
-    one.closest("label").hidden = one.disabled;
+  for (const input of shifts) {
+    input.disabled = Boolean(until) && input.dataset.day > until;
+    input.closest("label").hidden = input.disabled;
   }
   if (shifts.length) shifts[0].closest("fieldset").hidden = shifts.every(({ disabled }) => disabled);
   form.querySelector(".do").textContent = form.querySelector("[name=last]:checked").dataset.says;
 });
 
-// One press says that someone is away: for votes, for the next lists, and for the shifts that others could take.
-export async function goAway(here, { periods, today }, given, form) {
-  const until = lastDay(form.elements), shifts = given.getAll("shift");
+// Record an absence with one press: for votes, for the next lists, and for the shifts that others could take.
+export async function goAway(context, { periods, today }, formData, form) {
+  const until = lastDay(form.elements), shifts = formData.getAll("shift");
   if (until && until < today) throw new Error("past");
-  if (shifts.length) await offerShifts(here, { shifts: shifts.join(" ") });
-  if (until) await here.say("rota.part", { away: [...JSON.parse(periods), [today, until]] });
-  given.set("until", until);
-  await away(here, form.dataset, given);
+  if (shifts.length) await offerShifts(context, { shifts: shifts.join(" ") });
+  if (until) await context.say("rota.part", { away: [...JSON.parse(periods), [today, until]] });
+  formData.set("until", until);
+  await away(context, form.dataset, formData);
 }
 
-export async function comeBack(here, { periods, today, groups }) {
+export async function comeBack(context, { periods, today, groups }) {
   const all = JSON.parse(periods), left = all.filter(([first]) => first > today);
-  if (left.length < all.length) await here.say("rota.part", { away: left });
-  await back(here, { groups });
+  if (left.length < all.length) await context.say("rota.part", { away: left });
+  await back(context, { groups });
 }
 
-// No one has offered a shift that no one has, so do that first.
-export async function takeShift(here, { of, number, offer }) {
-  const swap = offer || (await offerShift(here, { of, number }));
-  return here.say("rota.take", { swap: parseOperation(swap) }, { needs: [swap] });
+// An unassigned shift has no offer yet, so create one first.
+export async function takeShift(context, { of, number, offer }) {
+  const swap = offer || (await offerShift(context, { of, number }));
+  return context.say("rota.take", { swap: parseOperation(swap) }, { needs: [swap] });
 }

@@ -3,20 +3,20 @@ import { parseOperation } from "./ids.js";
 
 const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 
-// Return the slots of the form as [name, places]. A slot without a number of its own has that of the whole form.
-function readSlots(given) {
-  const numbers = given.getAll("slot-places"), usual = given.get("places");
-  const rows = given.getAll("slot").map((name, index) => [oneLine(name), numbers[index]]);
+// Return the form's slots as [name, places]. A slot without its own number of places uses the form's default.
+function readSlots(formData) {
+  const numbers = formData.getAll("slot-places"), defaultPlaces = formData.get("places");
+  const rows = formData.getAll("slot").map((name, index) => [oneLine(name), numbers[index]]);
   if (rows.some(([name, places]) => !name && places)) throw new Error("unnamed");
-  const named = rows.filter(([name]) => name), slots = (named.length ? named : [["", ""]]).map(([name, places]) => [name, places || usual]);
+  const named = rows.filter(([name]) => name), slots = (named.length ? named : [["", ""]]).map(([name, places]) => [name, places || defaultPlaces]);
   if (slots.some(([, places]) => !places)) throw new Error("places");
   return slots.map(([name, places]) => [name, Number(places)]);
 }
 
-export async function offerPlaces({ path, say }, _, given) {
-  const slots = readSlots(given), texts = [oneLine(given.get("title"))];
-  const body = { title: 0, day: given.get("day"), places: slots.map(([, places]) => places) };
-  for (const [field, text] of [["text", given.get("text").trim()], ["names", slots.map(([name]) => name).join("\n")]]) {
+export async function offerPlaces({ path, say }, _, formData) {
+  const slots = readSlots(formData), texts = [oneLine(formData.get("title"))];
+  const body = { title: 0, day: formData.get("day"), places: slots.map(([, places]) => places) };
+  for (const [field, text] of [["text", formData.get("text").trim()], ["names", slots.map(([name]) => name).join("\n")]]) {
     if (text) body[field] = texts.push(text) - 1;
   }
   return { go: `${path}/signup/${await say("signup.offer", body, { texts })}` };
@@ -26,7 +26,7 @@ export async function answerSignup({ say }, { on, slot, says }) {
   await say("signup.answer", { on: parseOperation(on), slot: Number(slot), says }, { needs: [on] });
 }
 
-export async function changeSignup({ say }, { on, state }, given) {
-  const change = state ? { state } : { places: given.getAll("places").map(Number) };
+export async function changeSignup({ say }, { on, state }, formData) {
+  const change = state ? { state } : { places: formData.getAll("places").map(Number) };
   await say("signup.change", { on: parseOperation(on), ...change }, { needs: [on] });
 }

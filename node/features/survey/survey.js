@@ -3,33 +3,33 @@ import { parseOperation, unhex } from "./ids.js";
 import { settled } from "./new_pledge_round.js";
 import { call } from "./submit_operation.js";
 
-const line = (text) => text.trim().replace(/\s+/g, " ");
-const [LEAST, MOST, LONGEST, OPEN_FOR] = [2, 12, 200, 3 * 86400000];
+const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+const [MIN_STATEMENTS, MAX_STATEMENTS, MAX_LENGTH, OPEN_FOR_MS] = [2, 12, 200, 3 * 86400000];
 const PARTS = ["founding", "epochs", "record", "signatures", "opening"];
 
-export async function askCommunes({ say }, { wrong }, given) {
-  const statements = given.get("statements").split("\n").map(line).filter(Boolean);
-  const different = new Set(statements).size === statements.length;
-  if (!different || statements.length < LEAST || statements.length > MOST || statements.some((one) => [...one].length > LONGEST)) throw new Error(wrong);
-  const text = given.get("text").trim(), texts = [line(given.get("title")), ...(text ? [text] : [])];
-  await say("survey.ask", { title: 0, statements, until: Number(given.get("until")), ...(text && { text: 1 }) }, { texts });
+export async function askCommunes({ say }, { wrong }, formData) {
+  const statements = formData.get("statements").split("\n").map(oneLine).filter(Boolean);
+  const areDistinct = new Set(statements).size === statements.length;
+  if (!areDistinct || statements.length < MIN_STATEMENTS || statements.length > MAX_STATEMENTS || statements.some((one) => [...one].length > MAX_LENGTH)) throw new Error(wrong);
+  const text = formData.get("text").trim(), texts = [oneLine(formData.get("title")), ...(text ? [text] : [])];
+  await say("survey.ask", { title: 0, statements, until: Number(formData.get("until")), ...(text && { text: 1 }) }, { texts });
 }
 
 // Put a survey of the common council to a vote at home. Its question is fixed, so that the results can be compared.
 export async function openSurvey({ path, say }, { title, text, question }) {
   await settled(path);
   const body = { question: JSON.parse(question), title: 0, text: 1 };
-  const ballot = await say("ballot.open", (at) => ({ ...body, deadline: at.now + OPEN_FOR, epoch: unhex(at.epoch_digest) }), { texts: [title, text] });
-  await say("ballot.early", { ballot: parseOperation(ballot) }, { needs: [ballot] }).catch((why) => {
-    if (why.rule !== "early-opener") throw why;
+  const ballot = await say("ballot.open", (at) => ({ ...body, deadline: at.now + OPEN_FOR_MS, epoch: unhex(at.epoch_digest) }), { texts: [title, text] });
+  await say("ballot.early", { ballot: parseOperation(ballot) }, { needs: [ballot] }).catch((error) => {
+    if (error.rule !== "early-opener") throw error;
   });
   return { go: `${path}/b/${ballot}` };
 }
 
-// Send the certified result of the commune that the reader represents here.
+// Send the certified result of the commune that the current member represents in this council.
 export async function sendSurvey({ path, say }, { ask, seat }) {
   const { parts } = await call(`${path}/surveys/${ask}/proof`, undefined, undefined, "GET");
-  const body = { ask: parseOperation(ask), seat: parseOperation(seat), ...Object.fromEntries(PARTS.map((name, place) => [name, place])) };
+  const body = { ask: parseOperation(ask), seat: parseOperation(seat), ...Object.fromEntries(PARTS.map((name, index) => [name, index])) };
   await say("survey.sum", body, { needs: [ask], parts: parts.map(unhex) });
 }
 

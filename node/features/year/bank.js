@@ -1,5 +1,5 @@
-// A bank's file: the page shows what it would record, asks to whom payments by new payers belong, and records them with
-// one press. form_actions.js passes these functions on to the pages.
+// Import a bank statement. The page previews the entries, asks which account the payments of new payers belong to, and
+// records them with one press. form_actions.js passes these functions on to the pages.
 import { compare, encode } from "./codec.js";
 import { account, lines } from "./entries.js";
 import { bytesOf } from "./files.js";
@@ -9,45 +9,46 @@ import { call } from "./submit_operation.js";
 import { change } from "./moved_buttons.js";
 
 const element = (tag, text) => Object.assign(document.createElement(tag), { textContent: text, dir: "auto" });
-const offer = (where, name, value) => where.append(Object.assign(element("option", name), { value }));
+const addOption = (parent, name, value) => parent.append(Object.assign(element("option", name), { value }));
 
-// To whom a payment belongs: one account, or several that share it.
-let made = 0;
-function whose(node, guess) {
+// Fill the list of accounts to which a payment can belong. Several accounts can share one payment.
+let selectCount = 0;
+function fillAccounts(node, guess) {
   const row = node.querySelector("[data-of]"), select = row.querySelector("select");
-  for (const [sort, names] of Object.entries({ home: found.homes, ours: found.ours, held: found.held })) for (const name of names) offer(select.querySelector(`[data-sort=${sort}]`), name, `${sort} ${name}`);
-  made += 1;
-  node.querySelector("label").htmlFor = select.id = `whose-${made}`;
+  for (const [kind, names] of Object.entries({ home: preview.homes, ours: preview.ours, held: preview.held })) for (const name of names) addOption(select.querySelector(`[data-sort=${kind}]`), name, `${kind} ${name}`);
+  selectCount += 1;
+  node.querySelector("label").htmlFor = select.id = `whose-${selectCount}`;
   if (guess) select.value = `${guess.sort} ${guess.account}`;
   if (select.selectedIndex < 0) select.selectedIndex = 0;
   return node;
 }
 
-// Ask about a new payer. The answer can wait: a payment that no one can assign is not recorded. A name in the payment
-// is already chosen.
-function question({ words, lines: some }) {
-  const asked = document.getElementById("ask").content.cloneNode(true);
-  asked.querySelector("label").textContent = words;
-  return whose(asked, some[0].guess);
+// Build the question about a new payer. It can be left open, and the payment is then not recorded. If the payment
+// mentions a known name, that account is preselected.
+function buildQuestion({ words, lines: payments }) {
+  const question = document.getElementById("ask").content.cloneNode(true);
+  question.querySelector("label").textContent = words;
+  return fillAccounts(question, payments[0].guess);
 }
 
-// A payment by a known payer, which can belong to someone else this time.
-function known(words, name) {
-  const line = document.getElementById("known-line").content.cloneNode(true), asked = document.getElementById("ask").content.cloneNode(true);
-  line.querySelector("summary").textContent = words;
-  const { as, later } = line.querySelector("details").dataset, select = asked.querySelector("select");
-  asked.querySelector("label").textContent = as;
+// Build the row for a payment by a known payer, which can be assigned to a different account this time.
+function buildKnownRow(summary, name) {
+  const line = document.getElementById("known-line").content.cloneNode(true), question = document.getElementById("ask").content.cloneNode(true);
+  line.querySelector("summary").textContent = summary;
+  const { as, later } = line.querySelector("details").dataset, select = question.querySelector("select");
+  question.querySelector("label").textContent = as;
   select.options[0].textContent = name || "–";  // unchanged
   select.options[0].after(Object.assign(element("option", later), { value: "later" }));
-  line.querySelector("details").append(whose(asked));
+  line.querySelector("details").append(fillAccounts(question));
   return line;
 }
 
-// Return the accounts and the share of each: none if this was postponed, null for what was known before.
-function chosen(asked, called) {
-  const rows = [...asked.querySelectorAll("[data-of]")].map((row) => {
-    const [value, typed, size] = [row.querySelector("select").value, ...[...row.querySelectorAll("input")].map((one) => one.value.trim())];
-    if (value.startsWith("new ") && !typed) throw new Error(called);
+// Return the chosen accounts and the share of each: an empty list if the payment was postponed, or null if the account
+// is unchanged.
+function readAccounts(question, missingName) {
+  const rows = [...question.querySelectorAll("[data-of]")].map((row) => {
+    const [value, typed, size] = [row.querySelector("select").value, ...[...row.querySelectorAll("input")].map((input) => input.value.trim())];
+    if (value.startsWith("new ") && !typed) throw new Error(missingName);
     if (value.startsWith("new ")) return [value.slice(4), typed, size];
     return value && [value.slice(0, value.indexOf(" ")), value.slice(value.indexOf(" ") + 1), size];
   });
@@ -56,130 +57,131 @@ function chosen(asked, called) {
 }
 
 // Return the shares of one payment: the amounts that someone typed, and equal shares of the rest.
-async function parts({ path }, one, rows, wrong) {
-  const whole = Math.abs(one.amount), sizes = [];
-  for (const [, , size] of rows) sizes.push(size ? (await call(`${path}/till/amount`, { amount: size, unit: one.unit })).amount : null);
-  let left = whole - sizes.reduce((sum, size) => sum + (size ?? 0), 0), even = sizes.filter((size) => size === null).length;
-  if (left < even || (left && !even)) throw new Error(wrong);
-  return rows.map(([sort, name], at) => {
-    const size = sizes[at] ?? Math.ceil(left / even);
-    if (sizes[at] === null) [left, even] = [left - size, even - 1];
-    return [...account(sort, name), Math.sign(one.amount) * size];
+async function splitPayment({ path }, payment, rows, errorMessage) {
+  const total = Math.abs(payment.amount), sizes = [];
+  for (const [, , size] of rows) sizes.push(size ? (await call(`${path}/till/amount`, { amount: size, unit: payment.unit })).amount : null);
+  let left = total - sizes.reduce((sum, size) => sum + (size ?? 0), 0), equalShares = sizes.filter((size) => size === null).length;
+  if (left < equalShares || (left && !equalShares)) throw new Error(errorMessage);
+  return rows.map(([kind, name], index) => {
+    const size = sizes[index] ?? Math.ceil(left / equalShares);
+    if (sizes[index] === null) [left, equalShares] = [left - size, equalShares - 1];
+    return [...account(kind, name), Math.sign(payment.amount) * size];
   });
 }
 
 document.addEventListener("click", ({ target }) => {
   if (!target.closest("[data-share]")) return;
-  const asked = target.closest(".asked"), rows = asked.querySelectorAll("[data-of]"), another = rows[0].cloneNode(true);
-  made += 1;
-  another.querySelector("select").id = `whose-${made}`;
-  another.querySelector("select").setAttribute("aria-label", asked.querySelector("label").textContent);
-  for (const one of another.querySelectorAll("input")) one.value = "";
+  const question = target.closest(".asked"), rows = question.querySelectorAll("[data-of]"), another = rows[0].cloneNode(true);
+  selectCount += 1;
+  another.querySelector("select").id = `whose-${selectCount}`;
+  another.querySelector("select").setAttribute("aria-label", question.querySelector("label").textContent);
+  for (const input of another.querySelectorAll("input")) input.value = "";
   rows[rows.length - 1].after(another);
-  for (const size of asked.querySelectorAll("[data-size]")) size.hidden = false;
+  for (const size of question.querySelectorAll("[data-size]")) size.hidden = false;
 });
 
-let found = null;
+let preview = null;
 function show(form) {
-  const { asked, first, shown, told, twice, lines } = found, press = [...asked, ...lines, ...twice], whose = lines.filter(({ entry }) => !entry);
+  const { asked, first, shown, told, twice, lines } = preview, toRecord = [...asked, ...lines, ...twice], newLines = lines.filter(({ entry }) => !entry);
   change(() => {
-    document.getElementById("told").replaceChildren(...told.map((one) => element("p", one)));
-    document.getElementById("asked").replaceChildren(...asked.map(question));
-    document.getElementById("shown").replaceChildren(...shown.map((words, place) => known(words, whose[place].name)));
-    form.elements.before.value = found.before;
-    document.getElementById("anew").hidden = !found.said;
-    for (const [id, some] of Object.entries({ whose: asked, known: shown, twice, press, first })) document.getElementById(id).hidden = !some.length;
+    document.getElementById("told").replaceChildren(...told.map((text) => element("p", text)));
+    document.getElementById("asked").replaceChildren(...asked.map(buildQuestion));
+    document.getElementById("shown").replaceChildren(...shown.map((summary, index) => buildKnownRow(summary, newLines[index].name)));
+    form.elements.before.value = preview.before;
+    document.getElementById("anew").hidden = !preview.said;
+    for (const [id, items] of Object.entries({ whose: asked, known: shown, twice, press: toRecord, first })) document.getElementById(id).hidden = !items.length;
     form.hidden = false;
   });
 }
 
-// What the columns mean, if nothing in the file shows it: the first payments in each way, as sentences.
-let meant = [];
-function ask(ways) {
-  const choices = found.choices.map((one, place) => {
-    const label = Object.assign(element("label", ` ${one.words}`), { className: "answer" }), way = document.createElement("input");
-    Object.assign(way, { type: "radio", name: "meant", value: one.meant, required: true, checked: !place });
-    label.prepend(way);
+// The chosen meaning of the columns, if the file is ambiguous. Each choice shows the first payments as sentences.
+let columnChoice = [];
+function showChoices(choiceForm) {
+  const choices = preview.choices.map((choice, index) => {
+    const label = Object.assign(element("label", ` ${choice.words}`), { className: "answer" }), radio = document.createElement("input");
+    Object.assign(radio, { type: "radio", name: "meant", value: choice.meant, required: true, checked: !index });
+    label.prepend(radio);
     return label;
   });
   change(() => {
     document.getElementById("ways").replaceChildren(...choices);
-    [ways.hidden, document.getElementById("lines").hidden] = [false, true];
+    [choiceForm.hidden, document.getElementById("lines").hidden] = [false, true];
   });
 }
 
-async function look({ path }, from) {
-  const { unit, place } = from.elements, ways = document.getElementById("means");
-  found = await call(`${path}/year/bank`, encode([await bytesOf(from), unit.value, place.value.trim(), ...meant]), "application/cbor");
+async function loadPreview({ path }, fileForm) {
+  const { unit, place } = fileForm.elements, choiceForm = document.getElementById("means");
+  preview = await call(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, place.value.trim(), ...columnChoice]), "application/cbor");
   afresh();
-  if (found.choices.length) return ask(ways);
-  ways.hidden = true;
+  if (preview.choices.length) return showChoices(choiceForm);
+  choiceForm.hidden = true;
   show(document.getElementById("lines"));
 }
 
-export async function bankMeans(here, _, given) {
-  meant = [given.get("meant")];
-  await look(here, document.getElementById("file"));
+export async function bankMeans(context, _, formData) {
+  columnChoice = [formData.get("meant")];
+  await loadPreview(context, document.getElementById("file"));
   return { stay: true };
 }
 
-export async function bankFile(here, _, __, form) {
-  meant = [];
-  await look(here, form);
+export async function bankFile(context, _, __, form) {
+  columnChoice = [];
+  await loadPreview(context, form);
   document.getElementById("lines").querySelector("[role=status]").textContent = "";
   return { stay: true };
 }
 
-// Return a payment as an entry or, if someone recorded it by hand, as a mark on that entry. The bank confirms it.
-const order = ([a, x], [b, y]) => (a === b ? compare(x, y) : a < b ? -1 : 1);
-function said(one, place, whose) {
-  const mark = unhex(one.mark);
-  if (one.entry) {
-    const entry = parseOperation(one.entry), needs = [one.entry];
-    return [one.mark, ["book.mark", { marks: [[entry, mark]] }, { needs }], ...(one.waits ? [["book.sign", { entries: [entry] }, { needs }]] : [])];
+// A payment becomes an entry or, if it was already recorded by hand, a mark on that entry. The bank statement counts as
+// its confirmation.
+const compareLines = ([a, x], [b, y]) => (a === b ? compare(x, y) : a < b ? -1 : 1);
+function buildOperations(payment, place, shares) {
+  const mark = unhex(payment.mark);
+  if (payment.entry) {
+    const entry = parseOperation(payment.entry), needs = [payment.entry];
+    return [payment.mark, ["book.mark", { marks: [[entry, mark]] }, { needs }], ...(payment.waits ? [["book.sign", { entries: [entry] }, { needs }]] : [])];
   }
-  const body = { day: one.day, unit: one.unit, lines: [[...account("place", place), -one.amount], ...whose].sort(order), text: 0, mark };
-  if (one.heading) body.heading = one.heading;
+  const body = { day: payment.day, unit: payment.unit, lines: [[...account("place", place), -payment.amount], ...shares].sort(compareLines), text: 0, mark };
+  if (payment.heading) body.heading = payment.heading;
   // What people give in a secret bidding round is private.
-  const hidden = found.nameless.some((name) => whose.some(([sort, other]) => sort === "home" && new TextDecoder().decode(other) === name));
-  if (hidden) {
+  const isPrivate = preview.nameless.some((name) => shares.some(([kind, other]) => kind === "home" && new TextDecoder().decode(other) === name));
+  if (isPrivate) {
     delete body.text;
-    return [one.mark, ["book.entry", body]];
+    return [payment.mark, ["book.entry", body]];
   }
-  return [one.mark, ["book.entry", body, { texts: [[...`${one.who}\n${one.text}`].slice(0, 200).join("")] }]];
+  return [payment.mark, ["book.entry", body, { texts: [[...`${payment.who}\n${payment.text}`].slice(0, 200).join("")] }]];
 }
 
 // Record the balance of the account before its first payment in the book.
-async function before({ path }, place, typed) {
-  const { amount, unit } = await call(`${path}/till/amount`, { amount: typed, unit: found.unit });
-  return [`before ${place}`, ["book.entry", { day: found.first, unit, lines: lines(account("ours", ""), account("place", place), amount), heading: "count" }]];
+async function buildOpeningBalance({ path }, place, typed) {
+  const { amount, unit } = await call(`${path}/till/amount`, { amount: typed, unit: preview.unit });
+  return [`before ${place}`, ["book.entry", { day: preview.first, unit, lines: lines(account("ours", ""), account("place", place), amount), heading: "count" }]];
 }
 
-const undone = ({ entry, unit, lines }, day) => {
-  const other = lines.map(([sort, name, amount]) => [sort, unhex(name), amount]);
-  return [entry, ["book.entry", { day, unit, lines: other, on: parseOperation(entry) }, { needs: [entry] }]];
+const buildReversal = ({ entry, unit, lines }, day) => {
+  const reversed = lines.map(([kind, name, amount]) => [kind, unhex(name), amount]);
+  return [entry, ["book.entry", { day, unit, lines: reversed, on: parseOperation(entry) }, { needs: [entry] }]];
 };
 
-export async function bankWrite(here, { called, wrong }, _, form) {
-  const from = document.getElementById("file"), place = from.elements.place.value, left = [];
-  const changed = [...form.querySelectorAll("#shown .asked")].map((one) => chosen(one, called));
-  for (const one of found.lines) {
-    const other = one.entry ? null : changed.shift(), whose = other ?? [[one.sort, one.account, ""]];
-    if (whose.length) left.push(said(one, place, one.entry ? [] : await parts(here, one, whose, wrong)));
+export async function bankWrite(context, { called, wrong }, _, form) {
+  const fileForm = document.getElementById("file"), place = fileForm.elements.place.value, items = [];
+  const changed = [...form.querySelectorAll("#shown .asked")].map((question) => readAccounts(question, called));
+  for (const payment of preview.lines) {
+    const other = payment.entry ? null : changed.shift(), accounts = other ?? [[payment.sort, payment.account, ""]];
+    if (accounts.length) items.push(buildOperations(payment, place, payment.entry ? [] : await splitPayment(context, payment, accounts, wrong)));
   }
-  const asked = [...form.querySelectorAll("#asked > *")].map((one) => chosen(one, called));
-  for (const [number, { lines: some }] of found.asked.entries())
-    for (const one of asked[number]?.length ? some : []) left.push(said(one, place, await parts(here, one, asked[number], wrong)));
-  const twice = found.twice.map((one) => undone(one, found.day));
-  const begun = found.first && form.elements.before.value.trim() ? [await before(here, place, form.elements.before.value)] : [];
-  await sayMany(here, [...begun, ...twice, ...left]);
-  await look(here, from);  // show what is left, and that the rest is in the book
+  const answers = [...form.querySelectorAll("#asked > *")].map((question) => readAccounts(question, called));
+  for (const [index, { lines: payments }] of preview.asked.entries())
+    for (const payment of answers[index]?.length ? payments : []) items.push(buildOperations(payment, place, await splitPayment(context, payment, answers[index], wrong)));
+  const reversals = preview.twice.map((entry) => buildReversal(entry, preview.day));
+  const opening = preview.first && form.elements.before.value.trim() ? [await buildOpeningBalance(context, place, form.elements.before.value)] : [];
+  await sayMany(context, [...opening, ...reversals, ...items]);
+  await loadPreview(context, fileForm);  // show what is left, and that the rest is in the book
   return { stay: true };
 }
 
 // The settings from the last file of this bank were wrong, so ask again.
-export async function bankAnew(here) {
-  meant = [""];
-  await look(here, document.getElementById("file"));
+export async function bankAnew(context) {
+  columnChoice = [""];
+  await loadPreview(context, document.getElementById("file"));
   return { stay: true };
 }

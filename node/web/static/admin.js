@@ -5,11 +5,11 @@ import { answerable } from "./restored_backup.js";
 import { Away, call, inWords } from "./submit_operation.js";
 import "./page_loaded.js";
 
-const filled = (text, given) => text.replace(/\{(\w+)\}/g, (_, what) => given[what]);
-const part = (id) => document.getElementById(id);
-const answers = ["clock", "wrong"].map(part);  // in the row that asks
+const format = (text, values) => text.replace(/\{(\w+)\}/g, (_, name) => values[name]);
+const byId = (id) => document.getElementById(id);
+const answers = ["clock", "wrong"].map(byId);  // shown in the row that has a question
 
-function row({ words, advice, bad, typed, asks }, label) {
+function buildRow({ words, advice, bad, typed, asks }, label) {
   const [item, head, more, summary, code] = ["li", "b", "details", "summary", "samp"].map((name) => document.createElement(name));
   head.textContent = words;
   if (bad) head.className = "wrong";
@@ -17,75 +17,75 @@ function row({ words, advice, bad, typed, asks }, label) {
   code.textContent = typed;
   code.dir = "ltr";
   more.append(summary, code);
-  // A question is as large as the line above it, unlike advice.
+  // A question has the same font size as the line above it; advice does not.
   item.append(head, Object.assign(document.createElement(asks ? "div" : "p"), { textContent: advice }), ...(asks ? answers : []), more);
-  if (asks) for (const one of answers) one.hidden = false;
+  if (asks) for (const answer of answers) answer.hidden = false;
   return item;
 }
 
-async function look() {
-  const lead = part("lead");
+async function runChecks() {
+  const lead = byId("lead");
   lead.textContent = lead.dataset.wait;
-  const found = await call("/keeper/look", {});
-  const state = found.lines.some((one) => one.bad) || document.querySelector("[data-alone], [data-newer]") ? "bad" : found.lines.length ? "some" : "well";
-  lead.textContent = `${lead.dataset[state]} ${filled(lead.dataset.keeps, { councils: found.councils.join(document.body.dataset.comma) })}`;
-  part("found").hidden = !found.lines.length;
-  answers[0].dataset.shown = found.shown;
-  part("lines").replaceChildren(...found.lines.map((one) => row(one, part("lines").dataset.typed)));
-  part("copied").textContent = found.copied ? filled(part("copied").dataset.on, { day: found.copied }) : part("copied").dataset.none;
-  part("gate").hidden = Boolean(found.phones);
-  part("named").textContent = found.phones ? filled(part("named").dataset.at, { address: found.phones }) : part("named").dataset.none;
-  const name = found.phones.replace(/^https:\/\/|:\d+$/g, "");
-  part("indoors").textContent = found.indoors ? filled(part("indoors").dataset.at, { name, address: found.indoors }) : "";
-  part("version").textContent = filled(part("version").dataset.is, { version: found.version });
+  const report = await call("/keeper/look", {});
+  const state = report.lines.some((line) => line.bad) || document.querySelector("[data-alone], [data-newer]") ? "bad" : report.lines.length ? "some" : "well";
+  lead.textContent = `${lead.dataset[state]} ${format(lead.dataset.keeps, { councils: report.councils.join(document.body.dataset.comma) })}`;
+  byId("found").hidden = !report.lines.length;
+  answers[0].dataset.shown = report.shown;
+  byId("lines").replaceChildren(...report.lines.map((line) => buildRow(line, byId("lines").dataset.typed)));
+  byId("copied").textContent = report.copied ? format(byId("copied").dataset.on, { day: report.copied }) : byId("copied").dataset.none;
+  byId("gate").hidden = Boolean(report.phones);
+  byId("named").textContent = report.phones ? format(byId("named").dataset.at, { address: report.phones }) : byId("named").dataset.none;
+  const name = report.phones.replace(/^https:\/\/|:\d+$/g, "");
+  byId("indoors").textContent = report.indoors ? format(byId("indoors").dataset.at, { name, address: report.indoors }) : "";
+  byId("version").textContent = format(byId("version").dataset.is, { version: report.version });
 }
 
 // The node stops, applies the change, and starts again. Until then, requests fail, or are answered by the old node,
 // which has no council.
-async function back(there) {
+async function waitForRestart(isReady) {
   for (;;) {
-    await new Promise((done) => setTimeout(done, 1000));
-    const came = await fetch("/keeper", { redirect: "manual" }).catch(() => null);
-    if (came && there(came)) return location.replace("/");
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+    const response = await fetch("/keeper", { redirect: "manual" }).catch(() => null);
+    if (response && isReady(response)) return location.replace("/");
   }
 }
 
-const acts = {
-  async again(_, told) {
+const actions = {
+  async again(_, statusLine) {
     await call("/keeper/again", {});
-    told.textContent = told.dataset.done;
-    await back((came) => came.type === "opaqueredirect");  // to the page that founds a council
+    statusLine.textContent = statusLine.dataset.done;
+    await waitForRestart((response) => response.type === "opaqueredirect");  // to the page that founds a council
   },
-  async backup(_, told) {
+  async backup(_, statusLine) {
     const { address } = await call("/keeper/backup", {});
     location.assign(address);
-    part("copied").textContent = "";  // it may say that there is no copy
-    told.textContent = told.dataset.done;
+    byId("copied").textContent = "";  // it may say that there is no copy
+    statusLine.textContent = statusLine.dataset.done;
   },
   async clock(form) {
     await call("/keeper/clock", { shown: Number(form.dataset.shown) });
-    await look();
+    await runChecks();
   },
-  async gate(form, told) {
-    told.textContent = told.dataset.wait;
-    await call("/keeper/gate", { text: form.elements.line.value }).finally(look);
+  async gate(form, statusLine) {
+    statusLine.textContent = statusLine.dataset.wait;
+    await call("/keeper/gate", { text: form.elements.line.value }).finally(runChecks);
   },
-  async restore(form, told) {
-    told.textContent = told.dataset.wait;
+  async restore(form, statusLine) {
+    statusLine.textContent = statusLine.dataset.wait;
     await call("/keeper/restore", form.elements.file.files[0], "application/octet-stream");
-    told.textContent = told.dataset.done;
-    await back(({ status }) => status === 200 || status === 403);
+    statusLine.textContent = statusLine.dataset.done;
+    await waitForRestart(({ status }) => status === 200 || status === 403);
   },
 };
-for (const [id, act] of Object.entries(acts)) {
-  const form = part(id), told = form?.querySelector("[role=status]");
+for (const [id, act] of Object.entries(actions)) {
+  const form = byId(id), statusLine = form?.querySelector("[role=status]");
   form?.addEventListener("submit", (event) => {
     event.preventDefault();
-    once(form, form.querySelector("button"), () => act(form, told).catch((why) => (told.textContent = inWords(form, why))));
+    once(form, form.querySelector("button"), () => act(form, statusLine).catch((error) => (statusLine.textContent = inWords(form, error))));
   });
   if (form) form.querySelector("button").disabled = false;
 }
 answerable();
-if (part("lead")) {
-  await look().catch((why) => (part("lead").textContent = why instanceof Away ? document.body.dataset.away : why.message));
+if (byId("lead")) {
+  await runChecks().catch((error) => (byId("lead").textContent = error instanceof Away ? document.body.dataset.away : error.message));
 }

@@ -5,9 +5,9 @@ import { leaveFor } from "./form_submit.js";
 import { signIn } from "./submit_operation.js";
 import "./page_loaded.js";
 
-const DOORS = ["/hello", "/open", "/phone"];
+const ENTRY_PATHS = ["/hello", "/open", "/phone"];
 const SENT = "sent";
-const notes = () => {
+const getStorage = () => {
   try {
     return sessionStorage;
   } catch {
@@ -15,80 +15,80 @@ const notes = () => {
   }
 };
 
-// Go to a page that needs the cookie of the last response. Some browsers drop the cookie, and would be redirected there
-// for ever (sign_in.js).
+// Go to a page that needs the cookie from the last response. The address is recorded, because a browser that drops the
+// cookie would otherwise be redirected in an endless loop (sign_in.js).
 export function go(address) {
-  notes()?.setItem(SENT, address);
+  getStorage()?.setItem(SENT, address);
   return leaveFor(address);
 }
-// Record that this browser has the cookie, since it shows a page that needs one. Return the page to which it was sent
-// before.
+// Call this on a page that needs the cookie, which proves that the browser kept it. Return the address that `go`
+// recorded, and clear it.
 export function arrived() {
-  const address = notes()?.getItem(SENT) ?? null;
-  notes()?.removeItem(SENT);
+  const address = getStorage()?.getItem(SENT) ?? null;
+  getStorage()?.removeItem(SENT);
   return address;
 }
-export const home = () => go(DOORS.includes(location.pathname) ? `/${location.search}` : location.href);
+export const home = () => go(ENTRY_PATHS.includes(location.pathname) ? `/${location.search}` : location.href);
 
-// Wait this long, or until someone looks at the page again.
-export const pause = (span) =>
-  new Promise((done) => {
-    setTimeout(done, span);
-    document.addEventListener("visibilitychange", done, { once: true });
+// Wait for `ms` milliseconds, or until the page's visibility changes.
+export const pause = (ms) =>
+  new Promise((resolve) => {
+    setTimeout(resolve, ms);
+    document.addEventListener("visibilitychange", resolve, { once: true });
   });
 
-// A page for strangers stays hidden until it is certain that this phone belongs to no one and waits for no one.
+// The page for visitors stays hidden until it is certain that this phone is not a member's and has no pending request.
 const looking = document.getElementById("looking");
 export function show() {
   if (looking) looking.hidden = true;
 }
 
-// What the hall answers to a phone that belongs to no member. Anything else, such as a lost connection or a hall that is
-// busy, says nothing about the phone.
-const ANSWERS = ["asked", "standing", "stranger"];
+// The refusals that the hall gives to a phone that is not a member's. Any other failure, such as a lost connection or a
+// busy hall, says nothing about the phone.
+const NON_MEMBER_RULES = ["asked", "standing", "stranger"];
 
-// Thank someone who has asked to join by name, and hide the rest of the text. returns: whether it is a member with a new
-// phone.
-function thank(words, returns) {
+// Show the message that thanks an applicant by name, or hide it if there is none.
+// isReturning: whether the applicant is a member with a new phone.
+function thank(message, isReturning) {
   const thanks = document.getElementById("thanks");
   if (!thanks) return;
-  thanks.textContent = words || "";
-  thanks.hidden = !words;
-  offerChat(Boolean(words), returns);
+  thanks.textContent = message || "";
+  thanks.hidden = !message;
+  offerChat(Boolean(message), isReturning);
 }
 
 // Offer to tell the members in their chat, since they may not be looking at these pages.
-function offerChat(waits, returns) {
-  const tell = document.getElementById("tell");
-  if (!tell) return;
-  tell.hidden = !waits;
-  const [button, told] = ["button", "[role=status]"].map((what) => tell.querySelector(what));
-  tell.onsubmit = (event) => {
+function offerChat(isWaiting, isReturning) {
+  const form = document.getElementById("tell");
+  if (!form) return;
+  form.hidden = !isWaiting;
+  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
+  form.onsubmit = (event) => {
     event.preventDefault();
-    chat(null, { ...tell.dataset, ...(returns && { title: tell.dataset.returns }) }).then((said) => (told.textContent = said.told));
+    chat(null, { ...form.dataset, ...(isReturning && { title: form.dataset.returns }) }).then((result) => (statusLine.textContent = result.told));
   };
   button.disabled = false;
 }
 
-// Ask the hall after two seconds, then at growing intervals, and at once when someone looks at the page again. A phone
-// that was revoked waits for no one's consent: the page says what its owner can do. Return why it no longer waits, if
-// no one was admitted.
-export async function wait(device, place, words) {
-  for (let span = 2000; ; span = Math.min(1.5 * span, 300000)) {
-    const no = await signIn(device).then(() => null, (why) => why);
-    if (!no) return home();
-    if (!ANSWERS.includes(no.rule)) {
-      await pause(span);
+// Wait until this phone is admitted, then go to the home page. Try to sign in at growing intervals from two seconds,
+// and immediately when the page becomes visible again. A revoked phone has nothing to wait for: the hall's refusal is
+// returned, so that the page can say what its owner can do.
+export async function wait(device, statusLine, waitingText) {
+  for (let delayMs = 2000; ; delayMs = Math.min(1.5 * delayMs, 300000)) {
+    const refusal = await signIn(device).then(() => null, (error) => error);
+    if (!refusal) return home();
+    if (!NON_MEMBER_RULES.includes(refusal.rule)) {
+      await pause(delayMs);
       continue;
     }
-    await forgetPages();  // someone who has left, or who lost this phone, can read nothing more
-    thank(no.rule === "asked" && no.message, no.returns);
+    await forgetPages();  // a member who has left, or who lost this phone, may no longer read them
+    thank(refusal.rule === "asked" && refusal.message, refusal.returns);
     show();
-    if (no.rule === "standing") {
-      place.textContent = "";
-      return no;
+    if (refusal.rule === "standing") {
+      statusLine.textContent = "";
+      return refusal;
     }
-    place.textContent = words;
-    await pause(span);
+    statusLine.textContent = waitingText;
+    await pause(delayMs);
   }
 }

@@ -2,28 +2,29 @@
 // were being sent are sent again as they were signed, so nothing is recorded twice.
 import { Away, handInAll, signAll } from "./submit_operation.js";
 
-const AT_ONCE = 40;  // operations, of a few hundred bytes each
+const BATCH_SIZE = 40;  // operations, of a few hundred bytes each
 
-// written: the operation for each mark; under: the operations that are being sent.
-let [written, under] = [new Set(), null];
-export const afresh = () => ([written, under] = [new Set(), null]);
+// sentKeys: the keys of the items that have arrived. inFlight: the batch that is being sent.
+let [sentKeys, inFlight] = [new Set(), null];
+export const afresh = () => ([sentKeys, inFlight] = [new Set(), null]);
 
 async function deliver(council) {
-  await handInAll(council, under.signed).catch((why) => {
-    if (!(why instanceof Away)) under = null;  // sign them again next time
-    throw why;
+  await handInAll(council, inFlight.signed).catch((error) => {
+    if (!(error instanceof Away)) inFlight = null;  // sign them again next time
+    throw error;
   });
-  for (const mark of under.marks) written.add(mark);
-  under = null;
+  for (const key of inFlight.marks) sentKeys.add(key);
+  inFlight = null;
 }
 
-// said: for each thing its mark, and the operations that record it.
-export async function sayMany({ device, council }, said) {
-  if (under) await deliver(council);
-  const left = said.filter(([mark]) => !written.has(mark));
+// Sign and send the items that have not been sent yet.
+// items: each is a unique key, followed by the operations that record the item.
+export async function sayMany({ device, council }, items) {
+  if (inFlight) await deliver(council);
+  const left = items.filter(([key]) => !sentKeys.has(key));
   while (left.length) {
-    const some = left.splice(0, AT_ONCE);
-    under = { marks: some.map(([mark]) => mark), signed: await signAll(device, council, some.flatMap(([, ...operations]) => operations)) };
+    const batch = left.splice(0, BATCH_SIZE);
+    inFlight = { marks: batch.map(([key]) => key), signed: await signAll(device, council, batch.flatMap(([, ...operations]) => operations)) };
     await deliver(council);
   }
 }

@@ -4,12 +4,12 @@ import { call, inWords } from "./submit_operation.js";
 import "./page_loaded.js";
 
 const form = document.getElementById("bring");
-const [button, told] = ["button", "[role=status]"].map((what) => form.querySelector(what));
+const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  told.textContent = told.dataset.slow;
+  statusLine.textContent = statusLine.dataset.slow;
   once(form, button, async () => {
     location.href = (await call("/begin/bring", { text: form.dataset.text })).go;
-  }).catch((why) => (told.textContent = inWords(form, why)));
+  }).catch((error) => (statusLine.textContent = inWords(form, error)));
 });
 button.disabled = false;

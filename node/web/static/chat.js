@@ -1,12 +1,12 @@
-// Share in a chat that people have already: a phone asks which one, and a computer copies the text.
+// Share a link in an existing chat: a phone opens its share sheet, and a computer copies the text.
 export async function chat(_, { title, says, address, copied, copy, alone = "" }) {
-  const text = `${title}\n${says}`, told = (words) => ({ told: `${words} ${alone}`.trim() });
+  const text = `${title}\n${says}`, result = (message) => ({ told: `${message} ${alone}`.trim() });
   if (navigator.share) {
-    const why = await navigator.share({ title, text, url: address }).then(() => null, (why) => why);
-    if (!why || why.name === "AbortError") return told("");  // the user may have changed their mind
+    const error = await navigator.share({ title, text, url: address }).then(() => null, (error) => error);
+    if (!error || error.name === "AbortError") return result("");  // the user may have changed their mind
   }
   return navigator.clipboard.writeText(`${text}\n${address}`).then(
-    () => told(copied),
-    () => told(`${copy} ${text} ${address}`),
+    () => result(copied),
+    () => result(`${copy} ${text} ${address}`),
   );
 }

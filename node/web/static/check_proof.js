@@ -10,24 +10,24 @@ const ELEMENTS = {
   council: ["p", "above"], title: ["h2"], heading: ["h3"], text: ["p", "said"], verdict: ["p", "lead"], result: ["p"], plain: ["p"],
   warning: ["p", "wrong"], note: ["p", "soft small"], limit: ["li"], key: ["p", "address"],
 };
-const box = document.getElementById("check"), found = document.getElementById("found");
+const box = document.getElementById("check"), results = document.getElementById("found");
 const input = box.querySelector("input"), status = box.querySelector("[role=status]");
 
 function show(lines) {
   for (const [style, text] of lines) {
     const [tag, className = ""] = ELEMENTS[style], line = Object.assign(document.createElement(tag), { textContent: text, className, dir: "auto" });
-    if (tag === "li" && !found.lastElementChild.matches("ul")) found.append(Object.assign(document.createElement("ul"), { className: "calm" }));
-    (tag === "li" ? found.lastElementChild : found).append(line);
+    if (tag === "li" && !results.lastElementChild.matches("ul")) results.append(Object.assign(document.createElement("ul"), { className: "calm" }));
+    (tag === "li" ? results.lastElementChild : results).append(line);
   }
-  found.hidden = false;
+  results.hidden = false;
 }
 
 // A large file may still be checked when the next one is chosen. Only the result of the last one is shown.
 let latest = null;
 async function check(file) {
   latest = file;
-  found.replaceChildren();
-  found.hidden = true;
+  results.replaceChildren();
+  results.hidden = true;
   Object.assign(status, { className: "soft", textContent: file ? box.dataset.checking : "" });
   if (!file) return;
   try {
@@ -36,8 +36,8 @@ async function check(file) {
     if (file !== latest) return;
     status.textContent = "";
     show(lines);
-  } catch (why) {
-    const reason = why instanceof DOMException ? "unreadable" : why.message;
+  } catch (error) {
+    const reason = error instanceof DOMException ? "unreadable" : error.message;
     if (file === latest) Object.assign(status, { className: "wrong", textContent: box.dataset[reason] ?? box.dataset.damaged });
   }
 }

@@ -9,30 +9,30 @@ import { call, inWords } from "./submit_operation.js";
 import { pause, wait } from "./admission_pending.js";
 
 const form = document.getElementById("owned");
-const [shown, digits, owner, told, button] = ["#type", "#digits", "#owner", "[role=status]", "button"].map((what) => form.querySelector(what));
+const [shown, digits, owner, statusLine, button] = ["#type", "#digits", "#owner", "[role=status]", "button"].map((selector) => form.querySelector(selector));
 
 // The digits are derived from the key (node/serialization/phone_code.py), so the hall cannot substitute another phone.
 async function digitsOf({ publicKey }) {
-  const named = join(new TextEncoder().encode("folkmoot phone 1\n"), publicKey);
-  const number = BigInt("0x" + hex(new Uint8Array(await crypto.subtle.digest("SHA-256", named)))) % 10n ** 12n;
+  const message = join(new TextEncoder().encode("folkmoot phone 1\n"), publicKey);
+  const number = BigInt("0x" + hex(new Uint8Array(await crypto.subtle.digest("SHA-256", message)))) % 10n ** 12n;
   return String(number).padStart(12, "0").match(/.{3}/g).join(" ");
 }
 
-async function claimed(device) {
-  for (let span = 2000; ; span = Math.min(1.2 * span, 10000)) {
-    const found = await call("/waiting", { device: personText(device.publicKey) });
-    if (found.ended || found.person) return found;
-    await pause(span);
+async function waitForOwner(device) {
+  for (let delayMs = 2000; ; delayMs = Math.min(1.2 * delayMs, 10000)) {
+    const reply = await call("/waiting", { device: personText(device.publicKey) });
+    if (reply.ended || reply.person) return reply;
+    await pause(delayMs);
   }
 }
 
-// The next step of the button: show the digits, then confirm the owner.
-async function show() {
+// The button first shows the digits. Once the owner has typed them, it confirms that this phone is theirs.
+async function showDigits() {
   let device = await ownDevice();
   for (;;) {
     digits.textContent = await digitsOf(device);
     shown.hidden = false;
-    const { ended, person, mine } = await claimed(device);
+    const { ended, person, mine } = await waitForOwner(device);
     if (ended) {
       device = await ownDevice(true);
       continue;
@@ -45,27 +45,27 @@ async function show() {
   }
 }
 
-async function prove(device, publicKey, mine) {
+async function prove(device, publicKey, memberships) {
   const signed = {};
-  for (const { membership } of mine) {
-    const message = await possession(device, publicKey, parseOperation(membership));
-    signed[membership] = hex(message);
+  for (const { membership } of memberships) {
+    const proof = await possession(device, publicKey, parseOperation(membership));
+    signed[membership] = hex(proof);
   }
   try {
     await call("/waiting/proofs", { device: personText(device.publicKey), proofs: signed });
-  } catch (why) {
-    if (why.status !== 403) throw why;
-    // The hall was restarted, or a quarter of an hour has passed, so it has to be told both again.
+  } catch (error) {
+    if (error.status !== 403) throw error;
+    // The hall was restarted, or 15 minutes have passed, so the pairing has to start again.
     owner.textContent = "";
-    next = show;
-    return show();
+    next = showDigits;
+    return showDigits();
   }
-  await wait(device, told, form.dataset.asked);
+  await wait(device, statusLine, form.dataset.asked);
 }
 
-let next = show;
+let next = showDigits;
 form.addEventListener("submit", async (event) => {
   event.preventDefault();
-  await once(form, button, () => next().catch((why) => (told.textContent = inWords(form, why))));
+  await once(form, button, () => next().catch((error) => (statusLine.textContent = inWords(form, error))));
 });
 export const offer = () => (button.disabled = false);

@@ -3,9 +3,9 @@
 import { compare } from "./codec.js";
 import { parseOperation } from "./ids.js";
 
-const named = (text) => new TextEncoder().encode(text.trim().replace(/\s+/g, " "));
-// Money that we hold for someone is the account of a household with its own name (node/accounting/deposits.py).
-export const account = (sort, name) => sort === "held" ? ["home", named(`held for ${name}`)] : [sort, ["member", "seat"].includes(sort) ? parseOperation(name) : named(name ?? "")];
+const encodeName = (text) => new TextEncoder().encode(text.trim().replace(/\s+/g, " "));
+// Money held for a person is booked as a household account with a special name (node/accounting/deposits.py).
+export const account = (kind, name) => kind === "held" ? ["home", encodeName(`held for ${name}`)] : [kind, ["member", "seat"].includes(kind) ? parseOperation(name) : encodeName(name ?? "")];
 
-const order = ([a, x], [b, y]) => (a === b ? compare(x, y) : a < b ? -1 : 1);
-export const lines = (up, down, amount) => [[...up, amount], [...down, -amount]].sort(order);
+const compareLines = ([a, x], [b, y]) => (a === b ? compare(x, y) : a < b ? -1 : 1);
+export const lines = (up, down, amount) => [[...up, amount], [...down, -amount]].sort(compareLines);

@@ -1,8 +1,9 @@
-// Someone has left a council. Its name comes after the '#' of the address, which no server reads.
+// The page shown after leaving a council. The council's name is in the address's fragment, which is not sent to
+// servers.
 import "./page_loaded.js";
 
 const heading = document.getElementById("left");
-const came = new URLSearchParams(location.hash.slice(1)), name = came.get("council");
+const params = new URLSearchParams(location.hash.slice(1)), name = params.get("council");
 if (name) heading.textContent = heading.dataset.named.replace("{council}", () => name);
-document.getElementById("others").hidden = !came.has("others");
+document.getElementById("others").hidden = !params.has("others");
 history.replaceState(null, "", location.pathname);

@@ -1,4 +1,5 @@
-// The first evening of a group: the link for its chat, and the vote after which more than half of the members admit people.
+// A group's first evening: the invitation link for its chat, and the vote on the rule that a majority admits new
+// members.
 import { kept } from "./browser_storage.js";
 import { cast, ready } from "./cast_vote.js";
 import { chat } from "./chat.js";
@@ -9,33 +10,33 @@ import { renew } from "./live_update.js";
 
 const HOUR = 3600000;
 
-async function open({ say }, { effect, hours, title }) {
+async function openBallot({ say }, { effect, hours, title }) {
   const body = ({ epoch_digest, now }) => ({
     epoch: unhex(epoch_digest), question: { rule: "majority-simple/1" }, title: 0, deadline: now + Number(hours) * HOUR, effect: decode(unhex(effect)),
   });
   return say("ballot.open", body, { texts: [title] });
 }
 
-const agree = async ({ device, council }, ballot) => cast(device, await ready(device, council, ballot), "yes");
+const voteYes = async ({ device, council }, ballot) => cast(device, await ready(device, council, ballot), "yes");
 
-export async function askUsualRules(here, data) {
-  await agree(here, await open(here, data));
+export async function askUsualRules(context, data) {
+  await voteYes(context, await openBallot(context, data));
 }
 
 // Open the vote that the start page announced, and create the link, when the founder's first page opens.
-export async function beginEvening(here, { dataset }) {
+export async function beginEvening(context, { dataset }) {
   if ((await kept("start")) === undefined) return;  // another browser of the founder
   try {
-    if (dataset.effect) await askUsualRules(here, dataset);
-    if (dataset.uses) await createInvitation(here, dataset.uses, 1);
+    if (dataset.effect) await askUsualRules(context, dataset);
+    if (dataset.uses) await createInvitation(context, dataset.uses, 1);
     await renew();
   } catch {
     // The next page tries again: it has the same element as long as something is missing.
   }
 }
 
-export async function sendInvitation(here, { uses, address, ...words }) {
-  return chat(here, { ...words, address: address || `${location.origin}/open#${await createInvitation(here, uses, 1)}` });
+export async function sendInvitation(context, { uses, address, ...texts }) {
+  return chat(context, { ...texts, address: address || `${location.origin}/open#${await createInvitation(context, uses, 1)}` });
 }
 
 // Only the founder's browser knows the secret of the host's link, with which the group was started.

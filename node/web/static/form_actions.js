@@ -1,6 +1,7 @@
-// The actions of forms: one function for each `data-act`. It gets `here` (path, council, device, say), the form's data,
-// the filled-in fields, the form and the button. It signs, and returns {go: address} if another page follows. The
-// exports of the scripts in node/features/ are added when this file is served (node/web/static_files.py).
+// The actions of forms: one function for each `data-act`. Its arguments are the context (path, council, device, say),
+// the form's `data-` attributes, its FormData, the form and the button. It signs operations, and returns {go: address}
+// if another page follows. The exports of the scripts in node/features/ are added when this file is served
+// (node/web/static_files.py).
 import { agree } from "./agreement.js";
 import { cast, ready } from "./cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "./ballot_choice.js";
@@ -27,50 +28,51 @@ export * from "./notifications.js";
 export * from "./group_chat.js";
 export * from "./guest_settings.js";
 
-const write = ({ say }, on, text) => say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], texts: [text] });
-export const comment = (here, { on }, given) => write(here, on, given.get("text"));
+const writeComment = ({ say }, on, text) => say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], texts: [text] });
+export const comment = (context, { on }, formData) => writeComment(context, on, formData.get("text"));
 
 // A refusal is a comment that begins with this sign (node/api/messages/objections.py).
-export const refuse = (here, { on }, given) => write(here, on, `✗ ${given.get("text").trim()}`.trim());
+export const refuse = (context, { on }, formData) => writeComment(context, on, `✗ ${formData.get("text").trim()}`.trim());
 
-// Answer a text: agree, or add something to the discussion that stops nothing.
-export async function answer(here, { version, holds, asked }, given) {
-  const yes = given.get("say");
-  if (yes === "not") await refuse(here, { on: version }, given);
-  else if (given.get("text").trim()) await comment(here, { on: version }, given);
+// Respond to a text: agree, object, or add a comment that does not block it.
+export async function answer(context, { version, holds, asked }, formData) {
+  const choice = formData.get("say");
+  if (choice === "not") await refuse(context, { on: version }, formData);
+  else if (formData.get("text").trim()) await comment(context, { on: version }, formData);
   // If there are several texts, the answer names one of them.
-  if (!["not", "ask"].includes(yes)) await agree(here, { what: yes === "agree" ? version : yes, holds });
-  return { told: yes === "ask" && asked };
+  if (!["not", "ask"].includes(choice)) await agree(context, { what: choice === "agree" ? version : choice, holds });
+  return { told: choice === "ask" && asked };
 }
 
-export async function vote(here, { ballot }, given, form) {
-  const { came, next, full } = await cast(here.device, await drafted(here, ballot), choiceOf(form), words(form));
+export async function vote(context, { ballot }, formData, form) {
+  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choiceOf(form), words(form));
   if (came.state === "refused" || came.without_effect) {
-    await prepare(here.device, here.council, ballot);  // the next vote follows the one that counts, and not this one
+    await prepare(context.device, context.council, ballot);  // the next vote follows the one that counts, and not this one
     throw new Error(came.message ?? came.without_effect);
   }
   await voted(form, next);
   if (came.state === "waiting") return wait(form, words(form), full);
   leave(form);
-  return { go: `${here.path}/b/${ballot}` };
+  return { go: `${context.path}/b/${ballot}` };
 }
 
-// Answer a question for yes or no on the first page.
-export async function voteHere({ council, device }, { ballot, choice, words: said }, _, form) {
-  const { came } = await cast(device, await ready(device, council, ballot), choice, said);
+// Vote on a yes-or-no question from the home page.
+export async function voteHere({ council, device }, { ballot, choice, words: description }, _, form) {
+  const { came } = await cast(device, await ready(device, council, ballot), choice, description);
   if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
   if (came.state === "waiting") form.closest("[data-item]").querySelector("[data-voted]").hidden = false;
   return { stay: came.state === "waiting" };
 }
 
-// Stop asking the owner of this browser for something that they cannot do.
+// Dismiss a pending item that the owner of this browser cannot act on.
 export const putAway = ({ path }, { item }) => call(`${path}/put-away`, { item }).then(() => ({}));
 
 export const askNoMore = ({ say }, { ballot }) => say("ballot.withdraw", { ballot: parseOperation(ballot) }, { needs: [ballot] }).then(() => ({}));
 
-// Create an invitation. In a chat, it is copied, forwarded and found again, so there it is valid for one day.
-export async function invite(here, _, given, __, button) {
-  return { go: `${here.path}/letters/${await createInvitation(here, given.get("uses"), button.value || 14, given.get("whom").trim())}` };
+// Create an invitation. One that is shared in a chat may be copied, forwarded and found later, so it is only valid for
+// one day.
+export async function invite(context, _, formData, __, button) {
+  return { go: `${context.path}/letters/${await createInvitation(context, formData.get("uses"), button.value || 14, formData.get("whom").trim())}` };
 }
 
 export const uninvite = ({ say }, { invitation }) => say("council.uninvite", { invitation: parseOperation(invitation) }, { needs: [invitation] });
@@ -81,9 +83,9 @@ export async function print() {
 
 // Add a neighbour's new phone. It has signed the proofs, and the log accepts them from any member. The same press
 // revokes a lost phone.
-export const phone = ({ council, device: mine }, { membership, device, grant, possession, lost }) => {
-  const who = unhex(membership);
-  const ends = JSON.parse(lost).map(([gone, signed]) => ["device.revoke", { membership: who, device: unhex(gone), grant: unhex(signed) }]);
-  const enrolled = { membership: who, device: unhex(device), grant: unhex(grant), possession: unhex(possession) };
-  return sayAll(mine, council, [...ends, ["device.enrol", enrolled]]);
+export const phone = ({ council, device: signer }, { membership, device, grant, possession, lost }) => {
+  const membershipId = unhex(membership);
+  const revocations = JSON.parse(lost).map(([lostDevice, lostGrant]) => ["device.revoke", { membership: membershipId, device: unhex(lostDevice), grant: unhex(lostGrant) }]);
+  const enrolled = { membership: membershipId, device: unhex(device), grant: unhex(grant), possession: unhex(possession) };
+  return sayAll(signer, council, [...revocations, ["device.enrol", enrolled]]);
 };

@@ -1,5 +1,6 @@
-// Treat a field with nothing but spaces as empty, so that the browser asks for it. Enter presses the button too.
-// data-needed: the answers for which a field is required.
+// Treat a field that only contains spaces as empty, so that the browser asks for a value. Enter also triggers this
+// click.
+// data-needed: a selector for the answers that make a field required.
 addEventListener("click", ({ target }) => {
   const { form } = target.closest("form button") ?? {};
   if (!form) return;
@@ -9,35 +10,36 @@ addEventListener("click", ({ target }) => {
 
 // --- texts that are too long ---
 
-// A field keeps everything that was pasted into it, and shows by how much that is too long. data-most: the number of
-// characters that it accepts. It also accepts the text that it had from the beginning.
-const lettersOf = (text) => [...text].length;
-function measure(field) {
-  const over = lettersOf(field.value) - Math.max(Number(field.dataset.most), lettersOf(field.defaultValue));
+// A field keeps everything that was pasted into it, and shows how many characters are too many. Its initial text is
+// always accepted.
+// data-most: the maximum number of characters.
+const countCharacters = (text) => [...text].length;
+function checkLength(field) {
+  const over = countCharacters(field.value) - Math.max(Number(field.dataset.most), countCharacters(field.defaultValue));
   const message = over > 0 ? document.body.dataset.long.replace("{number}", over) : "";
   field.setCustomValidity(message);
-  const told = field.nextElementSibling?.matches(".over") && field.nextElementSibling;
-  if (!message) return told && told.remove();
-  if (told) told.textContent = message;
+  const warning = field.nextElementSibling?.matches(".over") && field.nextElementSibling;
+  if (!message) return warning && warning.remove();
+  if (warning) warning.textContent = message;
   else field.after(Object.assign(document.createElement("span"), { className: "wrong over", ariaLive: "polite", textContent: message }));
 }
-addEventListener("input", ({ target }) => target.dataset.most && measure(target));
-addEventListener("reset", ({ target }) => setTimeout(() => target.querySelectorAll("[data-most]").forEach(measure)));
+addEventListener("input", ({ target }) => target.dataset.most && checkLength(target));
+addEventListener("reset", ({ target }) => setTimeout(() => target.querySelectorAll("[data-most]").forEach(checkLength)));
 
-// The usual texts of buttons whose forms are being sent.
+// The original labels of buttons whose forms are being sent.
 const labels = new WeakMap();
 export const labelOf = (button) => labels.get(button) ?? button.textContent;
 
 // Show on a button that its form is being sent. It keeps the focus, which a disabled button would lose. Return the
 // function that ends this.
 export function busy(form, button) {
-  const says = button.textContent, { sending } = document.body.dataset;
-  labels.set(button, says);
+  const label = button.textContent, { sending } = document.body.dataset;
+  labels.set(button, label);
   form.setAttribute("aria-busy", "true");
   button.setAttribute("aria-disabled", "true");
   if (!["chat", "print", "markItem"].includes(form.dataset.act)) button.textContent = sending;
   return () => {
-    if (button.textContent === sending) button.textContent = says;
+    if (button.textContent === sending) button.textContent = label;
     labels.delete(button);
     form.removeAttribute("aria-busy");
     if (!("late" in button.dataset)) button.removeAttribute("aria-disabled");  // moved_buttons.js still holds it
@@ -57,8 +59,8 @@ export async function once(form, button, work) {
 
 // Open another page. A form that waits for this stays busy until the browser has left the present page, also on a slow
 // connection.
-export const leaveFor = (address, how = "replace") =>
-  new Promise((done) => {
-    addEventListener("pagehide", done, { once: true });
-    location[how](address);
+export const leaveFor = (address, method = "replace") =>
+  new Promise((resolve) => {
+    addEventListener("pagehide", resolve, { once: true });
+    location[method](address);
   });

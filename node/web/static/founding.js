@@ -8,24 +8,25 @@ import { prepareEnd } from "./person_key.js";
 import { proofs } from "./proofs.js";
 import { call } from "./submit_operation.js";
 
-async function found(form, asked, more) {
-  const draft = await call("/begin/draft", asked);
+async function sendFounding(form, settings, query) {
+  const draft = await call("/begin/draft", settings);
   await founding();
   const { device, person } = await newKeys(form, "begin");
   const { grant } = await proofs(person, device, unhex(draft.nonce));
   const body = { ...decode(unhex(draft.body)), person: person.publicKey, grant, name: 0 };
-  const made = await envelope({ council: new Uint8Array(), author: device, depth: 0, deps: [], kind: "council.found", body, texts: [nameIn(form)], time: draft.now });
-  await prepareEnd(person, device, made.id, made.id);
-  await call(`/begin?${new URLSearchParams(more)}`, made.bytes, "application/cbor");
+  const operation = await envelope({ council: new Uint8Array(), author: device, depth: 0, deps: [], kind: "council.found", body, texts: [nameIn(form)], time: draft.now });
+  await prepareEnd(person, device, operation.id, operation.id);
+  await call(`/begin?${new URLSearchParams(query)}`, operation.bytes, "application/cbor");
 }
 
-// asked: the council's name and size, for its charter; more: other data for the hall.
-export async function foundCouncil(form, asked, more) {
+// settings: the council's name and size, for its charter.
+// query: other data for the hall.
+export async function foundCouncil(form, settings, query) {
   try {
-    await found(form, asked, more);
-  } catch (why) {
+    await sendFounding(form, settings, query);
+  } catch (error) {
     // If the response to an earlier press was lost, the existing council is the one that it founded.
-    if (why.rule !== "begun" || !(await founded())) throw why;
+    if (error.rule !== "begun" || !(await founded())) throw error;
   }
   await founded();
 }

@@ -1,6 +1,6 @@
-// The keys of someone who founds a council here, which exist before the council does. If the response is lost, or
-// another browser was faster, it only turns out later whose they are. The note says that no one else was asked about
-// them.
+// A founder's keys are created before the council exists. If the response is lost, or another browser founds a council
+// first, it only becomes clear later whether they are a member's keys. A stored note records that this is still open,
+// and whether the keys are new.
 import { clear, forget, keep, kept } from "./browser_storage.js";
 import { signIn } from "./submit_operation.js";
 
@@ -18,10 +18,10 @@ export async function founded() {
   const note = await kept(NOTE);
   if (!note) return false;
   const device = await kept("device");
-  const no = device && (await signIn(device).then(() => null, (why) => why));
-  if (no && no.rule !== "stranger") throw no;
+  const refusal = device && (await signIn(device).then(() => null, (error) => error));
+  if (refusal && refusal.rule !== "stranger") throw refusal;
   await forget(NOTE);
-  if (device && !no) return true;
+  if (device && !refusal) return true;
   if (!note.fresh) return false;
   if (device?.shut) await forget(device.shut);
   await clear();

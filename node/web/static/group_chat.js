@@ -1,11 +1,11 @@
 // Connect the group's chat, to which the hall posts what there is to decide.
 import { call } from "./submit_operation.js";
 
-export async function connectChat({ path }, { service }, given) {
-  await call(`${path}/chat`, { service, ...Object.fromEntries(given) });
+export async function connectChat({ path }, { service }, formData) {
+  await call(`${path}/chat`, { service, ...Object.fromEntries(formData) });
   return { go: `${path}/chat` };
 }
-export const confirmList = ({ path }, _, given) => call(`${path}/chat/digits`, { digits: given.get("digits") });
+export const confirmList = ({ path }, _, formData) => call(`${path}/chat/digits`, { digits: formData.get("digits") });
 export async function endChat({ path }) {
   await call(`${path}/chat/end`, {});
   return { go: `${path}/chat` };  // the page then offers all chats again

@@ -10,14 +10,14 @@ returnMember();
 const form = document.getElementById("check"), button = form?.querySelector("button");
 form?.addEventListener("submit", async (event) => {
   event.preventDefault();
-  const told = form.querySelector("[role=status]"), { proof, ballot, record, right, wrong } = form.dataset;
+  const statusLine = form.querySelector("[role=status]"), { proof, ballot, record, right, wrong } = form.dataset;
   await once(form, button, async () => {
-    const answered = await fetch(proof).catch(() => {
+    const response = await fetch(proof).catch(() => {
       throw new Away();
     });
     const title = document.getElementById("question").textContent;
-    const found = answered.ok && (await checkProof(new Uint8Array(await answered.arrayBuffer()), { ballot, record, title }).catch(() => null));
-    told.textContent = found ? right.replace("{signed}", found.signed).replace("{all}", found.tellers) : wrong;
-  }).catch((why) => (told.textContent = inWords(form, why)));
+    const result = response.ok && (await checkProof(new Uint8Array(await response.arrayBuffer()), { ballot, record, title }).catch(() => null));
+    statusLine.textContent = result ? right.replace("{signed}", result.signed).replace("{all}", result.tellers) : wrong;
+  }).catch((error) => (statusLine.textContent = inWords(form, error)));
 });
 if (button) button.disabled = false;

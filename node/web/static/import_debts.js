@@ -9,48 +9,48 @@ import { call } from "./submit_operation.js";
 import { change } from "./moved_buttons.js";
 
 const element = (tag, text) => Object.assign(document.createElement(tag), { textContent: text, dir: "auto" });
-const part = (id) => document.getElementById(id);
+const byId = (id) => document.getElementById(id);
 
-function question(name, place) {
-  const asked = part("ask").content.cloneNode(true), [label, select] = ["label", "select"].map((one) => asked.querySelector(one));
+function buildQuestion(name, index) {
+  const question = byId("ask").content.cloneNode(true), [label, select] = ["label", "select"].map((selector) => question.querySelector(selector));
   label.textContent = select.name = name;
-  label.htmlFor = select.id = `is-${place}`;
-  return asked;
+  label.htmlFor = select.id = `is-${index}`;
+  return question;
 }
 
-let [found, who] = [null, {}];
-async function look() {
-  const from = part("file"), others = new FormData(from).getAll("others");
-  found = await call(location.pathname, encode([await bytesOf(from), from.elements.unit?.value ?? "", others, who]), "application/cbor");
+let [preview, matches] = [null, {}];
+async function loadPreview() {
+  const fileForm = byId("file"), others = new FormData(fileForm).getAll("others");
+  preview = await call(location.pathname, encode([await bytesOf(fileForm), fileForm.elements.unit?.value ?? "", others, matches]), "application/cbor");
   afresh();
-  const { asked, shown, debts, told } = found;
+  const { asked, shown, debts, told } = preview;
   change(() => {
-    part("asked").replaceChildren(...asked.map(question));
-    part("told").replaceChildren(...told.map((one) => element("p", one)));
-    part("shown").replaceChildren(...shown.map((one) => element("li", one)));
-    for (const [id, some] of Object.entries({ who: asked, lines: told.concat(shown), press: debts })) part(id).hidden = !some.length;
+    byId("asked").replaceChildren(...asked.map(buildQuestion));
+    byId("told").replaceChildren(...told.map((text) => element("p", text)));
+    byId("shown").replaceChildren(...shown.map((text) => element("li", text)));
+    for (const [id, items] of Object.entries({ who: asked, lines: told.concat(shown), press: debts })) byId(id).hidden = !items.length;
   });
 }
 
 export async function listFile() {
-  who = {};
-  await look();
+  matches = {};
+  await loadPreview();
   return { stay: true };
 }
 
-export async function listPeople(_, __, given) {
-  who = { ...who, ...Object.fromEntries(given) };
-  await look();
+export async function listPeople(_, __, formData) {
+  matches = { ...matches, ...Object.fromEntries(formData) };
+  await loadPreview();
   return { stay: true };
 }
 
-export async function listWrite(here, { text }) {
-  const words = [...text.replace("{file}", part("file").elements.file.files[0].name)].slice(0, 200).join("");
-  const said = found.debts.map(({ who, whom, amount, unit, mark }) => {
-    const body = { day: found.day, unit, lines: lines(account("member", whom), account("member", who), amount), text: 0, heading: found.heading, mark: unhex(mark) };
-    return [mark, ["book.entry", body, { texts: [words] }]];
+export async function listWrite(context, { text }) {
+  const description = [...text.replace("{file}", byId("file").elements.file.files[0].name)].slice(0, 200).join("");
+  const items = preview.debts.map(({ who, whom, amount, unit, mark }) => {
+    const body = { day: preview.day, unit, lines: lines(account("member", whom), account("member", who), amount), text: 0, heading: preview.heading, mark: unhex(mark) };
+    return [mark, ["book.entry", body, { texts: [description] }]];
   });
-  await sayMany(here, said);
-  await look();  // show what is left, and that the rest is in the book
+  await sayMany(context, items);
+  await loadPreview();  // show what is left, and that the rest is in the book
   return { stay: true };
 }

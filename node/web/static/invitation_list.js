@@ -11,24 +11,24 @@ export async function nameFile({ path }, _, __, form) {
   return { stay: true };
 }
 
-// Take over the names that another page found in a file.
+// Fill in the names that another page read from a file.
 export function fillNames(_, form) {
   form.elements.names.value ||= sessionStorage.getItem("invite") ?? "";
   sessionStorage.removeItem("invite");
 }
 
 const seeds = new Map();  // name -> the secret of an invitation that may have arrived although the connection broke
-const made = new Set();
+const invited = new Set();
 
-export async function inviteList(here, { names: expired, progress }, given, form) {
-  const { names } = await call(`${here.path}/letters/list`, { text: expired ?? given.get("names") });
-  const told = form.querySelector("[role=status]");
-  for (const [place, name] of names.entries()) {
-    if (made.has(name)) continue;
-    if (progress) told.textContent = progress.replace("{number}", place).replace("{all}", names.length);
+export async function inviteList(context, { names: expired, progress }, formData, form) {
+  const { names } = await call(`${context.path}/letters/list`, { text: expired ?? formData.get("names") });
+  const statusLine = form.querySelector("[role=status]");
+  for (const [index, name] of names.entries()) {
+    if (invited.has(name)) continue;
+    if (progress) statusLine.textContent = progress.replace("{number}", index).replace("{all}", names.length);
     if (!seeds.has(name)) seeds.set(name, crypto.getRandomValues(new Uint8Array(32)));
-    await createInvitation(here, 1, 14, name, seeds.get(name));
-    made.add(name);
+    await createInvitation(context, 1, 14, name, seeds.get(name));
+    invited.add(name);
   }
-  return { go: `${here.path}/letters/mine` };
+  return { go: `${context.path}/letters/mine` };
 }

@@ -4,7 +4,7 @@ import { call } from "./submit_operation.js";
 
 const DAY = 86400000;
 
-// Create an invitation, and return its code. The hall stores the invitation's secret under these digits.
+// Create an invitation, and return its code. The hall stores the invitation's secret under that code.
 export async function createInvitation({ path, say }, uses, days, whom = "", seed = crypto.getRandomValues(new Uint8Array(32))) {
   const { publicKey } = await keyOf(seed);
   const invitation = await say("council.invite", ({ now }) => ({ key: publicKey, uses: Number(uses), expires: now + Number(days) * DAY }));

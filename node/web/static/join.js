@@ -1,5 +1,5 @@
-// The first visit with an invitation: someone asks to join, or gets new keys because both phone and recovery words are
-// lost.
+// The first visit with an invitation: a person asks to join, or a member who has lost both their phone and their
+// recovery words asks for new keys.
 import { tellForgetful } from "./storage_warning.js";
 import { keep, kept, ownDevice } from "./browser_storage.js";
 import { keyOf } from "./key.js";
@@ -14,49 +14,49 @@ import { arrived } from "./admission_pending.js";
 import { seedOf } from "./recovery_words.js";
 import "./page_loaded.js";
 
-const join = document.getElementById("join");
-const told = join.querySelector("[role=status]");
+const form = document.getElementById("join");
+const statusLine = form.querySelector("[role=status]");
 // The request gets the hall's time, since this phone's clock may be wrong.
-const ahead = Number(join.dataset.now) - Date.now();
+const clockOffset = Number(form.dataset.now) - Date.now();
 
 // Send a request to join, signed with the invitation's key.
-async function ask(person, device, name) {
-  const { council, invitation, seed, depth } = join.dataset;
-  const asked = parseOperation(invitation);
-  const made = await envelope({
-    council: parseOperation(council), author: await keyOf(unhex(seed)), depth: Number(depth) + 1, deps: [asked], kind: "council.request",
-    body: { person: person.publicKey, device: device.publicKey, name: 0, ...(await proofs(person, device, asked)) },
-    texts: [name], time: Date.now() + ahead,
+async function requestToJoin(person, device, name) {
+  const { council, invitation, seed, depth } = form.dataset;
+  const invitationId = parseOperation(invitation);
+  const request = await envelope({
+    council: parseOperation(council), author: await keyOf(unhex(seed)), depth: Number(depth) + 1, deps: [invitationId], kind: "council.request",
+    body: { person: person.publicKey, device: device.publicKey, name: 0, ...(await proofs(person, device, invitationId)) },
+    texts: [name], time: Date.now() + clockOffset,
   });
-  const came = await call("/operations", made.bytes, "application/cbor");
+  const reply = await call("/operations", request.bytes, "application/cbor");
   // If someone asks again because the response was lost, the hall returns the id of the first request.
-  return { ...came, membership: came.id && parseOperation(came.id) };
+  return { ...reply, membership: reply.id && parseOperation(reply.id) };
 }
 
 // Ask for new keys for an existing membership. The members decide whether it is the same person.
-async function renew(person, device) {
-  const membership = parseOperation(join.dataset.membership);
+async function requestNewKeys(person, device) {
+  const membership = parseOperation(form.dataset.membership);
   const { grant, possession } = await proofs(person, device, membership);
-  const proven = { membership: join.dataset.membership, device: personText(device.publicKey), grant: hex(grant), possession: hex(possession) };
+  const proven = { membership: form.dataset.membership, device: personText(device.publicKey), grant: hex(grant), possession: hex(possession) };
   return { ...(await call("/keys", { person: personText(person.publicKey), ...proven })), state: "accepted", membership };
 }
 
-// Return the name by which the others will know the applicant. If someone has that name already, the page asks what
-// distinguishes the two, and this returns nothing yet.
-let free = {};
-async function called() {
-  const { name, apart } = join.elements;
-  if (!name) return join.dataset.name;
+// Return the name by which the others will know the applicant. If the name is taken, show a field that asks what
+// distinguishes the two people, and return undefined.
+let approved = {};
+async function chooseName() {
+  const { name, apart } = form.elements;
+  if (!name) return form.dataset.name;
   const typed = JSON.stringify([name.value, apart.value]);
-  // once requested, the name is the applicant's own, also if she presses again because the response was lost
-  if (free.typed === typed) return free.name;
-  const found = await call("/called", { name: name.value, apart: apart.value });
-  if (!found.asks) {
-    free = { typed, name: found.name };
-    return found.name;
+  // After a request, the name is taken by the applicant. Do not check it again on a retry after a lost response.
+  if (approved.typed === typed) return approved.name;
+  const reply = await call("/called", { name: name.value, apart: apart.value });
+  if (!reply.asks) {
+    approved = { typed, name: reply.name };
+    return reply.name;
   }
   const [asks, such] = apart.labels[0].children;
-  [asks.textContent, such.textContent, told.textContent] = [found.asks, found.such, ""];
+  [asks.textContent, such.textContent, statusLine.textContent] = [reply.asks, reply.such, ""];
   apart.dataset.most = Number(name.dataset.most) - [...name.value.trim()].length - 1;
   apart.required = true;
   document.getElementById("namesake").hidden = false;
@@ -64,42 +64,42 @@ async function called() {
 }
 
 // Another name needs another answer, or none.
-join.elements.name?.addEventListener("input", () => {
-  const { apart } = join.elements;
+form.elements.name?.addEventListener("input", () => {
+  const { apart } = form.elements;
   apart.value = "";
   apart.required = false;
   document.getElementById("namesake").hidden = true;
 });
 
-async function come(ended, name) {
-  const given = new FormData(join), figures = given.get("figures").trim();
-  await askFigures(join);
-  const here = await kept("device");
+async function submitRequest(isRevoked, name) {
+  const formData = new FormData(form), pin = formData.get("figures").trim();
+  await askFigures(form);
+  const stored = await kept("device");
   // The key of a browser's only user is not replaced by that of someone else.
-  if (figures && here && !here.shut && !ended) throw new Error("taken");
-  // Former members return with their own key, and are the same person in every ballot that is running.
-  const before = given.get("words")?.trim() && (await seedOf(given.get("words")));
-  const fresh = before || crypto.getRandomValues(new Uint8Array(32)), letter = join.dataset.invitation ?? join.dataset.membership;
-  const device = figures ? await sharedDevice(figures, name, letter, { words: fresh, ended }) : await ownDevice(ended);
+  if (pin && stored && !stored.shut && !isRevoked) throw new Error("taken");
+  // Former members return with their own key, so that they count as the same person in open ballots.
+  const oldSeed = formData.get("words")?.trim() && (await seedOf(formData.get("words")));
+  const newSeed = oldSeed || crypto.getRandomValues(new Uint8Array(32)), letter = form.dataset.invitation ?? form.dataset.membership;
+  const device = pin ? await sharedDevice(pin, name, letter, { words: newSeed, ended: isRevoked }) : await ownDevice(isRevoked);
   // The person key stays here until its words are on paper (recovery_sheet.js). Otherwise, they could not be shown
   // again. It is therefore used for a second invitation, too.
-  const seed = before || ((await kept("words")) ?? fresh);
+  const seed = oldSeed || ((await kept("words")) ?? newSeed);
   const person = await keyOf(seed);
   await keep("words", seed);
-  const came = await (join.dataset.membership ? renew(person, device) : ask(person, device, name));
-  if (came.ended) return come(true, name);  // the owner of this phone left the council before
-  if (came.state !== "accepted" || came.without_effect) throw new Error(came.message ?? came.without_effect);
-  await prepareEnd(person, device, parseOperation(join.dataset.council), came.membership);
-  await leaveFor(join.dataset.next ?? "/words#begun");
+  const reply = await (form.dataset.membership ? requestNewKeys(person, device) : requestToJoin(person, device, name));
+  if (reply.ended) return submitRequest(true, name);  // the owner of this phone left the council before
+  if (reply.state !== "accepted" || reply.without_effect) throw new Error(reply.message ?? reply.without_effect);
+  await prepareEnd(person, device, parseOperation(form.dataset.council), reply.membership);
+  await leaveFor(form.dataset.next ?? "/words#begun");
 }
 
-join.addEventListener("submit", async (event) => {
+form.addEventListener("submit", async (event) => {
   event.preventDefault();
-  await once(join, join.querySelector("button"), async () => {
-    const name = await called();
-    if (name) await come(false, name);
-  }).catch((why) => (told.textContent = inWords(join, why)));
+  await once(form, form.querySelector("button"), async () => {
+    const name = await chooseName();
+    if (name) await submitRequest(false, name);
+  }).catch((error) => (statusLine.textContent = inWords(form, error)));
 });
 arrived();
 tellForgetful();
-join.querySelector("button").disabled = false;
+form.querySelector("button").disabled = false;

@@ -5,28 +5,28 @@ import { call, inWords } from "./submit_operation.js";
 import { pause } from "./admission_pending.js";
 import "./page_loaded.js";
 
-const SILENT = 60000;
-const [stands, back] = ["stands", "back"].map((id) => document.getElementById(id));
+const SILENCE_MS = 60000;
+const [progress, withdrawForm] = ["stands", "back"].map((id) => document.getElementById(id));
 
-back.addEventListener("submit", (event) => {
+withdrawForm.addEventListener("submit", (event) => {
   event.preventDefault();
-  const told = back.querySelector("[role=status]");
-  once(back, back.querySelector("button"), async () => {
+  const statusLine = withdrawForm.querySelector("[role=status]");
+  once(withdrawForm, withdrawForm.querySelector("button"), async () => {
     await call("/begin/taken-back", {});
     location.reload();
-  }).catch((why) => (told.textContent = inWords(back, why)));
+  }).catch((error) => (statusLine.textContent = inWords(withdrawForm, error)));
 });
-back.querySelector("button").disabled = false;
+withdrawForm.querySelector("button").disabled = false;
 document.querySelector("[data-unwritten]").hidden = !(await kept("words"));
 
 const since = Date.now();
-for (let span = 2000; ; span = Math.min(1.5 * span, 60000)) {
-  const state = await call("/begin/asked", {}).then((said) => said.state, (why) => why);
+for (let delayMs = 2000; ; delayMs = Math.min(1.5 * delayMs, 60000)) {
+  const state = await call("/begin/asked", {}).then((reply) => reply.state, (error) => error);
   if (state === "here") {
     location.replace("/");
     break;
   }
-  const late = state === "waiting" && Date.now() - since > SILENT;
-  stands.textContent = state instanceof Error ? inWords(stands, state) : stands.dataset[late ? "silent" : state];
-  await pause(span);
+  const late = state === "waiting" && Date.now() - since > SILENCE_MS;
+  progress.textContent = state instanceof Error ? inWords(progress, state) : progress.dataset[late ? "silent" : state];
+  await pause(delayMs);
 }

@@ -1,51 +1,51 @@
-// Browsers store keys by address. When the hall gets another address, a window at the former one transfers what is
-// stored there. Keys that no script can read stay that way.
+// Browsers store keys per origin. When the hall's address changes, a window at the old address transfers what is stored
+// there. Keys that scripts cannot read stay unreadable.
 import { keep, kept, names } from "./browser_storage.js";
 import { once } from "./form_submit.js";
 import { inWords, signIn } from "./submit_operation.js";
 import { go } from "./admission_pending.js";
 import "./page_loaded.js";
 
-// Return what the window at the former address sends: nothing if someone closed it, and null if the browser did not
-// open it.
-function asked(from) {
-  return new Promise((done) => {
-    addEventListener("message", ({ origin, data }) => origin === from && done(data));
-    const there = open(`${from}/along`, "_blank", "popup,width=400,height=400");
-    if (!there) return done(null);
-    const look = setInterval(() => {
-      if (!there.closed) return;
-      clearInterval(look);
-      setTimeout(done, 1000, []);  // its last message may still be on its way
+// Return the entries that the window at the old address sends: an empty list if it was closed, or null if the browser
+// blocked it.
+function requestEntries(from) {
+  return new Promise((resolve) => {
+    addEventListener("message", ({ origin, data }) => origin === from && resolve(data));
+    const popup = open(`${from}/along`, "_blank", "popup,width=400,height=400");
+    if (!popup) return resolve(null);
+    const timer = setInterval(() => {
+      if (!popup.closed) return;
+      clearInterval(timer);
+      setTimeout(resolve, 1000, []);  // its last message may still be on its way
     }, 500);
   });
 }
 
-async function take(form) {
-  const found = await asked(form.dataset.from);
-  if (!found) throw new Error("blocked");
-  const here = new Set(await names());
+async function importEntries(form) {
+  const entries = await requestEntries(form.dataset.from);
+  if (!entries) throw new Error("blocked");
+  const existing = new Set(await names());
   // Stored values are never overwritten, so that no link can lock someone out.
-  for (const [name, value] of found) if (!here.has(name)) await keep(name, value);
+  for (const [name, value] of entries) if (!existing.has(name)) await keep(name, value);
   const device = await kept("device");
   if (!device) throw new Error("nothing");
   await signIn(device);
   go("/");
 }
 
-const [form, gives] = ["along", "gives"].map((id) => document.getElementById(id));
-if (gives && opener) {
-  const all = [];
-  for (const name of await names()) all.push([name, await kept(name)]);
-  // The hall determines the recipient: an address in a link gets nothing.
-  opener.postMessage(all, gives.dataset.to);
+const [form, sender] = ["along", "gives"].map((id) => document.getElementById(id));
+if (sender && opener) {
+  const entries = [];
+  for (const name of await names()) entries.push([name, await kept(name)]);
+  // The hall sets the recipient, so an address in a link cannot obtain the keys.
+  opener.postMessage(entries, sender.dataset.to);
   close();
 }
 if (form) {
-  const [button, told] = ["button", "[role=status]"].map((what) => form.querySelector(what));
+  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    once(form, button, () => take(form)).catch((why) => (told.textContent = inWords(form, why)));
+    once(form, button, () => importEntries(form)).catch((error) => (statusLine.textContent = inWords(form, error)));
   });
   button.disabled = false;
 }

@@ -9,8 +9,8 @@ form.addEventListener("submit", async (event) => {
   try {
     await call("/language", { code: event.submitter.value });
     location.reload();
-  } catch (why) {
-    form.querySelector("[role=status]").textContent = inWords(form, why);
+  } catch (error) {
+    form.querySelector("[role=status]").textContent = inWords(form, error);
   }
 });
 for (const button of form.querySelectorAll("button")) button.disabled = false;

@@ -4,12 +4,12 @@ import { agree } from "./agreement.js";
 import { parseOperation } from "./ids.js";
 import { call } from "./submit_operation.js";
 
-// If someone has already asked for the same, this agrees with them, and the reason becomes a comment there.
-export async function moveMatter(here, { parent, matter, handed }, given) {
-  const { path, say } = here, wanted = { matter: matter ?? given.get("matter"), handed: handed !== undefined };
-  const draft = await call(`${path}/matters/${parent}`, wanted), reason = given.get("reason").trim();
+// If the same motion is already open, assent to it instead, and post the reason as a comment on it.
+export async function moveMatter(context, { parent, matter, handed }, formData) {
+  const { path, say } = context, wanted = { matter: matter ?? formData.get("matter"), handed: handed !== undefined };
+  const draft = await call(`${path}/matters/${parent}`, wanted), reason = formData.get("reason").trim();
   if (draft.motion) {
-    await agree(here, { what: draft.motion });
+    await agree(context, { what: draft.motion });
     if (reason) await say("comment.write", { on: parseOperation(draft.motion), text: 0 }, { needs: [draft.motion], texts: [reason] });
     return { go: `${path}/m/${draft.motion}` };
   }

@@ -4,11 +4,11 @@ import { kept } from "./browser_storage.js";
 import { arrived, go } from "./admission_pending.js";
 import { signIn } from "./submit_operation.js";
 
-// Someone who waits to be admitted sees how that stands.
-const refused = ({ rule }) => rule === "asked" && location.pathname === "/" && location.replace("/open");
+// An applicant is sent to the page that shows the status of their request.
+const onRefused = ({ rule }) => rule === "asked" && location.pathname === "/" && location.replace("/open");
 
 export async function returnMember() {
   const isBack = arrived() !== null;  // signed in, but not a member of this council
   const device = !isBack && document.querySelector("[data-members]") && (await kept("device").catch(() => null));
-  if (device && !device.shut) await signIn(device).then(() => go(location.href), refused);
+  if (device && !device.shut) await signIn(device).then(() => go(location.href), onRefused);
 }

@@ -9,50 +9,50 @@ import { ending, leaving } from "./proofs.js";
 import { answer, call, place, prepared, say as sayAs, sayAt } from "./submit_operation.js";
 
 async function move({ path, say }, effect, reason, needs = []) {
-  const why = reason?.trim();
-  const motion = await say("motion.move", { effect, ...(why && { reason: 0 }) }, { needs, texts: why ? [why] : [] });
+  const text = reason?.trim();
+  const motion = await say("motion.move", { effect, ...(text && { reason: 0 }) }, { needs, texts: text ? [text] : [] });
   return { go: `${path}/m/${motion}` };
 }
 
-export const remove = (here, { membership }, given) =>
-  move(here, { kind: "remove", membership: parseOperation(membership) }, given.get("reason"), [membership]);
+export const remove = (context, { membership }, formData) =>
+  move(context, { kind: "remove", membership: parseOperation(membership) }, formData.get("reason"), [membership]);
 
-const plain = (text) => text.normalize("NFC").toLowerCase().replace(/[^\p{L}\p{M}\p{N}]+/gu, " ").trim();
+const normalise = (text) => text.normalize("NFC").toLowerCase().replace(/[^\p{L}\p{M}\p{N}]+/gu, " ").trim();
 
-export async function office(here, { known, earlier, held, like }, given, form) {
-  const typed = given.get("task").trim().replace(/\s+/g, " "), wanted = plain(typed);
+export async function office(context, { known, earlier, held, like }, formData, form) {
+  const typed = formData.get("task").trim().replace(/\s+/g, " "), wanted = normalise(typed);
   // Some tasks have one name in every log, and a translation in each language.
-  const tasks = Object.entries(JSON.parse(known)), before = JSON.parse(earlier);
-  const same = tasks.find(([name, words]) => name === typed || [name, words, ...before[name] ?? []].map(plain).includes(wanted));
-  const near = same ? null : tasks.find(([, words]) => wanted && (` ${plain(words)} `.includes(` ${wanted} `) || ` ${wanted} `.includes(` ${plain(words)} `)));
+  const tasks = Object.entries(JSON.parse(known)), earlierNames = JSON.parse(earlier);
+  const exact = tasks.find(([name, label]) => name === typed || [name, label, ...earlierNames[name] ?? []].map(normalise).includes(wanted));
+  const similar = exact ? null : tasks.find(([, label]) => wanted && (` ${normalise(label)} `.includes(` ${wanted} `) || ` ${wanted} `.includes(` ${normalise(label)} `)));
   // "Keys" beside "Keys to the hall" would be a second task, and the member who has the first one would keep it.
-  if (near && form.dataset.told !== typed) {
+  if (similar && form.dataset.told !== typed) {
     form.dataset.told = typed;
-    throw new Error(like.replace("{task}", near[1]));
+    throw new Error(like.replace("{task}", similar[1]));
   }
-  const name = same?.[0] ?? typed;
-  const who = given.getAll("who");
+  const name = exact?.[0] ?? typed;
+  const who = formData.getAll("who");
   if (!who.length && !JSON.parse(held).includes(name)) throw new Error("nobody");
-  return move(here, { kind: "office", office: name, members: who.map(parseOperation) });
+  return move(context, { kind: "office", office: name, members: who.map(parseOperation) });
 }
 
 // Ask the page to show what would change.
-export async function look(_, __, given) {
-  return { go: `${location.pathname}?${new URLSearchParams([...given].map(([name, value]) => [name, value]))}` };
+export async function look(_, __, formData) {
+  return { go: `${location.pathname}?${new URLSearchParams([...formData].map(([name, value]) => [name, value]))}` };
 }
 
-export const rules = (here, { charter, replaces }, given) =>
-  move(here, { kind: "charter", charter: JSON.parse(charter), replaces: unhex(replaces) }, given.get("reason"));
+export const rules = (context, { charter, replaces }, formData) =>
+  move(context, { kind: "charter", charter: JSON.parse(charter), replaces: unhex(replaces) }, formData.get("reason"));
 
-// Give new keys to a neighbour who lost both phone and recovery words. The first member who recognises them moves this.
-// If another member did so a moment ago, this is a vote for that motion.
-export async function renew(here, { membership, person, device, grant, possession, replaces }) {
+// Propose new keys for a member who lost both their phone and their recovery words. If another member has just proposed
+// the same, assent to that motion instead.
+export async function renew(context, { membership, person, device, grant, possession, replaces }) {
   const bytes = { membership, person, device, grant, possession, replaces };
   const effect = { kind: "rekey", ...Object.fromEntries(Object.entries(bytes).map(([name, value]) => [name, unhex(value)])) };
-  return move(here, effect).catch(async (why) => {
-    if (why.rule !== "renewal-open") throw why;
-    await agree(here, { what: why.id });
-    return { go: `${here.path}/m/${why.id}` };
+  return move(context, effect).catch(async (error) => {
+    if (error.rule !== "renewal-open") throw error;
+    await agree(context, { what: error.id });
+    return { go: `${context.path}/m/${error.id}` };
   });
 }
 
@@ -63,84 +63,83 @@ export async function letterAgain({ path }, { membership }) {
 
 // --- about oneself ---
 
-// A member's contact details are a comment on their own membership that begins with a sign
-// (node/api/messages/contact_details.py). The previous ones are erased, or people could still read them.
-export async function reach({ say }, { on, before, index }, given, form) {
-  const { value, defaultValue } = form.elements.reach, text = given.get("reach").trim();
+// Contact details are stored as a comment on the member's own membership that begins with ☎
+// (node/api/messages/contact_details.py). The previous ones are erased, so that they can no longer be read.
+export async function reach({ say }, { on, before, index }, formData, form) {
+  const { value, defaultValue } = form.elements.reach, text = formData.get("reach").trim();
   if (value.trim() === defaultValue.trim()) throw new Error("idle");
   if (text) await say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], texts: [`☎ ${text}`] });
   if (before) await say("talk.erase", { operation: parseOperation(before), attachments: [Number(index)] }, { needs: [before] });
 }
 
-// Someone who is away until a certain day signs the return for the next morning now, on top of the absence alone, and
-// the hall publishes it then. The day is the hall's, since travellers may have another.
-// groups: the ids of the member's other councils that are told as well.
-export async function away({ path, council, device, said }, { groups }, given) {
-  const day = given.get("until");
-  const back = day ? Date.parse(`${day}T06:00Z`) + 86400000 - document.getElementById("hours").dataset.east * 60000 : 0;
-  if (day && back <= (await place(council)).now) throw new Error("past");
-  async function comeBack(where, { id, depth }) {
+// Record an absence. If it has a last day, also sign the return for the next morning, depending only on the absence;
+// the hall publishes it at that time. Days are in the hall's time zone, since a traveller's may differ.
+// groups: the ids of the member's other councils in which the absence is recorded too.
+export async function away({ path, council, device, said }, { groups }, formData) {
+  const day = formData.get("until");
+  const returnTime = day ? Date.parse(`${day}T06:00Z`) + 86400000 - document.getElementById("hours").dataset.east * 60000 : 0;
+  if (day && returnTime <= (await place(council)).now) throw new Error("past");
+  async function scheduleReturn(councilId, { id, depth }) {
     if (!day) return;
-    const then = { deps: [id], depth: depth + 1, ahead: back - Date.now() };
-    const { bytes } = await prepared(device, where, "member.return", {}, then);
-    await call(`/c/${where}/returning`, bytes, "application/cbor");
+    const position = { deps: [id], depth: depth + 1, ahead: returnTime - Date.now() };
+    const { bytes } = await prepared(device, councilId, "member.return", {}, position);
+    await call(`/c/${councilId}/returning`, bytes, "application/cbor");
   }
-  await comeBack(council, await said("member.absent", {}));
-  for (const group of listed(groups)) {
+  await scheduleReturn(council, await said("member.absent", {}));
+  for (const group of splitIds(groups)) {
     const at = await place(group);
-    await comeBack(group, { id: await sayAt(device, group, "member.absent", {}, at), depth: at.depth });
+    await scheduleReturn(group, { id: await sayAt(device, group, "member.absent", {}, at), depth: at.depth });
   }
 }
 
-const listed = (groups) => (groups ?? "").split(" ").filter(Boolean);
+const splitIds = (groups) => (groups ?? "").split(" ").filter(Boolean);
 
 export async function back({ device, say }, { groups }) {
   await say("member.return", {});
-  for (const group of listed(groups)) await sayAs(device, group, "member.return", {});
+  for (const group of splitIds(groups)) await sayAs(device, group, "member.return", {});
 }
 
-const everywhere = async (person) => call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
+const findMemberships = async (person) => call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
 
 // Revoke a lost phone in every council that lists it.
-async function end(device, person, lost) {
-  for (const { council, membership, devices } of await everywhere(person)) {
+async function revokeEverywhere(device, person, lost) {
+  for (const { council, membership, devices } of await findMemberships(person)) {
     if (!devices.some((one) => one.device === lost)) continue;
-    const [where, who, gone] = [parseOperation(council), parseOperation(membership), parsePerson(lost)];
-    await sayAs(device, council, "device.revoke", { membership: who, device: gone, grant: await ending(person, where, who, gone) });
+    const [councilId, membershipId, lostKey] = [parseOperation(council), parseOperation(membership), parsePerson(lost)];
+    await sayAs(device, council, "device.revoke", { membership: membershipId, device: lostKey, grant: await ending(person, councilId, membershipId, lostKey) });
   }
 }
 
-export async function lose({ device }, { lost }, given) {
-  await end(device, await personOf(given.get("words")), lost);
+export async function lose({ device }, { lost }, formData) {
+  await revokeEverywhere(device, await personOf(formData.get("words")), lost);
 }
 
-// A parting comment is a comment on one's own membership that begins with this sign
-// (node/api/messages/leaving_comments.py).
-export async function leave({ council, device, say }, { membership, name, others }, given) {
-  const [person, who] = [await personOf(given.get("words")), parseOperation(membership)];
-  const text = given.get("text").trim();
-  if (text) await say("comment.write", { on: who, text: 0 }, { needs: [membership], texts: [`👋 ${text}`] });
-  const grant = await leaving(person, parseOperation(council), who);
+// A farewell is a comment on the member's own membership that begins with 👋 (node/api/messages/leaving_comments.py).
+export async function leave({ council, device, say }, { membership, name, others }, formData) {
+  const [person, membershipId] = [await personOf(formData.get("words")), parseOperation(membership)];
+  const text = formData.get("text").trim();
+  if (text) await say("comment.write", { on: membershipId, text: 0 }, { needs: [membership], texts: [`👋 ${text}`] });
+  const grant = await leaving(person, parseOperation(council), membershipId);
   await say("member.leave", { grant });
   await noteLeft(council, membership, grant).catch(() => {});  // a phone may refuse to store anything
   await call("/done", {});
   return { go: `/left#${new URLSearchParams({ council: name, ...(others && { others }) })}` };
 }
 
-// Sign out: this browser deletes its key. If its owner will not use it again, the device is also revoked. People whose
-// 24 words are not on paper yet would lose them, too.
-export async function done(_, __, given) {
+// Sign out: this browser deletes its key. If its owner will not use it again, the device is also revoked. Members who
+// would lose recovery words that they have not written down are sent to those first.
+export async function done(_, __, formData) {
   const device = await kept("device");
-  if ((await kept("words")) && (given.has("gone") || !device.shut)) return { go: "/words" };
-  if (given.has("gone")) {
-    const ends = await preparedEnds(device);
-    for (const { council, membership, grant } of ends) {
+  if ((await kept("words")) && (formData.has("gone") || !device.shut)) return { go: "/words" };
+  if (formData.has("gone")) {
+    const revocations = await preparedEnds(device);
+    for (const { council, membership, grant } of revocations) {
       const body = { membership, device: device.publicKey, grant };
-      await sayAs(device, operationText(council), "device.revoke", body).catch((why) => {
-        if (why.status !== 403) throw why;  // they have not been admitted there yet
+      await sayAs(device, operationText(council), "device.revoke", body).catch((error) => {
+        if (error.status !== 403) throw error;  // they have not been admitted there yet
       });
     }
-    if (!ends.length) await end(device, await personOf(given.get("words")), personText(device.publicKey));
+    if (!revocations.length) await revokeEverywhere(device, await personOf(formData.get("words")), personText(device.publicKey));
     if (device.shut) await forget(device.shut);
   }
   await call("/done", {});

@@ -1,75 +1,74 @@
 import { labelOf } from "./form_submit.js";
 
-// A press goes to where the thumb was aiming. Buttons and answers that have just moved or appeared therefore ignore
-// presses for a second, and are dimmed.
-const PAUSE = 1000, UNTOUCHED = 1500;  // ms
-const late = new Map();  // held element -> since when
+// A page can change just as a user is about to tap. Buttons and answers that have just moved or appeared therefore
+// ignore presses for a second, and are dimmed.
+const PAUSE_MS = 1000, IDLE_MS = 1500;  // ms
+const heldSince = new Map();  // element -> time at which it began to ignore presses
 const questions = new Set();
-const parts = () => [...document.querySelectorAll("#main form[data-act] :is(button:not([type]), fieldset)")];
+const controls = () => [...document.querySelectorAll("#main form[data-act] :is(button:not([type]), fieldset)")];
 const isBusy = ({ tagName, form }) => tagName === "BUTTON" && form?.getAttribute("aria-busy") === "true";
 
-function hold(one, since) {
-  late.set(one, since);
-  one.dataset.late = "";
-  one.setAttribute("aria-disabled", "true");
+function hold(control, since) {
+  heldSince.set(control, since);
+  control.dataset.late = "";
+  control.setAttribute("aria-disabled", "true");
   setTimeout(() => {
-    if (late.get(one) !== since) return;  // it has moved again
-    late.delete(one);
-    delete one.dataset.late;
-    if (!isBusy(one)) one.removeAttribute("aria-disabled");
-  }, since + (questions.has(one) ? UNTOUCHED : PAUSE) - performance.now());
+    if (heldSince.get(control) !== since) return;  // it has moved again
+    heldSince.delete(control);
+    delete control.dataset.late;
+    if (!isBusy(control)) control.removeAttribute("aria-disabled");
+  }, since + (questions.has(control) ? IDLE_MS : PAUSE_MS) - performance.now());
 }
 
-// Buttons that answer a question which appeared by itself only accept presses, also by keys, after they were left alone
-// for longer. Otherwise, steady taps, a word that is being typed, or a window that closes between two clicks would
-// answer.
+// Hold a button that answers an unprompted question. It only accepts presses, including key presses, after a longer
+// time without input. Otherwise, repeated taps, typing, or a window that closes between two clicks could answer it.
 export function ask(button) {
   questions.add(button);
   hold(button, performance.now());
 }
-const again = (which) => [...questions].filter(which).forEach((one) => hold(one, performance.now()));
-for (const touch of ["pointerdown", "keydown"]) addEventListener(touch, ({ isTrusted }) => isTrusted && again((one) => late.has(one)), true);
-addEventListener("focus", () => again(() => true));
+const holdAgain = (predicate) => [...questions].filter(predicate).forEach((control) => hold(control, performance.now()));
+for (const type of ["pointerdown", "keydown"]) addEventListener(type, ({ isTrusted }) => isTrusted && holdAgain((control) => heldSince.has(control)), true);
+addEventListener("focus", () => holdAgain(() => true));
 
-// A key press goes to the element with the focus, wherever that is. Only a thumb can be aiming at something else.
+// A key press goes to the focused element wherever it has moved, so only clicks and taps can miss their target.
 addEventListener("click", (event) => {
-  if (event.target.closest("a") || ![...late.keys()].some((one) => one.contains(event.target) && (event.detail || questions.has(one)))) return;
+  if (event.target.closest("a") || ![...heldSince.keys()].some((control) => control.contains(event.target) && (event.detail || questions.has(control)))) return;
   event.preventDefault();
   event.stopImmediatePropagation();
 }, true);
 
-// A whole page that appeared by itself is new everywhere.
+// Hold all controls, after the whole page was replaced without a press.
 export function holdAll() {
-  for (const one of parts()) hold(one, performance.now());
+  for (const control of controls()) hold(control, performance.now());
 }
 
-// What a press on the button would say. It is the same text for the same thing.
+// Return a string that identifies a form by its `data-` attributes, also across updates of the page.
 export const named = ({ dataset }) => JSON.stringify({ ...dataset });
-const says = (one) => `${named(one.form)} ${one.tagName} ${labelOf(one)}`;
+const identify = (control) => `${named(control.form)} ${control.tagName} ${labelOf(control)}`;
 
 // The page does not change while a finger is down: a press on a button that is replaced under it would be lost.
-let [lifted, lift] = [null, null];
-const { port1: next, port2: after } = new MessageChannel();  // a message arrives after the click that follows
-next.onmessage = () => {
-  lift?.();
-  lifted = lift = null;
+let [released, release] = [null, null];
+const { port1: receiver, port2: sender } = new MessageChannel();  // a message arrives after the click that follows
+receiver.onmessage = () => {
+  release?.();
+  released = release = null;
 };
-const up = () => after.postMessage(null);
-addEventListener("pointerdown", () => (lifted ??= new Promise((done) => (lift = done))), true);
-for (const end of ["pointerup", "pointercancel"]) addEventListener(end, up, true);
-addEventListener("blur", up);  // on the window, since the finger may be lifted anywhere
+const onPointerUp = () => sender.postMessage(null);
+addEventListener("pointerdown", () => (released ??= new Promise((resolve) => (release = resolve))), true);
+for (const type of ["pointerup", "pointercancel"]) addEventListener(type, onPointerUp, true);
+addEventListener("blur", onPointerUp);  // on the window, since the finger may be lifted anywhere
 export const still = async () => {
-  while (lifted) await lifted;
+  while (released) await released;
 };
 
 // Change the page, and hold the buttons that have moved or are new.
-export function change(how) {
-  const before = parts().map((one) => [says(one), one.getBoundingClientRect(), late.get(one)]);
-  how();
-  for (const one of parts()) {
-    const [said, { x, y }] = [says(one), one.getBoundingClientRect()];
-    const same = before.find(([was, at]) => was === said && Math.hypot(at.x - x, at.y - y) < 8);
-    if (!same) hold(one, performance.now());
-    else if (same[2] && !late.has(one)) hold(one, same[2]);
+export function change(update) {
+  const before = controls().map((control) => [identify(control), control.getBoundingClientRect(), heldSince.get(control)]);
+  update();
+  for (const control of controls()) {
+    const [identity, { x, y }] = [identify(control), control.getBoundingClientRect()];
+    const same = before.find(([oldIdentity, rect]) => oldIdentity === identity && Math.hypot(rect.x - x, rect.y - y) < 8);
+    if (!same) hold(control, performance.now());
+    else if (same[2] && !heldSince.has(control)) hold(control, same[2]);
   }
 }

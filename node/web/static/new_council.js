@@ -12,40 +12,40 @@ import { proofs } from "./proofs.js";
 import { call, inWords } from "./submit_operation.js";
 import "./page_loaded.js";
 
-const [begin, join, enough] = ["begin", "join", "enough"].map((id) => document.getElementById(id));
-const { council: called, people } = begin.elements;
+const [foundForm, joinForm, quorumHint] = ["begin", "join", "enough"].map((id) => document.getElementById(id));
+const { council: councilName, people } = foundForm.elements;
 
-const found = () => foundCouncil(begin, { name: called.value, people: people.valueAsNumber }, { people: people.value });
+const submitFounding = () => foundCouncil(foundForm, { name: councilName.value, people: people.valueAsNumber }, { people: people.value });
 
-async function ask() {
-  const text = join.elements.invitation.value;
-  const asked = await call("/begin/invited", { text });
-  const { device, person } = await newKeys(join, asked.invitation);
-  const [council, invitation] = [asked.council, asked.invitation].map(parseOperation);
-  const body = { ...decode(unhex(asked.body)), person: person.publicKey, device: device.publicKey, name: 0, ...(await proofs(person, device, invitation)) };
-  const author = await keyOf(unhex(asked.seed));
-  const made = await envelope({ council, author, depth: asked.depth + 1, deps: [invitation], kind: "council.request", body, texts: [nameIn(join)], time: asked.now });
-  await prepareEnd(person, device, council, made.id);
-  await call("/begin/join", { text, envelope: hex(made.bytes) });
+async function requestToJoin() {
+  const text = joinForm.elements.invitation.value;
+  const draft = await call("/begin/invited", { text });
+  const { device, person } = await newKeys(joinForm, draft.invitation);
+  const [council, invitation] = [draft.council, draft.invitation].map(parseOperation);
+  const body = { ...decode(unhex(draft.body)), person: person.publicKey, device: device.publicKey, name: 0, ...(await proofs(person, device, invitation)) };
+  const author = await keyOf(unhex(draft.seed));
+  const request = await envelope({ council, author, depth: draft.depth + 1, deps: [invitation], kind: "council.request", body, texts: [nameIn(joinForm)], time: draft.now });
+  await prepareEnd(person, device, council, request.id);
+  await call("/begin/join", { text, envelope: hex(request.bytes) });
 }
 
-for (const [form, work] of [[begin, found], [join, ask]]) {
-  const [button, told] = ["button", "[role=status]"].map((what) => form.querySelector(what));
+for (const [form, work] of [[foundForm, submitFounding], [joinForm, requestToJoin]]) {
+  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     once(form, button, async () => {
       await lasting();
       await work();
       location.replace("/words");
-    }).catch((why) => (told.textContent = inWords(form, why)));
+    }).catch((error) => (statusLine.textContent = inWords(form, error)));
   });
   button.disabled = false;
 }
 
-// Show how many members can make a decision. data-least has this for each number that can be typed.
-function tell() {
-  const least = people.validity.valid && enough.dataset.least.split(" ")[people.value - people.min];
-  enough.textContent = least ? enough.dataset.words.replace("{number}", least) : "";
+// Show how many members are needed for a decision. `data-least` has that number for each possible size of the council.
+function showQuorum() {
+  const least = people.validity.valid && quorumHint.dataset.least.split(" ")[people.value - people.min];
+  quorumHint.textContent = least ? quorumHint.dataset.words.replace("{number}", least) : "";
 }
-people.addEventListener("input", tell);
-tell();
+people.addEventListener("input", showQuorum);
+showQuorum();

@@ -12,7 +12,7 @@ addEventListener("click", async (event) => {
   const dialog = document.createElement("dialog"), close = document.createElement("button");
   Object.assign(dialog, { className: "begins", ariaLabel: link.textContent.trim() });
   Object.assign(close, { type: "button", className: "plain", textContent: content.dataset.close, onclick: () => dialog.close() });
-  dialog.addEventListener("click", ({ target }) => target === dialog && dialog.close());  // beside it
+  dialog.addEventListener("click", ({ target }) => target === dialog && dialog.close());  // a click on the backdrop
   dialog.addEventListener("close", () => dialog.remove());
   content.tabIndex = -1;
   content.autofocus = true;  // not the field, so that no keyboard covers the list

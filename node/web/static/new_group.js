@@ -1,5 +1,6 @@
-// Start a group in an empty room of a server. The start page passes on both names after a "#", which browsers send to no
-// server. Then its button was the only press, and this page founds the group by itself.
+// Start a group in an empty room on a server. The start page passes the names of the group and the founder in the
+// address's fragment, which is not sent to servers. If both are there, this page founds the group without another
+// press.
 import { keep } from "./browser_storage.js";
 import { show } from "./admission_pending.js";
 import { leaveFor, once } from "./form_submit.js";
@@ -8,24 +9,24 @@ import { lasting } from "./new_member_keys.js";
 import { inWords } from "./submit_operation.js";
 import "./page_loaded.js";
 
-const begin = document.getElementById("begin"), given = new URLSearchParams(location.hash.slice(1));
-const [button, told] = ["button", "[role=status]"].map((what) => begin.querySelector(what));
+const form = document.getElementById("begin"), params = new URLSearchParams(location.hash.slice(1));
+const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
 
-begin.addEventListener("submit", (event) => {
+form.addEventListener("submit", (event) => {
   event.preventDefault();
-  once(begin, button, async () => {
+  once(form, button, async () => {
     await lasting();
     const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-    await foundCouncil(begin, { name: begin.elements.group.value }, { zone: timeZone });
-    await keep("start", given.get("start") ?? "");
+    await foundCouncil(form, { name: form.elements.group.value }, { zone: timeZone });
+    await keep("start", params.get("start") ?? "");
     await leaveFor("/");
-  }).catch((why) => {
+  }).catch((error) => {
     show();
-    told.textContent = inWords(begin, why);
+    statusLine.textContent = inWords(form, error);
   });
 });
 button.disabled = false;
-for (const name of ["group", "name"]) begin.elements[name].value = given.get(name) ?? "";
+for (const name of ["group", "name"]) form.elements[name].value = params.get(name) ?? "";
 history.replaceState(null, "", location.pathname);
-if (given.get("group") && given.get("name") && begin.checkValidity()) begin.requestSubmit();
+if (params.get("group") && params.get("name") && form.checkValidity()) form.requestSubmit();
 else show();

@@ -11,24 +11,24 @@ import { answer, call, inWords, signIn } from "./submit_operation.js";
 import { wait } from "./admission_pending.js";
 import "./page_loaded.js";
 
-const [form, said, offer, elsewhere, which] = ["mine", "said", "offer", "elsewhere", "which"].map((id) => document.getElementById(id));
+const [form, statusLine, offer, elsewhere, which] = ["mine", "said", "offer", "elsewhere", "which"].map((id) => document.getElementById(id));
 
 // Return which phones are lost. If there are several, the member chooses, by when they were added and last used.
-function lostOnes(mine, given) {
-  if (!given.has("lost")) return [];
-  const devices = new Map(mine.flatMap(({ devices }) => devices).map((one) => [one.device, one]));
+function findLostDevices(memberships, formData) {
+  if (!formData.has("lost")) return [];
+  const devices = new Map(memberships.flatMap(({ devices }) => devices).map((one) => [one.device, one]));
   if (devices.size < 2) return [...devices.keys()];
   if (!which.hidden) {
-    const ticked = given.getAll("which");
+    const ticked = formData.getAll("which");
     if (ticked.length) return ticked;
   }
   const day = new Intl.DateTimeFormat(document.documentElement.lang, { day: "numeric", month: "long" });
   const rows = [...devices.values()].map(({ device, since, last }) => {
-    const [row, tick] = [document.createElement("label"), document.createElement("input")];
-    Object.assign(tick, { type: "checkbox", name: "which", value: device });
+    const [row, checkbox] = [document.createElement("label"), document.createElement("input")];
+    Object.assign(checkbox, { type: "checkbox", name: "which", value: device });
     row.className = "answer";
-    const words = last ? which.dataset.used : which.dataset.unused;
-    row.append(tick, " ", words.replace("{since}", day.format(since)).replace("{last}", last ? day.format(last) : ""));
+    const template = last ? which.dataset.used : which.dataset.unused;
+    row.append(checkbox, " ", template.replace("{since}", day.format(since)).replace("{last}", last ? day.format(last) : ""));
     return row;
   });
   which.replaceChildren(which.firstElementChild, ...rows);
@@ -36,48 +36,48 @@ function lostOnes(mine, given) {
   throw new Error("which");
 }
 
-async function come(given) {
-  const figures = given.get("figures").trim();
-  const person = await personOf(given.get("words"));
-  const mine = await call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
-  const lost = lostOnes(mine, given);
+async function addPhone(formData) {
+  const pin = formData.get("figures").trim();
+  const person = await personOf(formData.get("words"));
+  const memberships = await call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
+  const lost = findLostDevices(memberships, formData);
   await askFigures(form);
-  const make = (ended) => (figures ? sharedDevice(figures, mine[0].name, hex(person.publicKey), { ended }) : ownDevice(ended));
-  let device = mine.length && (await make(false));
-  for (let place = 0; place < mine.length; place++) {
-    const { council, membership, devices } = mine[place];
-    const [where, who] = [parseOperation(council), parseOperation(membership)];
-    const { grant, possession } = await proofs(person, device, who);
-    const gone = devices.filter((one) => lost.includes(one.device)).map(({ device }) => device);
-    const ends = gone.map(async (one) => ({ device: one, grant: hex(await ending(person, where, who, parsePerson(one))) }));
-    const proven = { membership, device: personText(device.publicKey), grant: hex(grant), possession: hex(possession), lost: await Promise.all(ends) };
-    const came = await call("/phones", proven);
-    if (came.ended) {  // it was reported as lost, and was found again
-      device = await make(true);
-      place = -1;
+  const getDevice = (isRevoked) => (pin ? sharedDevice(pin, memberships[0].name, hex(person.publicKey), { ended: isRevoked }) : ownDevice(isRevoked));
+  let device = memberships.length && (await getDevice(false));
+  for (let index = 0; index < memberships.length; index++) {
+    const { council, membership, devices } = memberships[index];
+    const [councilId, membershipId] = [parseOperation(council), parseOperation(membership)];
+    const { grant, possession } = await proofs(person, device, membershipId);
+    const lostHere = devices.filter((one) => lost.includes(one.device)).map(({ device }) => device);
+    const revocations = lostHere.map(async (key) => ({ device: key, grant: hex(await ending(person, councilId, membershipId, parsePerson(key))) }));
+    const proven = { membership, device: personText(device.publicKey), grant: hex(grant), possession: hex(possession), lost: await Promise.all(revocations) };
+    const reply = await call("/phones", proven);
+    if (reply.ended) {  // it was reported as lost, and was found again
+      device = await getDevice(true);
+      index = -1;
       continue;
     }
-    await prepareEnd(person, device, where, who);
-    offer.textContent = await deviceOffer(who, person, device);
+    await prepareEnd(person, device, councilId, membershipId);
+    offer.textContent = await deviceOffer(membershipId, person, device);
     elsewhere.hidden = false;
   }
   form.reset();
   which.hidden = true;
-  said.textContent = mine.length ? form.dataset.asked : form.dataset.nobody;
-  if (!mine.length) return;
+  statusLine.textContent = memberships.length ? form.dataset.asked : form.dataset.nobody;
+  if (!memberships.length) return;
   form.dataset.waits = "";  // there is nothing more to fill in
   form.scrollIntoView({ block: "center" });
-  await wait(device, said, form.dataset.asked);
+  await wait(device, statusLine, form.dataset.asked);
   delete form.dataset.waits;
 }
 
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  once(form, form.querySelector("button"), () => come(new FormData(form))).catch((why) => (said.textContent = inWords(form, why)));
+  once(form, form.querySelector("button"), () => addPhone(new FormData(form))).catch((error) => (statusLine.textContent = inWords(form, error)));
 });
-// A phone that belongs to a member stays theirs.
-const here = await kept("device");
-if (here && (await signIn(here).catch(() => null))) said.textContent = inWords(form, new Error("taken"));
+// If this phone's key already belongs to a member, it cannot be added for another.
+const storedDevice = await kept("device");
+if (storedDevice && (await signIn(storedDevice).catch(() => null))) statusLine.textContent = inWords(form, new Error("taken"));
 else {
   form.querySelector("button").disabled = false;
   offerOwned();

@@ -3,15 +3,16 @@ import { decode } from "./codec.js";
 import { parseOperation, unhex } from "./ids.js";
 import { call } from "./submit_operation.js";
 
-// A recent decision changes who is asked. Wait until the teller has made an epoch with it, which usually takes seconds.
+// Wait until the teller has signed an epoch with all recent decisions, since they can change who may vote. This usually
+// takes seconds.
 export async function settled(path) {
   for (let tries = 15; !(await call(`${path}/settled`, {})).settled; tries--) {
     if (!tries) throw new Error("unsettled");
-    await new Promise((done) => setTimeout(done, 1000));
+    await new Promise((resolve) => setTimeout(resolve, 1000));
   }
 }
 
-// Ask the same question again. The hall knows it, and says how long it can run now.
+// Open a ballot again with the same question. The hall provides the draft and a new deadline.
 export async function reopen({ path, say }, { ballot }) {
   await settled(path);
   const { body, texts, needs, deadline } = await call(`${path}/b/${ballot}/anew`, {});
@@ -19,22 +20,23 @@ export async function reopen({ path, say }, { ballot }) {
   return { go: `${path}/b/${opened}` };
 }
 
-// An end that begins with a plus counts from now, by the hall's clock.
+// Return a deadline. A value that begins with a plus is relative to now, by the hall's clock.
 export const ends = (end, { now }) => Number(end) + (end.startsWith("+") ? now : 0);
 
-// The hall reads the needed amount by the rule of the terminal, and builds the question from it. unit: the text before
-// the amount; days: those on which the hours are worked.
-export async function need({ path, say }, { unit = "", days }, given) {
-  const sees = given.get("sees"), several = (given.get("needs") ?? "").split("\n").filter((line) => line.trim());
-  const needs = several.length ? several : [unit + given.get("need")];
-  const asked = { needs, parts: given.get("parts") ?? "", secret: sees === "secret", ...(days && { days: days.split(" ") }) };
-  const question = await call(`${path}/needed`, asked);
-  const keys = sees === "secret" ? (await call(`${path}/secrecy`, {})).keys : [];
-  const seen = { hidden: { hidden: true }, secret: { secret: keys.map(parseOperation) } }[sees];
+// Open a round of pledges. The hall parses the needed amount as the terminal does, and builds the question from it.
+// unit: the text before the amount.
+// days: the days on which the hours are worked.
+export async function need({ path, say }, { unit = "", days }, formData) {
+  const visibility = formData.get("sees"), several = (formData.get("needs") ?? "").split("\n").filter((line) => line.trim());
+  const needs = several.length ? several : [unit + formData.get("need")];
+  const request = { needs, parts: formData.get("parts") ?? "", secret: visibility === "secret", ...(days && { days: days.split(" ") }) };
+  const question = await call(`${path}/needed`, request);
+  const keys = visibility === "secret" ? (await call(`${path}/secrecy`, {})).keys : [];
+  const secrecy = { hidden: { hidden: true }, secret: { secret: keys.map(parseOperation) } }[visibility];
   await settled(path);
-  const [why, end] = [given.get("text").trim(), given.get("deadline")];
-  const body = { question, title: 0, ...(why && { text: 1 }), ...seen };
-  const texts = [given.get("title").trim(), ...(why ? [why] : [])];
+  const [description, end] = [formData.get("text").trim(), formData.get("deadline")];
+  const body = { question, title: 0, ...(description && { text: 1 }), ...secrecy };
+  const texts = [formData.get("title").trim(), ...(description ? [description] : [])];
   const ballot = await say("ballot.open", (at) => ({ ...body, deadline: ends(end, at), epoch: unhex(at.epoch_digest) }), { needs: keys, texts });
   return { go: `${path}/b/${ballot}` };
 }

@@ -1,13 +1,13 @@
-// While the hall is off, a worker shows the pages that this phone has stored (worker.js), and what people say there
-// waits here until the hall is back.
+// Offline use. While the hall is unreachable, a service worker shows the pages that this phone has stored (worker.js),
+// and new operations are queued here until it is back.
 import { write, written } from "./drafts.js";
 import { forget, keep, kept, names } from "./browser_storage.js";
 import { hex, operationText } from "./ids.js";
 import { note } from "./repeated_operations.js";
 import { Away, call, place, prepared } from "./submit_operation.js";
 
-// Start the worker. There is none over http, in some private windows, and inside other apps. The hall's policy allows
-// this one address.
+// Register the service worker. There is none over http, in some private windows, or inside other apps. The hall's
+// content security policy allows only this address.
 export async function watchOver() {
   const { serviceWorker } = navigator;
   if (!serviceWorker) return;
@@ -16,58 +16,61 @@ export async function watchOver() {
   await serviceWorker.register(trusted ? trusted.createScriptURL(address) : address).catch(() => {});
 }
 
-// The kinds of operations that can wait: they need no context, and are still right tomorrow.
-const LATER = "later ", TEXTS = ["comment.write", "talk.edit", "topic.idea"];
-// Answers to questions, of which only the last one counts. list: the field with what was answered, as pairs: to quick
-// questions by place, and ideas by their id, since others add and replace ideas meanwhile. page: of the question.
-const ANSWERS = { "quick.say": { list: "says", page: "quick" }, "topic.mark": { list: "marks", page: "ideas" } };
-const WAITS = [...Object.keys(ANSWERS), ...TEXTS, "list.add", "list.mark", "signup.answer"];
-const answersOf = ({ kind, body }) => body[ANSWERS[kind].list];
-const nameOf = (what) => (typeof what === "number" ? String(what) : operationText(what));
+// The kinds of operations that can be queued: they do not depend on the council's current state, and stay valid.
+const PREFIX = "later ", TEXT_KINDS = ["comment.write", "talk.edit", "topic.idea"];
+// Answers to questions, of which only the last one counts.
+// list: the body's field with the answers, as pairs. Quick questions identify an option by its position, and ideas are
+// identified by id, since others may add or replace ideas meanwhile.
+// page: the part of the address that leads to the question.
+const ANSWER_KINDS = { "quick.say": { list: "says", page: "quick" }, "topic.mark": { list: "marks", page: "ideas" } };
+const QUEUEABLE_KINDS = [...Object.keys(ANSWER_KINDS), ...TEXT_KINDS, "list.add", "list.mark", "signup.answer"];
+const answersOf = ({ kind, body }) => body[ANSWER_KINDS[kind].list];
+const optionKey = (option) => (typeof option === "number" ? String(option) : operationText(option));
 const ascending = ([a], [b]) => (typeof a === "number" ? a - b : hex(a) < hex(b) ? -1 : 1);
-const waiting = async () => (await names()).filter((name) => name.startsWith(LATER)).sort();
+const queuedNames = async () => (await names()).filter((name) => name.startsWith(PREFIX)).sort();
 
-// Store an operation here, and return whether it waits now. unsaid: its contents; bytes: the signed operation, if the
-// connection broke after it was signed; also: the contents of another operation, which the same press signs.
+// Queue an operation on this phone, and return whether that was possible.
+// unsaid: its contents, with its signed `bytes` if the connection broke after signing.
+// also: the contents of a second operation from the same press.
 export async function wait(council, owner, { unsaid, also }, form) {
-  if (!unsaid || !WAITS.includes(unsaid.kind) || owner.until) return false;
+  if (!unsaid || !QUEUEABLE_KINDS.includes(unsaid.kind) || owner.until) return false;
   const text = written(form), { several, words } = form.dataset;
   const shown = unsaid.shown ?? words ?? (text?.texts[0][1] || unsaid.texts[0]);
-  const one = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, at: Date.now() };
-  if (one.kind in ANSWERS) await replace(one, several !== undefined || one.kind === "topic.mark");
-  if (one.kind === "signup.answer") await replace(one);
-  if (one.kind === "list.mark" && (await replace(one))) return true;  // pressed twice, so nothing has changed
-  await keep(`${LATER}${one.at} ${hex(crypto.getRandomValues(new Uint8Array(4)))}`, one);
+  const item = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, at: Date.now() };
+  if (item.kind in ANSWER_KINDS) await replaceQueued(item, several !== undefined || item.kind === "topic.mark");
+  if (item.kind === "signup.answer") await replaceQueued(item);
+  if (item.kind === "list.mark" && (await replaceQueued(item))) return true;  // pressed twice, so nothing has changed
+  await keep(`${PREFIX}${item.at} ${hex(crypto.getRandomValues(new Uint8Array(4)))}`, item);
   return also ? wait(council, owner, { unsaid: also }, form) : true;
 }
 
-// Only one response to each question waits here, so that someone who changes their mind has not given both. Return
-// whether there was another one.
-async function replace(one, several) {
-  let found = false;
-  for (const [name, before] of await own(one.whose)) {
-    if (before.kind !== one.kind || before.needs[0] !== one.needs[0] || before.body.slot !== one.body.slot) continue;
-    if (several) {
-      const last = new Map([...answersOf(before), ...answersOf(one)].map((pair) => [nameOf(pair[0]), pair]));
-      const body = { ...one.body, [ANSWERS[one.kind].list]: [...last.values()].sort(ascending) };
-      const same = last.size === answersOf(one).length;  // all of them were answered again
-      Object.assign(one, { bytes: null, body, needs: [...new Set([...one.needs, ...before.needs])], shown: same ? one.shown : `${before.shown}\n${one.shown}` });
+// Remove queued responses to the same question, so that a member who changes their mind does not send both. Return
+// whether there were any. With `shouldMerge`, their answers for other options are kept in `item`.
+async function replaceQueued(item, shouldMerge) {
+  let hasReplaced = false;
+  for (const [name, earlier] of await listQueued(item.whose)) {
+    if (earlier.kind !== item.kind || earlier.needs[0] !== item.needs[0] || earlier.body.slot !== item.body.slot) continue;
+    if (shouldMerge) {
+      const merged = new Map([...answersOf(earlier), ...answersOf(item)].map((pair) => [optionKey(pair[0]), pair]));
+      const body = { ...item.body, [ANSWER_KINDS[item.kind].list]: [...merged.values()].sort(ascending) };
+      const coversAll = merged.size === answersOf(item).length;  // all of them were answered again
+      Object.assign(item, { bytes: null, body, needs: [...new Set([...item.needs, ...earlier.needs])], shown: coversAll ? item.shown : `${earlier.shown}\n${item.shown}` });
     }
     await forget(name);
-    found = true;
+    hasReplaced = true;
   }
-  return found;
+  return hasReplaced;
 }
 
-// Return what waits here for this owner, but not for other users of this browser: [name, operation].
-async function own(whose) {
-  const found = await Promise.all((await waiting()).map(async (name) => [name, await kept(name)]));
-  return found.filter(([, one]) => one?.whose === whose);
+// Return the queued operations of one owner, not those of other users of this browser, as [name, operation].
+async function listQueued(ownerKey) {
+  const entries = await Promise.all((await queuedNames()).map(async (name) => [name, await kept(name)]));
+  return entries.filter(([, item]) => item?.whose === ownerKey);
 }
 
-// Older texts are only sent after their author has looked at them again.
+// Texts older than an hour are only sent after their author has confirmed them.
 const HOUR = 3600000;
-const asks = (one) => TEXTS.includes(one.kind) && !one.sure && Date.now() - one.at > HOUR;
+const needsConfirmation = (item) => TEXT_KINDS.includes(item.kind) && !item.sure && Date.now() - item.at > HOUR;
 
 const formOf = ({ kind, needs: [on], text, body }) =>
   [...document.querySelectorAll("#main form[data-act]")].find(({ dataset }) => {
@@ -78,32 +81,32 @@ const formOf = ({ kind, needs: [on], text, body }) =>
     return dataset.act === text?.act && dataset.on === on && dataset.to === body.to;
   });
 
-// Show waiting texts where they were written, with a button to withdraw them. Those that need a confirmation are shown
-// on every page.
-export async function show(device, again) {
-  const found = device ? await own(hex(device.publicKey)) : [];
+// Show queued texts where they were written, with a button to withdraw them. Those that need confirmation are shown on
+// every page.
+export async function show(device, onChange) {
+  const queued = device ? await listQueued(hex(device.publicKey)) : [];
   for (const old of document.querySelectorAll("#main .unsent")) old.remove();
   let ticked = null;
-  for (const [name, one] of found) {
-    const form = formOf(one), tick = one.kind === "list.mark" && form?.querySelector("[aria-pressed]");
-    if (!form && !asks(one)) continue;
+  for (const [name, item] of queued) {
+    const form = formOf(item), tick = item.kind === "list.mark" && form?.querySelector("[aria-pressed]");
+    if (!form && !needsConfirmation(item)) continue;
     if (tick) {
-      mark(tick, one.body.state === "taken");  // pressed again, it is as before
+      setPressed(tick, item.body.state === "taken");  // pressed again, it is as before
       ticked = form.closest("ul");
       continue;
     }
     const box = copyBox();
-    box.querySelector(".said").textContent = one.shown;
-    box.querySelector(asks(one) ? "[data-young]" : "[data-old]").remove();
-    const [back, sure] = ["back", "sure"].map((what) => box.querySelector(`[data-${what}]`));
-    back.onclick = () => forget(name).then(() => again(form));
-    if (asks(one)) sure.onclick = () => keep(name, { ...one, sure: true }).then(() => again(form));
-    else sure.remove();
-    if (one.kind === "quick.say") {
-      for (const [place, says] of one.body.says) press(form, place, says);
+    box.querySelector(".said").textContent = item.shown;
+    box.querySelector(needsConfirmation(item) ? "[data-young]" : "[data-old]").remove();
+    const [withdrawButton, confirmButton] = ["back", "sure"].map((action) => box.querySelector(`[data-${action}]`));
+    withdrawButton.onclick = () => forget(name).then(() => onChange(form));
+    if (needsConfirmation(item)) confirmButton.onclick = () => keep(name, { ...item, sure: true }).then(() => onChange(form));
+    else confirmButton.remove();
+    if (item.kind === "quick.say") {
+      for (const [place, answer] of item.body.says) showPressed(form, place, answer);
       (form.closest(".picks") ?? form).after(box);
-    } else if (one.kind === "topic.mark") {
-      for (const [idea, says] of one.body.marks) check(form, operationText(idea), says);
+    } else if (item.kind === "topic.mark") {
+      for (const [idea, answer] of item.body.marks) showChecked(form, operationText(idea), answer);
       form.after(box);
     } else if (form) form.before(box);
     else document.getElementById("main").prepend(box);
@@ -115,29 +118,29 @@ export async function show(device, again) {
 }
 const copyBox = () => document.getElementById("waits").content.cloneNode(true).firstElementChild;
 
-// Show a waiting answer like one that was given.
-function press({ dataset: { ask } }, place, says) {
+// Show a queued answer as if it had been sent.
+function showPressed({ dataset: { ask } }, place, answer) {
   const buttons = [...document.querySelectorAll(`form[data-ask="${ask}"] [aria-pressed]`)];
-  const at = buttons.filter(({ form }) => form.dataset.places === String(place));
-  const given = at.length > 1 ? at.find(({ form }) => form.dataset.says === says) : says === "yes" && at[0];
-  for (const one of at[0]?.closest(".picks.one") ? buttons : at) mark(one, one === given);
+  const matching = buttons.filter(({ form }) => form.dataset.places === String(place));
+  const selected = matching.length > 1 ? matching.find(({ form }) => form.dataset.says === answer) : answer === "yes" && matching[0];
+  for (const button of matching[0]?.closest(".picks.one") ? buttons : matching) setPressed(button, button === selected);
 }
-function mark(one, on) {
-  one.dataset.was ??= one.getAttribute("aria-pressed");
-  one.setAttribute("aria-pressed", String(on));
+function setPressed(button, isPressed) {
+  button.dataset.was ??= button.getAttribute("aria-pressed");
+  button.setAttribute("aria-pressed", String(isPressed));
 }
 // Ideas have checkboxes. The page counts as untouched, so that it can be updated.
-function check(form, idea, says) {
-  for (const one of form.querySelectorAll(`[name="${idea}"]`)) {
-    one.dataset.was ??= String(one.defaultChecked);
-    one.checked = one.defaultChecked = one.value === says;
+function showChecked(form, idea, answer) {
+  for (const input of form.querySelectorAll(`[name="${idea}"]`)) {
+    input.dataset.was ??= String(input.defaultChecked);
+    input.checked = input.defaultChecked = input.value === answer;
   }
 }
 export function unpress() {
-  for (const one of document.querySelectorAll("[data-was]")) {
-    if (one.type === "checkbox") one.checked = one.defaultChecked = one.dataset.was === "true";
-    else one.setAttribute("aria-pressed", one.dataset.was);
-    delete one.dataset.was;
+  for (const control of document.querySelectorAll("[data-was]")) {
+    if (control.type === "checkbox") control.checked = control.defaultChecked = control.dataset.was === "true";
+    else control.setAttribute("aria-pressed", control.dataset.was);
+    delete control.dataset.was;
   }
 }
 
@@ -145,77 +148,77 @@ export function unpress() {
 export function age() {
   const { off, night, ended } = document.body.dataset;
   if (off === undefined) return;
-  const line = document.getElementById("off"), then = Number(document.getElementById("hours").dataset.now);
-  const midnight = then + Number(night);
+  const line = document.getElementById("off"), storedAt = Number(document.getElementById("hours").dataset.now);
+  const midnight = storedAt + Number(night);
   if (Date.now() < midnight) line.textContent = line.dataset.today;
   else if (Date.now() < midnight + 24 * HOUR) line.textContent = line.dataset.yesterday;
   showToday();
-  for (const one of document.querySelectorAll("[data-answered]")) one.remove();  // of the visit during which it was stored
-  for (const one of document.querySelectorAll("[data-ends]")) {
-    if (Number(one.dataset.ends) > Date.now()) continue;
-    if (one.matches(".turn")) {
-      one.remove();
+  for (const element of document.querySelectorAll("[data-answered]")) element.remove();  // left over from the visit on which the page was stored
+  for (const element of document.querySelectorAll("[data-ends]")) {
+    if (Number(element.dataset.ends) > Date.now()) continue;
+    if (element.matches(".turn")) {
+      element.remove();
       continue;
     }
-    const told = Object.assign(document.createElement("p"), { className: "over", textContent: ended });
-    if (one.matches("form")) one.replaceWith(told);
+    const notice = Object.assign(document.createElement("p"), { className: "over", textContent: ended });
+    if (element.matches("form")) element.replaceWith(notice);
     else {
-      for (const old of one.querySelectorAll("form, .do, .until, .picks")) old.remove();
-      one.append(told);
+      for (const old of element.querySelectorAll("form, .do, .until, .picks")) old.remove();
+      element.append(notice);
     }
   }
 }
 
-// The stored first page has the days of a week. Show the one that it is.
+// The stored home page contains the days of a week. Show the current one.
 function showToday() {
-  const head = document.getElementById("day"), next = [...document.querySelectorAll("#days [data-from]")];
-  if (!head || !next.length || Date.now() < Number(next[0].dataset.from)) return;
-  const today = next.find(({ dataset }) => Date.now() < Number(dataset.until));
+  const head = document.getElementById("day"), days = [...document.querySelectorAll("#days [data-from]")];
+  if (!head || !days.length || Date.now() < Number(days[0].dataset.from)) return;
+  const today = days.find(({ dataset }) => Date.now() < Number(dataset.until));
   const name = new Intl.DateTimeFormat(document.documentElement.lang, { weekday: "long" }).format();
   head.querySelector("h1").textContent = today ? today.querySelector("h2").textContent : name;
   head.querySelector("dl")?.remove();
   if (today) head.append(...today.querySelectorAll("dl"));
-  for (const one of next.slice(0, today ? next.indexOf(today) + 1 : next.length)) one.remove();
+  for (const day of days.slice(0, today ? days.indexOf(today) + 1 : days.length)) day.remove();
 }
 
 // Only one page sends at a time, and only once. Otherwise, two pages would sign the same text, and it would be posted
 // twice.
 let running = null;
-const alone = (work) => (navigator.locks ? navigator.locks.request("later", work) : work());
-export const deliver = (device) => (running ??= alone(() => send(device)).finally(() => (running = null)));
+const withLock = (work) => (navigator.locks ? navigator.locks.request("later", work) : work());
+export const deliver = (device) => (running ??= withLock(() => send(device)).finally(() => (running = null)));
 
-// Return whether a waiting answer is obsolete: it gives way to any later one, and ends with its question. A phone's
-// clock may be years off, so use it only to measure how much time has passed.
-async function isOver(one) {
-  const { list, page } = ANSWERS[one.kind], given = answersOf(one);
-  const { now, until, said } = await call(`/c/${one.council}/${page}/${one.needs[0]}/stands`, undefined, undefined, "GET");
-  const then = now - (Date.now() - one.at), still = given.filter(([what]) => !(said[nameOf(what)] > then));
-  if (still.length < given.length) Object.assign(one, { bytes: null, body: { ...one.body, [list]: still } });
-  return now >= until || !still.length;
+// Return whether a queued answer is obsolete, because its question has closed or later answers replace all of it. A
+// phone's clock may be years off, so it is only used to measure elapsed time.
+async function isObsolete(item) {
+  const { list, page } = ANSWER_KINDS[item.kind], answers = answersOf(item);
+  const { now, until, said } = await call(`/c/${item.council}/${page}/${item.needs[0]}/stands`, undefined, undefined, "GET");
+  const answeredAt = now - (Date.now() - item.at), remaining = answers.filter(([option]) => !(said[optionKey(option)] > answeredAt));
+  if (remaining.length < answers.length) Object.assign(item, { bytes: null, body: { ...item.body, [list]: remaining } });
+  return now >= until || !remaining.length;
 }
 
-// Send what waits, the oldest first. Each operation is signed once and stored like that: if a connection breaks, the
-// same bytes are sent again, and nothing is posted twice.
+// Send the queued operations, oldest first. Each is signed once and stored with its signature: if the connection
+// breaks, the same bytes are sent again, and nothing is posted twice.
 async function send(device) {
   let sent = 0;
-  for (const [name, one] of await own(hex(device.publicKey))) {
-    if (asks(one)) continue;
+  for (const [name, item] of await listQueued(hex(device.publicKey))) {
+    if (needsConfirmation(item)) continue;
     try {
-      if (one.kind in ANSWERS && (await isOver(one))) {
+      if (item.kind in ANSWER_KINDS && (await isObsolete(item))) {
         await forget(name);
         sent += 1;
         continue;
       }
-      if (!one.bytes) {
-        one.bytes = (await prepared(device, one.council, one.kind, one.body, await place(one.council, one.needs), { texts: one.texts })).bytes;
-        await keep(name, one);
+      if (!item.bytes) {
+        item.bytes = (await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts })).bytes;
+        await keep(name, item);
       }
-      const came = await call("/operations", one.bytes, "application/cbor");
-      if (came.state === "refused" || came.without_effect) throw new Error(came.message);
-      await note(one.council, [one.bytes]).catch(() => {});
-    } catch (why) {
-      if (why instanceof Away || why.status >= 500) break;
-      if (one.text) await write(device, one.text);  // a refused text goes back into its field, and is not lost
+      const outcome = await call("/operations", item.bytes, "application/cbor");
+      if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message);
+      await note(item.council, [item.bytes]).catch(() => {});
+    } catch (error) {
+      if (error instanceof Away || error.status >= 500) break;
+      if (item.text) await write(device, item.text);  // a refused text goes back into its field, and is not lost
     }
     await forget(name);
     sent += 1;

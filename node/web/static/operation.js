@@ -4,8 +4,8 @@ import { sign } from "./key.js";
 
 export const hash = async (bytes) => new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
 
-// Return the envelope of an operation. said: {council, author: key, depth, deps, kind, body}. The body names texts,
-// files and parts by index, in this order. A text that repeats another operation's is its [salt, bytes].
+// Return the signed envelope of an operation. `author` is a key. The body refers to texts, files and parts by index, in
+// this order. A text that repeats one of another operation is given as its [salt, bytes].
 export async function envelope({ council, author, depth, deps, kind, body, texts = [], files = [], parts = [], time = Date.now() }) {
   const contents = [
     ...[...texts, ...files].map((data) => (Array.isArray(data) ? data : [crypto.getRandomValues(new Uint8Array(16)), typeof data === "string" ? new TextEncoder().encode(data) : data])),
@@ -15,7 +15,7 @@ export async function envelope({ council, author, depth, deps, kind, body, texts
   const header = encode([1, council, author.publicKey, depth, [...deps].sort(compare), time, kind, body, described]);
   // Attachments that are too large for the envelope are sent separately.
   let room = 65536;
-  const along = contents.map((content) => (content[0].length && content[1].length > room ? null : ((room -= content[0].length && content[1].length), content)));
-  const later = contents.map((content, index) => [index, content]).filter(([index]) => !along[index]);
-  return { id: await hash(header), bytes: encode([header, await sign(author, "operation", header), along]), later };
+  const inline = contents.map((content) => (content[0].length && content[1].length > room ? null : ((room -= content[0].length && content[1].length), content)));
+  const later = contents.map((content, index) => [index, content]).filter(([index]) => !inline[index]);
+  return { id: await hash(header), bytes: encode([header, await sign(author, "operation", header), inline]), later };
 }

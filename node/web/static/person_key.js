@@ -6,8 +6,8 @@ import { hex, operationText } from "./ids.js";
 import { ending } from "./proofs.js";
 import { seedOf } from "./recovery_words.js";
 
-// Return the person key, if its owner has typed the words, or has not written them down yet, so that they are stored
-// here. Otherwise there is none.
+// Return the person key, from the typed recovery words or from the seed that is stored until they are written down.
+// Throw an error if there is neither.
 export async function person(typed) {
   if (typed?.trim()) return keyOf(await seedOf(typed));
   const seed = await kept("words");
@@ -25,6 +25,6 @@ export async function prepareEnd(person, device, council, membership) {
 }
 
 export async function preparedEnds(device) {
-  const found = (await names()).filter((name) => name.startsWith(nameOf(device.publicKey)));
-  return Promise.all(found.map(kept));
+  const storageKeys = (await names()).filter((name) => name.startsWith(nameOf(device.publicKey)));
+  return Promise.all(storageKeys.map(kept));
 }

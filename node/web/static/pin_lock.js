@@ -6,21 +6,21 @@ import { keyOf, slowKey } from "./key.js";
 import { hex } from "./ids.js";
 
 const ROUNDS = 2000000;  // half a second
-const SPAN = 600000;
-const SHUT = "shut ";
+const SESSION_MS = 600000;
+const PREFIX = "shut ";
 
-// Digits in any script, since a keyboard may not have 0 to 9.
-const ZEROS = /[\u0660-\u0669\u06f0-\u06f9]/g;
+// Accept Arabic and Persian digits, since a keyboard may not have 0 to 9.
+const EASTERN_DIGITS = /[\u0660-\u0669\u06f0-\u06f9]/g;
 export function figuresOf(text) {
-  const figures = text.replace(ZEROS, (one) => String(one.charCodeAt(0) & 15)).replace(/\s/g, "");
-  if (!/^[0-9]{4}$/.test(figures)) throw new Error("four");
-  return figures;
+  const pin = text.replace(EASTERN_DIGITS, (digit) => String(digit.charCodeAt(0) & 15)).replace(/\s/g, "");
+  if (!/^[0-9]{4}$/.test(pin)) throw new Error("four");
+  return pin;
 }
 
-async function lockOf(figures, salt) {
-  const typed = await crypto.subtle.importKey("raw", new TextEncoder().encode(figures), "PBKDF2", false, ["deriveKey"]);
-  const slow = { name: "PBKDF2", hash: "SHA-256", salt, iterations: ROUNDS };
-  return crypto.subtle.deriveKey(slow, typed, { name: "AES-GCM", length: 256 }, false, ["encrypt", "decrypt"]);
+async function deriveLock(pin, salt) {
+  const material = await crypto.subtle.importKey("raw", new TextEncoder().encode(pin), "PBKDF2", false, ["deriveKey"]);
+  const algorithm = { name: "PBKDF2", hash: "SHA-256", salt, iterations: ROUNDS };
+  return crypto.subtle.deriveKey(algorithm, material, { name: "AES-GCM", length: 256 }, false, ["encrypt", "decrypt"]);
 }
 
 async function seal(lock, secret) {
@@ -28,20 +28,21 @@ async function seal(lock, secret) {
   return { iv, sealed: new Uint8Array(await crypto.subtle.encrypt({ name: "AES-GCM", iv }, lock, encode(secret))) };
 }
 
-// Create a new device key that is locked from the beginning. about: what is stored beside it unencrypted, such as its
-// owner. words: the person key, while it is not on paper.
-export async function shut(prefix, figures, about, words = null) {
+// Create a device key that is only stored encrypted.
+// metadata: what is stored beside it unencrypted, such as its owner.
+// words: the seed of the person key, until it is written down.
+export async function shut(prefix, pin, metadata, words = null) {
   const [seed, salt] = [32, 16].map((size) => crypto.getRandomValues(new Uint8Array(size)));
-  const lock = await lockOf(figuresOf(figures), salt);
+  const lock = await deriveLock(figuresOf(pin), salt);
   const { publicKey } = await keyOf(seed);
   const name = prefix + hex(publicKey);
-  await keep(name, { ...about, publicKey, salt, ...(await seal(lock, [seed, words])) });
+  await keep(name, { ...metadata, publicKey, salt, ...(await seal(lock, [seed, words])) });
   return { name, seed, lock, publicKey };
 }
 
-export async function open(name, figures) {
+export async function open(name, pin) {
   const { salt, iv, sealed } = await kept(name);
-  const lock = await lockOf(figuresOf(figures), salt);
+  const lock = await deriveLock(figuresOf(pin), salt);
   const secret = await crypto.subtle.decrypt({ name: "AES-GCM", iv }, lock, sealed).catch(() => {
     throw new Error("figures");
   });
@@ -52,32 +53,33 @@ export async function open(name, figures) {
 export const listed = async (prefix) =>
   Promise.all((await names()).filter((name) => name.startsWith(prefix)).map(async (name) => ({ name, ...(await kept(name)) })));
 
-// Begin a user's session at this computer: the key is unlocked until no one has touched the computer for ten minutes.
-async function begin({ name, seed, lock }) {
-  const more = { until: Date.now() + SPAN, shut: name, lock };
-  return settle([() => keyOf(seed), () => slowKey(seed)], more);
+// Start a user's session on this computer: the key stays unlocked until there has been no input for ten minutes.
+async function startSession({ name, seed, lock }) {
+  const extra = { until: Date.now() + SESSION_MS, shut: name, lock };
+  return settle([() => keyOf(seed), () => slowKey(seed)], extra);
 }
 
-export const people = () => listed(SHUT);
+export const people = () => listed(PREFIX);
 async function enter(opened) {
   if (opened.words) await keep("words", opened.words);
-  return begin(opened);
+  return startSession(opened);
 }
-export const come = async (name, figures) => enter(await open(name, figures));
+export const come = async (name, pin) => enter(await open(name, pin));
 
-// Return the key of a new user of this browser, with a PIN of their own. by: their invitation, or their person key. If
-// the response to a press was lost, the next one uses the same key. Otherwise, the name would be listed twice, and an
-// invitation is for one person. ended: that key can never sign in again.
-export async function sharedDevice(figures, called, by, { words = null, ended = false } = {}) {
+// Return the key of a new user of this browser, locked with their own PIN. After a lost response, the next press reuses
+// the key. Otherwise, the name would be listed twice, and an invitation only admits one person.
+// by: their invitation, or their person key.
+// ended: whether the existing key was revoked and has to be replaced.
+export async function sharedDevice(pin, called, by, { words = null, ended = false } = {}) {
   for (const { name } of (await people()).filter((one) => one.by === by)) {
-    const opened = await open(name, figures).catch(() => null);  // other people here may know that invitation too
+    const opened = await open(name, pin).catch(() => null);  // other people here may know that invitation too
     if (opened && !ended) return enter(opened);
     if (opened) await forget(name);
   }
-  return enter({ ...(await shut(SHUT, figures, { called, by }, words)), words });
+  return enter({ ...(await shut(PREFIX, pin, { called, by }, words)), words });
 }
 
-// The key in this browser may be that of the previous user. Then ask the new one to choose a PIN.
+// If the key in this browser is a previous user's, require the new user to choose a PIN.
 export async function askFigures(form) {
   const { figures } = form.elements;
   if (figures.value.trim() || !(await kept("device"))?.shut) return;
@@ -100,16 +102,16 @@ async function openWith({ shut: name, lock }) {
 
 // End the session if no one has touched this computer for a while, in any window.
 export function watch(leave) {
-  let noted = 0;
-  const touched = async () => {
-    if (Date.now() - noted < SPAN / 20) return;
-    noted = Date.now();
-    if (await kept("device")) await change("device", (device) => ({ ...device, until: noted + SPAN }));
+  let lastInput = 0;
+  const extendSession = async () => {
+    if (Date.now() - lastInput < SESSION_MS / 20) return;
+    lastInput = Date.now();
+    if (await kept("device")) await change("device", (device) => ({ ...device, until: lastInput + SESSION_MS }));
   };
-  for (const sort of ["pointerdown", "keydown"]) addEventListener(sort, touched);
-  const looking = setInterval(async () => {
+  for (const type of ["pointerdown", "keydown"]) addEventListener(type, extendSession);
+  const timer = setInterval(async () => {
     if (await kept("device")) return;
-    clearInterval(looking);
+    clearInterval(timer);
     await leave();
-  }, SPAN / 40);
+  }, SESSION_MS / 40);
 }

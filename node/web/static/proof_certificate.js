@@ -48,7 +48,7 @@ export async function checkCertificate(data) {
 
 const hasQuorum = (signers, tellers, profile) => tellers.filter((key) => signers.includes(hex(key))).length >= profile.quorum;
 
-// Return how many of these people have to vote, or null if the quorum is also about shares.
+// Return how many of these people have to vote, or null if the quorum also depends on shares.
 function countNeededHeads({ quorum: [sort, a, b], of }, people) {
   if ((of ?? "heads") !== "heads") return null;
   return sort === "at_least" ? Math.max(1, Math.ceil((people * a) / b)) : Math.floor((people * a) / b) + 1;
@@ -104,14 +104,14 @@ async function checkItem(proof) {
   const call = await readOperation(file.assembly.call, "assembly.call"), noticed = await readOperations(file.assembly.noticed, "teller.noticed");
   insist(hasOnly(file.assembly, ["call", "noticed", "gives", "first"]));
   insist(isSame([call.id, call.council, noticed.map(({ id }) => id)], [body.call, record.council, body.noticed]));
-  insist(noticed.every((one) => isSame(one.body.call, call.id)) && new Set(noticed.map(({ author }) => hex(author))).size === noticed.length);
+  insist(noticed.every((notice) => isSame(notice.body.call, call.id)) && new Set(noticed.map(({ author }) => hex(author))).size === noticed.length);
   insist(isAnnounced(opening, call, rules), "unannounced");
-  const known = Math.max(...noticed.map(({ time }) => Number(time))), [, version] = call.body.items[body.item];
-  insist(noticed.length >= profile.quorum && Number(call.body.begins) - known >= rules.notice * 1000, "late");
+  const noticedAt = Math.max(...noticed.map(({ time }) => Number(time))), [, version] = call.body.items[body.item];
+  insist(noticed.length >= profile.quorum && Number(call.body.begins) - noticedAt >= rules.notice * 1000, "late");
   await checkFirstVote(proof);
   return {
     call,
-    known,
+    known: noticedAt,
     number: body.item,
     title: readText(call, call.body.titles[body.item]),
     isChanged: Boolean(version) && !isSame(version, body.effect.version),
@@ -152,12 +152,12 @@ export async function checkAssembly(file) {
   const epochs = await readEpochs(file.epochs, votes[0].record.council), decided = new Map();
   insist(epochs.every(({ number }, index) => !index || epochs[index - 1].number < number));
   for (const vote of votes.sort((a, b) => Number(a.opening.body.deadline) - Number(b.opening.body.deadline))) {
-    const own = epochs.filter(({ signers }) => hasQuorum(signers, vote.tellers, vote.profile));
-    const effect = own.flatMap(({ effects }) => effects).findLast(({ record }) => isSame(record, vote.digest));
+    const signedEpochs = epochs.filter(({ signers }) => hasQuorum(signers, vote.tellers, vote.profile));
+    const effect = signedEpochs.flatMap(({ effects }) => effects).findLast(({ record }) => isSame(record, vote.digest));
     Object.assign(vote, { isApplied: Boolean(effect), lapsed: effect?.why });
     const subject = `${vote.item.number} ${hex(vote.opening.body.effect?.version ?? [])}`;
     if (hasResult(vote)) decided.set(subject, [...(decided.get(subject) ?? []), vote]);
   }
-  for (const same of decided.values()) same.at(-1).doubt = findDoubt(same);
+  for (const group of decided.values()) group.at(-1).doubt = findDoubt(group);
   return votes;
 }

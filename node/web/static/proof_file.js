@@ -41,7 +41,7 @@ async function checkReadable(text) {
   const { format, reads, cbor } = JSON.parse(text);
   insist(format === "folkmoot certificate, readable");
   const vote = await checkCertificate(Uint8Array.from(atob(cbor), (letter) => letter.charCodeAt(0)));
-  insist(listClaims(reads, vote).every(([said, proven]) => JSON.stringify(said) === JSON.stringify(proven)), "edited");
+  insist(listClaims(reads, vote).every(([claimed, proven]) => JSON.stringify(claimed) === JSON.stringify(proven)), "edited");
   return { votes: [vote], isReadable: true };
 }
 
@@ -63,7 +63,7 @@ export async function checkFile(data) {
     throw new Invalid("old", { cause });
   });
   return checkAnyKind(data).catch((cause) => {
-    // A field that is missing or has another type ends in one of the language's own errors.
+    // A missing field, or one of the wrong type, throws a built-in error such as TypeError.
     throw cause instanceof Invalid ? cause : new Invalid("damaged", { cause });
   });
 }

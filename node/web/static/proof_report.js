@@ -14,15 +14,15 @@ export class Report {
   }
 
   say(name, values = {}) {
-    return this.texts[name].replace(/{(\w+)}/g, (_, what) => values[what]);
+    return this.texts[name].replace(/{(\w+)}/g, (_, key) => values[key]);
   }
 
   formatList(items) {
     return new Intl.ListFormat(this.texts.language, { type: "unit" }).format(items);
   }
 
-  formatDate(time, more) {
-    return new Intl.DateTimeFormat(this.texts.language, { dateStyle: "long", ...more }).format(Math.min(Number(time), LAST_TIME));
+  formatDate(time, options) {
+    return new Intl.DateTimeFormat(this.texts.language, { dateStyle: "long", ...options }).format(Math.min(Number(time), LAST_TIME));
   }
 
   // --- one vote ---
@@ -30,9 +30,9 @@ export class Report {
   // Return the sentences about a round of pledges, or nothing if the question is something else.
   describePledges({ options = [], settings: { budget, costs } = {} }, { rounds }) {
     const needs = [budget].flat(), sums = rounds?.[0]?.sums;
-    if (!sums || costs?.length !== options.length || options.length !== 3 * needs.length || !options.every((one) => PLEDGE_OPTIONS.test(one))) return [];
+    if (!sums || costs?.length !== options.length || options.length !== 3 * needs.length || !options.every((option) => PLEDGE_OPTIONS.test(option))) return [];
     return needs.map((needed, index) => {
-      const totals = [1, 2, 3].map((count) => sums.slice(3 * index, 3 * index + count).reduce((sum, one) => sum + Number(one), 0) * Number(costs[3 * index]));
+      const totals = [1, 2, 3].map((count) => sums.slice(3 * index, 3 * index + count).reduce((sum, amount) => sum + Number(amount), 0) * Number(costs[3 * index]));
       const name = options[3 * index].replace(PLEDGE_OPTIONS, "$1");
       return name + this.say("pledged", { needed, pledged: totals.find((total) => total >= needed) ?? totals[2] });
     });
@@ -62,7 +62,7 @@ export class Report {
     const pledges = this.describePledges(question, result);
     if (pledges.length) return yield* pledges;
     yield this.describeDecision(vote);
-    const { answers, sums, medians, threshold, whole } = result.rounds?.[0] ?? {}, figures = (one) => this.describeFigures(question, one);
+    const { answers, sums, medians, threshold, whole } = result.rounds?.[0] ?? {}, figures = (tally) => this.describeFigures(question, tally);
     const [byWeight, byHeads] = (shares?.[1] ?? "heads") === "heads" ? ["weighted", "equal"] : ["shares", "heads"];
     if (equal) yield `${this.say(byWeight)} ${figures(result)} ${this.say(byHeads)} ${figures(equal)}`;
     else if (answers || sums || medians) yield figures(result);
@@ -114,10 +114,10 @@ export class Report {
     yield ["title", this.say("when", { time: this.formatDate(begins, { timeStyle: "short" }) })];
     yield ["plain", `${notice} ${this.say("required", { days: Math.ceil((file.charter.assembly.notice * 1000) / DAY) })}`];
     for (const [number, index] of call.body.titles.entries()) {
-      const own = votes.filter(({ item }) => item.number === number);
-      if (own.length || isWhole) yield ["heading", this.say("item", { number: number + 1, title: readText(call, index) ?? this.say("missing") })];
-      if (!own.length && isWhole) yield ["plain", this.say("unvoted")];
-      for (const vote of own) yield* this.describeVote(vote);
+      const itemVotes = votes.filter(({ item }) => item.number === number);
+      if (itemVotes.length || isWhole) yield ["heading", this.say("item", { number: number + 1, title: readText(call, index) ?? this.say("missing") })];
+      if (!itemVotes.length && isWhole) yield ["plain", this.say("unvoted")];
+      for (const vote of itemVotes) yield* this.describeVote(vote);
     }
   }
 
@@ -170,17 +170,18 @@ export class Report {
     return Object.keys(limits).filter((name) => limits[name]);
   }
 
-  // Return the lines about a file. found: what `checkFile` returned for it.
-  describe(found) {
-    const { votes, steps, isReadable, isAssembly } = found, hasWarnings = votes?.some(({ doubt }) => doubt);
-    const lines = steps ? this.describeTrace(found) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
+  // Return the lines of the report about a file.
+  // proof: what `checkFile` returned for it.
+  describe(proof) {
+    const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some(({ doubt }) => doubt);
+    const lines = steps ? this.describeTrace(proof) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
     const keys = new Map(votes?.flatMap(({ tellers }) => tellers.map((key) => [hex(key), personText(key)])));
     const addresses = steps?.flatMap(({ name, council }) => [["note", name], ["key", operationText(council)]]) ?? [...keys.values()].map((key) => ["key", key]);
     return [
       hasWarnings ? ["warning", this.say("doubtful")] : ["verdict", this.say(isReadable ? "readable" : "good")],
       ...lines,
       ["heading", this.say("limits")],
-      ...this.listLimits(found).map((name) => ["limit", this.say(name)]),
+      ...this.listLimits(proof).map((name) => ["limit", this.say(name)]),
       ["heading", this.say(steps ? "ids" : "keys")],
       ...addresses,
     ];

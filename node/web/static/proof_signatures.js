@@ -8,16 +8,16 @@ const SALT_BYTES = 16;
 // The name of a profile -> the number of tellers, how many of them may lie, and how many have to sign.
 const PROFILES = { 1: [1, 0, 1], "3-absence": [3, 0, 2], "3-liar": [3, 1, 3], 4: [4, 1, 3], 7: [7, 2, 5], 10: [10, 3, 7] };
 
-// A file is refused. The message is the name of the sentence with which the page explains that.
+// The error for a refused file. Its message is the name of the page's sentence that explains the reason.
 export class Invalid extends Error {}
 
-export function insist(fact, why = "damaged") {
-  if (!fact) throw new Invalid(why);
+export function insist(condition, reason = "damaged") {
+  if (!condition) throw new Invalid(reason);
 }
 
 export const isSame = (a, b) => compare(encode(a), encode(b)) === 0;
 export const isAscending = (keys) => keys.every((key, index) => !index || compare(keys[index - 1], key) < 0);
-export const isAmong = (key, keys) => keys.some((one) => isSame(one, key));
+export const isAmong = (key, keys) => keys.some((other) => isSame(other, key));
 export const digestOf = (value) => hash(encode(value));
 export const hasOnly = (map, names) => Object.keys(map).every((name) => names.includes(name));
 
@@ -36,7 +36,7 @@ export async function readOperation(data, ...kinds) {
     if (contents[index] === null && !isPart) continue;
     // The hash covers salt and text together, so without the sizes, the beginning of a text could be moved into its salt.
     const [salt, bytes] = contents[index];
-    insist(contents[index].length === 2 && contents[index].every((one) => one instanceof Uint8Array));
+    insist(contents[index].length === 2 && contents[index].every((field) => field instanceof Uint8Array));
     insist(salt.length === (isPart ? 0 : SALT_BYTES) && bytes.length === size && isSame(await hash(join(salt, bytes)), digest));
   }
   return { id: await hash(header), council, author, deps, time, kind, body, described, contents };

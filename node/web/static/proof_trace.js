@@ -1,4 +1,4 @@
-// Check a trace: the way from the decision of a common council down to one vote (docs/protocol.md, chapters 15.1 and
+// Check a trace: the path from the decision of a common council down to one vote (docs/protocol.md, chapters 15.1 and
 // 15.5).
 import { compare, decode } from "./codec.js";
 import { hex } from "./ids.js";
@@ -23,9 +23,9 @@ async function checkReplacement(data, signatures, roll, before) {
 
 // Return a council's epochs from its founding on, each with the tellers after it.
 async function readEpochs({ id, body }, epochs) {
-  const found = [{ number: 0, digest: id, effects: [], ...readTellers(body.charter.tellers, body.tellers), isSigned: true }];
+  const chain = [{ number: 0, digest: id, effects: [], ...readTellers(body.charter.tellers, body.tellers), isSigned: true }];
   for (const [data, signatures, roll, ...rest] of epochs) {
-    const record = decode(data), before = found.at(-1), isNext = record.number === before.number + 1, isSigned = signatures.length > 0;
+    const record = decode(data), before = chain.at(-1), isNext = record.number === before.number + 1, isSigned = signatures.length > 0;
     insist(!rest.length && isSame(record.council, id) && record.number > before.number);
     insist(isNext ? isSame(record.previous, before.digest) : before.isSigned);
     insist(roll === null || isSame(await hash(roll), record.roll));
@@ -36,17 +36,17 @@ async function readEpochs({ id, body }, epochs) {
       await checkReplacement(data, decode(signatures), roll, before.number ? before : record);
     } else if (isSigned) await checkQuorum(data, decode(signatures), "epoch", keysOf(before), before.profile);
     insist(!isSigned || isSame(await digestOf([profile, pairs]), record.tellers));
-    found.push({ ...record, digest: await hash(data), profile, pairs, isSigned });
+    chain.push({ ...record, digest: await hash(data), profile, pairs, isSigned });
   }
-  insist(found.at(-1).isSigned);
-  return found;
+  insist(chain.at(-1).isSigned);
+  return chain;
 }
 
 async function readBallot({ record: data, signatures, counted, opening: envelope, ...rest }, council, epochs) {
   const record = decode(data), epoch = epochs.findLast(({ number }) => number <= record.epoch), tellers = keysOf(epoch);
   const opening = await readOperation(envelope, "ballot.open"), signed = await checkQuorum(data, decode(signatures), "decision", tellers, epoch.profile);
-  const found = [council, opening.id, await digestOf([epoch.profile, tellers]), await digestOf(counted)];
-  insist(hasOnly(rest, []) && isSame(found, [record.council, record.ballot, record.tellers, record.counted]));
+  const expected = [council, opening.id, await digestOf([epoch.profile, tellers]), await digestOf(counted)];
+  insist(hasOnly(rest, []) && isSame(expected, [record.council, record.ballot, record.tellers, record.counted]));
   return { record, opening, signed, tellers, counted, digest: await hash(data), title: readText(opening, opening.body.title) };
 }
 
@@ -62,8 +62,8 @@ async function readCounted(envelope, step) {
 async function readSeat(spoken, epochs, above) {
   if (spoken !== null) {
     const { author, choice } = await readCounted(spoken, above);
-    const names = ({ kind, parent, delegates }) => kind === "mandate" && isSame(parent, above.council) && delegates.some(({ device }) => isSame(device, author));
-    return { effect: epochs.flatMap(({ effects }) => effects).findLast(names), split: [[1, 1, choice]], isByDelegate: true };
+    const isMandate = ({ kind, parent, delegates }) => kind === "mandate" && isSame(parent, above.council) && delegates.some(({ device }) => isSame(device, author));
+    return { effect: epochs.flatMap(({ effects }) => effects).findLast(isMandate), split: [[1, 1, choice]], isByDelegate: true };
   }
   const last = epochs.at(-1), instructs = ({ kind, ballot }) => kind === "instruct" && isSame(ballot, above.vote.opening.id);
   const rows = await Promise.all(above.vote.counted.map(async ([, seat]) => [await digestOf([seat, last.digest]), seat, last.number]));

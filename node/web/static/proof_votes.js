@@ -9,14 +9,14 @@ import { digestOf, insist, isAmong, isAscending, isSame, readOperation, readOper
 
 const idsOf = (operations) => operations.map(({ id }) => id);
 const latestFirst = (a, b) => (a.time === b.time ? compare(a.id, b.id) : a.time > b.time ? -1 : 1);
-// Of one person's operations, the one of the latest membership counts, and then the latest revision.
-const findLatest = (some) => [...some].sort((a, b) => b.rank - a.rank || b.body.revision - a.body.revision || latestFirst(a, b))[0];
+// Among one person's operations, that of the latest membership counts, and within it the latest revision.
+const findLatest = (operations) => [...operations].sort((a, b) => b.rank - a.rank || b.body.revision - a.body.revision || latestFirst(a, b))[0];
 
-// Return the ids, in hexadecimal, that are in more than `most` of the lists.
-function listSupported(lists, most) {
+// Return the ids, in hexadecimal, that are in more than `threshold` of the lists.
+function listSupported(lists, threshold) {
   const counts = new Map();
   for (const id of lists.flat().map(hex)) counts.set(id, (counts.get(id) ?? 0) + 1);
-  return [...counts].filter(([, count]) => count > most).map(([id]) => id).sort();
+  return [...counts].filter(([, count]) => count > threshold).map(([id]) => id).sort();
 }
 
 // Check that the tellers' steps in opening a secret ballot are all there, and signed by them.
@@ -51,7 +51,7 @@ async function readOwners({ file }, authors) {
   const joined = [...(file.voters ?? []), ...(file.back ?? []).map(([member]) => member)];
   insist(isAscending(file.devices.map(([device]) => device)));
   for (const [device, member, enrolment, ...rest] of file.devices) {
-    const [, person] = file.roll.find(([one]) => isSame(one, member)) ?? [];
+    const [, person] = file.roll.find(([id]) => isSame(id, member)) ?? [];
     insist(!rest.length && isAmong(device, authors) && (person || isAmong(member, joined)));
     if (enrolment !== null) {
       const { body } = await readOperation(enrolment, "device.enrol");
@@ -74,9 +74,9 @@ async function chooseVotes(proof, operations) {
   const asked = file.voters?.map(hex) ?? members.filter((member) => shares.get(member) !== 0);
 
   const byPerson = new Map();
-  for (const one of operations) {
-    const member = owners.get(hex(one.author)), key = `${one.kind} ${personOf(member)}`;
-    byPerson.set(key, [...(byPerson.get(key) ?? []), { ...one, rank: later.indexOf(member) }]);
+  for (const operation of operations) {
+    const member = owners.get(hex(operation.author)), key = `${operation.kind} ${personOf(member)}`;
+    byPerson.set(key, [...(byPerson.get(key) ?? []), { ...operation, rank: later.indexOf(member) }]);
   }
   const list = (kind, person) => byPerson.get(`${kind} ${person}`) ?? [];
   const votes = [], held = new Map();
@@ -88,8 +88,8 @@ async function chooseVotes(proof, operations) {
       if (cast) held.set(holder, [...(held.get(holder) ?? []), { voter, cast, isProxy: true }]);
     }
   }
-  for (const some of held.values()) votes.push(...some.sort((a, b) => latestFirst(a.cast, b.cast)).slice(0, file.charter.assembly.proxies));
-  return votes.sort((a, b) => (a.voter < b.voter ? -1 : 1)).map((one) => ({ ...one, shares: shares.get(one.voter) ?? file.charter.shares }));
+  for (const proxyVotes of held.values()) votes.push(...proxyVotes.sort((a, b) => latestFirst(a.cast, b.cast)).slice(0, file.charter.assembly.proxies));
+  return votes.sort((a, b) => (a.voter < b.voter ? -1 : 1)).map((vote) => ({ ...vote, shares: shares.get(vote.voter) ?? file.charter.shares }));
 }
 
 async function findChoice({ id, body }, openings) {
@@ -99,9 +99,9 @@ async function findChoice({ id, body }, openings) {
   return body.choice;
 }
 
-// Return whether a result has totals that can be added up here. Refuse it if the votes have others.
+// Add up the votes again, and refuse the result if its totals differ. Return whether it has totals that can be checked.
 function addUp({ rule, rounds }, votes, weightOf) {
-  const { answers, sums } = rounds?.[0] ?? {}, add = (points) => votes.reduce((sum, one) => sum + BigInt(weightOf(one)) * BigInt(points(one.choice) ?? 0), 0n);
+  const { answers, sums } = rounds?.[0] ?? {}, add = (points) => votes.reduce((sum, vote) => sum + BigInt(weightOf(vote)) * BigInt(points(vote.choice) ?? 0), 0n);
   const pointsFor = (option) => (choice) => (rule === "approval/1" ? choice.includes(option) : choice[option]);
   const totals = answers?.map(([answer, total]) => [total, add((choice) => choice === answer)]) ?? sums?.map((total, option) => [total, add(pointsFor(option))]);
   insist(!totals || totals.every(([signed, added]) => String(signed) === String(added)), "miscounted");
@@ -129,10 +129,10 @@ export async function checkVotes(proof) {
   // A dishonest teller can list a hidden or secret vote that is not valid, which only a full check can tell.
   insist(isSame(counted, record.counted), hidden || secret ? "unsure" : "damaged");
   insist(votes.length === record.voted, "miscounted");
-  const found = { hasVotes: true, proxies: votes.filter(({ isProxy }) => isProxy).length };
-  if (secret || !record.result) return found;
-  for (const one of votes) one.choice = await findChoice(one.cast, openings);
+  const summary = { hasVotes: true, proxies: votes.filter(({ isProxy }) => isProxy).length };
+  if (secret || !record.result) return summary;
+  for (const vote of votes) vote.choice = await findChoice(vote.cast, openings);
   const isByShares = (record.shares?.[1] ?? "heads") !== "heads";
   const isEqual = addUp(record.equal ?? record.result, votes, () => 1);
-  return { ...found, isAddedUp: isByShares ? addUp(record.result, votes, ({ shares }) => shares) : isEqual && !record.equal && !record.classes };
+  return { ...summary, isAddedUp: isByShares ? addUp(record.result, votes, ({ shares }) => shares) : isEqual && !record.equal && !record.classes };
 }

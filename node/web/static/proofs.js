@@ -16,11 +16,11 @@ export const possession = (device, person, context) => sign(device, "possession"
 export const ending = (person, council, membership, device) => sign(person, "revocation", join(council, membership, device));
 export const leaving = (person, council, membership) => sign(person, "leave", join(council, membership));
 
-// Return the same proof as text, for 'moot device enrol' on any member's computer: the first phone of a council has no
-// other one to publish it.
+// Return the same proof as text, for 'moot device enrol' on any member's computer. A council's first phone needs this,
+// since there is no other phone to publish its proof.
 export async function deviceOffer(membership, person, device) {
-  const { grant, possession: held } = await proofs(person, device, membership);
-  const data = encode([membership, person.publicKey, device.publicKey, grant, held, null, null, []]);
+  const { grant, possession: deviceProof } = await proofs(person, device, membership);
+  const data = encode([membership, person.publicKey, device.publicKey, grant, deviceProof, null, null, []]);
   const check = await hash(join(new TextEncoder().encode("mootdevice1"), data));
   return "mootdevice1" + base58(join(data, check.slice(0, 4)));
 }

@@ -2,45 +2,45 @@
 // ordinary buttons, so a keyboard, a switch or a screen reader needs nothing else. The texts that are read out are in
 // the page.
 const order = document.querySelector(".order"), rest = document.querySelector(".rest");
-const told = document.querySelector("#told"), form = order.closest("form");
+const liveRegion = document.querySelector("#told"), form = order.closest("form");
 const arrows = document.querySelector("#arrows").content;   // a template, because a ranking can be empty at first
-const homes = [...rest.children];
+const originalRows = [...rest.children];
 
 // Buttons are disabled until now, since presses without a handler would be lost.
-for (const row of homes) row.firstElementChild.disabled = false;
+for (const row of originalRows) row.firstElementChild.disabled = false;
 
 const nameOf = (row) => row.querySelector("b").textContent;
-const filled = (text, row) =>
+const format = (text, row) =>
   text.replace("{name}", nameOf(row)).replace("{place}", [...order.children].indexOf(row) + 1).replace("{all}", order.children.length);
 
-function tell(row) {
-  told.textContent = filled(row.parentElement === order ? order.dataset.placed : order.dataset.out, row);
+function announce(row) {
+  liveRegion.textContent = format(row.parentElement === order ? order.dataset.placed : order.dataset.out, row);
   form.dispatchEvent(new Event("ordered"));
 }
 
 function place(row) {
-  const what = row.querySelector("button > span");
+  const label = row.querySelector("button > span");
   const move = Object.assign(document.createElement("span"), { className: "move" });
   move.append(arrows.cloneNode(true));
   const [up, down] = move.children;
-  up.ariaLabel = filled(order.dataset.up, row);
-  down.ariaLabel = filled(order.dataset.down, row);
+  up.ariaLabel = format(order.dataset.up, row);
+  down.ariaLabel = format(order.dataset.down, row);
   const grip = Object.assign(document.createElement("span"), { className: "grip", ariaHidden: "true" });
-  row.replaceChildren(grip, what, move);
+  row.replaceChildren(grip, label, move);
   order.append(row);
 }
 
 function takeOut(row) {
-  const back = Object.assign(document.createElement("button"), { type: "button" });
-  back.append(row.querySelector(".grip + span"));
-  row.replaceChildren(back);
-  const after = [...rest.children].find((other) => homes.indexOf(other) > homes.indexOf(row));
+  const button = Object.assign(document.createElement("button"), { type: "button" });
+  button.append(row.querySelector(".grip + span"));
+  row.replaceChildren(button);
+  const after = [...rest.children].find((other) => originalRows.indexOf(other) > originalRows.indexOf(row));
   rest.insertBefore(row, after ?? null);
-  back.focus();
+  button.focus();
 }
 
-// If she has voted before, show that ranking.
-for (const chosen of order.dataset.chosen.split(" ").filter(Boolean)) place(homes.find((row) => row.dataset.place === chosen));
+// If the member has voted before, show that ranking.
+for (const chosen of order.dataset.chosen.split(" ").filter(Boolean)) place(originalRows.find((row) => row.dataset.place === chosen));
 
 form.addEventListener("reset", () => [...order.children].forEach(takeOut));
 
@@ -49,7 +49,7 @@ rest.addEventListener("click", (event) => {
   if (!row) return;
   const next = row.nextElementSibling ?? row.previousElementSibling;
   place(row);
-  tell(row);
+  announce(row);
   (next?.firstElementChild ?? form.querySelector(".send .do")).focus({ preventScroll: true });   // so that the next press places the next one
 });
 
@@ -60,12 +60,12 @@ order.addEventListener("click", (event) => {
   else if (row.nextElementSibling) row.nextElementSibling.after(row);
   else takeOut(row);                                          // moving down from the last place removes it
   if (row.parentElement === order) (row.previousElementSibling ? pressed : pressed.parentElement.lastElementChild).focus();   // the first row has no button to move up
-  tell(row);
+  announce(row);
 });
 
 order.addEventListener("pointerdown", (event) => {
   if (!event.target.closest(".grip") || event.button) return;
-  const row = event.target.closest("li"), stop = new AbortController(), until = { signal: stop.signal };
+  const row = event.target.closest("li"), stop = new AbortController(), options = { signal: stop.signal };
   const drag = ({ clientY }) => {
     const over = [...order.children].find((other) => clientY < other.getBoundingClientRect().bottom) ?? order.lastElementChild;
     if (over === row) return;
@@ -75,11 +75,11 @@ order.addEventListener("pointerdown", (event) => {
   const drop = () => {
     stop.abort();
     row.classList.remove("held");
-    tell(row);
+    announce(row);
   };
   row.classList.add("held");
   event.preventDefault();
-  document.addEventListener("pointermove", drag, until);      // the row moves, so listen on the page
-  document.addEventListener("pointerup", drop, until);
-  document.addEventListener("pointercancel", drop, until);
+  document.addEventListener("pointermove", drag, options);      // the row moves, so listen on the page
+  document.addEventListener("pointerup", drop, options);
+  document.addEventListener("pointercancel", drop, options);
 });

@@ -5,14 +5,14 @@ import { call, inWords } from "./submit_operation.js";
 
 export function answerable() {
   for (const form of document.querySelectorAll("form[data-alone], form[data-newer]")) {
-    const [button, told] = ["button", "[role=status]"].map((what) => form.querySelector(what));
+    const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
     const { alone, newer } = form.dataset;
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       once(form, button, async () => {
         await call(alone ? "/keeper/alone" : "/keeper/newer", { council: alone ?? newer });
         location.reload();
-      }).catch((why) => (told.textContent = inWords(form, why)));
+      }).catch((error) => (statusLine.textContent = inWords(form, error)));
     });
     button.disabled = false;
   }

@@ -20,13 +20,13 @@ const nameIn = (header) => {
 async function load(link) {
   if (local.has(link)) return local.get(link);
   if (last.address === link.href) return last.file;
-  const answered = await fetchFile(link.href), type = answered.headers.get("content-type") ?? "";
+  const response = await fetchFile(link.href), type = response.headers.get("content-type") ?? "";
   if (type.startsWith("image/")) {
-    answered.body.cancel().catch(() => {});
+    response.body.cancel().catch(() => {});
     return null;
   }
-  const name = link.download || nameIn(answered.headers.get("content-disposition")) || link.textContent.trim();
-  last = { address: link.href, file: new File([await answered.blob()], name, { type }) };
+  const name = link.download || nameIn(response.headers.get("content-disposition")) || link.textContent.trim();
+  last = { address: link.href, file: new File([await response.blob()], name, { type }) };
   return last.file;
 }
 
@@ -40,7 +40,7 @@ async function share(link, status) {
   });
 }
 
-async function press(event) {
+async function onClick(event) {
   const link = event.target.closest(LINKS);
   if (!link) return;
   event.preventDefault();
@@ -52,11 +52,11 @@ async function press(event) {
   status.textContent = document.body.dataset.fetching;
   try {
     await share(link, status);
-  } catch (why) {
-    status.textContent = inWords(link, why);
+  } catch (error) {
+    status.textContent = inWords(link, error);
   } finally {
     busy = false;
   }
 }
 
-if (navigator.standalone && navigator.canShare?.({ files: [new File(["1"], "1.txt", { type: "text/plain" })] })) document.addEventListener("click", press);
+if (navigator.standalone && navigator.canShare?.({ files: [new File(["1"], "1.txt", { type: "text/plain" })] })) document.addEventListener("click", onClick);

@@ -13,36 +13,35 @@ import { answerable } from "./restored_backup.js";
 import { arrived, go, home, show, wait } from "./admission_pending.js";
 import "./page_loaded.js";
 
-const [said, letter, awaited, shared, asked] = ["said", "letter", "knock", "shared", "asked"].map((id) => document.getElementById(id));
+const [errorLine, codeForm, knockForm, pinForm, waitingLine] = ["said", "letter", "knock", "shared", "asked"].map((id) => document.getElementById(id));
 
-async function open(text, scanned = false) {
-  if (letter.getAttribute("aria-busy") === "true") return;
-  const device = await kept("device"), end = busy(letter, letter.querySelector("button"));
+async function openCode(text, scanned = false) {
+  if (codeForm.getAttribute("aria-busy") === "true") return;
+  const device = await kept("device"), end = busy(codeForm, codeForm.querySelector("button"));
   try {
-    const found = await call("/open", { text });
-    if (found.name !== null) return await knock(text, found);
-    const no = device && (await signIn(device).then(() => null, (why) => why));  // a member who is signed in already gets her own pages
-    // A hosted council is the only one at its address, so this is the invitation with which its owner has asked.
-    if (no?.rule === "asked" && "only" in letter.dataset) {
+    const reply = await call("/open", { text });
+    if (reply.name !== null) return await knock(text, reply);
+    const refusal = device && (await signIn(device).then(() => null, (error) => error));  // a member who can sign in gets their own pages
+    // A hosted council is the only one at its address, so this phone's pending request must be for the same council.
+    if (refusal?.rule === "asked" && "only" in codeForm.dataset) {
       end();
-      return await wait(device, asked, letter.dataset.asked);
+      return await wait(device, waitingLine, codeForm.dataset.asked);
     }
     await go("/hello");
-  } catch (why) {
+  } catch (error) {
     end();
-    // People who asked to join with an invitation open it again, to see how their request stands and later to sign in,
-    // also when it has expired.
-    const spent = ["ticket-used", "ticket-crowded"].includes(why.rule);
-    const again = spent || (scanned && why.rule === "stranger");
-    if (device && again && !(await wait(device, asked, letter.dataset.asked))) return;
+    // Applicants open their invitation again to check their request and later to sign in, even after it has expired.
+    const isUsedUp = ["ticket-used", "ticket-crowded"].includes(error.rule);
+    const isRevisit = isUsedUp || (scanned && error.rule === "stranger");
+    if (device && isRevisit && !(await wait(device, waitingLine, codeForm.dataset.asked))) return;
     show();
-    said.textContent = why instanceof Away || spent || why.rule === "tries" ? inWords(letter, why) : letter.dataset.wrong;
+    errorLine.textContent = error instanceof Away || isUsedUp || error.rule === "tries" ? inWords(codeForm, error) : codeForm.dataset.wrong;
   }
 }
 
-// The browser proves its key for each membership. The command has the other key, and asks for the passphrase.
+// Prove this browser's key for each membership. The waiting command has the person key, and asks for its passphrase.
 async function knock(digits, { name, person, memberships }) {
-  const proven = async (device) => {
+  const sendProofs = async (device) => {
     const proofs = {};
     for (const membership of memberships) {
       const message = encode([parseOperation(membership), parsePerson(person), device.publicKey]);
@@ -50,73 +49,73 @@ async function knock(digits, { name, person, memberships }) {
     }
     return call("/knock", { digits, device: personText(device.publicKey), proofs });
   };
-  const here = await kept("device");
-  const no = here && (await signIn(here).then(() => null, (why) => why));
-  if (here && !no) {
-    await proven(here);
+  const stored = await kept("device");
+  const refusal = stored && (await signIn(stored).then(() => null, (error) => error));
+  if (stored && !refusal) {
+    await sendProofs(stored);
     return home();
   }
-  let ended = no?.rule === "standing";  // then that key is revoked for good, and a new one is used
-  const told = awaited.querySelector("[role=status]");
+  let isRevoked = refusal?.rule === "standing";  // a revoked key can never be used again, so a new one is created
+  const statusLine = knockForm.querySelector("[role=status]");
   const question = document.getElementById("awaited");
   question.textContent = question.dataset.you.replace("{name}", () => name);
-  letter.hidden = true;
-  awaited.hidden = false;
+  codeForm.hidden = true;
+  knockForm.hidden = false;
   show();
-  awaited.addEventListener("submit", async (event) => {
+  knockForm.addEventListener("submit", async (event) => {
     event.preventDefault();
-    await once(awaited, awaited.querySelector("button"), async () => {
-      const device = await ownDevice(ended);
-      ended = false;
-      await proven(device);
-      await wait(device, told, awaited.dataset.sign);
-    }).catch((why) => (told.textContent = inWords(awaited, why)));
+    await once(knockForm, knockForm.querySelector("button"), async () => {
+      const device = await ownDevice(isRevoked);
+      isRevoked = false;
+      await sendProofs(device);
+      await wait(device, statusLine, knockForm.dataset.sign);
+    }).catch((error) => (statusLine.textContent = inWords(knockForm, error)));
   });
-  awaited.querySelector("button").disabled = false;
+  knockForm.querySelector("button").disabled = false;
 }
 
 // On a shared computer, ask for the name and the PIN.
-async function choose() {
-  const known = (await people()).sort((one, other) => one.called.localeCompare(other.called));
+async function offerPinSignIn() {
+  const known = (await people()).sort((a, b) => a.called.localeCompare(b.called));
   if (!known.length) return;
-  const [who, told, button] = ["select", "[role=status]", "button"].map((what) => shared.querySelector(what));
+  const [who, statusLine, button] = ["select", "[role=status]", "button"].map((selector) => pinForm.querySelector(selector));
   who.replaceChildren(...known.map(({ name, called }) => new Option(called, name)));
-  shared.addEventListener("submit", async (event) => {
+  pinForm.addEventListener("submit", async (event) => {
     event.preventDefault();
-    const given = new FormData(shared);
-    await once(shared, button, async () => {
-      const device = await come(given.get("who"), given.get("figures"));
-      told.textContent = "";
-      await wait(device, told, letter.dataset.asked);
-    }).catch((why) => (told.textContent = inWords(shared, why)));
+    const formData = new FormData(pinForm);
+    await once(pinForm, button, async () => {
+      const device = await come(formData.get("who"), formData.get("figures"));
+      statusLine.textContent = "";
+      await wait(device, statusLine, codeForm.dataset.asked);
+    }).catch((error) => (statusLine.textContent = inWords(pinForm, error)));
   });
   button.disabled = false;
-  shared.hidden = false;
+  pinForm.hidden = false;
 }
 
 answerable();
 // A browser that was redirected with a cookie and is here again has lost the cookie.
-const sent = arrived();
-if (letter && sent !== null) asked.textContent = document.body.dataset.cookies;
+const redirectedTo = arrived();
+if (codeForm && redirectedTo !== null) waitingLine.textContent = document.body.dataset.cookies;
 async function begin() {
   tellForgetful();
-  letter.addEventListener("submit", (event) => {
+  codeForm.addEventListener("submit", (event) => {
     event.preventDefault();
-    open(new FormData(letter).get("digits"));
+    openCode(new FormData(codeForm).get("digits"));
   });
   if (await founded().catch(() => false)) return home();
   // Only an invitation has digits after the #. Elsewhere, that is the name of a part of a page.
   const [device, scanned] = [await kept("device"), location.pathname === "/open" && location.hash.slice(1)];
   addEventListener("hashchange", () => location.reload());  // another invitation, in the same window
-  letter.querySelector("button").disabled = false;
-  if (!device || device.shut) await choose();  // someone else may use this computer while the first one waits to be admitted
-  if (scanned) await open(scanned, true);
-  else if (device && sent === null) await wait(device, asked, letter.dataset.asked);
+  codeForm.querySelector("button").disabled = false;
+  if (!device || device.shut) await offerPinSignIn();  // someone else may use this computer while the first one waits to be admitted
+  if (scanned) await openCode(scanned, true);
+  else if (device && redirectedTo === null) await wait(device, waitingLine, codeForm.dataset.asked);
   else show();
 }
-if (letter) {
-  await begin().catch((why) => {
+if (codeForm) {
+  await begin().catch((error) => {
     show();
-    said.textContent = inWords(letter, why);
+    errorLine.textContent = inWords(codeForm, error);
   });
 }

@@ -3,17 +3,17 @@ import { leaveFor, once } from "./form_submit.js";
 import { call, inWords } from "./submit_operation.js";
 import "./page_loaded.js";
 
-const start = document.getElementById("start"), given = new URLSearchParams(location.hash.slice(1));
-const [button, told] = ["button", "[role=status]"].map((what) => start.querySelector(what));
+const form = document.getElementById("start"), params = new URLSearchParams(location.hash.slice(1));
+const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
 
-start.addEventListener("submit", (event) => {
+form.addEventListener("submit", (event) => {
   event.preventDefault();
-  once(start, button, async () => {
+  once(form, button, async () => {
     const { address } = await call(location.pathname, {});
-    const names = ["group", "name"].map((name) => [name, start.elements[name].value.trim()]);
+    const names = ["group", "name"].map((name) => [name, form.elements[name].value.trim()]);
     await leaveFor(`${address}/#${new URLSearchParams([...names, ["start", decodeURIComponent(location.pathname.split("/").pop())]])}`, "assign");
-  }).catch((why) => (told.textContent = inWords(start, why)));
+  }).catch((error) => (statusLine.textContent = inWords(form, error)));
 });
 // A group that starts again brings its names along.
-for (const name of ["group", "name"]) start.elements[name].value ||= given.get(name) ?? "";
+for (const name of ["group", "name"]) form.elements[name].value ||= params.get(name) ?? "";
 button.disabled = false;

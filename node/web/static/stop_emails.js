@@ -1,4 +1,4 @@
-// One press ends the emails to the person who came here from one of them.
+// The unsubscribe page that emails link to: one press stops them.
 import { call, inWords } from "./submit_operation.js";
 import "./page_loaded.js";
 
@@ -8,8 +8,8 @@ form?.addEventListener("submit", async (event) => {
   try {
     await call(location.pathname, {});
     location.reload();
-  } catch (why) {
-    form.querySelector("[role=status]").textContent = inWords(form, why);
+  } catch (error) {
+    form.querySelector("[role=status]").textContent = inWords(form, error);
   }
 });
 for (const button of form?.querySelectorAll("button") ?? []) button.disabled = false;

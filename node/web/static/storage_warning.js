@@ -2,11 +2,11 @@
 // an iPhone, unless the page is opened from the home screen, or from the Dock of a Mac (webkit.org, "Full Third-Party
 // Cookie Blocking and More"). Elements with the attribute data-forgets are only for these browsers, and those with
 // data-keeps for all others.
-const standing = navigator.standalone || matchMedia("(display-mode: standalone)").matches;
-const onPhone = navigator.standalone === false && !standing;
-export const forgets = onPhone || (navigator.vendor.startsWith("Apple") && !standing);
+const isStandalone = navigator.standalone || matchMedia("(display-mode: standalone)").matches;
+const onPhone = navigator.standalone === false && !isStandalone;
+export const forgets = onPhone || (navigator.vendor.startsWith("Apple") && !isStandalone);
 
 export function tellForgetful(page = document) {
-  for (const spot of page.querySelectorAll("[data-forgets]")) spot.hidden = !(spot.dataset.forgets === "phone" ? onPhone : forgets);
-  for (const spot of page.querySelectorAll("[data-keeps]")) spot.hidden = forgets;
+  for (const element of page.querySelectorAll("[data-forgets]")) element.hidden = !(element.dataset.forgets === "phone" ? onPhone : forgets);
+  for (const element of page.querySelectorAll("[data-keeps]")) element.hidden = forgets;
 }

@@ -6,50 +6,50 @@ import { hex, operationText, parseOperation, personText, unhex } from "./ids.js"
 import { envelope, hash } from "./operation.js";
 import { note } from "./repeated_operations.js";
 
-// Sign in: a browser whose key is on a roll is that member. The origin is signed too, so no other hall can use the
-// signature.
+// Sign the hall's challenge, which proves that this browser has the key. The origin is signed too, so that no other
+// hall can use the signature.
 export async function answer(key) {
   const { challenge } = await call("/challenge", {});
   return { challenge, signature: hex(await sign(key, "session", encode([location.origin, unhex(challenge)]))) };
 }
 
 export async function signIn(device) {
-  const said = await call("/session", { key: personText(device.publicKey), brief: Boolean(device.until), waits: true, ...(await answer(device)) });
-  if (said.rule) throw Object.assign(new Error(said.message), { status: 403, rule: said.rule, returns: said.returns });
-  return said;
+  const reply = await call("/session", { key: personText(device.publicKey), brief: Boolean(device.until), waits: true, ...(await answer(device)) });
+  if (reply.rule) throw Object.assign(new Error(reply.message), { status: 403, rule: reply.rule, returns: reply.returns });
+  return reply;
 }
 
 // There is no connection to the hall.
 export class Away extends Error {}
 
 // This includes scripts that could not be loaded. Each browser has its own message for that.
-const isAway = (why) => why instanceof Away || (why instanceof TypeError && /fetch|load|import/i.test(why.message));
+const isAway = (error) => error instanceof Away || (error instanceof TypeError && /fetch|load|import/i.test(error.message));
 
-// An error in the words of the page: scripts name it, and the form or the page has the sentence. sentences: several of
-// the page's sentences, with the values to fill in (recovery_words.js).
-const filled = ([name, given = {}]) => document.body.dataset[name].replace(/\{(\w+)\}/g, (_, what) => given[what]);
-export function inWords(form, why) {
-  if (isAway(why)) return document.body.dataset.away;
-  return why.sentences?.map(filled).join(" ") ?? form.dataset[why.message] ?? document.body.dataset[why.message] ?? why.message;
+// Errors are shown in the page's language: an error's message names a sentence in the `data-` attributes of the form or
+// the page. Its `sentences` can name several, with the values to fill in (recovery_words.js).
+const formatSentence = ([name, values = {}]) => document.body.dataset[name].replace(/\{(\w+)\}/g, (_, key) => values[key]);
+export function inWords(form, error) {
+  if (isAway(error)) return document.body.dataset.away;
+  return error.sentences?.map(formatSentence).join(" ") ?? form.dataset[error.message] ?? document.body.dataset[error.message] ?? error.message;
 }
 
-const AT_THE_DOOR = ["/challenge", "/session", "/open", "/who", "/phones", "/knock", "/called"];
+const SESSIONLESS_PATHS = ["/challenge", "/session", "/open", "/who", "/phones", "/knock", "/called"];
 
-export async function call(path, body, type = "application/json", method = "POST", again = true) {
-  const answered = await fetch(path, {
+export async function call(path, body, type = "application/json", method = "POST", mayRetry = true) {
+  const response = await fetch(path, {
     method,
     headers: { "content-type": type },
     body: type === "application/json" ? JSON.stringify(body) : body,
   }).catch(() => {
     throw new Away();
   });
-  const said = await answered.json().catch(() => {
+  const reply = await response.json().catch(() => {
     throw new Away();  // the connection broke while the response arrived
   });
-  if (answered.ok) return said;
+  if (response.ok) return reply;
   // If the session ended while the page was open, sign in again without asking the user.
-  const device = answered.status === 403 && again && !AT_THE_DOOR.includes(path) && (await kept("device"));
-  if (!device) throw Object.assign(new Error(said.message ?? answered.statusText), { status: answered.status, rule: said.rule });
+  const device = response.status === 403 && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
+  if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule });
   await signIn(device);
   return call(path, body, type, method, false);
 }
@@ -57,7 +57,7 @@ export async function call(path, body, type = "application/json", method = "POST
 // Return the position of a new operation in the log. needs: the ids that its body names.
 export async function place(council, needs = []) {
   const at = await call(`/c/${council}/draft`, { needs });
-  // Some phones are years off. What they sign has the hall's time, as far as they know it.
+  // Some phones' clocks are years off, so operations are dated by the hall's clock, using this offset.
   return { ...at, ahead: at.now - Date.now() };
 }
 
@@ -74,67 +74,68 @@ export async function say(device, council, kind, body, { needs = [], ...contents
 
 export const sayAt = async (device, council, kind, body, at, contents = {}) => handIn(council, await prepared(device, council, kind, body, at, contents));
 
-export async function handIn(council, made) {
-  const came = await call("/operations", made.bytes, "application/cbor");
-  if (!["accepted", "known"].includes(came.state) || came.without_effect) throw Object.assign(new Error(came.message ?? came.without_effect ?? came.state), { rule: came.rule, id: came.id });
-  const id = operationText(made.id);
-  await note(council, [made.bytes]).catch(() => {});  // a phone may refuse to store anything
-  for (const [index, content] of made.later) await call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
+export async function handIn(council, operation) {
+  const outcome = await call("/operations", operation.bytes, "application/cbor");
+  if (!["accepted", "known"].includes(outcome.state) || outcome.without_effect) throw Object.assign(new Error(outcome.message ?? outcome.without_effect ?? outcome.state), { rule: outcome.rule, id: outcome.id });
+  const id = operationText(operation.id);
+  await note(council, [operation.bytes]).catch(() => {});  // a phone may refuse to store anything
+  for (const [index, content] of operation.later) await call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
   return id;
 }
 
-// Return the functions with which a page publishes operations. If a connection broke, the operation may have arrived
-// anyway. The next press therefore sends the same signed bytes again, and nothing is posted twice, until a press calls
-// `done` after everything was sent. shown: what the page shows while the operation waits there, if it has no text.
+// Return the functions with which a page publishes operations. An operation may have arrived although the connection
+// broke, so the next press sends the same signed bytes again, and nothing is posted twice. Call `done` after everything
+// was sent, to discard those bytes.
+// shown: what the page shows while an operation without a text is queued.
 export function voice(device, council) {
   let signed = [];
-  async function said(kind, body, { needs = [], shown, ...contents } = {}) {
+  async function publish(kind, body, { needs = [], shown, ...contents } = {}) {
     const { texts = [], files = [] } = contents;
     const bodyAt = (at) => (typeof body === "function" ? body(at) : body);
-    const sum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all(files.map(hash))])));
-    for (const one of signed) {
-      if (one.sum !== (await sum(one.at))) continue;
+    const checksum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all(files.map(hash))])));
+    for (const attempt of signed) {
+      if (attempt.sum !== (await checksum(attempt.at))) continue;
       try {
-        return { id: await handIn(council, one.made), depth: one.at.depth };
-      } catch (why) {
-        if (why instanceof Away) throw why;
-        signed = signed.filter((other) => other !== one);  // it is too old by now, and is signed again
+        return { id: await handIn(council, attempt.made), depth: attempt.at.depth };
+      } catch (error) {
+        if (error instanceof Away) throw error;
+        signed = signed.filter((other) => other !== attempt);  // it is too old by now, and is signed again
       }
     }
-    // Without a connection, the page may store it (offline.js): both its contents and the signed bytes, since these may
-    // have arrived.
+    // Without a connection, the page may queue the operation (offline.js). It needs both the contents and the signed
+    // bytes, since those may have arrived.
     const unsaid = typeof body === "function" || files.length ? null : { kind, body, needs, texts, shown };
-    const broken = (why) => {
-      throw Object.assign(why, why instanceof Away && { unsaid });
+    const rethrow = (error) => {
+      throw Object.assign(error, error instanceof Away && { unsaid });
     };
-    const at = await place(council, needs).catch(broken);
-    const made = await prepared(device, council, kind, bodyAt(at), at, contents);
-    signed.push({ at, made, sum: await sum(at) });
-    if (unsaid) unsaid.bytes = made.bytes;
-    return { id: await handIn(council, made).catch(broken), depth: at.depth };
+    const at = await place(council, needs).catch(rethrow);
+    const operation = await prepared(device, council, kind, bodyAt(at), at, contents);
+    signed.push({ at, made: operation, sum: await checksum(at) });
+    if (unsaid) unsaid.bytes = operation.bytes;
+    return { id: await handIn(council, operation).catch(rethrow), depth: at.depth };
   }
-  return { said, say: async (...what) => (await said(...what)).id, done: () => (signed = []) };
+  return { said: publish, say: async (...args) => (await publish(...args)).id, done: () => (signed = []) };
 }
 
-// Return several operations of a member, each building on the one before, signed but not sent. said: [kind, body,
-// {needs, texts}] for each.
-export async function preparedAll(device, council, said) {
-  const at = await place(council, [...new Set(said.flatMap(([, , { needs = [] } = {}]) => needs))]);
+// Return several operations of a member, each depending on the one before, signed but not sent.
+// drafts: [kind, body, {needs, texts}] for each.
+export async function preparedAll(device, council, drafts) {
+  const at = await place(council, [...new Set(drafts.flatMap(([, , { needs = [] } = {}]) => needs))]);
   let [deps, depth] = [at.deps, at.depth];
   const signed = [];
-  for (const [kind, body, { needs = [], ...contents } = {}] of said) {
-    const made = await prepared(device, council, kind, body, { ...at, depth, deps: [...new Set([...deps, ...needs])] }, contents);
-    signed.push(made);
-    [deps, depth] = [[operationText(made.id)], depth + 1];
+  for (const [kind, body, { needs = [], ...contents } = {}] of drafts) {
+    const operation = await prepared(device, council, kind, body, { ...at, depth, deps: [...new Set([...deps, ...needs])] }, contents);
+    signed.push(operation);
+    [deps, depth] = [[operationText(operation.id)], depth + 1];
   }
   return signed;
 }
-export const signAll = async (device, council, said) => (await preparedAll(device, council, said)).map(({ bytes }) => bytes);
+export const signAll = async (device, council, drafts) => (await preparedAll(device, council, drafts)).map(({ bytes }) => bytes);
 
-// Send these together, so that the teller finds them at the same time.
+// Send signed operations in one request, so that the teller receives them at the same time.
 export async function handInAll(council, signed) {
-  const came = await call(`/c/${council}/operations`, encode(signed), "application/cbor");
+  const outcome = await call(`/c/${council}/operations`, encode(signed), "application/cbor");
   await note(council, signed).catch(() => {});
-  return came;
+  return outcome;
 }
-export const sayAll = async (device, council, said) => handInAll(council, await signAll(device, council, said));
+export const sayAll = async (device, council, drafts) => handInAll(council, await signAll(device, council, drafts));

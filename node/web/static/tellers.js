@@ -6,8 +6,8 @@ import { sign } from "./key.js";
 import { parseOperation, unhex } from "./ids.js";
 import { call, sayAt } from "./submit_operation.js";
 
-// The hall returns what has to be signed next, until nothing is left.
-async function without({ path, council, device, say }, motion) {
+// Sign the steps that replace an unresponsive teller. The hall returns the next step until none is left.
+async function signReplacement({ path, council, device, say }, motion) {
   for (;;) {
     const next = await call(`${path}/computers/sign`, { motion });
     if (next.number) {
@@ -24,28 +24,28 @@ async function without({ path, council, device, say }, motion) {
 }
 
 // from: the page that offers a computer, if it is not the hall's own.
-export async function letCount(here, { from = "computers" }) {
-  const { motion, profile, replaces, addresses, ...keys } = await call(`${here.path}/${from}`, {});
+export async function letCount(context, { from = "computers" }) {
+  const { motion, profile, replaces, addresses, ...keys } = await call(`${context.path}/${from}`, {});
   const teller = { ...Object.fromEntries(Object.entries(keys).map(([name, value]) => [name, unhex(value)])), ...(addresses.length && { addresses }) };
   const effect = { kind: "tellers", profile, tellers: [teller], replaces: unhex(replaces) };
-  const what = motion || (await here.say("motion.move", { effect }));
-  await agreeThatItCounts(here, { what });
-  return { go: `${here.path}/m/${what}` };
+  const what = motion || (await context.say("motion.move", { effect }));
+  await agreeThatItCounts(context, { what });
+  return { go: `${context.path}/m/${what}` };
 }
 
-export async function agreeThatItCounts(here, { what }) {
-  await agree(here, { what });
-  await without(here, what);
+export async function agreeThatItCounts(context, { what }) {
+  await agree(context, { what });
+  await signReplacement(context, what);
 }
 
-// Let the computer to which a hosted council moves keep a copy: a member lists it as their own.
+// Enrol the computer to which a hosted council is moving as the member's own node, so that it keeps a copy.
 export async function keepHome({ path, say }, { computer }) {
   const { node, possession, addresses } = await call(`${path}/move/computer`, { text: computer });
   await say("node.enrol", { node: unhex(node), possession: unhex(possession), addresses });
   return { go: `${path}/move` };
 }
 
-// Take over the hall's computer, because its administrator has left and it stays.
+// Enrol the hall's computer as the member's own node, because its administrator has left the council.
 export async function lookAfter({ path, say }) {
   const { node, possession, addresses } = await call(`${path}/computers/keep`, {});
   await say("node.enrol", { node: unhex(node), possession: unhex(possession), addresses });

@@ -1,162 +1,163 @@
-// While the hall is off, phones show the last pages that they have seen. This worker runs beside the pages, and handles
-// each request for one. It stores them under a name that includes their owner and the version of the hall's program, so
-// no one sees another person's pages, or gets old scripts.
+// The service worker. It handles each request for a page, and shows the last stored copy while the hall is unreachable.
+// The cache's name includes the pages' owner and the version of the hall's program, so that users never get another
+// person's pages or outdated scripts.
 import { forget, kept } from "./browser_storage.js";
 import { hex } from "./ids.js";
 import { resubscribe } from "./notifications.js";
 import { signIn } from "./submit_operation.js";
 
-const MOST = 40;  // pages
-const PATIENCE = 6000;  // ms; through a gateway, it takes ten seconds until a hall that is off counts as unreachable
-const MORE = 14000;  // for a page that this phone cannot show instead
-const PLAIN = ["/off", "/words"], [OFF] = PLAIN, PART = /\/static\/[0-9a-f]{12}\/[\w./-]+/g;
-const isPart = (address) => new URL(address).pathname.startsWith("/static/");
-// A response that no one reads to its end keeps its connection. A browser has six to a hall, so soon no page would load
-// any more.
-const drop = (answered) => answered?.body?.cancel().catch(() => {});
+const MAX_PAGES = 40;  // pages
+const TIMEOUT_MS = 6000;  // a gateway takes ten seconds to report that a hall is unreachable
+const EXTRA_TIMEOUT_MS = 14000;  // for a page of which this phone has no copy
+const BASIC_PAGES = ["/off", "/words"], [OFFLINE_PAGE] = BASIC_PAGES, ASSET = /\/static\/[0-9a-f]{12}\/[\w./-]+/g;
+const isAsset = (address) => new URL(address).pathname.startsWith("/static/");
+// Discard a response. An unread one holds its connection, and a browser only has six to a hall, so pages would soon
+// stop loading.
+const discard = (response) => response?.body?.cancel().catch(() => {});
 
 addEventListener("install", () => skipWaiting());
-addEventListener("activate", (event) => event.waitUntil(clients.claim().then(() => void first())));
+addEventListener("activate", (event) => event.waitUntil(clients.claim().then(() => void saveOpenPages())));
 
-// Store the page that was open when this worker started. No page opens until a worker is active, so do not make that
-// wait for this, which takes long on a slow connection.
-async function first() {
-  for (const { url } of await clients.matchAll({ type: "window" })) await fetch(url).then((answered) => saveAll(url, answered)).catch(() => {});
+// Store the pages that were open when this worker started. Activation must not wait for this: it is slow on a bad
+// connection, and no page opens until the worker is active.
+async function saveOpenPages() {
+  for (const { url } of await clients.matchAll({ type: "window" })) await fetch(url).then((response) => saveAll(url, response)).catch(() => {});
 }
 
-// Nothing is stored on a shared computer: there the hall names no owner, and the key is only unlocked for minutes.
-async function mine() {
+// Return the prefix of the owner's cache name, or null on a shared computer. Nothing is stored there, since the hall
+// names no owner and the key is only unlocked for minutes.
+async function getCachePrefix() {
   const device = await kept("device").catch(() => null);
   return device && !device.until && !device.shut ? `hall ${hex(device.publicKey)} ` : null;
 }
 
-const isKept = (answered) => answered.ok && answered.headers.has("whose");
-async function save(address, answered) {
-  if (!isKept(answered)) return drop(answered);
-  const whose = answered.headers.get("whose");
-  const text = await answered.text(), parts = [...new Set(text.match(PART))];
-  const name = `hall ${whose} ${parts[0].split("/")[2]}`;
-  if (!name.startsWith(await mine())) return;  // someone else has signed in meanwhile
+const isCacheable = (response) => response.ok && response.headers.has("whose");
+async function save(address, response) {
+  if (!isCacheable(response)) return discard(response);
+  const owner = response.headers.get("whose");
+  const text = await response.text(), assets = [...new Set(text.match(ASSET))];
+  const name = `hall ${owner} ${assets[0].split("/")[2]}`;
+  if (!name.startsWith(await getCachePrefix())) return;  // someone else has signed in meanwhile
   try {
-    await put(name, address, answered, text, parts);
+    await put(name, address, response, text, assets);
   } finally {
-    if (!name.startsWith(await mine())) await caches.delete(name);  // its owner signed out meanwhile
+    if (!name.startsWith(await getCachePrefix())) await caches.delete(name);  // its owner signed out meanwhile
   }
 }
 
-async function put(name, address, answered, text, parts) {
+async function put(name, address, response, text, assets) {
   for (const other of await caches.keys()) if (other !== name) await caches.delete(other);
-  const cache = await caches.open(name), here = (await cache.keys()).map(({ url }) => url);
-  const missing = (some) => some.map((part) => new URL(part, address).href).filter((part) => !here.includes(part));
-  await cache.addAll(missing(parts));
-  for (const plain of missing(PLAIN)) {
-    const page = await fetch(plain);
+  const cache = await caches.open(name), cached = (await cache.keys()).map(({ url }) => url);
+  const missing = (urls) => urls.map((url) => new URL(url, address).href).filter((url) => !cached.includes(url));
+  await cache.addAll(missing(assets));
+  for (const basicPage of missing(BASIC_PAGES)) {
+    const page = await fetch(basicPage);
     if (!page.ok) {
-      await drop(page);
+      await discard(page);
       continue;
     }
-    await cache.addAll(missing([...new Set((await page.clone().text()).match(PART)), parts[0].replace(/[^/]+$/, "english.txt")]));
-    await cache.put(plain, page);
+    await cache.addAll(missing([...new Set((await page.clone().text()).match(ASSET)), assets[0].replace(/[^/]+$/, "english.txt")]));
+    await cache.put(basicPage, page);
   }
-  const headers = new Headers(answered.headers);
+  const headers = new Headers(response.headers);
   headers.delete("content-encoding");
   headers.set("kept", Date.now());
   await cache.put(address, new Response(text, { headers }));
-  const pages = here.filter((one) => !isPart(one) && one !== address && !PLAIN.includes(new URL(one).pathname));
-  for (const old of pages.slice(0, Math.max(0, pages.length + 1 - MOST))) await cache.delete(old);
+  const pages = cached.filter((url) => !isAsset(url) && url !== address && !BASIC_PAGES.includes(new URL(url).pathname));
+  for (const old of pages.slice(0, Math.max(0, pages.length + 1 - MAX_PAGES))) await cache.delete(old);
 }
 
-// Decisions, members and the rota are needed just when the hall is off, and the shopping list in the shop. People may
-// write a quick question, which the form stores. These pages are therefore fetched with the first page: the list once an
-// hour, the others once a day. After a decision they are fetched with any page, because two pages would otherwise
-// contradict each other.
-const HOUR = 3600000, DAY = 24 * HOUR, PLACES = ["decided", "us", "proposals", "rota", "begin", "list/shopping"];
-async function saveAll(address, answered) {
-  const decisions = answered.headers.get("decisions"), [council] = /^[^?]*\/c\/[^/?]+/.exec(address) ?? [];
-  await save(address, answered);
-  const own = council && (await mine()), name = own && (await caches.keys()).find((one) => one.startsWith(own));
-  for (const place of name ? PLACES : []) {
-    const there = `${council}/${place}`, before = await (await caches.open(name)).match(there);
-    const isOld = !(Math.abs(Date.now() - before?.headers.get("kept")) < (place.startsWith("list/") ? HOUR : DAY)), isOutdated = before && before.headers.get("decisions") !== decisions;
-    if (isOutdated || (isOld && address === council)) await save(there, await fetch(there));
+// These pages are fetched in advance, because they are needed offline: decisions, members, the rota, the shopping list,
+// and the form for a quick question, which stores drafts. They are fetched with the home page: the list once an hour,
+// the others once a day. After a decision they are fetched with any page, so that stored pages do not contradict each
+// other.
+const HOUR = 3600000, DAY = 24 * HOUR, PREFETCHED = ["decided", "us", "proposals", "rota", "begin", "list/shopping"];
+async function saveAll(address, response) {
+  const decisions = response.headers.get("decisions"), [council] = /^[^?]*\/c\/[^/?]+/.exec(address) ?? [];
+  await save(address, response);
+  const prefix = council && (await getCachePrefix()), name = prefix && (await caches.keys()).find((key) => key.startsWith(prefix));
+  for (const route of name ? PREFETCHED : []) {
+    const url = `${council}/${route}`, stored = await (await caches.open(name)).match(url);
+    const isOld = !(Math.abs(Date.now() - stored?.headers.get("kept")) < (route.startsWith("list/") ? HOUR : DAY)), isOutdated = stored && stored.headers.get("decisions") !== decisions;
+    if (isOutdated || (isOld && address === council)) await save(url, await fetch(url));
   }
 }
 
-// Delete the stored copy of a page that is no longer stored, such as that of a meeting which has begun.
-async function lose(address) {
+// Delete the copy of a page that may no longer be stored, such as that of a meeting that has begun.
+async function evict(address) {
   for (const name of await caches.keys()) await (await caches.open(name)).delete(address);
 }
 
-// Return the stored copy of a page, if there is one. The icon on the home screen opens "/", which is the first page of
-// the council that was seen last.
-async function copy(address) {
-  const own = await mine(), name = own && (await caches.keys()).find((one) => one.startsWith(own));
+// Return the stored copy of a page, or null. The icon on the home screen opens "/", which stands for the home page of
+// the last council visited.
+async function loadCopy(address) {
+  const prefix = await getCachePrefix(), name = prefix && (await caches.keys()).find((key) => key.startsWith(prefix));
   if (!name) return null;
   const cache = await caches.open(name), { pathname } = new URL(address, location);
   const home = pathname === "/" && (await cache.keys()).map(({ url }) => url).filter((url) => /^\/c\/[^/]+$/.test(new URL(url).pathname)).pop();
-  const found = await cache.match(home || address.split("#")[0]);
-  if (!found) return null;
-  const text = (await found.text()).replace("<body", "<body data-off");
-  return new Response(text, { headers: found.headers });
+  const stored = await cache.match(home || address.split("#")[0]);
+  if (!stored) return null;
+  const text = (await stored.text()).replace("<body", "<body data-off");
+  return new Response(text, { headers: stored.headers });
 }
 
-// Someone signed out here while the hall was off (offline_page.js). Tell the hall before it opens any page for the next
-// user.
-async function ask(request) {
+// Fetch a page. If a user signed out while the hall was unreachable (offline_page.js), end their session first, so that
+// the next user does not get their pages.
+async function fetchPage(request) {
   if (await kept("left")) {
-    const told = await fetch("/done", { method: "POST", headers: { "content-type": "application/json" }, body: "{}" });
-    drop(told);
-    if (!told.ok) throw new TypeError(told.statusText);
+    const response = await fetch("/done", { method: "POST", headers: { "content-type": "application/json" }, body: "{}" });
+    discard(response);
+    if (!response.ok) throw new TypeError(response.statusText);
     await forget("left");
   }
-  return enter(request, await fetch(request));
+  return signInIfNeeded(request, await fetch(request));
 }
 
 // A public council shows its pages for guests to everyone who is not signed in.
-const isForGuests = (answered) => answered.headers.get("readers") === "everyone";
+const isForGuests = (response) => response.headers.get("readers") === "everyone";
 
 // The hall forgets sessions after half a day, and each time its computer is restarted. The phone therefore signs in by
 // itself, before its owner would see the sign-in page and be asked for an invitation.
-async function enter(request, answered) {
+async function signInIfNeeded(request, response) {
   const isMembers = /^\/(c\/.*)?$/.test(new URL(request.url).pathname);
-  if (!(answered.status === 403 || isForGuests(answered)) || !isMembers || !(await mine())) return answered;
-  const isIn = await signIn(await kept("device")).then(() => true, () => false);
-  if (!isIn) return answered;
-  drop(answered);
+  if (!(response.status === 403 || isForGuests(response)) || !isMembers || !(await getCachePrefix())) return response;
+  const isSignedIn = await signIn(await kept("device")).then(() => true, () => false);
+  if (!isSignedIn) return response;
+  discard(response);
   return fetch(request);
 }
 
 const isAway = ({ status }) => [502, 503, 504].includes(status);  // a proxy answers in place of the hall
-async function open(asked, address) {
-  const within = (span) => Promise.race([asked.catch(() => null), new Promise((done) => setTimeout(done, span))]);
-  for (const [span, instead] of [[PATIENCE, address], [MORE, OFF]]) {
-    const answered = await within(span);
-    if (answered && !isAway(answered)) return answered;
-    const kept = await copy(instead);
-    if (!kept) continue;
-    asked.then(drop, () => {});
-    return kept;
+async function respondOrFallBack(pending, address) {
+  const within = (timeoutMs) => Promise.race([pending.catch(() => null), new Promise((resolve) => setTimeout(resolve, timeoutMs))]);
+  for (const [timeoutMs, fallback] of [[TIMEOUT_MS, address], [EXTRA_TIMEOUT_MS, OFFLINE_PAGE]]) {
+    const response = await within(timeoutMs);
+    if (response && !isAway(response)) return response;
+    const stored = await loadCopy(fallback);
+    if (!stored) continue;
+    pending.then(discard, () => {});
+    return stored;
   }
-  return asked;
+  return pending;
 }
 
-async function part(request) {
+async function loadAsset(request) {
   return (await caches.match(request)) ?? fetch(request);
 }
 
 addEventListener("fetch", (event) => {
   const { request } = event, { origin, pathname } = new URL(request.url);
   if (request.method !== "GET" || origin !== location.origin || request.destination === "iframe") return;  // an app in its frame is never shown from storage
-  if (isPart(request.url)) return event.respondWith(part(request));
-  const opens = request.mode === "navigate";
-  if (!opens && (!pathname.startsWith("/c/") || request.headers.get("accept") === "text/event-stream" || pathname.endsWith("/events"))) return;
-  const asked = opens ? ask(request) : fetch(request);
+  if (isAsset(request.url)) return event.respondWith(loadAsset(request));
+  const isNavigation = request.mode === "navigate";
+  if (!isNavigation && (!pathname.startsWith("/c/") || request.headers.get("accept") === "text/event-stream" || pathname.endsWith("/events"))) return;
+  const pending = isNavigation ? fetchPage(request) : fetch(request);
   const address = request.url.split("#")[0];
-  event.waitUntil(asked.then((answered) => (isKept(answered) ? saveAll(address, answered.clone()) : answered.ok && !isForGuests(answered) && lose(address))).catch(() => {}));
-  event.respondWith(opens ? open(asked, request.url) : asked);
+  event.waitUntil(pending.then((response) => (isCacheable(response) ? saveAll(address, response.clone()) : response.ok && !isForGuests(response) && evict(address))).catch(() => {}));
+  event.respondWith(isNavigation ? respondOrFallBack(pending, request.url) : pending);
 });
 
-// Something waits for the owner: the hall wrote the text in this phone's language, and the browser's maker could not
+// Show a push message about a pending item. The hall wrote it in this phone's language, and the push service could not
 // read it (notifications.js).
 addEventListener("push", (event) => {
   const { title, body, path, icon } = event.data.json();
@@ -168,5 +169,5 @@ addEventListener("pushsubscriptionchange", (event) => event.waitUntil(resubscrib
 addEventListener("notificationclick", (event) => {
   const { notification } = event, address = new URL(notification.data, location).href;
   notification.close();
-  event.waitUntil(clients.matchAll({ type: "window" }).then((open) => open.find(({ url }) => url.split("#")[0] === address)?.focus() ?? clients.openWindow(address)));
+  event.waitUntil(clients.matchAll({ type: "window" }).then((windows) => windows.find(({ url }) => url.split("#")[0] === address)?.focus() ?? clients.openWindow(address)));
 });

@@ -73,7 +73,7 @@ export interface Matter {
   until: number | null;
   /** Whether it is waiting for the current member. */
   asked: boolean;
-  /** What they can do about it, such as `motion.assent`. */
+  /** The actions that the current member can take, such as `motion.assent`. */
   can: string[];
   /** The address of its page, for a link. */
   address: string;
@@ -82,7 +82,7 @@ export interface Matter {
 /** Return all entries, in an order that is the same for everyone. */
 export function list(): Promise<Entry[]>;
 
-/** Call `draw` with all entries now, and whenever something changes that the app has read. Resolves to a function that ends this. */
+/** Call `draw` with all entries now, and whenever data that the app has read changes. Resolves to a function that unsubscribes. */
 export function follow(draw: (entries: Entry[]) => void | Promise<void>): Promise<() => void>;
 
 /** Ask the member to post an entry: `say("lend", "I lend a drill")`. Resolves to its id, or to null if the member declines. */
