@@ -1,11 +1,12 @@
-// The JavaScript reference of Negentropy, asked over standard input and output, one JSON object a line.
+// Runs the JavaScript reference implementation of Negentropy. Requests and replies are lines of JSON on stdin and
+// stdout.
 //
 //   {"load": NAME, "items": BASE64}            items of 40 bytes: timestamp, most significant byte first, and id
 //   {"replay": NAME, "by": "reference" | "nostr-tools", "initiator": BOOL, "limit": BYTES, "messages": [HEX]}
 //     -> {"replies": [HEX | null], "have": [HEX], "need": [HEX], "ms": MILLISECONDS}
 //
-// Replays one side of an exchange: for an initiator the first reply is its first message.
-// Started with the folder of packages as its argument.
+// Replays one side of an exchange. For an initiator, the first reply is its opening message.
+// The only argument is the folder with the npm packages.
 
 import { createInterface } from "node:readline";
 import { resolve } from "node:path";
@@ -18,8 +19,8 @@ const stores = new Map();
 
 function store(library, items) {
   const vector = new library.NegentropyStorageVector();
-  for (let at = 0; at < items.length; at += 40) {
-    vector.insert(Number(items.readBigUInt64BE(at)), items.toString("hex", at + 8, at + 40));
+  for (let offset = 0; offset < items.length; offset += 40) {
+    vector.insert(Number(items.readBigUInt64BE(offset)), items.toString("hex", offset + 8, offset + 40));
   }
   vector.seal();
   return vector;
@@ -29,7 +30,7 @@ async function replay({ replay: name, by, initiator, limit, messages }) {
   const have = [], need = [], replies = [];
   const [items, other] = stores.get(name);
   const received = messages.map((message) => new Uint8Array(Buffer.from(message, "hex")));
-  const begun = process.hrtime.bigint();
+  const start = process.hrtime.bigint();
   if (by === "reference") {
     const side = new reference.Negentropy(items, limit);
     side.wantUint8ArrayOutput = true;
@@ -41,24 +42,24 @@ async function replay({ replay: name, by, initiator, limit, messages }) {
       need.push(...needed);
     }
   } else {
-    // It knows the initiator's part only, and takes "no limit" as a number.
+    // nostr-tools implements only the initiator, and needs Infinity for "no limit".
     const side = new nostr.Negentropy(other(), limit || Infinity);
     replies.push(side.initiate());
     for (const message of messages) {
       replies.push(side.reconcile(message, (id) => have.push(id), (id) => need.push(id)));
     }
   }
-  const ms = Number(process.hrtime.bigint() - begun) / 1e6;
+  const ms = Number(process.hrtime.bigint() - start) / 1e6;
   const hex = (bytes) => (bytes === null || typeof bytes === "string" ? bytes : Buffer.from(bytes).toString("hex"));
   return { replies: replies.map(hex), have: have.map(hex), need: need.map(hex), ms };
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const asked = JSON.parse(line);
-  if ("load" in asked) {
-    const items = Buffer.from(asked.items, "base64");
-    stores.set(asked.load, [store(reference, items), () => store(nostr, items)]);
+  const request = JSON.parse(line);
+  if ("load" in request) {
+    const items = Buffer.from(request.items, "base64");
+    stores.set(request.load, [store(reference, items), () => store(nostr, items)]);
   } else {
-    process.stdout.write(JSON.stringify(await replay(asked)) + "\n");
+    process.stdout.write(JSON.stringify(await replay(request)) + "\n");
   }
 }

@@ -1,4 +1,4 @@
-// Checks the package for npm with the test vectors: `node package.mjs VECTORS`, where `folkmoot` is installed.
+// Checks the npm package against the test vectors. Run `node package.mjs VECTORS` where `folkmoot` is installed.
 import { deepStrictEqual as equal, rejects, throws } from "node:assert";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const plain = (value) => {
   if (value === null || typeof value !== "object") return value;
   if ("integer" in value) return BigInt(value.integer);
   if (Object.keys(value).join() === "bytes") return moot.unhex(value.bytes);
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, plain(one)]));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, plain(item)]));
 };
 
 const codec = read("codec.json");
@@ -35,14 +35,15 @@ for (const { domain, signature, valid } of keys.cases) {
   if (valid) equal(moot.hex(await moot.sign(key, keys.domains[domain].split(" ")[1], moot.unhex(keys.message))), signature);
 }
 
-// What an operation says comes out as the vectors have it, but for the salt, which is new each time.
-for (const one of read("operations.json").accepted) {
-  const [header] = moot.decode(moot.unhex(one.envelope));
+// Headers must match the vectors except for the author. Operations with contents are skipped, because their salts are
+// random.
+for (const vector of read("operations.json").accepted) {
+  const [header] = moot.decode(moot.unhex(vector.envelope));
   const [, council, , depth, deps, time, kind, body, contents] = moot.decode(header);
   if (contents.length) continue;
-  const made = await moot.envelope({ council, author: key, depth, deps, time, kind, body });
-  const [mine] = moot.decode(made.bytes);
-  equal(moot.decode(mine).toSpliced(2, 1), moot.decode(header).toSpliced(2, 1));
+  const built = await moot.envelope({ council, author: key, depth, deps, time, kind, body });
+  const [builtHeader] = moot.decode(built.bytes);
+  equal(moot.decode(builtHeader).toSpliced(2, 1), moot.decode(header).toSpliced(2, 1));
 }
 
 const seed = moot.unhex("07".repeat(32));

@@ -1,21 +1,21 @@
-// A program in JavaScript that uses its key: `node program.mjs KEY CLERK`, where `folkmoot` is installed. KEY may only
-// comment, CLERK may do everything. It answers the first vote that someone opens, and prints one JSON value on each line.
+// A JavaScript program that signs with a program key. Run `node program.mjs KEY CLERK` where `folkmoot` is installed.
+// KEY may only comment, and CLERK may do everything. It answers the first ballot that opens, and prints lines of JSON.
 import { rejects } from "node:assert";
 
 import * as all from "folkmoot/program";
 
 const { Program, Refused } = all;
 const [, , key, clerkKey] = process.argv;
-const tell = (value) => console.log(JSON.stringify(value));
-const refused = (promise, message) => rejects(promise, (why) => why instanceof Refused && message.test(why.message));
+const report = (value) => console.log(JSON.stringify(value));
+const refused = (promise, message) => rejects(promise, (error) => error instanceof Refused && message.test(error.message));
 
 const [bot, clerk] = [await Program.open(key), await Program.open(clerkKey)];
-tell({ exports: Object.keys(all), me: bot.me.name });
+report({ exports: Object.keys(all), me: bot.me.name });
 for await (const { name, data } of bot.events()) {
-  if (name === "ready") tell("ready");
+  if (name === "ready") report("ready");
   if (data.kind !== "ballot.open") continue;
   const ballot = data.operation;
-  tell({ comment: await bot.comment(ballot, "Please vote before Sunday.") });
+  report({ comment: await bot.comment(ballot, "Please vote before Sunday.") });
   await refused(bot.vote(ballot, "yes"), /can only be used for: comment.write/);
   await refused(bot.propose("A bench", "Of larch."), /can only be used for: comment.write/);
   await refused(clerk.vote(ballot, "perhaps"), /^"perhaps" is not an answer .* yes, /);
@@ -24,7 +24,7 @@ for await (const { name, data } of bot.events()) {
   await clerk.vote(ballot, "yes");
   const proposal = await clerk.propose("A bench", "Of larch. ".repeat(9000));
   await clerk.sign("proposal.amend", { proposal, replaces: proposal, text: "Of oak.", files: [new Uint8Array(70000)] });
-  tell({ voted: (await clerk.get(`/ballots/${ballot}`)).voted, proposal });
+  report({ voted: (await clerk.get(`/ballots/${ballot}`)).voted, proposal });
   break;
 }
 await refused(Program.open(process.argv[1]), /is not the key of a program/);

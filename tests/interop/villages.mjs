@@ -1,8 +1,8 @@
-// Where all councils agree (chapter 15.9), from nothing but the exported log of the council that asked them:
+// Finds where all councils agree (chapter 15.9), using only the exported log of the council that ran the survey:
 //
 //   node villages.mjs FILE      a log from `moot export`
 //
-// Prints for each survey the sums that count, the order of its statements, and the one on which councils differ.
+// For each survey, prints the valid sums, the ranking of its statements, and the one on which councils differ most.
 
 import { readFileSync } from "node:fs";
 
@@ -14,11 +14,11 @@ import { readEnvelope } from "./client/operation.mjs";
 import { operationText } from "./client/texts.mjs";
 import { decisionOf, linksOf } from "./client/traces.mjs";
 
-const FEWEST = 5;
-const PARTS = 1 << 17;
-const OTHERS = ["equal", "weights", "classes", "committee"];
+const MIN_VOTERS = 5;
+const MAX_PARTS_BYTES = 1 << 17;
+const FORBIDDEN_FIELDS = ["equal", "weights", "classes", "committee"];
 
-/** The council of an exported log, and its operations with their attachments. */
+/** Return the council of an exported log, and its operations with their attachments. */
 const readLog = (data) => {
   const operations = [];
   let council = null;
@@ -35,19 +35,19 @@ const readLog = (data) => {
   return { council, operations: operations.sort((a, b) => a.depth - b.depth || (a.id < b.id ? -1 : 1)) };
 };
 
-/** The answers that a `survey.sum` proves, or null. */
-const sumsOf = (asked, { body, places }, link) => {
+/** Return the answers that a `survey.sum` proves, or null if it is invalid. */
+const sumsOf = (survey, { body, places }, link) => {
   const part = (name) => places[body[name]].bytes;
   try {
-    const links = linksOf({ founding: part("founding"), epochs: decode(part("epochs"), PARTS) });
+    const links = linksOf({ founding: part("founding"), epochs: decode(part("epochs"), MAX_PARTS_BYTES) });
     const { record, opened } = decisionOf({ record: part("record"), signatures: part("signatures"), opening: part("opening") }, links);
     const { title, question, effect = null } = opened.body;
-    const { statements } = asked.body;
-    const wanted = { rule: "majority-judgement/1", options: statements, seats: statements.length, settings: { best: 2, classes: [operationText(unhex(asked.id))] } };
-    const counts =
-      hex(links[0].council) === hex(link.council) && record.outcome === "decided" && record.voted >= FEWEST && !OTHERS.some((name) => name in record) && effect === null &&
-      hex(encode(question)) === hex(encode(wanted)) && opened.places[title] !== null && hex(opened.places[title].bytes) === hex(asked.places[asked.body.title].bytes);
-    return counts ? record.result.rounds[0].grades : null;
+    const { statements } = survey.body;
+    const wanted = { rule: "majority-judgement/1", options: statements, seats: statements.length, settings: { best: 2, classes: [operationText(unhex(survey.id))] } };
+    const isValid =
+      hex(links[0].council) === hex(link.council) && record.outcome === "decided" && record.voted >= MIN_VOTERS && !FORBIDDEN_FIELDS.some((name) => name in record) && effect === null &&
+      hex(encode(question)) === hex(encode(wanted)) && opened.places[title] !== null && hex(opened.places[title].bytes) === hex(survey.places[survey.body.title].bytes);
+    return isValid ? record.result.rounds[0].grades : null;
   } catch (error) {
     if (error instanceof Refused) return null;
     throw error;
@@ -55,19 +55,19 @@ const sumsOf = (asked, { body, places }, link) => {
 };
 
 const { council, operations } = readLog(readFileSync(process.argv[2]));
-const counts = ({ id }) => council.kept().get(id)?.without === null;
-const found = operations.filter((one) => one.kind === "survey.ask" && counts(one)).map((asked) => {
+const hasEffect = ({ id }) => council.kept().get(id)?.without === null;
+const results = operations.filter((op) => op.kind === "survey.ask" && hasEffect(op)).map((survey) => {
   const sums = new Map();
-  for (const said of operations.filter((one) => one.kind === "survey.sum" && counts(one) && hex(one.body.ask) === asked.id)) {
-    const seat = hex(said.body.seat), link = council.head.seats.get(seat);
-    const grades = link === undefined || sums.has(seat) ? null : sumsOf(asked, said, link);
+  for (const sum of operations.filter((op) => op.kind === "survey.sum" && hasEffect(op) && hex(op.body.ask) === survey.id)) {
+    const seat = hex(sum.body.seat), link = council.head.seats.get(seat);
+    const grades = link === undefined || sums.has(seat) ? null : sumsOf(survey, sum, link);
     if (grades !== null) sums.set(seat, grades);
   }
-  const shares = asked.body.statements.map((_, place) => [...sums.values()].map((rows) => fraction(rows[place][2], rows[place].reduce((a, b) => a + b))).sort(compare));
-  const apart = shares.map((rows) => (rows.length ? minus(rows.at(-1), rows[0]) : fraction(0)));
-  const ahead = (a, b) => shares[b].map((share, at) => compare(share, shares[a][at])).find((one) => one !== 0) ?? a - b;
-  const order = shares.map((_, place) => place).sort(ahead);
-  const differ = apart.reduce((best, one, place) => (compare(one, apart[best]) > 0 ? place : best), 0);
-  return { survey: operationText(unhex(asked.id)), order, differ: sums.size < 2 ? null : differ, lowest: shares.map((rows) => (rows.length ? `${written(rows[0])}` : null)), sums: Object.fromEntries([...sums].map(([seat, rows]) => [operationText(unhex(seat)), rows])) };
+  const shares = survey.body.statements.map((_, index) => [...sums.values()].map((rows) => fraction(rows[index][2], rows[index].reduce((a, b) => a + b))).sort(compare));
+  const spreads = shares.map((rows) => (rows.length ? minus(rows.at(-1), rows[0]) : fraction(0)));
+  const ahead = (a, b) => shares[b].map((share, i) => compare(share, shares[a][i])).find((sign) => sign !== 0) ?? a - b;
+  const order = shares.map((_, index) => index).sort(ahead);
+  const differ = spreads.reduce((best, spread, index) => (compare(spread, spreads[best]) > 0 ? index : best), 0);
+  return { survey: operationText(unhex(survey.id)), order, differ: sums.size < 2 ? null : differ, lowest: shares.map((rows) => (rows.length ? `${written(rows[0])}` : null)), sums: Object.fromEntries([...sums].map(([seat, rows]) => [operationText(unhex(seat)), rows])) };
 });
-console.log(JSON.stringify(found));
+console.log(JSON.stringify(results));

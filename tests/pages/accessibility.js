@@ -1,23 +1,25 @@
-// What keeps people out of a page, as axe sees it; and the styles of the texts that can be read there, without those in `seen`.
+// Returns the accessibility violations that axe finds on a page, and the text styles that passed the contrast check.
+// Styles in `seen` are not checked again.
 async (seen) => {
-  const look = (rules, where = document) => axe.run(where, { resultTypes: ["violations"], ...rules });
-  const { violations } = await look({ rules: { "color-contrast": { enabled: false } } });
+  const runAxe = (rules, context = document) => axe.run(context, { resultTypes: ["violations"], ...rules });
+  const { violations } = await runAxe({ rules: { "color-contrast": { enabled: false } } });
 
-  // Most of the time would go to contrasts. They follow from the style of a text and of all that it stands on, so each is looked at once.
+  // Contrast checks are the slowest. Contrast depends only on the styles of an element and its ancestors, so each
+  // combination is checked once.
   const styles = new Map([[null, ""]]);
-  const style = (one) => {
-    if (!styles.has(one)) {
-      const { color, backgroundColor, backgroundImage, opacity, fontSize, fontWeight, position } = getComputedStyle(one);
+  const style = (element) => {
+    if (!styles.has(element)) {
+      const { color, backgroundColor, backgroundImage, opacity, fontSize, fontWeight, position } = getComputedStyle(element);
       const own = [color, backgroundColor, backgroundImage, opacity, fontSize, fontWeight, position];
-      styles.set(one, `${own} ${style(one.parentElement)}`);
+      styles.set(element, `${own} ${style(element.parentElement)}`);
     }
-    return styles.get(one);
+    return styles.get(element);
   };
-  const speaks = (one) => one.matches("input, select, textarea") || [...one.childNodes].some((part) => part instanceof Text && part.data.trim());
-  const include = [...document.body.querySelectorAll("*")].filter((one) => one.checkVisibility() && speaks(one) && !seen.includes(style(one)));
+  const hasText = (element) => element.matches("input, select, textarea") || [...element.childNodes].some((child) => child instanceof Text && child.data.trim());
+  const include = [...document.body.querySelectorAll("*")].filter((element) => element.checkVisibility() && hasText(element) && !seen.includes(style(element)));
   const readable = new Set();
   if (include.length) {
-    const contrasts = await look({ runOnly: ["color-contrast"], resultTypes: ["violations", "passes"], elementRef: true }, { include });
+    const contrasts = await runAxe({ runOnly: ["color-contrast"], resultTypes: ["violations", "passes"], elementRef: true }, { include });
     violations.push(...contrasts.violations);
     for (const { element } of contrasts.passes.flatMap(({ nodes }) => nodes)) readable.add(style(element));
   }

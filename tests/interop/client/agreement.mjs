@@ -1,22 +1,22 @@
-// The tellers' agreement (chapter 10.3): which messages count, and what is decided.
+// The tellers' agreement protocol (chapter 10.3): which messages are valid, and which value is decided.
 
 import { hash } from "./bytes.mjs";
 
-/** Which of n tellers proposes first. */
+/** Return the index, among n tellers, of the one that proposes in round 0. */
 export const firstOf = (instance, n) => Number(BigInt(`0x${hash(instance).toString("hex")}`) % BigInt(n));
 
 export class Agreement {
-  /** sealed: is this teller's signature good for a value and a round? */
+  /** sealed: a function that checks a teller's signature for a round and a value. */
   constructor(tellers, q, first, sealed) {
     Object.assign(this, { tellers, q, first, sealed });
     this.valid = new Map();
-    this.decided = null; // [round, value], the lowest such round
+    this.decided = null; // [round, value] of the lowest round that decided
   }
 
-  /** The tellers of the valid messages of a sort and round that are named in `deps`. */
-  named(deps, sort, round, value = null) {
-    const found = deps.map((dep) => this.valid.get(dep)).filter((one) => one && one.sort === sort && one.round === round && (value === null || one.value === value));
-    return new Set(found.map((one) => one.author));
+  /** Return the authors of the valid messages in `deps` that have the given type, round and (optionally) value. */
+  named(deps, kind, round, value = null) {
+    const messages = deps.map((dep) => this.valid.get(dep)).filter((message) => message && message.sort === kind && message.round === round && (value === null || message.value === value));
+    return new Set(messages.map((message) => message.author));
   }
 
   judge({ author, sort, round, value, validRound, deps, signature }) {
@@ -34,8 +34,8 @@ export class Agreement {
   }
 
   add(message) {
-    const why = this.judge(message);
-    if (why !== null) return why;
+    const refusal = this.judge(message);
+    if (refusal !== null) return refusal;
     this.valid.set(message.id, message);
     const { sort, round, value } = message;
     if (sort === "precommit" && value !== "" && this.precommitted([...this.valid.keys()], round, value).size >= this.q) {
@@ -48,9 +48,9 @@ export class Agreement {
     return this.named(ids, "precommit", round, value);
   }
 
-  /** Values that a quorum of precommits of one round stands for, among these messages. */
+  /** Return the values for which `deps` holds a quorum of precommits from a single round. */
   decidedIn(deps) {
-    const votes = deps.map((dep) => this.valid.get(dep)).filter((one) => one && one.sort === "precommit" && one.value !== "");
+    const votes = deps.map((dep) => this.valid.get(dep)).filter((message) => message && message.sort === "precommit" && message.value !== "");
     return votes.filter(({ round, value }) => this.precommitted(deps, round, value).size >= this.q).map(({ value }) => value);
   }
 }

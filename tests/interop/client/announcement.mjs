@@ -1,4 +1,5 @@
-// What a certificate shows of an assembly: that the vote was on the agenda, and the agenda sent in time (chapter 18.8).
+// Checks that a certificate's vote was on the agenda of an assembly, and that the agenda was sent in time (chapter
+// 18.8).
 
 import { checkAnnounced, checkSecondCall, itemsOf } from "./assemblies.mjs";
 import { hash, hex, isBytes, require, same } from "./bytes.mjs";
@@ -12,7 +13,7 @@ import { fits } from "./shapes.mjs";
 const FIELDS = ["call", "noticed", "gives", "first"];
 const isList = (value) => Array.isArray(value) && value.every(isBytes);
 
-/** The field `assembly` of a certificate, or null. */
+/** Validate the `assembly` field of a certificate. Return null if it has none. */
 export const readAnnouncement = (assembly) => {
   if (assembly === null) return null;
   const { call, noticed, gives = null, first = null } = assembly;
@@ -27,7 +28,11 @@ const readSigned = (data, kind) => {
   return operation;
 };
 
-/** Refuses a vote that was not announced like this. opening: its operation; tellers: the keys of those who counted. */
+/**
+ * Throw unless the vote was properly announced.
+ * opening: the operation that opened the vote.
+ * tellers: the keys of the tellers that counted it.
+ */
 export const checkAnnouncement = ({ call: data, noticed, first }, opening, charter, tellers) => {
   const { assembly: rules } = charter;
   const { q } = profileNamed(charter.tellers);
@@ -38,10 +43,10 @@ export const checkAnnouncement = ({ call: data, noticed, first }, opening, chart
   require(item?.title !== undefined && call.body.titles.length === call.body.items.length, "item-agenda");
   const { begins } = call.body;
   checkAnnounced(body, contents[body.title], item, begins, rules);
-  const told = noticed.map((one) => readSigned(one, "teller.noticed"));
-  require(told.map(({ id }) => id).join() === body.noticed.map(hex).join() && told.every((one) => hex(one.body.call) === call.id), "certificate-notice");
-  require(new Set(told.map(({ author }) => author)).size === told.length && told.length >= q, "certificate-notice");
-  require(told.every(({ time }) => BigInt(time) <= BigInt(begins) - 1000n * BigInt(rules.notice)), "item-notice");
+  const notices = noticed.map((envelope) => readSigned(envelope, "teller.noticed"));
+  require(notices.map(({ id }) => id).join() === body.noticed.map(hex).join() && notices.every((notice) => hex(notice.body.call) === call.id), "certificate-notice");
+  require(new Set(notices.map(({ author }) => author)).size === notices.length && notices.length >= q, "certificate-notice");
+  require(notices.every(({ time }) => BigInt(time) <= BigInt(begins) - 1000n * BigInt(rules.notice)), "item-notice");
   if ((body.again ?? null) !== null) checkFirst(first, body, rules, q, tellers);
 };
 
@@ -52,8 +57,8 @@ const checkFirst = (first, body, rules, q, tellers) => {
   const record = certificate.places[certificate.body.record].bytes;
   const { round, signatures } = readSignatures(certificate.places[certificate.body.signatures].bytes);
   const message = encode([hash(record), round]);
-  const good = signatures.filter(([key, signature]) => tellers.some((one) => same(one, key)) && verify(key, DOMAINS.DECISION, message, signature));
+  const valid = signatures.filter(([key, signature]) => tellers.some((teller) => same(teller, key)) && verify(key, DOMAINS.DECISION, message, signature));
   const fields = decode(record);
-  require(certificate.id === hex(body.again) && hex(fields.ballot) === opening.id && same(opening.body.call, body.call) && good.length >= q, "certificate-first");
+  require(certificate.id === hex(body.again) && hex(fields.ballot) === opening.id && same(opening.body.call, body.call) && valid.length >= q, "certificate-first");
   checkSecondCall(body, opening.body, fields, rules);
 };

@@ -1,4 +1,4 @@
-// Answers the questions of `python -m tests.vectors.conform node answer.mjs`: one in each line of the input, as JSON.
+// Answers the requests of `python -m tests.vectors.conform node answer.mjs`. Each line of input is one request in JSON.
 
 import { createInterface } from "node:readline";
 
@@ -23,8 +23,8 @@ import { parseTicket } from "./ticket.mjs";
 import { readTrace } from "./traces.mjs";
 import { fitting, plain, readJson } from "./vectors.mjs";
 
-/** What `read` returns, with `valid`; or that the data is not valid, if it throws a refusal. */
-const valid = (read) => {
+/** Return the result of `read` with `valid: true`, or `valid: false` and the broken rule if it throws a refusal. */
+const validate = (read) => {
   try {
     return { valid: true, ...read() };
   } catch (error) {
@@ -54,40 +54,40 @@ const count = ({ question, votes: cast, roll, seed }) => {
 };
 
 const certificate = ({ data }) =>
-  valid(() => {
+  validate(() => {
     const { record } = examine(unhex(data));
     return { ballot: hex(record.ballot), outcome: record.outcome, voted: record.voted, elected: record.result?.elected ?? null };
   });
 
 const envelope = ({ envelope: data }) =>
-  valid(() => {
+  validate(() => {
     const { id, author, depth, deps, kind } = readEnvelope(unhex(data));
     return { id, author, depth, deps, kind };
   });
 
 const ANSWERS = {
   encode: ({ value }) => ({ encoded: hex(encode(plain(value))) }),
-  decode: ({ data }) => valid(() => void decode(unhex(data))),
+  decode: ({ data }) => validate(() => void decode(unhex(data))),
   names: ({ id }) => ({ operation: operationText(unhex(id)), person: personText(unhex(id)), peer: peerText(unhex(id)) }),
   signature: ({ domain, key, message, signature }) => ({ valid: verify(unhex(key), DOMAINS[domain], unhex(message), unhex(signature)) }),
   envelope,
-  founding: ({ envelope: data }) => valid(() => ({ council: new Council(readEnvelope(unhex(data))).id })),
+  founding: ({ envelope: data }) => validate(() => ({ council: new Council(readEnvelope(unhex(data))).id })),
   body: fitting,
-  charter: ({ data }) => valid(() => ({ digest: hex(charterDigest(readCharter(decode(unhex(data))))) })),
+  charter: ({ data }) => validate(() => ({ digest: hex(charterDigest(readCharter(decode(unhex(data))))) })),
   council,
   count,
-  ticket: ({ text }) => valid(() => ({ data: hex(parseTicket(text)) })),
-  text: ({ text }) => valid(() => void readPaper(text)),
+  ticket: ({ text }) => validate(() => ({ data: hex(parseTicket(text)) })),
+  text: ({ text }) => validate(() => void readPaper(text)),
   certificate,
-  bundle: ({ data }) => valid(() => void readBundle(unhex(data))),
-  trace: ({ data }) => valid(() => void readTrace(unhex(data))),
+  bundle: ({ data }) => validate(() => void readBundle(unhex(data))),
+  trace: ({ data }) => validate(() => void readTrace(unhex(data))),
   "light client": ({ founding, steps }) => ({ accepted: followAll(founding, steps).accepted }),
-  "ballot key": ({ published, context }) => valid(() => void readKey(unhex(published), unhex(context))),
-  "secret vote": (asked) => valid(() => void readVoteOf(asked)),
-  "open votes": (asked) => valid(() => ({ opened: openVotes(asked) })),
+  "ballot key": ({ published, context }) => validate(() => void readKey(unhex(published), unhex(context))),
+  "secret vote": (request) => validate(() => void readVoteOf(request)),
+  "open votes": (request) => validate(() => ({ opened: openVotes(request) })),
 };
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const asked = readJson(line);
-  console.log(JSON.stringify(ANSWERS[asked.ask]?.(asked) ?? null));
+  const request = readJson(line);
+  console.log(JSON.stringify(ANSWERS[request.ask]?.(request) ?? null));
 }

@@ -1,4 +1,4 @@
-// Archives of texts from elsewhere (chapter 5): what has an effect, and which text is at each place.
+// Archives of imported texts (chapter 5): which operations have an effect, and which text is on each page.
 
 import { hex } from "./bytes.mjs";
 
@@ -11,7 +11,7 @@ export class Archives {
     return /^archive\.(open|add)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
     if (kind === "archive.open") {
       this.owners.set(id, who);
@@ -24,10 +24,10 @@ export class Archives {
   }
 }
 
-/** The text at each place of an archive: its operation, its index there, and the day of its entry. */
-export const pagesOf = (opened, of) => {
+/** Map each page of an archive to its operation, the index of its text in that operation, and the day of its entry. */
+export const pagesOf = (opened, factsOf) => {
   const pages = new Map();
-  for (const { id, body } of of("archive.add").filter(({ body: { on } }) => hex(on) === opened.id))
-    body.pages.forEach(([entry, page, day], place) => pages.set(`${entry} ${page}`, [id, body.texts[place], day]));
+  for (const { id, body } of factsOf("archive.add").filter(({ body: { on } }) => hex(on) === opened.id))
+    body.pages.forEach(([entry, page, day], index) => pages.set(`${entry} ${page}`, [id, body.texts[index], day]));
   return Object.fromEntries(pages);
 };

@@ -1,4 +1,4 @@
-// One ballot (chapter 10): casts, closes, values, and the record of what came of it.
+// One ballot (chapter 10): its casts, closes and values, and the record of its result.
 
 import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { decode, encode } from "./cbor.mjs";
@@ -17,14 +17,14 @@ import { choose, isCounted } from "./rules.mjs";
 import { rollDigest } from "./state.mjs";
 import { meets } from "./threshold.mjs";
 
-const ROOM = 120 * 1024;
-const MAJORITY = ["charter", "rekey", "removal", "tellers"];
+const MAX_LIST_BYTES = 120 * 1024;
+const THRESHOLD_MATTERS = ["charter", "rekey", "removal", "tellers"];
 
 export const isAgainst = (choice) => ["no", "disagree", "block"].includes(choice);
 const isFor = (choice) => choice === "yes" || choice === "agree";
 
-/** How many casts of one voter the tellers list at most. */
-export const shareOf = (people, hidden) => Math.min(64, Math.floor(ROOM / (people * (hidden ? 35 + 437 : 35))));
+/** Return the largest number of casts that the tellers list for one voter. */
+export const shareOf = (people, hidden) => Math.min(64, Math.floor(MAX_LIST_BYTES / (people * (hidden ? 35 + 437 : 35))));
 
 const eightBytes = (number) => {
   const bytes = Buffer.alloc(8);
@@ -34,15 +34,15 @@ const eightBytes = (number) => {
 
 export const valueOf = (closes) => hex(hash(encode([...closes].sort().map(unhex))));
 
-const unwound = (nonce, times) => (times === 0 ? nonce : unwound(hash(nonce), times - 1));
+const hashRepeatedly = (nonce, times) => (times === 0 ? nonce : hashRepeatedly(hash(nonce), times - 1));
 
 export class Ballot {
-  /** committee: who alone is asked, and its remit; null where everybody is. */
+  /** committee: the committee that votes alone, with its remit, or null if the whole council votes. */
   constructor(id, { id: council, persons }, epoch, body, committee, endorsers = null) {
     const { charter, members, tellers } = epoch.state;
-    const heard = new Map([...members].filter(([, member]) => votersOf(epoch.state)(member))); // without suspended seats, and members without shares
-    const roll = endorsers !== null ? endorsers.roll : committee === null ? heard : new Map([...members].filter(([member]) => committee.members.includes(member)));
-    const ruled = committee === null ? charter.ballots.classes ?? null : null;
+    const eligible = new Map([...members].filter(([, member]) => votersOf(epoch.state)(member))); // excludes suspended seats and members without shares
+    const roll = endorsers !== null ? endorsers.roll : committee === null ? eligible : new Map([...members].filter(([member]) => committee.members.includes(member)));
+    const charterClasses = committee === null ? charter.ballots.classes ?? null : null;
     Object.assign(this, { id, council, body, charter, roll, whole: members, committee, epoch: epoch.number });
     this.shares = charter.shares === undefined ? null : sharesOf(epoch.state);
     this.tellers = tellers.map((teller) => teller.key);
@@ -51,28 +51,28 @@ export class Ballot {
     this.weights = new Map((body.weights ?? []).map(([member, a, b]) => [hex(member), fraction(a, b)]));
     this.drawn = isDrawn(body.question.rule);
     this.endorses = endorsers !== null;
-    this.classes = this.endorses ? null : ruled ?? body.classes ?? null;
+    this.classes = this.endorses ? null : charterClasses ?? body.classes ?? null;
     this.division = this.classes === null || this.drawn ? new Map() : this.divided(roll);
     this.each = this.classes?.by === "each" && isQuestion(body.question.rule);
     if (this.division.size && this.classes.by === "shares") this.weights = weightsOf(this.classes, this.division);
     if (this.endorses) this.weights = endorsers.weights;
-    /** Whether what votes weigh is the opener's word alone. */
-    this.stated = this.weights.size > 0 && ruled === null;
-    this.share = shareOf([...roll.values()].reduce((rows, { seat }) => rows + (seat === undefined ? 1 : 2), 0), this.hidden); // a seat says two sorts of things
+    /** Whether the weights come only from the ballot's opener, and not from the charter. */
+    this.stated = this.weights.size > 0 && charterClasses === null;
+    this.share = shareOf([...roll.values()].reduce((rows, { seat }) => rows + (seat === undefined ? 1 : 2), 0), this.hidden); // a seat has casts and standpoints
     this.here = isPrompt(charter) ? new Electorate(persons, epoch.number, members, roll, committee === null && charter.shares !== 0) : null;
     if (body.call !== undefined) this.meet();
-    this.votes = null; // where it is secret, its SecretVotes
-    this.early = new Set(); // words of its opener that it ends once all have voted
-    this.casts = new Map(); // id -> { id, voter, revision, time, choice }, a hidden one's choice being its commitment
+    this.votes = null; // a SecretVotes if the ballot is secret
+    this.early = new Set(); // the opener's requests to end the ballot once everyone has voted
+    this.casts = new Map(); // id -> { id, voter, revision, time, choice }; in a hidden ballot, choice is the commitment
     this.opened = new Map();
-    this.told = new Map(); // operation -> the standpoint that it tells
+    this.told = new Map(); // id of a `seat.tell` -> id of its standpoint
     this.standpoints = new Map(); // id -> { seat, link }
     this.accepts = new Map(); // id -> { teller, commitment }
     this.certificates = new Map(); // id -> { instance, record }
     this.instances = [this.begin(0)];
   }
 
-  /** It is about an item of an assembly's agenda (chapter 18). */
+  /** Set up a ballot on an item of an assembly's agenda (chapter 18). */
   meet() {
     const { again = null, effect = null } = this.body;
     this.rules = this.charter.assembly;
@@ -81,16 +81,16 @@ export class Ballot {
     this.version = effect?.kind === "adopt" ? hex(effect.version) : null;
     [this.share, this.shareForOthers] = limitsOf(this.roll.size);
     this.secondQuorum = again === null ? null : this.rules.second.quorum;
-    this.proxies = new Map(); // id -> a cast with `owner`, whose vote it is
-    this.gives = new Map(); // id -> whom somebody let vote for her
+    this.proxies = new Map(); // id -> a proxy cast; `owner` is the member for whom it was made
+    this.gives = new Map(); // id -> a proxy grant
   }
 
-  /** What the votes of these people weigh. */
+  /** Map each member of a roll to the weight that their shares give them. */
   sharesIn(roll) {
     return new Map([...roll.keys()].map((who) => [who, fraction(this.shares.get(who) ?? this.charter.shares)]));
   }
 
-  /** Whether enough people voted, or people with enough shares. */
+  /** Whether the quorum is met, by heads, by shares or by both, as the charter requires. */
   isQuorate(casts, roll) {
     if (this.drawn || this.endorses) return true;
     const { of = "heads" } = this.rules === undefined ? {} : (this.body.again ?? null) === null ? this.rules : this.rules.second;
@@ -103,25 +103,25 @@ export class Ballot {
     return this.rules === undefined ? this.charter.ballots.quorum : this.secondQuorum ?? this.rules.quorum;
   }
 
-  /** Whether a record decides an item of an assembly, so that it cannot be asked again. */
+  /** Whether a record decides an agenda item, so that the item cannot be put to a vote again. */
   hasResult({ outcome, result }) {
     if (outcome !== "decided" || result.refused !== undefined) return false;
     const { effect = null } = this.body;
     return effect?.kind !== "elect" || result.elected.length === 0 || result.elected.some((option) => effect.candidates[option] !== null);
   }
 
-  /** By the rules `folkmoot/3` a class that nobody is in is none, where each has a say. */
+  /** Divide a roll into classes. From `folkmoot/3` on, empty classes are dropped if each class votes separately. */
   divided(roll) {
     const classes = [...divide(this.classes, roll)];
     return new Map(isInTurn(this.charter) && this.classes.by === "each" ? classes.filter(([, members]) => members.length) : classes);
   }
 
-  /** Whether it asks somebody, or may. */
+  /** Whether a member is, or may yet become, eligible to vote. */
   mayAsk(who) {
     return this.here === null ? this.roll.has(who) : this.committee === null || this.roll.has(this.here.place(who));
   }
 
-  /** Whom a value asks, how they are divided, and what their votes weigh. */
+  /** Return the roll, the classes and the weights that apply if a value is decided. */
   terms(number, value) {
     const { roll, division, weights } = this;
     if (this.here === null) return { roll, division, weights, named: this.committee !== null || this.endorses };
@@ -133,27 +133,27 @@ export class Ballot {
     return { roll: asked.roll, division: classes, weights: classes.size && this.classes.by === "shares" ? weightsOf(this.classes, classes) : weights, named: true };
   }
 
-  /** Whether nobody sees from a cast how she voted. */
+  /** Whether casts conceal their choice. */
   get isClosed() {
     return this.hidden || this.votes !== null;
   }
 
   begin(number) {
     const order = [...this.tellers].sort();
-    const sealed = (teller, round, value, signature) => signature !== null && verify(unhex(teller), DOMAINS.DECISION, this.message(this.record(number, value), round), signature);
+    const isSignedBy = (teller, round, value, signature) => signature !== null && verify(unhex(teller), DOMAINS.DECISION, this.message(this.record(number, value), round), signature);
     const first = firstOf(Buffer.concat([unhex(this.id), eightBytes(number)]), order.length);
-    return { closes: new Map(), values: new Map(), agreement: new Agreement(order, this.profile.q, first, sealed) };
+    return { closes: new Map(), values: new Map(), agreement: new Agreement(order, this.profile.q, first, isSignedBy) };
   }
 
   message(record, round) {
     return encode([hash(record), round]);
   }
 
-  /** What a seat says by an epoch of its council (chapter 15.4). */
+  /** Record a seat's standpoint, as given by an epoch of the seat's council (chapter 15.4). */
   tell(id, seat, link) {
-    const point = hex(hash(encode([unhex(seat), link.digest])));
-    this.told.set(id, point);
-    this.standpoints.set(point, { id: point, seat, link });
+    const standpoint = hex(hash(encode([unhex(seat), link.digest])));
+    this.told.set(id, standpoint);
+    this.standpoints.set(standpoint, { id: standpoint, seat, link });
   }
 
   // --- casts ----------------------------------------------------------------------------------------
@@ -172,16 +172,16 @@ export class Ballot {
     return this.judgeChoice(body);
   }
 
-  /** Why a choice does not fit the question, or is not in the form that this ballot needs. */
+  /** Return the rule that a choice breaks by not fitting the question or the ballot's form, or null. */
   judgeChoice({ choice = null, commitment = null, boxes = null, reason = null, sealed }) {
-    if (this.votes !== null) return sealed === undefined || [choice, commitment, boxes, reason].some((one) => one !== null) ? "cast-secret" : null;
+    if (this.votes !== null) return sealed === undefined || [choice, commitment, boxes, reason].some((field) => field !== null) ? "cast-secret" : null;
     if (sealed !== undefined) return "cast-open";
     if (this.hidden) return commitment === null || boxes === null || choice !== null ? "cast-hidden" : null;
     if (commitment !== null || boxes !== null) return "cast-open";
     return isChoice(this.body.question, choice) ? null : "choice";
   }
 
-  /** The voter's casts that may not lie in the past of one of this revision. */
+  /** Return the voter's casts of this revision or higher. None of them may be in the past of a new cast. */
   later(voter, revision) {
     return [...this.casts.values()].filter((cast) => cast.voter === voter && cast.revision >= revision);
   }
@@ -194,7 +194,7 @@ export class Ballot {
 
   judgeClose({ body, author }, casts, deps) {
     const committed = deps.map((dep) => this.accepts.get(dep)).filter((accept) => accept?.teller === author);
-    if (!committed.some((accept) => same(accept.commitment, unwound(body.nonce, body.instance + 1)))) return "close-nonce";
+    if (!committed.some((accept) => same(accept.commitment, hashRepeatedly(body.nonce, body.instance + 1)))) return "close-nonce";
     if (body.instance > 0) {
       const before = this.instances[body.instance - 1];
       const values = this.instances[body.instance] === undefined ? [] : before.agreement.decidedIn(deps);
@@ -207,8 +207,8 @@ export class Ballot {
     let listed = new Set(casts.map((cast) => this.told.get(cast) ?? cast));
     if (this.hidden) {
       const fitting = openings.filter(([cast, salt, choice]) => {
-        const said = listed.has(hex(cast)) ? this.casts.get(hex(cast)).choice : null;
-        return said !== null && same(said, hash(salt, encode(choice))) && isChoice(this.body.question, choice);
+        const commitment = listed.has(hex(cast)) ? this.casts.get(hex(cast)).choice : null;
+        return commitment !== null && same(commitment, hash(salt, encode(choice))) && isChoice(this.body.question, choice);
       });
       for (const [cast, , choice] of fitting) this.opened.set(hex(cast), choice);
       listed = new Set(fitting.map(([cast]) => hex(cast)));
@@ -222,93 +222,101 @@ export class Ballot {
     const { closes, values } = this.instances[number];
     const { f } = this.profile;
     const { extension, extensions } = this.charter.durations;
-    const all = values.get(value).map((id) => closes.get(id));
-    // Where no teller may lie it is extended once at most, and then counted (chapter 7.8); not where silence would be a no.
-    const counts = isLasting(this.charter) && f === 0 && !this.endorses;
-    const missed = all.filter((close) => close.attended).length < 2 * f + 1;
-    if (missed && !counts && number >= extensions) return { lapsed: true };
-    if (missed && number < (counts ? Math.min(1, extensions) : extensions)) {
-      const at = all.map((close) => BigInt(close.at)).sort((a, b) => (a < b ? 1 : -1));
-      const late = this.rules === undefined || at[f] > BigInt(this.deadlineOf(number)) + 3_600_000n;
-      return { extended: Number(at[f]) + (late ? extension : this.rules.vote) * 1000 };
+    const chosen = values.get(value).map((id) => closes.get(id));
+    // If the profile tolerates no lying teller, the ballot is extended at most once and then counted (chapter 7.8).
+    // Endorsements are excluded, because there a missing vote counts as a no.
+    const countsAnyway = isLasting(this.charter) && f === 0 && !this.endorses;
+    const missed = chosen.filter((close) => close.attended).length < 2 * f + 1;
+    if (missed && !countsAnyway && number >= extensions) return { lapsed: true };
+    if (missed && number < (countsAnyway ? Math.min(1, extensions) : extensions)) {
+      const closeTimes = chosen.map((close) => BigInt(close.at)).sort((a, b) => (a < b ? 1 : -1));
+      const late = this.rules === undefined || closeTimes[f] > BigInt(this.deadlineOf(number)) + 3_600_000n;
+      return { extended: Number(closeTimes[f]) + (late ? extension : this.rules.vote) * 1000 };
     }
     const listed = new Map();
-    for (const close of all) for (const cast of close.casts) listed.set(cast, (listed.get(cast) ?? 0) + 1);
+    for (const close of chosen) for (const cast of close.casts) listed.set(cast, (listed.get(cast) ?? 0) + 1);
     return { counted: [...listed].filter(([, tellers]) => this.votes !== null || tellers > f).map(([cast]) => cast) };
   }
 
-  /** The cast that counts for each voter, by voter. */
+  /** Return the cast that counts for each voter, sorted by voter. */
   counted(number, value) {
     const best = new Map();
     const listed = (this.outcome(number, value).counted ?? []).sort();
-    const said = this.seatsSay(listed.filter((id) => this.standpoints.has(id)));
+    const positions = this.seatsSay(listed.filter((id) => this.standpoints.has(id)));
     for (const id of listed) {
       const cast = this.casts.get(id);
-      if (cast === undefined || said.get(cast.voter)?.allows(cast) === false) continue;
+      if (cast === undefined || positions.get(cast.voter)?.allows(cast) === false) continue;
       if (this.votes !== null && !this.votes.holds(id)) continue;
       const other = best.get(cast.voter);
       if (other === undefined || cast.revision > other.revision || (cast.revision === other.revision && cast.time > other.time)) best.set(cast.voter, cast);
     }
-    for (const [seat, { cast }] of said) if (cast !== null) best.set(seat, cast);
+    for (const [seat, { cast }] of positions) if (cast !== null) best.set(seat, cast);
     const { roll } = this.terms(number, value);
     const casts = this.here === null ? [...best.values()] : this.here.chosen(best.values(), roll);
     if (this.rules !== undefined) casts.push(...this.castsForOthers(listed, roll, new Set(casts.map(({ voter }) => voter))));
     return casts.sort((a, b) => (a.voter < b.voter ? -1 : 1)).map((cast) => (this.hidden ? { ...cast, choice: this.opened.get(cast.id) } : cast));
   }
 
-  /** When an attempt to close the ballot was to end. */
+  /** Return the deadline of an instance, that is, of one attempt to close the ballot. */
   deadlineOf(number) {
     const decided = number === 0 ? null : this.instances[number - 1].agreement.decided;
     return decided === null ? this.body.deadline : this.outcome(number - 1, decided[1]).extended;
   }
 
-  /** The votes that others cast for those who did not vote (chapter 18.6). */
+  /** Return the proxy casts that count for members who did not vote themselves (chapter 18.6). */
   castsForOthers(listed, roll, voted) {
     const { here, rules } = this;
     const rank = (who) => here.persons.all(who).indexOf(who);
-    const first = (some) =>
-      some.sort((a, b) => rank(b.voter) - rank(a.voter) || b.revision - a.revision || (a.time === b.time ? (a.id < b.id ? -1 : 1) : a.time > b.time ? -1 : 1))[0];
+    const newest = (entries) =>
+      entries.sort((a, b) => rank(b.voter) - rank(a.voter) || b.revision - a.revision || (a.time === b.time ? (a.id < b.id ? -1 : 1) : a.time > b.time ? -1 : 1))[0];
     const gives = listed.filter((id) => this.gives.has(id)).map((id) => this.gives.get(id));
     const casts = listed.filter((id) => this.proxies.has(id)).map((id) => this.proxies.get(id));
-    const found = new Map();
+    const byHolder = new Map();
     for (const owner of roll.keys()) {
       if (voted.has(owner)) continue;
-      const to = first(gives.filter(({ voter }) => here.place(voter) === owner))?.to ?? null;
+      const to = newest(gives.filter(({ voter }) => here.place(voter) === owner))?.to ?? null;
       const holder = to === null ? owner : here.place(to);
-      const isTenant = this.whole.has(holder) && !this.roll.has(holder); // without shares
-      if (holder === owner || !(roll.has(holder) || isTenant)) continue;
-      const said = casts.filter((cast) => here.place(cast.owner) === owner && here.place(cast.voter) === holder);
-      const cast = first(said.filter(({ id }) => this.votes === null || this.votes.holds(id)));
-      if (cast !== undefined) found.set(holder, [...(found.get(holder) ?? []), { ...cast, voter: owner, signer: holder }]);
+      const hasNoShares = this.whole.has(holder) && !this.roll.has(holder); // a member without shares may still be a proxy
+      if (holder === owner || !(roll.has(holder) || hasNoShares)) continue;
+      const candidates = casts.filter((cast) => here.place(cast.owner) === owner && here.place(cast.voter) === holder);
+      const cast = newest(candidates.filter(({ id }) => this.votes === null || this.votes.holds(id)));
+      if (cast !== undefined) byHolder.set(holder, [...(byHolder.get(holder) ?? []), { ...cast, voter: owner, signer: holder }]);
     }
     const latest = (a, b) => (a.time === b.time ? (a.id < b.id ? -1 : 1) : a.time > b.time ? -1 : 1);
-    return [...found.values()].flatMap((some) => some.sort(latest).slice(0, rules.proxies));
+    return [...byHolder.values()].flatMap((held) => held.sort(latest).slice(0, rules.proxies));
   }
 
-  /** Of each seat with a standpoint: the cast that this is, if it is one, and which of its delegate's casts may count. */
+  /**
+   * For each seat with a standpoint, return the cast that it amounts to (or null), and a test for which casts of the
+   * seat's delegate may count.
+   */
   seatsSay(points) {
-    const said = new Map();
-    for (const { id, seat, link } of points.map((one) => this.standpoints.get(one)).sort((a, b) => a.link.number - b.link.number)) {
+    const positions = new Map();
+    for (const { id, seat, link } of points.map((point) => this.standpoints.get(point)).sort((a, b) => a.link.number - b.link.number)) {
       const { question, deadline } = this.body;
       const mandate = link.mandates.get(this.council) ?? null;
-      const speaks = mandate !== null && BigInt(mandate.until) >= BigInt(deadline) ? hex(mandate.delegates[0].device) : null;
+      const delegateDevice = mandate !== null && BigInt(mandate.until) >= BigInt(deadline) ? hex(mandate.delegates[0].device) : null;
       const { split = [], allowed = [] } = link.instructions.get(`${this.council} ${this.id}`) ?? {};
-      const unknown = [...split.map(([, , choice]) => choice), ...allowed].some((choice) => !isChoice(question, choice));
+      const hasInvalidChoice = [...split.map(([, , choice]) => choice), ...allowed].some((choice) => !isChoice(question, choice));
       const parts = split.map(([a, b, choice]) => [fraction(a, b), choice]);
-      const whole = split.length === 1 && BigInt(split[0][0]) === BigInt(split[0][1]);
-      const fits = (choice) => !allowed.length || allowed.some((one) => same(encode(one), encode(choice)));
-      // Only a council's own decision, and one answer, endorses anything.
-      const vain = this.endorses && (!whole || link.instructions.get(`${this.council} ${this.id}`).alone === true);
-      said.set(seat, {
-        cast: vain || unknown || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: whole ? split[0][2] : null, parts },
-        allows: (cast) => !unknown && !split.length && cast.author === speaks && fits(cast.choice),
+      const isUnsplit = split.length === 1 && BigInt(split[0][0]) === BigInt(split[0][1]);
+      const fits = (choice) => !allowed.length || allowed.some((option) => same(encode(option), encode(choice)));
+      // An endorsement needs the council's own decision, and that decision must be a single answer.
+      const isVoid = this.endorses && (!isUnsplit || link.instructions.get(`${this.council} ${this.id}`).alone === true);
+      positions.set(seat, {
+        cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts },
+        allows: (cast) => !hasInvalidChoice && !split.length && cast.author === delegateDevice && fits(cast.choice),
       });
     }
-    return said;
+    return positions;
   }
 
-  /** The record that a value makes: canonical bytes. `given`: a record whose result is taken over where this client does not count the rule. opened: a secret ballot's votes. */
-  record(number, value, given = null, opened = null) {
+  /**
+   * Return the record that follows from a value, as canonical bytes.
+   * claimed: a record whose result is copied if this client cannot count the rule.
+   * opened: the decrypted votes of a secret ballot.
+   */
+  record(number, value, claimed = null, opened = null) {
     const casts = this.counted(number, value);
     const { roll, named } = this.terms(number, value);
     const fields = {
@@ -328,49 +336,50 @@ export class Ballot {
     if (this.votes !== null && signers.size < 3) return encode({ ...fields, outcome: "no quorum" });
     if (this.votes !== null && opened === null) return encode({ ...fields, outcome: "sealed" });
     const votes = opened && { votes: hash(encode(opened.map(({ vote }) => vote))) };
-    return encode({ ...fields, outcome: "decided", ...votes, ...this.results(opened ?? casts, number, value, given) });
+    return encode({ ...fields, outcome: "decided", ...votes, ...this.results(opened ?? casts, number, value, claimed) });
   }
 
-  results(casts, number, value, given) {
+  results(casts, number, value, claimed) {
     const { question } = this.body;
-    const { roll: asked, division, weights: weighed } = this.terms(number, value);
+    const { roll: asked, division, weights: voterWeights } = this.terms(number, value);
     if (!isQuestion(question.rule) && !isCounted(question.rule)) {
-      require(given !== null, "uncounted");
-      const { result, equal } = decode(given);
+      require(claimed !== null, "uncounted");
+      const { result, equal } = decode(claimed);
       return this.weights.size ? { result, equal } : { result };
     }
     const { closes, values } = this.instances[number];
     const seed = lotSeed(unhex(this.id), number, values.get(value).map((id) => closes.get(id).nonce));
-    // Each share of a seat is a vote of that part of its weight.
+    // Each part of a seat's split vote counts with that fraction of the seat's weight.
     const votesOf = (weigh) => casts.flatMap((cast) => (cast.parts ?? [[fraction(1), cast.choice]]).map(([share, choice]) => [times(share, weigh(cast.voter)), choice]));
     const count = (votes, roll) => (isQuestion(question.rule) ? tally(question, votes, roll) : choose(question, votes, seed));
     const equal = count(votesOf(() => fraction(1)), fraction(asked.size));
-    if (this.each) return { result: equal, classes: [...division].map((one) => this.inClass(one, casts)) };
+    if (this.each) return { result: equal, classes: [...division].map((entry) => this.inClass(entry, casts)) };
     if (!this.weights.size) return { result: equal };
-    const weightOf = (voter) => weighed.get(voter) ?? fraction(1);
+    const weightOf = (voter) => voterWeights.get(voter) ?? fraction(1);
     const roll = sum([...asked.keys()].map(weightOf));
     const weights = [...division].map(([name, members]) => [name, members.length, written(weightOf(members[0]))]);
     return { result: count(votesOf(weightOf), roll), equal, ...(weights.length && { weights }) };
   }
 
   inClass([name, members], casts) {
-    const theirs = casts.filter((cast) => members.includes(cast.voter));
-    const votes = theirs.map((cast) => [fraction(1), cast.choice]);
+    const classCasts = casts.filter((cast) => members.includes(cast.voter));
+    const votes = classCasts.map((cast) => [fraction(1), cast.choice]);
     return [name, members.length, votes.length, tally(this.body.question, votes, fraction(members.length))];
   }
 
-  /** What an epoch has to know of a certificate. */
+  /** Return what an epoch needs to know about a certificate. */
   decision(number, value, record, opened = null) {
     const casts = this.counted(number, value);
     const { effect = null, committee = null, deadline } = this.body;
     const choices = (opened ?? casts).map((cast) => cast.choice);
-    // In a secret ballot nobody knows who was.
+    // A secret ballot does not reveal who voted against, so all its voters count as against if the noes outnumber the
+    // yeses.
     const isRefused = choices.filter(isAgainst).length > choices.filter(isFor).length;
     const against = effect === null || !this.isClosed ? [] : casts.filter(({ choice }) => (this.body.hidden ? isAgainst(choice) : isRefused));
     const elected = effect?.kind === "elect" ? (decode(record).result?.elected ?? []) : [];
     const kept = elected.length > 0 && elected.every((option) => effect.candidates[option] === null) ? effect : null;
     const { result, equal } = decode(record);
-    const endorses = this.endorses && result !== undefined ? { subject: hex(this.body.endorses), opened: this.epoch, adopted: [result, equal].every((one) => one?.elected.length > 0) } : null;
+    const endorses = this.endorses && result !== undefined ? { subject: hex(this.body.endorses), opened: this.epoch, adopted: [result, equal].every((count) => count?.elected.length > 0) } : null;
     const item = this.rules !== undefined && this.hasResult(decode(record)) ? `${hex(this.body.call)} ${this.body.item} ${this.version ?? ""}` : null;
     return {
       item, ...(this.announced && { announced: this.announced }), endorses, kept, ballot: this.id, opened: this.epoch, effect: this.due(number, value, record, opened), committee,
@@ -378,21 +387,21 @@ export class Ballot {
     };
   }
 
-  /** What a record makes due, or null. */
+  /** Return the effect that a record makes due, or null. */
   due(number, value, record, opened = null) {
     const { effect = null } = this.body;
     const { result, equal, classes = [] } = decode(record);
-    const all = result === undefined ? [] : [result, ...(this.of === "both" ? [equal] : []), ...classes.map(([, , , one]) => one)];
-    if (effect === null || all.length === 0 || all.some((one) => one.elected.length === 0)) return null;
-    const beside = this.stated ? equal : result;
+    const results = result === undefined ? [] : [result, ...(this.of === "both" ? [equal] : []), ...classes.map(([, , , classResult]) => classResult)];
+    if (effect === null || results.length === 0 || results.some((count) => count.elected.length === 0)) return null;
+    const crossCheck = this.stated ? equal : result;
     if (effect.kind === "elect") {
-      if ([...beside.elected].sort().join() !== [...result.elected].sort().join()) return null;
-      const members = result.elected.map((option) => effect.candidates[option]).filter((one) => one !== null);
+      if ([...crossCheck.elected].sort().join() !== [...result.elected].sort().join()) return null;
+      const members = result.elected.map((option) => effect.candidates[option]).filter((candidate) => candidate !== null);
       return members.length ? { kind: "office", office: effect.office, members } : null;
     }
-    if (beside.elected.length === 0) return null;
+    if (crossCheck.elected.length === 0) return null;
     const matter = matterOf(effect);
-    if (MAJORITY.includes(matter) || (matter === "admission" && this.profile.f === 0)) {
+    if (THRESHOLD_MATTERS.includes(matter) || (matter === "admission" && this.profile.f === 0)) {
       const yes = (opened ?? this.counted(number, value)).filter((cast) => isFor(cast.choice)).length;
       const { size } = this.terms(number, value).roll;
       if (effect.kind === "remove" && isPrompt(this.charter)) return removes(this.charter, yes, size) && 2 * yes > size ? effect : null;

@@ -1,4 +1,4 @@
-// All ballots of a council: which operations about them have an effect (chapter 10).
+// All ballots of a council, and the rules that decide which operations on them have an effect (chapter 10).
 
 import { Refused, ascending, hash, hex, isBlank, isBytes, require, same, unhex } from "./bytes.mjs";
 import { decode, encode } from "./cbor.mjs";
@@ -17,8 +17,8 @@ import { SecretVotes, readKey } from "./secret.mjs";
 import { isBallotEffect } from "./shapes.mjs";
 import { isMajority } from "./threshold.mjs";
 
-const BOX = 48 + 16 + 2 + 384;
-const VOTES = ["teller.propose", "teller.prevote", "teller.precommit"];
+const BOX_BYTES = 48 + 16 + 2 + 384;
+const AGREEMENT_KINDS = ["teller.propose", "teller.prevote", "teller.precommit"];
 
 const hasSeats = (roll) => [...roll.values()].some(({ seat }) => seat !== undefined);
 
@@ -28,7 +28,7 @@ const readIds = (part) => {
   return list.map(hex);
 };
 
-/** What a close lists: casts, by the rules `folkmoot/4` who went or came, and in an assembly who lets whom vote for her. */
+/** Parse the lists in a close: the casts, the members who left or joined (from `folkmoot/4` on), and an assembly's proxy grants. */
 export const readLists = (part, ballot) => {
   if (ballot.here === null) return [readIds(part), [], []];
   const lists = decode(part);
@@ -39,7 +39,7 @@ export const readLists = (part, ballot) => {
 
 export const readOpenings = (part) => {
   const list = decode(part);
-  require(Array.isArray(list) && list.every((one) => Array.isArray(one) && one.length === 3 && isBytes(one[0]) && isBytes(one[1]) && one[1].length === 16), "openings");
+  require(Array.isArray(list) && list.every((row) => Array.isArray(row) && row.length === 3 && isBytes(row[0]) && isBytes(row[1]) && row[1].length === 16), "openings");
   require(ascending(list.map(([cast]) => cast)), "openings");
   return list;
 };
@@ -48,30 +48,34 @@ const checkBoxes = (part, tellers) => {
   const list = decode(part);
   require(Array.isArray(list) && list.every((pair) => Array.isArray(pair) && pair.length === 2 && pair.every(isBytes)), "cast-boxes");
   require(ascending(list.map(([teller]) => teller)), "cast-boxes");
-  require(list.every(([teller, box]) => tellers.includes(hex(teller)) && box.length === BOX), "cast-boxes");
+  require(list.every(([teller, box]) => tellers.includes(hex(teller)) && box.length === BOX_BYTES), "cast-boxes");
 };
 
 const checkElection = ({ office, candidates }, { rule, options = [] }, members) => {
-  const people = candidates.filter((one) => one !== null).map(hex);
+  const people = candidates.filter((candidate) => candidate !== null).map(hex);
   require(isChoosing(rule) && candidates.length === options.length, "ballot-election");
-  require(people.length > 0 && new Set(people).size === people.length && people.every((one) => members.has(one)), "ballot-election");
+  require(people.length > 0 && new Set(people).size === people.length && people.every((person) => members.has(person)), "ballot-election");
   require(!isBlank(office), "ballot-election");
 };
 
-const checkDivision = ({ weights = [], classes = null, question }, ruled, members, inTurn) => {
+const checkDivision = ({ weights = [], classes = null, question }, charterClasses, members, inTurn) => {
   if (classes !== null) {
-    require(ruled === null, "ballot-classes");
+    require(charterClasses === null, "ballot-classes");
     checkClasses(classes, "ballot-classes");
     require(classes.by === "shares" || isQuestion(question.rule), "ballot-classes");
   }
-  const divided = ruled ?? classes;
+  const divided = charterClasses ?? classes;
   if (divided === null || isDrawn(question.rule)) return;
   require(weights.length === 0, "ballot-weights");
   if (inTurn && divided.by === "each") return;
-  require([...divide(divided, members).values()].every((one) => one.length > 0), "ballot-classes");
+  require([...divide(divided, members).values()].every((group) => group.length > 0), "ballot-classes");
 };
 
-/** Whether a ballot with these terms can be opened on a roll. asked: whom of it; committee: which, or null. */
+/**
+ * Throw unless a ballot with these terms may be opened.
+ * asked: the members who may vote.
+ * committee: the committee that votes, or null.
+ */
 export const checkTerms = (body, { members, charter }, asked, committee) => {
   const { effect = null, weights = [], classes = null, hidden = false, question } = body;
   checkQuestion(question);
@@ -92,21 +96,21 @@ export const checkTerms = (body, { members, charter }, asked, committee) => {
 };
 
 export class BallotBox {
-  /** judgeEffect: why an effect cannot be moved by an operation with these deps, or null. */
+  /** judgeEffect: a function that returns the rule that forbids moving an effect with the given deps, or null. */
   constructor(council, judgeEffect) {
     Object.assign(this, { council, judgeEffect });
     this.ballots = new Map();
     this.supports = new Map();
     this.epochs = new Map();
     this.assemblies = new Assemblies(this);
-    this.keys = new Map(); // by which tellers open secret ballots: operation -> [teller, key]
+    this.keys = new Map(); // the tellers' keys for secret ballots: operation -> [teller, key]
   }
 
   static judges(kind) {
     return kind === "seat.tell" || /^(assembly\.(call|open)|proxy\.(give|cast)|teller\.noticed)$/.test(kind) || /^ballot\.(support|open|cast|withdraw|early)$|^teller\.(accept|decline|seen|early|close|propose|prevote|precommit|certify|key|unseal|count)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take(fact, operation) {
     const { kind, body } = fact;
     try {
@@ -137,7 +141,7 @@ export class BallotBox {
         return null;
       }
       if (kind === "teller.key") return this.key(fact);
-      if (VOTES.includes(kind) && same(body.of, this.council.epoch(fact.epoch).digest)) return this.epochVote(fact, operation);
+      if (AGREEMENT_KINDS.includes(kind) && same(body.of, this.council.epoch(fact.epoch).digest)) return this.epochVote(fact, operation);
       const ballot = this.ballots.get(hex(body.of ?? body.ballot));
       require(ballot !== undefined, "ballot");
       this.teller(ballot, fact, operation);
@@ -181,20 +185,20 @@ export class BallotBox {
     require(same(body.epoch, digest), "ballot-epoch");
     require(members.size >= charter.size.min, "ballot-forming");
     const named = [...pins, ...supports, ...(proposal === null ? [] : [proposal])];
-    require(named.every((one) => deps.includes(hex(one))) && pins.every((pin) => this.version(pin)), "ballot-pins");
+    require(named.every((ref) => deps.includes(hex(ref))) && pins.every((pin) => this.version(pin)), "ballot-pins");
     const committee = askedOf(state, body, who);
     if (committee === null && body.call === undefined) this.checkBacking({ proposal, supports }, who, state);
     const asked = committee === null ? members : new Map([...members].filter(([member]) => committee.members.includes(member)));
     checkTerms(body, state, asked, committee);
-    const wrong = effect === null || effect.kind === "elect" ? null : this.judgeEffect(effect, deps, body.deadline);
-    require(wrong === null, wrong);
+    const refusal = effect === null || effect.kind === "elect" ? null : this.judgeEffect(effect, deps, body.deadline);
+    require(refusal === null, refusal);
     const ballot = new Ballot(id, this.council, { number, state }, body, committee);
     if (body.secret !== undefined) ballot.votes = this.secretVotes(ballot, deps, state);
     this.ballots.set(id, Object.assign(ballot, { opener: who, time }));
     if (body.call !== undefined) this.announce(ballot);
   }
 
-  /** What the call of its assembly means for a ballot: who may vote for whom, and since when the text is known. */
+  /** Give a ballot the proxy grants of its assembly and, if the call already knew the text, the length of the notice. */
   announce(ballot) {
     const call = this.assemblies.calls.get(hex(ballot.body.call));
     ballot.gives = call.gives;
@@ -202,26 +206,26 @@ export class BallotBox {
     if (version !== null && this.council.dag.knows(call.id, version)) Object.assign(ballot, { announced: call.id, days: BigInt(call.body.begins) - BigInt(call.time) });
   }
 
-  /** Somebody votes for another who asked her to (chapter 18.6). */
+  /** Record a vote that a proxy casts for another member (chapter 18.6). */
   castForOther(fact, { deps, places }) {
     const { id, author, body, who, time } = fact;
     this.assemblies.stateOfMember(fact);
     const ballot = this.ballots.get(hex(body.ballot));
     const owner = hex(body.for);
     require(ballot?.rules !== undefined && deps.includes(ballot.id), "ballot");
-    const asked = ({ voter, to }) => to !== null && this.assemblies.same(voter, owner) && this.assemblies.same(to, who);
-    require(deps.some((dep) => ballot.gives.has(dep) && asked(ballot.gives.get(dep))), "cast-proxy");
+    const authorizes = ({ voter, to }) => to !== null && this.assemblies.same(voter, owner) && this.assemblies.same(to, who);
+    require(deps.some((dep) => ballot.gives.has(dep) && authorizes(ballot.gives.get(dep))), "cast-proxy");
     require(body.revision < ballot.shareForOthers, "cast-revision");
-    checkRevision(body, [...ballot.proxies.values()].filter((one) => one.voter === who && one.owner === owner), deps, this.council.dag);
-    const why = ballot.judgeChoice(body);
-    require(why === null, why);
+    checkRevision(body, [...ballot.proxies.values()].filter((cast) => cast.voter === who && cast.owner === owner), deps, this.council.dag);
+    const refusal = ballot.judgeChoice(body);
+    require(refusal === null, refusal);
     const sealed = ballot.votes === null ? null : places[body.sealed].bytes;
     require(sealed === null || sealed.length === ballot.votes.size, "cast-secret");
     ballot.votes?.sealed.set(id, { voter: owner, part: sealed });
     ballot.proxies.set(id, { id, author, voter: who, owner, revision: body.revision, time, choice: body.choice });
   }
 
-  /** Anybody in standing asks the councils that sit here (chapter 15.6). */
+  /** Open a ballot that asks the seated councils for their endorsement. Any member may do so (chapter 15.6). */
   askToEndorse({ id, body, who, epoch, time }, { deps }) {
     const { state, digest, number } = this.council.epoch(epoch);
     const { pins = [] } = body;
@@ -242,7 +246,7 @@ export class BallotBox {
     const width = Math.ceil(Math.max(1, options.length) / 29);
     require(roll.size * (96 * width + 128) + 32 * (6 + width) <= 131_072, "ballot-secret");
     const named = secret.map(hex).filter((key) => deps.includes(key) && this.keys.has(key)).map((key) => this.keys.get(key));
-    const known = new Set(named.map(([teller]) => teller).filter((one) => tellers.some((teller) => teller.key === one)));
+    const known = new Set(named.map(([teller]) => teller).filter((key) => tellers.some((teller) => teller.key === key)));
     const { q } = profileNamed(charter.tellers);
     require(known.size === secret.length && named.length === secret.length && named.length >= q, "ballot-keys");
     const votes = new SecretVotes(id, question, named, q);
@@ -250,7 +254,7 @@ export class BallotBox {
     return votes;
   }
 
-  /** The charter's conditions for a ballot of the whole council. */
+  /** Check the charter's conditions on the opener and the supporters of a ballot of the whole council. */
   checkBacking({ proposal, supports }, who, state) {
     const { offices, members, charter } = state;
     const hasVote = votersOf(state);
@@ -258,10 +262,10 @@ export class BallotBox {
     require(openers.length === 0 || openers.includes(who), "ballot-opener");
     const backers = new Set([who]);
     for (const support of supports) {
-      const one = this.supports.get(hex(support));
-      if (one !== undefined && proposal !== null && one.proposal === hex(proposal) && members.has(one.who)) backers.add(one.who);
+      const entry = this.supports.get(hex(support));
+      if (entry !== undefined && proposal !== null && entry.proposal === hex(proposal) && members.has(entry.who)) backers.add(entry.who);
     }
-    const counted = [...backers].filter((one) => hasVote(members.get(one)));
+    const counted = [...backers].filter((backer) => hasVote(members.get(backer)));
     require(counted.length >= charter.ballots.supporters, "ballot-supporters");
   }
 
@@ -269,8 +273,8 @@ export class BallotBox {
     const { id, author, body, who, time } = fact;
     const ballot = this.ballots.get(hex(body.ballot));
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
-    const why = ballot.judgeCast(fact, deps);
-    require(why === null, why);
+    const refusal = ballot.judgeCast(fact, deps);
+    require(refusal === null, refusal);
     const sealed = ballot.votes === null ? null : places[body.sealed].bytes;
     require(sealed === null || sealed.length === ballot.votes.size, "cast-secret");
     if (ballot.hidden) checkBoxes(places[body.boxes].bytes, ballot.tellers);
@@ -280,7 +284,7 @@ export class BallotBox {
     if (!ballot.isClosed && ballot.body.effect) fact.vote = { effect: ballot.body.effect, against: isAgainst(body.choice) };
   }
 
-  /** A seat stands as its council's epoch says that is taken in here. */
+  /** Record a seat's standpoint, from the latest epoch of the seat's council that this council has taken in. */
   tell({ id, body, epoch }, { deps }) {
     const ballot = this.ballots.get(hex(body.ballot));
     const seat = hex(body.seat);
@@ -291,7 +295,7 @@ export class BallotBox {
     ballot.tell(id, seat, link);
   }
 
-  /** It changes nothing here: only when tellers close a ballot, and what they list. */
+  /** Check a withdrawal. It changes no state: it only affects when the tellers close a ballot, and what they list. */
   withdraw({ body, who }, { deps }) {
     const call = this.assemblies.calls.get(hex(body.ballot));
     if (call !== undefined && deps.includes(call.id)) return require(call.needed === 1 && this.assemblies.same(call.who, who), "call-cancel");
@@ -300,7 +304,7 @@ export class BallotBox {
     require(!ballot.drawn && !ballot.endorses && (who === ballot.opener || ballot.mayAsk(who)), "withdraw-ballot");
   }
 
-  /** The same: when tellers close it. */
+  /** Record the opener's request for an early close. It only affects when the tellers close the ballot. */
   early({ id, body, who }, { deps }) {
     const ballot = this.ballots.get(hex(body.ballot));
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
@@ -320,11 +324,11 @@ export class BallotBox {
     require((ballot.votes ?? ballot).tellers.includes(author), "teller");
     if (kind === "teller.unseal" || kind === "teller.count") return this.unseal(ballot, fact, operation);
     if (kind === "teller.propose") return this.propose(ballot, fact, operation);
-    if (VOTES.includes(kind)) return this.vote(ballot, fact, operation);
+    if (AGREEMENT_KINDS.includes(kind)) return this.vote(ballot, fact, operation);
     if (kind === "teller.close") {
       const [casts, people, gives] = readLists(places[body.casts].bytes, ballot);
-      const why = ballot.judgeClose(fact, casts, deps);
-      require(why === null, why);
+      const refusal = ballot.judgeClose(fact, casts, deps);
+      require(refusal === null, refusal);
       require(gives.every((give) => ballot.gives.has(give)), "close-gives");
       require(this.council.dag.holds(deps, [...casts, ...gives]), "close-casts");
       require(!people.length || ballot.here.fits(people, fact.epoch, this.council.epoch(fact.epoch).state.members), "close-people");
@@ -342,7 +346,7 @@ export class BallotBox {
     }
   }
 
-  /** Whether a ballot can ask a member who was admitted after its opening (chapter 7.7). */
+  /** Whether a member who was admitted after a ballot opened may vote in it (chapter 7.7). */
   mayJoin(ballot, who) {
     const { state } = this.council.epoch(this.council.persons.since.get(who));
     if (ballot.endorses) return endorsers(ballot.body, state).roll.has(who);
@@ -350,7 +354,7 @@ export class BallotBox {
     return seat === undefined || (!seat[3] && ballot.votes === null && ballot.rules === undefined);
   }
 
-  /** Where a value lies: the number of its instance. */
+  /** Return the number of the instance in which a value was proposed, or -1. */
   static instanceOf(ballot, value) {
     return ballot.instances.findIndex((instance) => instance.values.has(hex(value)));
   }
@@ -369,14 +373,14 @@ export class BallotBox {
     votes.addTurn(id, author, body, [places[body.rows].bytes, places[body.proof].bytes], casts);
   }
 
-  /** The certificate of a secret ballot: its signatures first, then every proof behind it. */
+  /** Check the certificate of a secret ballot: first its signatures, then every proof behind it. */
   certifyOpened(ballot, { id, body }, { deps }, record, signatures) {
     const turn = deps.includes(hex(body.turn)) ? ballot.votes?.turns.get(hex(body.turn)) : undefined;
     const number = turn === undefined ? -1 : BallotBox.instanceOf(ballot, turn.value);
     require(number === body.instance && body.round === 0, "certify-turn");
     const message = ballot.message(record, 0);
-    const good = signatures.every(([key, signature]) => ballot.tellers.includes(hex(key)) && verify(key, DOMAINS.DECISION, message, signature));
-    require(good && signatures.length >= ballot.profile.q, "certify-signatures");
+    const allValid = signatures.every(([key, signature]) => ballot.tellers.includes(hex(key)) && verify(key, DOMAINS.DECISION, message, signature));
+    require(allValid && signatures.length >= ballot.profile.q, "certify-signatures");
     const value = hex(turn.value);
     const opened = ballot.votes.opened(turn, ballot.counted(number, value).map((cast) => cast.id));
     require(opened !== null && same(ballot.record(number, value, record, opened), record), "certify-record");
@@ -392,22 +396,22 @@ export class BallotBox {
     const { body } = fact;
     const { closes: names = [] } = body;
     const instance = ballot.instances[body.instance];
-    require(instance !== undefined && ascending(names) && names.every((one) => deps.includes(hex(one))), "propose-closes");
+    require(instance !== undefined && ascending(names) && names.every((name) => deps.includes(hex(name))), "propose-closes");
     const closes = names.map(hex);
-    require(closes.every((one) => instance.closes.has(one)), "propose-closes");
-    const makers = new Set(closes.map((one) => instance.closes.get(one).teller));
-    require(makers.size === closes.length && makers.size >= ballot.profile.q, "propose-closes");
+    require(closes.every((close) => instance.closes.has(close)), "propose-closes");
+    const authors = new Set(closes.map((close) => instance.closes.get(close).teller));
+    require(authors.size === closes.length && authors.size >= ballot.profile.q, "propose-closes");
     const value = valueOf(closes);
-    const why = instance.agreement.add(this.message(fact, deps, value));
-    require(why === null, why);
+    const refusal = instance.agreement.add(this.message(fact, deps, value));
+    require(refusal === null, refusal);
     instance.values.set(value, closes);
   }
 
   vote(ballot, fact, { deps }) {
     const instance = ballot.instances[fact.body.instance];
     require(instance !== undefined && deps.some((dep) => instance.closes.has(dep)), "vote-close");
-    const why = instance.agreement.add(this.message(fact, deps, hex(fact.body.value)));
-    require(why === null, why);
+    const refusal = instance.agreement.add(this.message(fact, deps, hex(fact.body.value)));
+    require(refusal === null, refusal);
     const last = ballot.instances.length - 1;
     const { decided } = instance.agreement;
     if (fact.body.instance === last && decided !== null && ballot.outcome(last, decided[1]).extended !== undefined) ballot.instances.push(ballot.begin(last + 1));
@@ -424,18 +428,18 @@ export class BallotBox {
       return;
     }
     const instance = ballot.instances[body.instance];
-    const value = instance && [...instance.values.keys()].find((one) => same(ballot.record(body.instance, one, record), record));
+    const value = instance && [...instance.values.keys()].find((proposed) => same(ballot.record(body.instance, proposed, record), record));
     require(value !== undefined, "certify-record");
     require(instance.agreement.precommitted(deps, round, value).size >= ballot.profile.q, "certify-deps");
     const message = ballot.message(record, round);
-    const good = signatures.every(([key, signature]) => ballot.tellers.includes(hex(key)) && verify(key, DOMAINS.DECISION, message, signature));
-    require(good && signatures.length >= ballot.profile.q, "certify-signatures");
+    const allValid = signatures.every(([key, signature]) => ballot.tellers.includes(hex(key)) && verify(key, DOMAINS.DECISION, message, signature));
+    require(allValid && signatures.length >= ballot.profile.q, "certify-signatures");
     require(ballot.outcome(body.instance, value).extended === undefined && decode(record).outcome !== "sealed", "certify-extended");
     ballot.certificates.set(id, { instance: body.instance, record });
     fact.decision = { ...this.present(ballot, fact, ballot.decision(body.instance, value, record)), record: hash(record) };
   }
 
-  /** By the rules `folkmoot/4` whoever left and is back holds an office as who she is now. */
+  /** From `folkmoot/4` on, an elected member who has left and returned holds the office under their current membership. */
   present(ballot, { epoch }, decision) {
     const { effect } = decision;
     if (ballot.here === null || effect?.kind !== "office") return decision;
@@ -443,36 +447,36 @@ export class BallotBox {
     return { ...decision, effect: { ...effect, members: members.map(unhex) } };
   }
 
-  /** A message of the agreement on the next epoch: nothing in the state depends on it, only whether it has an effect. */
+  /** Check a message of the agreement on the next epoch. The state does not depend on it. */
   epochVote(fact, { deps, places }) {
     const { body, epoch } = fact;
     if (body.instance !== 0) return "epoch-instance";
     const { state, digest } = this.council.epoch(epoch);
     const name = hex(digest);
     if (!this.epochs.has(name)) {
-      const sealed = (teller, round, value, signature) => signature !== null && verify(unhex(teller), DOMAINS.EPOCH, encode([unhex(value), round]), signature);
+      const isSignedBy = (teller, round, value, signature) => signature !== null && verify(unhex(teller), DOMAINS.EPOCH, encode([unhex(value), round]), signature);
       const order = state.tellers.map((teller) => teller.key);
-      this.epochs.set(name, new Agreement(order, profileNamed(state.profile).q, firstOf(digest, order.length), sealed));
+      this.epochs.set(name, new Agreement(order, profileNamed(state.profile).q, firstOf(digest, order.length), isSignedBy));
     }
-    const proposal = fact.kind === "teller.propose";
-    if (proposal && ((body.record ?? null) === null || (body.closes ?? []).length)) return "propose-record";
-    const value = proposal ? hex(hash(places[body.record].bytes)) : hex(body.value);
+    const isProposal = fact.kind === "teller.propose";
+    if (isProposal && ((body.record ?? null) === null || (body.closes ?? []).length)) return "propose-record";
+    const value = isProposal ? hex(hash(places[body.record].bytes)) : hex(body.value);
     return this.epochs.get(name).add(this.message(fact, deps, value));
   }
 
   // --- the state --------------------------------------------------------------------------------------
 
-  /** Of what is kept, for the state digest. */
+  /** Return the ballots' part of the state digest, limited to the operations that are kept. */
   data(kept) {
-    const held = (map) => [...map.keys()].filter((id) => kept.has(id)).sort();
-    return held(this.ballots).map((id) => {
+    const keptIds = (map) => [...map.keys()].filter((id) => kept.has(id)).sort();
+    return keptIds(this.ballots).map((id) => {
       const ballot = this.ballots.get(id);
       const certified = new Map();
-      for (const proof of held(ballot.certificates)) {
+      for (const proof of keptIds(ballot.certificates)) {
         const { instance, record } = ballot.certificates.get(proof);
         if (!certified.has(instance)) certified.set(instance, hash(record));
       }
-      return [unhex(id), [...held(ballot.casts), ...held(ballot.told), ...held(ballot.proxies ?? new Map())].sort().map(unhex), [...certified].sort(([a], [b]) => a - b)];
+      return [unhex(id), [...keptIds(ballot.casts), ...keptIds(ballot.told), ...keptIds(ballot.proxies ?? new Map())].sort().map(unhex), [...certified].sort(([a], [b]) => a - b)];
     });
   }
 }

@@ -1,4 +1,5 @@
-// What is said beside the state (chapter 5): whether it has an effect. Nothing else follows from it here.
+// Annotations and other operations outside the state digest (chapter 5). This module only decides whether they have an
+// effect.
 
 import { hex } from "./bytes.mjs";
 import { isMap } from "./cbor.mjs";
@@ -6,7 +7,7 @@ import { isDay } from "./rota.mjs";
 
 export const PEOPLE = ["admit", "remove", "rekey", "office", "elect", "elect-delegates", "mandate", "recall", "seat", "suspend"];
 
-/** What every language reads alike. */
+/** Whether a value uses only types that every programming language reads the same way. */
 const isPlain = (value) => {
   if (Array.isArray(value)) return value.every(isPlain);
   if (isMap(value)) return Object.values(value).every(isPlain);
@@ -16,29 +17,29 @@ const isPlain = (value) => {
 export class Beside {
   constructor(judge) {
     this.judge = judge;
-    this.said = new Map(); // operation -> its kind, and what it is about
+    this.said = new Map(); // operation -> its kind and its target
   }
 
   static judges(kind) {
     return /^talk\.(touch|hide|summary|deed|rule|names|edit)$|^app\.say$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
     const on = hex(body.on);
-    const why = deps.includes(on) ? this[kind.split(".")[1]](on, body, who, deps) : "beside-on";
-    if (why === null) this.said.set(id, { kind, on });
-    return why;
+    const refusal = deps.includes(on) ? this[kind.split(".")[1]](on, body, who, deps) : "beside-on";
+    if (refusal === null) this.said.set(id, { kind, on });
+    return refusal;
   }
 
   touch(on) {
     const ballot = this.judge.box.ballots.get(on);
-    const people = ballot !== undefined && (ballot.drawn || PEOPLE.includes(ballot.body.effect?.kind));
-    return this.judge.proposalOf.has(on) || (ballot !== undefined && !people) ? null : "touch";
+    const isAboutPeople = ballot !== undefined && (ballot.drawn || PEOPLE.includes(ballot.body.effect?.kind));
+    return this.judge.proposalOf.has(on) || (ballot !== undefined && !isAboutPeople) ? null : "touch";
   }
 
   hide(on, { hidden, reason = null }) {
-    if (![this.judge.remarks, this.said, this.judge.meetings.said].some((words) => words.has(on))) return "hide";
+    if (![this.judge.remarks, this.said, this.judge.meetings.said].some((operations) => operations.has(on))) return "hide";
     return hidden && reason === null ? "hide-reason" : null;
   }
 

@@ -1,15 +1,15 @@
-// Words of the book (chapter 5): whether they have an effect. Nothing else follows from them here.
+// Accounting operations (chapter 5). This module only decides whether they have an effect.
 
 import { hex } from "./bytes.mjs";
 import { isDay } from "./rota.mjs";
 
-const PLACES = { BIF: 0, CLP: 0, DJF: 0, GNF: 0, ISK: 0, JPY: 0, KMF: 0, KRW: 0, PYG: 0, RWF: 0, UGX: 0, VND: 0, VUV: 0, XAF: 0, XOF: 0, XPF: 0, BHD: 3, IQD: 3, JOD: 3, KWD: 3, LYD: 3, OMR: 3, TND: 3 };
+const DECIMAL_PLACES = { BIF: 0, CLP: 0, DJF: 0, GNF: 0, ISK: 0, JPY: 0, KMF: 0, KRW: 0, PYG: 0, RWF: 0, UGX: 0, VND: 0, VUV: 0, XAF: 0, XOF: 0, XPF: 0, BHD: 3, IQD: 3, JOD: 3, KWD: 3, LYD: 3, OMR: 3, TND: 3 };
 
-/** How many places an amount has after the point; null for a unit that is no money. */
-export const digits = (unit) => (/^[A-Z]{3}$/.test(unit) ? (PLACES[unit] ?? 2) : null);
+/** Return the number of decimal places of a currency, or null if the unit is not a currency. */
+export const digits = (unit) => (/^[A-Z]{3}$/.test(unit) ? (DECIMAL_PLACES[unit] ?? 2) : null);
 
 const utf8 = (text) => new TextEncoder().encode(text);
-const order = ([sort, name], [other, another]) => Buffer.compare(utf8(sort), utf8(other)) || Buffer.compare(name, another);
+const compareLines = ([kind, name], [otherKind, otherName]) => Buffer.compare(utf8(kind), utf8(otherKind)) || Buffer.compare(name, otherName);
 
 export class Book {
   constructor(judge) {
@@ -21,15 +21,15 @@ export class Book {
     return /^book\.(entry|sign|bill|receipt|mark|close|even|gift)$|^teller\.entries$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, epoch, who }, deps) {
     if ((kind === "teller.entries") !== (who === null)) return who === null ? "voice" : "entries-teller";
     const { entries, marks, lines, gives, by, day, on = null } = body;
     const joined = (member) => this.judge.council.joined(hex(member), epoch);
     if (lines) {
-      const ascend = lines.every((line, at) => at === 0 || order(lines[at - 1], line) < 0);
-      if (!ascend || lines.some(([, , amount]) => BigInt(amount) === 0n) || lines.reduce((sum, [, , amount]) => sum + BigInt(amount), 0n) !== 0n) return "book-lines";
-      if (!lines.every(([sort, name]) => sort !== "member" || joined(name))) return "book-member";
+      const isSorted = lines.every((line, i) => i === 0 || compareLines(lines[i - 1], line) < 0);
+      if (!isSorted || lines.some(([, , amount]) => BigInt(amount) === 0n) || lines.reduce((sum, [, , amount]) => sum + BigInt(amount), 0n) !== 0n) return "book-lines";
+      if (!lines.every(([kind, name]) => kind !== "member" || joined(name))) return "book-member";
     }
     if (by && !joined(by)) return "book-member";
     if (gives?.some(([who, whom]) => hex(who) === hex(whom))) return "book-even";

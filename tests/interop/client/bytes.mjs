@@ -1,18 +1,18 @@
-// Bytes: hashes, hexadecimal, order.
+// Helpers for bytes: hashing, hexadecimal and ordering.
 
 import { createHash } from "node:crypto";
 
 export const hash = (...pieces) => {
-  const made = createHash("sha256");
-  for (const piece of pieces) made.update(piece);
-  return made.digest();
+  const hasher = createHash("sha256");
+  for (const piece of pieces) hasher.update(piece);
+  return hasher.digest();
 };
 
 export const hex = (bytes) => Buffer.from(bytes).toString("hex");
 
 export const unhex = (text) => {
   const bytes = Buffer.from(text, "hex");
-  // Buffer.from stops silently at the first letter that is no digit.
+  // Buffer.from stops silently at the first character that is not a hexadecimal digit.
   if (bytes.length * 2 !== text.length) throw new Error(`not hexadecimal: ${text.slice(0, 80)}`);
   return bytes;
 };
@@ -21,10 +21,10 @@ export const isBytes = (value) => value instanceof Uint8Array;
 
 export const same = (a, b) => Buffer.compare(a, b) === 0;
 
-/** Are the items strictly ascending by their bytes? */
+/** Whether the items are in strictly ascending byte order. */
 export const ascending = (items) => items.every((item, i) => i === 0 || Buffer.compare(items[i - 1], item) < 0);
 
-/** What a reader refuses carries the rule that was broken. */
+/** The error for invalid input. `rule` names the rule that was broken. */
 export class Refused extends Error {
   constructor(rule, message = rule) {
     super(message);
@@ -32,9 +32,9 @@ export class Refused extends Error {
   }
 }
 
-export const require = (holds, rule, message) => {
-  if (!holds) throw new Refused(rule, message);
+export const require = (condition, rule, message) => {
+  if (!condition) throw new Refused(rule, message);
 };
 
-/** White space as the protocol lists it (chapter 6); JavaScript's own list is another. */
+/** Whether a text is only white space as chapter 6 defines it, which differs from JavaScript's definition. */
 export const isBlank = (text) => /^[\t-\r\x1c-\x20\x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]*$/.test(text);

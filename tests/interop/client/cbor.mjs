@@ -1,10 +1,11 @@
-// Canonical CBOR (chapter 1), written out: general libraries take and make more than it allows.
+// Canonical CBOR (chapter 1). It is written by hand because general libraries accept and produce more than it allows.
 //
-// Integers are numbers while these are exact, BigInt beyond; maps are objects without a prototype, so that no key can collide with what objects inherit.
+// Integers are numbers within the safe range and BigInt beyond it. Maps are objects without a prototype, so that no key
+// can collide with an inherited property.
 
 import { Refused, require } from "./bytes.mjs";
 
-const DEEPEST = 16;
+const MAX_DEPTH = 16;
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 const narrow = (value) =>
@@ -39,11 +40,11 @@ const write = (value, depth, out) => {
   } else if (value instanceof Uint8Array) {
     out.push(head(2, value.length), value);
   } else if (Array.isArray(value)) {
-    require(depth < DEEPEST, "nesting");
+    require(depth < MAX_DEPTH, "nesting");
     out.push(head(4, value.length));
     for (const item of value) write(item, depth + 1, out);
   } else if (isMap(value)) {
-    require(depth < DEEPEST, "nesting");
+    require(depth < MAX_DEPTH, "nesting");
     const entries = Object.keys(value).map((key) => [encode(key), value[key]]);
     entries.sort((a, b) => Buffer.compare(a[0], b[0]));
     out.push(head(5, entries.length));
@@ -79,12 +80,12 @@ class Reader {
     require(info < 28, "head", "indefinite length or reserved");
     const bytes = this.take(1 << (info - 24));
     const value = bytes.length === 8 ? bytes.readBigUInt64BE() : bytes.readUIntBE(0, bytes.length);
-    const least = [24, 0x100, 0x10000, 0x100000000][info - 24];
-    require(value >= least, "head", "a longer head than needed");
+    const minimum = [24, 0x100, 0x10000, 0x100000000][info - 24];
+    require(value >= minimum, "head", "a longer head than needed");
     return narrow(BigInt(value));
   }
 
-  /** A length: more than what is left would only make us reserve memory for nothing. */
+  /** Read a length. Reject one that exceeds the remaining input, so that no memory is allocated for it. */
   length(info) {
     const value = this.argument(info);
     require(value <= this.data.length - this.at, "cut-short");
@@ -111,11 +112,11 @@ class Reader {
     if (major === 2) return this.take(this.length(info));
     if (major === 3) return this.text(info);
     if (major === 4) {
-      require(depth < DEEPEST, "nesting");
+      require(depth < MAX_DEPTH, "nesting");
       return Array.from({ length: this.length(info) }, () => this.item(depth + 1));
     }
     if (major === 5) {
-      require(depth < DEEPEST, "nesting");
+      require(depth < MAX_DEPTH, "nesting");
       return this.map(this.length(info), depth);
     }
     if (first === 0xf4 || first === 0xf5) return first === 0xf5;
@@ -124,23 +125,23 @@ class Reader {
   }
 
   map(size, depth) {
-    const made = Object.create(null);
-    let before = null;
+    const result = Object.create(null);
+    let previousKey = null;
     for (let i = 0; i < size; i++) {
       const start = this.at;
       const first = this.take(1)[0];
       require(first >> 5 === 3, "key");
       const key = this.text(first & 31);
       const encoded = this.data.subarray(start, this.at);
-      require(before === null || Buffer.compare(before, encoded) < 0, "key-order");
-      before = encoded;
-      made[key] = this.item(depth + 1);
+      require(previousKey === null || Buffer.compare(previousKey, encoded) < 0, "key-order");
+      previousKey = encoded;
+      result[key] = this.item(depth + 1);
     }
-    return made;
+    return result;
   }
 }
 
-/** One item and nothing after it. */
+/** Decode exactly one item, and reject trailing bytes. */
 export const decode = (data, limit = Infinity) => {
   require(data.length <= limit, "size");
   const reader = new Reader(data);
@@ -149,7 +150,7 @@ export const decode = (data, limit = Infinity) => {
   return value;
 };
 
-/** A CBOR sequence (RFC 8742): items one after the other. */
+/** Decode a CBOR sequence (RFC 8742). */
 export const decodeSequence = (data) => {
   const reader = new Reader(data);
   const items = [];

@@ -1,4 +1,4 @@
-// Certificates (chapter 12): what one proves to whoever has nothing but the file and the tellers' keys.
+// Certificates (chapter 12): what can be verified with only the file and the tellers' keys.
 
 import { deepStrictEqual as equal, throws } from "node:assert";
 
@@ -14,28 +14,31 @@ import { enrolmentProven } from "./proofs.mjs";
 import { SecretVotes, readKey } from "./secret.mjs";
 import { fits } from "./shapes.mjs";
 
-const MOST = 16 * 1024 * 1024;
+const MAX_BYTES = 16 * 1024 * 1024;
 const FIELDS = ["version", "sort", "record", "round", "signatures", "tellers", "opening", "charter", "roll", "closes", "casts", "devices"];
-const MORE = ["voters", "votes", "keys", "turns", "back", "shares", "assembly"];
+const OPTIONAL_FIELDS = ["voters", "votes", "keys", "turns", "back", "shares", "assembly"];
 
-/** A file's fields, of their types; those that may be left out are null then. */
+/** Parse a certificate file and check the types of its fields. Missing optional fields become null. */
 export const readCertificate = (data) => {
-  const file = decode(data, MOST);
+  const file = decode(data, MAX_BYTES);
   require(isMap(file) && FIELDS.every((field) => field in file), "certificate");
-  require(Object.keys(file).every((field) => FIELDS.includes(field) || MORE.includes(field)), "certificate");
+  require(Object.keys(file).every((field) => FIELDS.includes(field) || OPTIONAL_FIELDS.includes(field)), "certificate");
   require(file.version === 1 && file.sort === "folkmoot certificate", "certificate-version");
   const { record, round, signatures, tellers, opening, charter } = file;
   require([record, opening].every(isBytes) && isMap(charter) && isInteger(round) && round >= 0 && round < 2 ** 32, "certificate");
   require([signatures, tellers].every(Array.isArray) && tellers.every(isBytes), "certificate");
   require(signatures.every((pair) => Array.isArray(pair) && pair.length === 2 && pair.every(isBytes)), "certificate");
-  return { ...Object.fromEntries(MORE.map((field) => [field, null])), ...file, assembly: readAnnouncement(file.assembly ?? null) };
+  return { ...Object.fromEntries(OPTIONAL_FIELDS.map((field) => [field, null])), ...file, assembly: readAnnouncement(file.assembly ?? null) };
 };
 
-/** What a certificate decides: `{record, counted}`, its record's fields, and whether everything was counted again. Refuses what proves nothing. */
+/**
+ * Verify a certificate, and throw if it is invalid. Return `{record, counted}`: the fields of its record, and whether
+ * the votes were recounted.
+ */
 export const examine = (data) => {
   const file = readCertificate(data);
   const charter = readCharter(file.charter);
-  const record = decode(file.record, MOST);
+  const record = decode(file.record, MAX_BYTES);
   const profile = profileNamed(charter.tellers);
   require(same(charterDigest(charter), record.charter), "certificate-charter");
   require(ascending(file.tellers) && file.tellers.length === profile.n, "certificate-tellers");
@@ -53,9 +56,9 @@ export const examine = (data) => {
   if (record.votes !== undefined) require(digestOf(file.votes) === hex(record.votes), "certificate-votes");
   require(!["extended", "sealed"].includes(record.outcome), "certificate-extended");
   if (file.assembly !== null) checkAnnouncement(file.assembly, opening, charter, file.tellers);
-  const whole = [file.roll, file.closes, file.casts, file.devices].every((one) => one !== null) && (opening.body.secret === undefined || file.keys !== null);
-  if (whole) countAgain(file, charter, record, opening);
-  return { record, counted: whole };
+  const canRecount = [file.roll, file.closes, file.casts, file.devices].every((field) => field !== null) && (opening.body.secret === undefined || file.keys !== null);
+  if (canRecount) recount(file, charter, record, opening);
+  return { record, counted: canRecount };
 };
 
 const memberOf = ([membership, person, since, devices, nodes, absent]) => [
@@ -63,26 +66,29 @@ const memberOf = ([membership, person, since, devices, nodes, absent]) => [
   { membership: hex(membership), person: hex(person), since, devices: new Set(devices.map(hex)), nodes: new Map(nodes.map(([node, addresses]) => [hex(node), addresses])), absent },
 ];
 
-/** Who is who, as far as the file tells: by `back`, of each later membership the one under which the ballot asks her. */
+/**
+ * Build a stand-in for `Persons` from the file's `back` field, which pairs each later membership of a person with the
+ * one under which they may vote.
+ */
 const personsOf = (back, epoch) => {
   const pairs = back.map((pair) => pair.map(hex));
   const firsts = new Map(pairs.flatMap(([who, asked]) => [[asked, asked], [who, asked]]));
   return {
     first: (who) => firsts.get(who) ?? who,
-    all: (who) => [...firsts].filter(([, first]) => first === (firsts.get(who) ?? who)).map(([one]) => one),
+    all: (who) => [...firsts].filter(([, first]) => first === (firsts.get(who) ?? who)).map(([member]) => member),
     since: new Map([...firsts.keys()].map((who) => [who, epoch + 1])),
   };
 };
 
-const countAgain = (file, charter, record, opening) => {
+const recount = (file, charter, record, opening) => {
   require(same(hash(encode(file.roll)), record.roll), "certificate-roll");
   require(record.instance <= charter.durations.extensions, "certificate-instance");
   const { body } = opening;
   const members = new Map(file.roll.map(memberOf));
   const voters = (file.voters ?? []).map(hex);
-  const [prompt, named] = [isPrompt(charter), record.committee !== undefined];
-  const committee = named ? { members: voters, remit: record.committee[1] } : null;
-  const asked = named ? new Map([...members].filter(([who]) => voters.includes(who))) : members;
+  const [prompt, hasCommittee] = [isPrompt(charter), record.committee !== undefined];
+  const committee = hasCommittee ? { members: voters, remit: record.committee[1] } : null;
+  const asked = hasCommittee ? new Map([...members].filter(([who]) => voters.includes(who))) : members;
   checkTerms(body, { charter, members }, asked, committee);
   const shares = new Map((file.shares ?? []).map(([who, number]) => [hex(who), number]));
   const state = { charter, members, shares, tellers: file.tellers.map((key) => ({ key: hex(key) })) };
@@ -90,25 +96,28 @@ const countAgain = (file, charter, record, opening) => {
   const ballot = new Ballot(opening.id, { id: opening.council, persons }, { number: record.epoch, state }, body, committee);
   if (body.secret !== undefined) ballot.votes = secretVotes(file, ballot, opening);
   while (ballot.instances.length <= record.instance) ballot.instances.push(ballot.begin(ballot.instances.length));
-  const passed = addCasts(file, ballot, prompt ? [...voters, ...(file.back ?? []).map(([who]) => hex(who))] : []);
+  const skipped = addCasts(file, ballot, prompt ? [...voters, ...(file.back ?? []).map(([who]) => hex(who))] : []);
   const [value, listed] = addCloses(file, ballot, record);
   const counting = ballot.outcome(record.instance, value).counted === undefined ? [] : listed;
-  require([...counting].sort().join() === [...ballot.casts.keys(), ...(ballot.proxies?.keys() ?? []), ...(ballot.gives?.keys() ?? []), ...passed].sort().join(), "certificate-missing");
+  require([...counting].sort().join() === [...ballot.casts.keys(), ...(ballot.proxies?.keys() ?? []), ...(ballot.gives?.keys() ?? []), ...skipped].sort().join(), "certificate-missing");
   const opened = file.turns === null ? null : openedBy(file, ballot, record, value);
   require(same(ballot.record(record.instance, value, file.record, opened), file.record), "certificate-recount");
 };
 
 const secretVotes = (file, ballot, { council }) => {
-  const made = file.keys.map(readEnvelope);
-  require(made.length === ballot.body.secret.length && made.every((one, i) => signed(one) && one.kind === "teller.key" && one.id === hex(ballot.body.secret[i])), "certificate-keys");
-  require(made.every(({ author }) => ballot.tellers.includes(author)), "certificate-keys");
-  const keys = made.map(({ author, body }) => [author, readKey(Buffer.concat([body.key, body.proof]), Buffer.concat([unhex(council), unhex(author)]))]);
+  const operations = file.keys.map(readEnvelope);
+  require(operations.length === ballot.body.secret.length && operations.every((op, i) => signed(op) && op.kind === "teller.key" && op.id === hex(ballot.body.secret[i])), "certificate-keys");
+  require(operations.every(({ author }) => ballot.tellers.includes(author)), "certificate-keys");
+  const keys = operations.map(({ author, body }) => [author, readKey(Buffer.concat([body.key, body.proof]), Buffer.concat([unhex(council), unhex(author)]))]);
   return new SecretVotes(ballot.id, ballot.body.question, keys, ballot.profile.q);
 };
 
-/** Takes the casts in; gives those of people who were not asked. others: later memberships, whose devices the file names without a grant. */
+/**
+ * Add the file's casts and proxy grants to the ballot. Return the ids of those whose authors were not eligible.
+ * others: later memberships, whose devices the file lists without a grant.
+ */
 const addCasts = (file, ballot, others) => {
-  const signers = ballot.rules === undefined ? ballot.roll : ballot.whole; // at an assembly, members without shares vote for others
+  const signers = ballot.rules === undefined ? ballot.roll : ballot.whole; // at an assembly, members without shares can be proxies
   const owner = new Map([...signers.values()].flatMap((member) => [...member.devices].map((device) => [device, member.membership])));
   for (const [device, membership, grant] of file.devices) {
     const member = signers.get(hex(membership));
@@ -120,13 +129,13 @@ const addCasts = (file, ballot, others) => {
     }
     owner.set(hex(device), hex(membership));
   }
-  const passed = new Set();
+  const skipped = new Set();
   for (const data of file.assembly?.gives ?? []) {
     const give = readEnvelope(data);
     const { id, author, kind, body, time } = give;
     require(signed(give) && kind === "proxy.give" && fits(give) && same(body.call, ballot.body.call), "certificate-proxy");
     const voter = owner.get(author);
-    if (voter === undefined) passed.add(id);
+    if (voter === undefined) skipped.add(id);
     else ballot.gives.set(id, { id, author, voter, revision: body.revision, time, to: body.to && hex(body.to) });
   }
   for (const data of file.casts) {
@@ -137,18 +146,18 @@ const addCasts = (file, ballot, others) => {
     const voter = owner.get(author);
     require(voter !== undefined || ballot.here !== null, "certificate-device");
     if (voter === undefined) {
-      passed.add(id);
+      skipped.add(id);
       continue;
     }
     if (ballot.votes !== null) {
       require(body.sealed !== undefined && places[body.sealed].bytes.length === ballot.votes.size, "certificate-cast");
       ballot.votes.sealed.set(id, { voter: isForOther ? hex(body.for) : voter, part: places[body.sealed].bytes });
     }
-    const said = { id, voter, revision: body.revision, time, choice: ballot.hidden ? body.commitment : body.choice };
-    if (isForOther) ballot.proxies.set(id, { ...said, owner: hex(body.for) });
-    else ballot.casts.set(id, said);
+    const entry = { id, voter, revision: body.revision, time, choice: ballot.hidden ? body.commitment : body.choice };
+    if (isForOther) ballot.proxies.set(id, { ...entry, owner: hex(body.for) });
+    else ballot.casts.set(id, entry);
   }
-  return passed;
+  return skipped;
 };
 
 const addCloses = (file, ballot, record) => {
@@ -164,14 +173,14 @@ const addCloses = (file, ballot, record) => {
     const shown = ballot.hidden ? openings.map(([cast]) => hex(cast)).filter((cast) => casts.includes(cast)) : casts;
     for (const cast of shown) listed.set(cast, (listed.get(cast) ?? 0) + 1);
     const known = casts.filter((cast) => ballot.isVote(cast) || ballot.gives?.has(cast));
-    // Whom a committee's ballot asked in the end the file says itself.
+    // For a committee's ballot, the file itself lists the final voters.
     ballot.addClose({ id, author, body }, known, ballot.committee === null ? people : [], openings);
   }
   const value = valueOf(closes.map(({ id }) => id));
   require(value === hex(record.value), "certificate-close");
   ballot.instances[record.instance].values.set(value, closes.map(({ id }) => id));
-  const enough = ballot.votes === null ? ballot.profile.f + 1 : 1;
-  return [value, [...listed].filter(([, tellers]) => tellers >= enough).map(([cast]) => cast)];
+  const minTellers = ballot.votes === null ? ballot.profile.f + 1 : 1;
+  return [value, [...listed].filter(([, tellers]) => tellers >= minTellers).map(([cast]) => cast)];
 };
 
 const openedBy = (file, ballot, record, value) => {
@@ -188,12 +197,12 @@ const openedBy = (file, ballot, record, value) => {
   return opened;
 };
 
-/** The vectors. */
+/** Check the test vectors for certificates. */
 export const checkCertificates = ({ certificates, also = [], refused }) => {
   for (const { ballot, file, outcome, voted, elected, counted } of [...certificates, ...also]) {
-    const found = examine(unhex(file));
-    const { record } = found;
-    equal([hex(record.ballot), record.outcome, record.voted, record.result?.elected ?? null, found.counted], [ballot, outcome, voted, elected, counted]);
+    const result = examine(unhex(file));
+    const { record } = result;
+    equal([hex(record.ballot), record.outcome, record.voted, record.result?.elected ?? null, result.counted], [ballot, outcome, voted, elected, counted]);
   }
   for (const { why, file } of refused) throws(() => examine(unhex(file)), (error) => error instanceof Refused, why);
   return { certificates: certificates.length, refused: refused.length };

@@ -1,9 +1,9 @@
-// A client of Folkmoot written from docs/protocol.md alone, checking itself:
+// The self-test of a Folkmoot client that was written from docs/protocol.md alone:
 //
-//   node check.mjs FOLDER       the test vectors, one line a file
-//   node check.mjs --log FILE   a log from `moot export`: every epoch and the state digest, made anew
+//   node check.mjs FOLDER       check the test vectors, and print one line for each file
+//   node check.mjs --log FILE   recompute every epoch and the state digest of a log from `moot export`
 //
-// Ends with 1 at a mismatch.
+// Exits with status 1 on a mismatch.
 
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -19,11 +19,11 @@ import { CHECKS, readJson } from "./vectors.mjs";
 
 const VECTORS = { ...CHECKS, bundles: checkBundles, certificates: checkCertificates, council: checkCouncil, federation: checkCouncil, limits: checkCouncil, rules: checkCouncil, foundings: checkFoundings, negentropy: checkComparisons, seats: checkSeats, secret: checkSecret, traces: checkTraces };
 
-const counts = (made) => Object.entries(made).map(([what, count]) => `${what} ${count}`).join(", ");
+const formatCounts = (totals) => Object.entries(totals).map(([name, count]) => `${name} ${count}`).join(", ");
 
 const attempt = (name, work) => {
   try {
-    console.log(`${name}: ok, ${counts(work())}`);
+    console.log(`${name}: ok, ${formatCounts(work())}`);
     return true;
   } catch (error) {
     console.log(`${name}: MISMATCH, ${error.stack}`);
@@ -50,5 +50,5 @@ if (first === undefined || (first === "--log" && second === undefined)) {
   console.error("usage: node check.mjs FOLDER | node check.mjs --log FILE");
   process.exit(2);
 }
-const good = first === "--log" ? attempt(second, () => checkLog(readFileSync(second))) : checkVectors(first);
-process.exitCode = good ? 0 : 1;
+const passed = first === "--log" ? attempt(second, () => checkLog(readFileSync(second))) : checkVectors(first);
+process.exitCode = passed ? 0 : 1;

@@ -1,4 +1,4 @@
-// One council (chapters 4 to 9): `insert` takes an operation in and says what became of it.
+// One council (chapters 4 to 9). `insert` adds an operation and reports the outcome.
 
 import { Refused, hex, require, same, unhex } from "./bytes.mjs";
 import { GROUP, UnknownRules, isInTurn, profileNamed, readCharter } from "./charter.mjs";
@@ -16,10 +16,10 @@ import { carriersOf } from "./seating.mjs";
 import { Standings, keysOf } from "./standings.mjs";
 import { absorb, foundingState, isGoverning } from "./state.mjs";
 
-const outcome = (what, more = {}) => ({ outcome: what, ...more });
+const outcome = (what, details = {}) => ({ outcome: what, ...details });
 
 export class Council {
-  /** The council that a founding operation founds. */
+  /** Create a council from its founding operation. */
   constructor(operation) {
     const { body } = operation;
     require(operation.deps.length === 0 && operation.kind === "council.found" && fits(operation), "founding");
@@ -46,13 +46,13 @@ export class Council {
     this.add(operation, 0, this.standings.at(operation.author, 0)).absorbed = 0;
   }
 
-  // --- what the judge asks --------------------------------------------------------------------------
+  // --- queries for the judge ------------------------------------------------------------------------
 
   epoch(number) {
     return this.epochs[number];
   }
 
-  /** Whether somebody was on the roll in this epoch or before. */
+  /** Whether a member was on the roll in this epoch or an earlier one. */
   joined(member, number) {
     return this.epochs.slice(0, number + 1).some(({ state }) => state.members.has(member));
   }
@@ -61,7 +61,7 @@ export class Council {
     return this.dag.get(id).standing.invitation !== undefined;
   }
 
-  /** Whose words an operation is, as its own past says; null for a teller's. */
+  /** Return the membership that wrote an operation, according to the operation's own past, or null for a teller. */
   membershipOf(id) {
     return this.isRequest(id) ? id : this.dag.get(id).standing.membership;
   }
@@ -72,11 +72,11 @@ export class Council {
     if (row.absorbed === 0 || this.epochs.some((epoch) => epoch.operation === row.id)) return true;
     const { invitation, until } = row.standing;
     if (invitation === undefined) return until === null;
-    // Whose standing had ended could make invitations, and requests on them, without end.
-    const made = this.dag.get(invitation);
-    const good = made.standing.until === null || (made.absorbed !== null && made.absorbed <= made.standing.until);
+    // Without this check, a key that has lost its standing could create any number of invitations and requests.
+    const invite = this.dag.get(invitation);
+    const isValid = invite.standing.until === null || (invite.absorbed !== null && invite.absorbed <= invite.standing.until);
     const { requests, uses } = this.invitations.get(invitation);
-    return good && requests.indexOf(row.id) < uses;
+    return isValid && requests.indexOf(row.id) < uses;
   }
 
   kept() {
@@ -88,24 +88,24 @@ export class Council {
     return headsOf(this.kept());
   }
 
-  /** The head with everything kept that no epoch took in: what stands to be decided. */
+  /** Return the head state plus all kept operations that no epoch has taken in yet. */
   pending() {
     const state = absorb(this.head, this.facts([...this.kept().keys()]));
     return isInTurn(this.head.charter) ? { ...state, motions: pendingMotions(this.head, this.dag, this.heads()) } : state;
   }
 
-  /** What governs and no epoch has taken in of the past of these. */
+  /** Return the governing facts in the past of `ids` that no epoch has taken in. */
   facts(ids) {
     return this.dag.gather(ids).filter((row) => row.fact && row.without === null && isGoverning(row.fact.kind)).map((row) => row.fact);
   }
 
-  // --- the way in -----------------------------------------------------------------------------------
+  // --- insertion ------------------------------------------------------------------------------------
 
   insert(operation) {
     try {
-      const made = this.tryInsert(operation);
+      const result = this.tryInsert(operation);
       // Nothing builds on a new operation yet, so it is only kept if it is a root.
-      return made.outcome === "inserted" ? { ...made, kept: this.isRoot(this.dag.get(operation.id)) } : made;
+      return result.outcome === "inserted" ? { ...result, kept: this.isRoot(this.dag.get(operation.id)) } : result;
     } catch (error) {
       if (error instanceof Refused) return outcome("refused", { rule: error.rule });
       if (error instanceof UnknownRules) return outcome("waiting");
@@ -123,13 +123,13 @@ export class Council {
     require(operation.depth === 1 + Math.max(...deps.map((dep) => dep.depth)), "depth");
     const epoch = Math.max(...deps.map((dep) => dep.epoch));
     const standing = this.standingOf(operation, epoch);
-    const good = isKnown(operation.kind) && fits(operation);
+    const isWellFormed = isKnown(operation.kind) && fits(operation);
     if (operation.kind === "council.epoch") {
-      require(good, "body");
+      require(isWellFormed, "body");
       return this.insertEpoch(operation, readClaim(operation), epoch, standing);
     }
     const row = this.add(operation, epoch, standing);
-    if (good) this.fold(row, operation);
+    if (isWellFormed) this.fold(row, operation);
     else if (isKnown(operation.kind)) row.without = "body";
     return outcome("inserted", { epoch, without: row.without });
   }
@@ -143,11 +143,11 @@ export class Council {
       return standing;
     }
     const [invitation] = operation.deps;
-    const made = this.invitations.get(invitation);
-    require(operation.deps.length === 1 && made !== undefined, "standing");
+    const invite = this.invitations.get(invitation);
+    require(operation.deps.length === 1 && invite !== undefined, "standing");
     const { kind, body, author } = operation;
-    if (made.person === undefined) require(kind === "council.request" && made.key === author, "standing");
-    else require(kind === "council.accept" && fits(operation) && hex(body.person) === made.person && hex(body.device) === author && accepted(unhex(invitation), body), "standing");
+    if (invite.person === undefined) require(kind === "council.request" && invite.key === author, "standing");
+    else require(kind === "council.accept" && fits(operation) && hex(body.person) === invite.person && hex(body.device) === author && accepted(unhex(invitation), body), "standing");
     return { key: operation.author, membership: null, invitation, until: null };
   }
 
@@ -175,13 +175,13 @@ export class Council {
 
   insertEpoch(operation, claim, epoch, standing) {
     require(claim.basis.join() === operation.deps.join(), "epoch-basis");
-    const held = this.epochs[claim.number];
-    if (held !== undefined) {
+    const existing = this.epochs[claim.number];
+    if (existing !== undefined) {
       require(this.isSigned(claim), "epoch-signatures");
-      if (!same(held.digest, claim.digest)) return outcome("rival");
+      if (!same(existing.digest, claim.digest)) return outcome("rival");
       this.add(operation, Math.max(epoch, claim.number), standing);
-      // Of several that carry it, the lowest is kept for the epoch's sake, whichever came first.
-      if (operation.id < held.operation) held.operation = operation.id;
+      // If several operations carry the same epoch, the one with the lowest id is kept, whichever arrived first.
+      if (operation.id < existing.operation) existing.operation = operation.id;
       return outcome("inserted", { epoch: Math.max(epoch, claim.number), without: null });
     }
     require(claim.number === this.head.number + 1 && same(claim.previous, this.head.digest), "epoch-previous");
@@ -201,7 +201,7 @@ export class Council {
     return signedByTellers(claim.digest, claim.seals, tellers, profileNamed(profile).q);
   }
 
-  /** What the program of the council makes of a claim's basis; null: nothing. */
+  /** Compute the epoch that follows from a claim's basis, or null if none does. */
   follows(claim) {
     if (!claim.members && isInTurn(this.head.charter)) return composeInTurn(this.head, this.dag, claim.basis);
     if (!claim.members) return compose(this.head, absorb(this.head, this.facts(claim.basis)), claim.basis);
@@ -217,7 +217,7 @@ export class Council {
 
   enter(operation, claim, record, standing) {
     this.add(operation, claim.number, standing);
-    // A replacement by the members takes in nothing: what is pending stays so.
+    // A replacement by the members takes nothing in, so pending operations stay pending.
     if (!claim.members) for (const row of this.dag.gather(claim.basis)) row.absorbed = claim.number;
     this.standings.change(keysOf(this.head), keysOf(record.state), claim.number);
     this.carriers.change(carriersOf(this.head), carriersOf(record.state), claim.number);

@@ -1,4 +1,5 @@
-// The longer counts (chapter 10.5): majority judgement, the Scottish vote, equal shares and their completions.
+// The more complex counting rules (chapter 10.5): majority judgement, Scottish STV, and equal shares with its
+// completions.
 
 import { compare, fraction, minus, over, plus, sum, times, written } from "./fraction.mjs";
 import { Lots } from "./lots.mjs";
@@ -6,10 +7,10 @@ import { Lots } from "./lots.mjs";
 const ZERO = fraction(0);
 const ONE = fraction(1);
 const UNIT = 100_000n;
-const floor = ({ top, bottom }) => top / bottom; // of what is not below 0
-const least = (list) => list.reduce((a, b) => (compare(b, a) < 0 ? b : a));
+const floor = ({ top, bottom }) => top / bottom; // only for non-negative fractions
+const minOf = (list) => list.reduce((a, b) => (compare(b, a) < 0 ? b : a));
 const isZero = ({ top }) => top === 0n;
-const number = (big) => (big <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(big) : big);
+const narrow = (big) => (big <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(big) : big);
 
 // --- majority judgement ---------------------------------------------------------------------------
 
@@ -22,13 +23,13 @@ export const judgement = ({ options, seats, settings }, votes, seed) => {
   const cast = sum(votes.map(([weight]) => weight));
   const half = times(cast, fraction(1, 2));
   const ends = grades.map((weights) => weights.map((_, grade) => sum(weights.slice(0, grade + 1))));
-  const at = (option, place) => ends[option].findIndex((end) => compare(end, place) >= 0);
-  // Between two neighbouring distances at which some option's grades change, nobody's do.
-  const turns = [ZERO, ...ends.flat().map((end) => (compare(end, half) > 0 ? minus(end, half) : minus(half, end))), half].sort(compare);
-  const middles = turns.slice(1).map((far, i) => [turns[i], far]).filter(([near, far]) => compare(near, far) < 0).map(([near, far]) => times(plus(near, far), fraction(1, 2)));
-  const pairs = options.map((_, option) => middles.flatMap((d) => [at(option, minus(half, d)), at(option, plus(half, d))]));
+  const gradeAt = (option, position) => ends[option].findIndex((end) => compare(end, position) >= 0);
+  // Between two adjacent breakpoints (distances from the median), no option's grade changes.
+  const breakpoints = [ZERO, ...ends.flat().map((end) => (compare(end, half) > 0 ? minus(end, half) : minus(half, end))), half].sort(compare);
+  const middles = breakpoints.slice(1).map((far, i) => [breakpoints[i], far]).filter(([near, far]) => compare(near, far) < 0).map(([near, far]) => times(plus(near, far), fraction(1, 2)));
+  const pairs = options.map((_, option) => middles.flatMap((d) => [gradeAt(option, minus(half, d)), gradeAt(option, plus(half, d))]));
   const order = (a, b) => {
-    const i = pairs[a].findIndex((grade, place) => grade !== pairs[b][place]);
+    const i = pairs[a].findIndex((grade, j) => grade !== pairs[b][j]);
     return i < 0 ? 0 : pairs[b][i] - pairs[a][i];
   };
   const ranking = [];
@@ -37,11 +38,11 @@ export const judgement = ({ options, seats, settings }, votes, seed) => {
     else ranking.push([option]);
   }
   const lots = new Lots(seed);
-  const round = { grades: grades.map((weights) => weights.map(written)), medians: pairs.map((one) => one[0] ?? null), cast: written(cast) };
+  const round = { grades: grades.map((weights) => weights.map(written)), medians: pairs.map((sequence) => sequence[0] ?? null), cast: written(cast) };
   return { elected: lots.fill(ranking, seats), ranking, rounds: [round], ties: lots.ties };
 };
 
-// --- the Scottish vote ----------------------------------------------------------------------------
+// --- Scottish STV ---------------------------------------------------------------------------------
 
 const papersOf = (votes) => {
   const papers = new Map();
@@ -58,31 +59,31 @@ const papersOf = (votes) => {
 export const stv = ({ options, seats: asked }, votes, seed) => {
   const papers = papersOf(votes);
   const lots = new Lots(seed);
-  const all = sum(papers.map((paper) => paper.weight));
-  const quota = (floor(times(all, fraction(1, asked + 1))) + 1n) * UNIT;
+  const totalWeight = sum(papers.map((paper) => paper.weight));
+  const quota = (floor(times(totalWeight, fraction(1, asked + 1))) + 1n) * UNIT;
   const seats = Math.min(asked, options.length);
   const continuing = new Set(options.keys());
-  const held = options.map(() => []);
+  const piles = options.map(() => []);
   const credited = options.map(() => 0n);
   const [elected, excluded, surpluses, rounds, history] = [[], [], new Set(), [], []];
   let [exhausted, lost] = [0n, 0n];
 
-  const handOut = (handed, released) => {
+  const transfer = (moved, released) => {
     const gains = new Map();
-    let nowhere = ZERO;
-    for (const paper of handed) {
+    let untransferable = ZERO;
+    for (const paper of moved) {
       const worth = times(paper.weight, fraction(paper.value));
       const to = paper.preferences.find((option) => continuing.has(option));
-      if (to === undefined) nowhere = plus(nowhere, worth);
+      if (to === undefined) untransferable = plus(untransferable, worth);
       else {
-        held[to].push(paper);
+        piles[to].push(paper);
         gains.set(to, plus(gains.get(to) ?? ZERO, worth));
       }
     }
     const transfers = [...gains].sort(([a], [b]) => a - b).map(([to, gain]) => [to, floor(gain)]);
     for (const [to, gain] of transfers) credited[to] += gain;
-    exhausted += floor(nowhere);
-    lost += released - floor(nowhere) - transfers.reduce((total, [, gain]) => total + gain, 0n);
+    exhausted += floor(untransferable);
+    lost += released - floor(untransferable) - transfers.reduce((total, [, gain]) => total + gain, 0n);
     return transfers;
   };
   const endStage = (action, candidate, transfers) => {
@@ -101,12 +102,12 @@ export const stv = ({ options, seats: asked }, votes, seed) => {
     elected.push(...newly);
     history.push([...credited]);
     rounds.push({
-      action, candidate, transfers: transfers.map(([to, gain]) => [to, number(gain)]), votes: credited.map(number), exhausted: number(exhausted), lost: number(lost), quota: number(quota), elected: newly,
+      action, candidate, transfers: transfers.map(([to, gain]) => [to, narrow(gain)]), votes: credited.map(narrow), exhausted: narrow(exhausted), lost: narrow(lost), quota: narrow(quota), elected: newly,
     });
   };
-  const oneOf = (among, most, purpose) => {
+  const pickExtreme = (among, highest, purpose) => {
     let left = [...among];
-    const edge = (stage) => left.map((option) => stage[option]).reduce((a, b) => (most === b > a ? b : a));
+    const edge = (stage) => left.map((option) => stage[option]).reduce((a, b) => (highest === b > a ? b : a));
     for (const stage of [credited, ...[...history].reverse()]) {
       const bound = edge(stage);
       left = left.filter((option) => stage[option] === bound);
@@ -114,23 +115,23 @@ export const stv = ({ options, seats: asked }, votes, seed) => {
     return lots.pick(left, rounds.length, purpose);
   };
 
-  endStage("first preferences", null, handOut(papers, floor(times(all, fraction(UNIT)))));
+  endStage("first preferences", null, transfer(papers, floor(times(totalWeight, fraction(UNIT)))));
   while (elected.length < seats) {
     if (surpluses.size) {
-      const who = oneOf(surpluses, true, "surplus");
-      surpluses.delete(who);
-      const surplus = credited[who] - quota;
-      const pile = held[who].splice(0);
-      for (const paper of pile) paper.value = (surplus * paper.value) / credited[who];
-      credited[who] = quota;
-      endStage("surplus", who, handOut(pile, surplus));
+      const candidate = pickExtreme(surpluses, true, "surplus");
+      surpluses.delete(candidate);
+      const surplus = credited[candidate] - quota;
+      const pile = piles[candidate].splice(0);
+      for (const paper of pile) paper.value = (surplus * paper.value) / credited[candidate];
+      credited[candidate] = quota;
+      endStage("surplus", candidate, transfer(pile, surplus));
     } else {
-      const who = oneOf(continuing, false, "exclude");
-      continuing.delete(who);
-      excluded.push(who);
-      const released = credited[who];
-      credited[who] = 0n;
-      endStage("exclusion", who, handOut(held[who].splice(0), released));
+      const candidate = pickExtreme(continuing, false, "exclude");
+      continuing.delete(candidate);
+      excluded.push(candidate);
+      const released = credited[candidate];
+      credited[candidate] = 0n;
+      endStage("exclusion", candidate, transfer(piles[candidate].splice(0), released));
     }
   }
   const waiting = [...continuing].sort((a, b) => a - b);
@@ -143,27 +144,30 @@ export const stv = ({ options, seats: asked }, votes, seed) => {
 const WORTH = { cost: (cost) => cost, cardinality: () => ONE, points: (_, points) => points };
 
 export const equalShares = (rule) => ({ options, settings }, votes, seed) => {
-  const [, sort, add1, utilitarian] = /^equal-shares-(cost|cardinality|points)(-add1)?(-utilitarian)?\/1$/.exec(rule);
+  const [, utility, add1, utilitarian] = /^equal-shares-(cost|cardinality|points)(-add1)?(-utilitarian)?\/1$/.exec(rule);
   const budget = fraction(settings.budget);
   const costs = settings.costs.map((cost) => fraction(cost));
-  const voters = votes.filter(([weight]) => !isZero(weight)).map(([weight, choice]) => ({ weight, worth: new Map(choice.filter(([, points]) => points > 0).map(([project, points]) => [project, WORTH[sort](costs[project], fraction(points))])) }));
+  const voters = votes.filter(([weight]) => !isZero(weight)).map(([weight, choice]) => ({ weight, worth: new Map(choice.filter(([, points]) => points > 0).map(([project, points]) => [project, WORTH[utility](costs[project], fraction(points))])) }));
   for (const voter of voters) for (const [project, worth] of voter.worth) if (isZero(worth)) voter.worth.delete(project);
-  const whole = sum(voters.map((voter) => voter.weight));
+  const totalWeight = sum(voters.map((voter) => voter.weight));
   const supporters = costs.map((_, project) => voters.filter((voter) => voter.worth.has(project)));
   const lots = new Lots(seed);
-  const paid = (money, project, rho, voter) => least([money.get(voter), times(rho, voter.worth.get(project))]);
+  const paid = (money, project, rho, voter) => minOf([money.get(voter), times(rho, voter.worth.get(project))]);
 
-  /** The least rho at which a project is paid for, or null. `money` is what each voter of weight 1 has left. */
+  /**
+   * Return the lowest rho at which a project is affordable, or null. `money` is each voter's remaining budget per unit
+   * of weight.
+   */
   const price = (money, project) => {
     const payers = [...supporters[project]].sort((a, b) => compare(times(money.get(a), b.worth.get(project)), times(money.get(b), a.worth.get(project))));
     let need = costs[project];
-    let many = sum(payers.map((voter) => times(voter.weight, voter.worth.get(project))));
+    let utility = sum(payers.map((voter) => times(voter.weight, voter.worth.get(project))));
     if (payers.length === 0 || compare(sum(payers.map((voter) => times(voter.weight, money.get(voter)))), need) < 0) return null;
     for (const voter of payers) {
-      const rho = over(need, many);
+      const rho = over(need, utility);
       if (compare(times(rho, voter.worth.get(project)), money.get(voter)) <= 0) return rho;
       need = minus(need, times(voter.weight, money.get(voter)));
-      many = minus(many, times(voter.weight, voter.worth.get(project)));
+      utility = minus(utility, times(voter.weight, voter.worth.get(project)));
     }
     return null;
   };
@@ -180,34 +184,34 @@ export const equalShares = (rule) => ({ options, settings }, votes, seed) => {
     return chain;
   };
   const count = (raised) => {
-    const share = voters.length ? plus(over(budget, whole), fraction(raised)) : ZERO;
+    const share = voters.length ? plus(over(budget, totalWeight), fraction(raised)) : ZERO;
     const money = new Map(voters.map((voter) => [voter, share]));
     const [elected, rounds] = [[], []];
     for (;;) {
       const offers = costs.map((_, project) => [project, elected.includes(project) ? null : price(money, project)]).filter(([, rho]) => rho !== null);
       if (offers.length === 0) return { elected, rounds, money, raised };
-      const rho = least(offers.map(([, one]) => one));
-      const tied = offers.filter(([, one]) => compare(one, rho) === 0).map(([project]) => project);
+      const rho = minOf(offers.map(([, offer]) => offer));
+      const tied = offers.filter(([, offer]) => compare(offer, rho) === 0).map(([project]) => project);
       const among = isZero(costs[tied[0]]) ? [tied[0]] : linked(money, tied);
       const project = lots.pick(among, elected.length, "elect");
       const payers = supporters[project].filter((voter) => !isZero(money.get(voter)));
       for (const voter of payers) money.set(voter, minus(money.get(voter), paid(money, project, rho, voter)));
       const weigh = (list) => written(sum(list.map((voter) => voter.weight)));
-      const dearest = supporters[project].map((voter) => voter.worth.get(project)).reduce((a, b) => (compare(b, a) > 0 ? b : a));
+      const maxWorth = supporters[project].map((voter) => voter.worth.get(project)).reduce((a, b) => (compare(b, a) > 0 ? b : a));
       elected.push(project);
       rounds.push({
-        project, rho: written(rho), price: written(times(rho, dearest)), paying: weigh(payers), drained: weigh(payers.filter((voter) => isZero(money.get(voter)))),
+        project, rho: written(rho), price: written(times(rho, maxWorth)), paying: weigh(payers), drained: weigh(payers.filter((voter) => isZero(money.get(voter)))),
         left: written(sum(voters.map((voter) => times(voter.weight, money.get(voter))))),
       });
     }
   };
-  const rest = (elected) => minus(budget, sum(elected.map((project) => costs[project])));
-  const fitting = (elected) => [...costs.keys()].filter((project) => supporters[project].length && !elected.includes(project) && compare(costs[project], rest(elected)) <= 0);
+  const remaining = (elected) => minus(budget, sum(elected.map((project) => costs[project])));
+  const fitting = (elected) => [...costs.keys()].filter((project) => supporters[project].length && !elected.includes(project) && compare(costs[project], remaining(elected)) <= 0);
 
   let level = count(0);
   while (add1 && fitting(level.elected).length) {
     const above = count(level.raised + 1);
-    if (rest(above.elected).top < 0n) break;
+    if (remaining(above.elected).top < 0n) break;
     level = above;
   }
   const elected = [...level.elected];
@@ -215,12 +219,12 @@ export const equalShares = (rule) => ({ options, settings }, votes, seed) => {
   while (utilitarian && fitting(elected).length) {
     const open = fitting(elected);
     const values = new Map(open.map((project) => [project, over(sum(supporters[project].map((voter) => times(voter.weight, voter.worth.get(project)))), costs[project])]));
-    const most = [...values.values()].reduce((a, b) => (compare(b, a) > 0 ? b : a));
-    const tied = open.filter((project) => compare(values.get(project), most) === 0);
-    const together = compare(sum(tied.map((project) => costs[project])), rest(elected)) <= 0;
+    const best = [...values.values()].reduce((a, b) => (compare(b, a) > 0 ? b : a));
+    const tied = open.filter((project) => compare(values.get(project), best) === 0);
+    const together = compare(sum(tied.map((project) => costs[project])), remaining(elected)) <= 0;
     const project = together ? tied[0] : lots.pick(tied, elected.length, "complete");
     elected.push(project);
-    rounds.push({ project, value: written(most), left: written(rest(elected)) });
+    rounds.push({ project, value: written(best), left: written(remaining(elected)) });
   }
   for (const project of costs.keys()) {
     if (elected.includes(project)) continue;

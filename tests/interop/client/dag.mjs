@@ -1,13 +1,13 @@
-// The log as a graph (chapters 4 and 8): rows in `(depth, id)` order, pasts, and what is kept.
+// The log as a graph (chapters 4 and 8): rows in `(depth, id)` order, their pasts, and which rows are kept.
 //
-// Ids are hexadecimal text here: for ids of one length its order is that of the bytes.
+// Ids are hexadecimal strings here. For ids of equal length, string order equals byte order.
 
 export const byPlace = (a, b) => (a.depth !== b.depth ? (a.depth < b.depth ? -1 : 1) : a.id < b.id ? -1 : 1);
 
 export class Dag {
   constructor() {
     this.rows = new Map(); // id -> { id, depth, deps, epoch, absorbed, ... }
-    this.pasts = new Map(); // id -> what it builds on, where somebody asked
+    this.pasts = new Map(); // id -> its past, cached on first use
   }
 
   add(row) {
@@ -26,7 +26,7 @@ export class Dag {
     return deps.filter((dep) => !this.rows.has(dep));
   }
 
-  /** The rows in the past of these, themselves included; not those where `stop` says so, nor what lies behind them. */
+  /** Return the rows of `ids` and their past. The walk stops at, and leaves out, each row for which `stop` is true. */
   past(ids, stop = () => false) {
     const seen = new Map();
     const todo = [...ids];
@@ -39,7 +39,7 @@ export class Dag {
     return seen;
   }
 
-  /** What no epoch has taken in of the past of a basis, in order. */
+  /** Return the rows in the past of a basis that no epoch has taken in, in log order. */
   gather(basis) {
     return [...this.past(basis, (row) => row.absorbed !== null).values()].sort(byPlace);
   }
@@ -55,13 +55,13 @@ export class Dag {
     return wanted.every((id) => past.has(id));
   }
 
-  /** The roots and their pasts. Made anew each time: a log for tests is small, and this is chapter 8 word for word. */
+  /** Return the roots and their pasts. This is not cached: test logs are small, and it follows chapter 8 literally. */
   kept(isRoot) {
     return this.past([...this.rows.values()].filter(isRoot).map((row) => row.id));
   }
 }
 
-/** Of these rows, those that none of them refers to. */
+/** Return the ids of the rows on which no other row depends. */
 export const headsOf = (rows) => {
   const named = new Set([...rows.values()].flatMap((row) => row.deps));
   return [...rows.keys()].filter((id) => !named.has(id)).sort();

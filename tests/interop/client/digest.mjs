@@ -10,7 +10,7 @@ import { rollDigest, sortedEntries, tellersDigest } from "./state.mjs";
 
 const ids = (names) => [...names].sort().map(unhex);
 
-/** The map that the digest is over. */
+/** Return the map that is hashed to give the state digest. */
 export const stateData = (council) => {
   const { head } = council;
   const pending = council.pending();
@@ -46,9 +46,9 @@ const erasures = ({ erased }) =>
 
 const byText = ([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** Left out where there is none. */
+/** Return the digest's fields for committees. Empty fields are left out. */
 const committees = (head) => ({
-  ...(head.committees.size && { committees: [...head.committees].sort(byText).map(([name, one]) => [name, one.remit, one.members.map(unhex), one.since]) }),
+  ...(head.committees.size && { committees: [...head.committees].sort(byText).map(([name, entry]) => [name, entry.remit, entry.members.map(unhex), entry.since]) }),
   ...(head.resolved.size && { resolved: sortedEntries(head.resolved).map(([ballot, committee]) => [unhex(ballot), committee]) }),
 });
 
@@ -69,25 +69,25 @@ const seats = (head, pending) => {
 
 const talk = (council) => {
   const facts = [...council.kept().values()].filter((row) => row.fact && row.without === null).sort(byPlace).map((row) => row.fact);
-  const of = (...kinds) => facts.filter((fact) => kinds.includes(fact.kind));
+  const factsOf = (...kinds) => facts.filter((fact) => kinds.includes(fact.kind));
   const byId = (list) => list.sort((a, b) => Buffer.compare(a[0], b[0]));
-  const versions = of("proposal.open", "proposal.amend");
-  const proposals = of("proposal.open").map(({ id, who }) => [
+  const versions = factsOf("proposal.open", "proposal.amend");
+  const proposals = factsOf("proposal.open").map(({ id, who }) => [
     unhex(id),
     unhex(who),
     versions
-      .filter((one) => one.id === id || (one.kind === "proposal.amend" && hex(one.body.proposal) === id))
-      .map((one) => [unhex(one.id), one.body.replaces ?? null, unhex(one.who)]),
-    ids(of("proposal.withdraw").filter(({ body }) => hex(body.proposal) === id).map((fact) => fact.id)),
+      .filter((version) => version.id === id || (version.kind === "proposal.amend" && hex(version.body.proposal) === id))
+      .map((version) => [unhex(version.id), version.body.replaces ?? null, unhex(version.who)]),
+    ids(factsOf("proposal.withdraw").filter(({ body }) => hex(body.proposal) === id).map((fact) => fact.id)),
   ]);
   const erased = new Map();
-  for (const { body } of of("talk.erase")) {
+  for (const { body } of factsOf("talk.erase")) {
     const target = hex(body.operation);
     erased.set(target, new Set([...(erased.get(target) ?? []), ...body.attachments]));
   }
   return {
     proposals: byId(proposals),
-    comments: byId(of("comment.write").map(({ id, body, who }) => [unhex(id), body.on, unhex(who)])),
+    comments: byId(factsOf("comment.write").map(({ id, body, who }) => [unhex(id), body.on, unhex(who)])),
     erasures: sortedEntries(erased).map(([target, indices]) => [unhex(target), [...indices].sort((a, b) => a - b)]),
   };
 };

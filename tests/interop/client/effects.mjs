@@ -1,4 +1,4 @@
-// What motions and ballots bring about (chapter 7.2): each effect changes the state, or lapses and says why.
+// The effects of motions and ballots (chapter 7.2). Each one either changes the state or lapses with a reason.
 
 import { Refused, hex, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -13,21 +13,21 @@ import { nodesOf, personsOf, servingOf, tellersDigest, tellersOf } from "./state
 
 export const inUse = (state, device) => state.devicesEver.has(device) || servingOf(state).has(device);
 
-const checkedCharter = (charter, before) => {
+const checkedCharter = (charter, prefix) => {
   try {
     return readCharter(charter);
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    throw new Lapse(`${before}: ${error.rule}`);
+    throw new Lapse(`${prefix}: ${error.rule}`);
   }
 };
 
-const admit = (state, number, { request }, seen) => {
+const admit = (state, number, { request }, retracted) => {
   const id = hex(request);
   unless(!state.requests.has(id), "the request was used already, or is not proven");
   const { invitation, time, body } = state.requests.get(id);
   const { uses, used, withdrawn, expires } = state.invitations.get(invitation);
-  unless(seen.uninvited(invitation), "the invitation was withdrawn");
+  unless(retracted.uninvited(invitation), "the invitation was withdrawn");
   unless(used >= uses, "the invitation is used up");
   unless(expires !== null && time > expires, "the invitation had expired");
   unless(personsOf(state).has(hex(body.person)), "the person is on the roll already");
@@ -84,18 +84,18 @@ export const tellers = (state, number, effect) => {
   state.charter = checkedCharter({ ...state.charter, tellers: effect.profile }, "the charter would not be valid");
   state.profile = effect.profile;
   state.tellers = next;
-  return { profile: effect.profile, tellers: [...effect.tellers].sort((a, b) => Buffer.compare(a.key, b.key)).map(written), replaces: old };
+  return { profile: effect.profile, tellers: [...effect.tellers].sort((a, b) => Buffer.compare(a.key, b.key)).map(recordForm), replaces: old };
 };
 
-/** A teller as a record has it: addresses that are null are left out. */
-const written = ({ addresses = null, ...keys }) => (addresses === null ? keys : { ...keys, addresses });
+/** Return a teller in the form used in records, where null addresses are left out. */
+const recordForm = ({ addresses = null, ...keys }) => (addresses === null ? keys : { ...keys, addresses });
 
-const adopt = (state, number, { proposal, version, replaces = null, matter = "" }, seen) => {
-  const now = state.adopted.get(hex(proposal));
-  unless((replaces === null ? undefined : hex(replaces)) !== now?.version, "another version was adopted meanwhile");
-  unless(seen.withdrawn(hex(proposal)), "the proposal was withdrawn");
-  const gone = seen.erased(hex(version)) || [...state.erased].some((target) => target.startsWith(hex(version)));
-  unless(gone, "the text was erased");
+const adopt = (state, number, { proposal, version, replaces = null, matter = "" }, retracted) => {
+  const current = state.adopted.get(hex(proposal));
+  unless((replaces === null ? undefined : hex(replaces)) !== current?.version, "another version was adopted meanwhile");
+  unless(retracted.withdrawn(hex(proposal)), "the proposal was withdrawn");
+  const isErased = retracted.erased(hex(version)) || [...state.erased].some((target) => target.startsWith(hex(version)));
+  unless(isErased, "the text was erased");
   const force = forceOf(state, hex(proposal));
   state.adopted.set(hex(proposal), { version: hex(version), epoch: number, matter });
   return { proposal, version, replaces, ...(matter && { matter }), ...(refer(state, hex(proposal), hex(version), force) && { referred: true }) };
@@ -116,15 +116,15 @@ const office = (state, number, { office: name, members }) => {
 };
 
 const shares = (state, number, effect) => {
-  const there = effect.shares.filter(([who]) => state.members.has(hex(who)));
-  unless(there.length === 0, "nobody of them is a member any more");
-  for (const [who, held] of there) state.shares.set(hex(who), held);
-  return { shares: there };
+  const present = effect.shares.filter(([who]) => state.members.has(hex(who)));
+  unless(present.length === 0, "nobody of them is a member any more");
+  for (const [who, count] of present) state.shares.set(hex(who), count);
+  return { shares: present };
 };
 
 const APPLY = { shares, admit, remove, rekey, charter, tellers, adopt, erase, office, ...COMMITTED, ...SEATED, ...UPWARDS, ...ANSWERED };
 
-/** What `work` gives, or why it lapses, as a record says it. */
+/** Return the result of `work`, or a `lapse` effect with the reason if it throws a Lapse. */
 export const lapsing = (work) => {
   try {
     return work();
@@ -134,23 +134,26 @@ export const lapsing = (work) => {
   }
 };
 
-const named = (tellers) => tellers.map(({ key, node }) => `${typeof key === "string" ? key : hex(key)} ${typeof node === "string" ? node : hex(node)}`).sort().join();
+const tellersKey = (tellers) => tellers.map(({ key, node }) => `${typeof key === "string" ? key : hex(key)} ${typeof node === "string" ? node : hex(node)}`).sort().join();
 
 const STANDS = {
   adopt: (state, { proposal, version }) => state.adopted.get(hex(proposal))?.version === hex(version),
   charter: (state, effect) => same(encode(state.charter), encode(effect.charter)),
-  tellers: (state, effect) => state.profile === effect.profile && named(state.tellers) === named(effect.tellers),
+  tellers: (state, effect) => state.profile === effect.profile && tellersKey(state.tellers) === tellersKey(effect.tellers),
 };
 
-/** Whether a text, the charter or the tellers are what the effect would make them. */
+/** Whether the adopted text, the charter or the tellers already are what the effect would make them. */
 export const stands = (state, effect) => STANDS[effect.kind]?.(state, effect) ?? false;
 
-/** What authors took back, as far as it counts: all that was taken in. */
-const all = (state) => ({
+/** Return tests for what authors have retracted. Every retraction that the state has taken in counts. */
+const allRetractions = (state) => ({
   uninvited: (invitation) => state.invitations.get(invitation).withdrawn,
   withdrawn: (proposal) => state.withdrawn.has(proposal),
   erased: (version) => state.ownErased.has(version),
 });
 
-/** Change the state by one effect; what the record says of it. seen: what was taken back of an invitation, a proposal, a version. */
-export const apply = (state, number, effect, seen = all(state)) => lapsing(() => ({ kind: effect.kind, ...APPLY[effect.kind](state, number, effect, seen) }));
+/**
+ * Apply one effect to the state, and return its entry for the record.
+ * retracted: tests for whether an invitation, a proposal or a version was retracted.
+ */
+export const apply = (state, number, effect, retracted = allRetractions(state)) => lapsing(() => ({ kind: effect.kind, ...APPLY[effect.kind](state, number, effect, retracted) }));

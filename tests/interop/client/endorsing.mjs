@@ -1,4 +1,5 @@
-// What waits for the councils that sit here (chapter 15.6), and what one that checks this council says of it (15.8).
+// Decisions that wait for endorsement by the seated councils (chapter 15.6), and their review by the checking council
+// (chapter 15.8).
 
 import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -9,24 +10,27 @@ import { operationText } from "./texts.mjs";
 
 const isCheck = ({ check }, link) => check !== undefined && operationText(link.council) === check.council;
 
-/** Whether what is decided now has to be endorsed: by others than the council that checks this one. */
+/** Whether new decisions need endorsement. That requires a seated council other than the checking one. */
 export const isReferring = ({ charter, seats }) => charter.endorsement !== undefined && [...seats.values()].some((link) => !isCheck(charter, link));
 
-/** The version of a text that is in force, or null. */
+/** Return the version of a text that is in force, or null. */
 const forceOf = (state, proposal) => (state.referred.has(proposal) ? state.referred.get(proposal).force : state.adopted.get(proposal)?.version ?? null);
 
-/** What waits -> the proposal whose version it is; null for the charter. */
+/** Map each subject that waits for endorsement to its proposal, or to null if it is a charter. */
 const waiting = (state) =>
   new Map([...[...state.referred.keys()].map((proposal) => [state.adopted.get(proposal).version, proposal]), ...(state.amendment === null ? [] : [[hex(charterDigest(state.amendment.charter)), null]])]);
 
 const itemOf = (state, proposal) => (proposal === null ? state.amendment : state.referred.get(proposal));
-const change = (state, proposal, more) => {
-  const changed = { ...itemOf(state, proposal), ...more };
+const change = (state, proposal, changes) => {
+  const changed = { ...itemOf(state, proposal), ...changes };
   if (proposal === null) state.amendment = changed;
   else state.referred.set(proposal, changed);
 };
 
-/** A text was adopted; gives whether it waits. before: the version that was in force. */
+/**
+ * Note that a text was adopted, and return whether it has to wait for endorsement.
+ * before: the version that was in force.
+ */
 export const refer = (state, proposal, version, before) => {
   state.referred.delete(proposal);
   const waits = isReferring(state) && before !== version;
@@ -38,15 +42,15 @@ export { forceOf };
 
 // --- asking ---------------------------------------------------------------------------------------
 
-/** Whom a ballot asks that endorses: the seats of the roll that are concerned, each with its weight. Refuses what cannot be asked. */
+/** Return the seats that vote in an endorsement ballot, with their weights. Throw if the ballot is invalid. */
 export const endorsers = (body, state) => {
   const { charter, members, seats } = state;
   require(charter.endorsement !== undefined && waiting(state).has(hex(body.endorses)), "ballot-endorses");
   const { rule, settings = {}, options, seats: places } = body.question;
-  const asked = { base: "roll", threshold: charter.endorsement.threshold };
-  require(rule === "majority-qualified/1" && options === undefined && places === undefined && same(encode(settings), encode(asked)), "ballot-endorses");
-  const left = ["proposal", "supports", "effect", "hidden", "weights", "classes", "committee", "secret"].filter((name) => (body[name] ?? null) !== null);
-  require(left.length === 0, "ballot-endorses");
+  const expected = { base: "roll", threshold: charter.endorsement.threshold };
+  require(rule === "majority-qualified/1" && options === undefined && places === undefined && same(encode(settings), encode(expected)), "ballot-endorses");
+  const forbidden = ["proposal", "supports", "effect", "hidden", "weights", "classes", "committee", "secret"].filter((name) => (body[name] ?? null) !== null);
+  require(forbidden.length === 0, "ballot-endorses");
   const proposal = waiting(state).get(hex(body.endorses));
   const matter = proposal === null ? "" : state.adopted.get(proposal).matter;
   const concerned = ([who, { seat }]) => seat !== undefined && !seat[3] && (!matter || seats.get(who).matters.get(state.council)?.has(matter));
@@ -76,7 +80,7 @@ const release = (state, proposal) => {
   return { kind: "in-force", proposal: unhex(proposal), version: unhex(version), replaces: force && unhex(force) };
 };
 
-/** The effect of a ballot that asked the councils. */
+/** Apply the result of an endorsement ballot, and return its effect. */
 export const endorse = (state, { subject, adopted, opened }) => {
   unless((state.stayed.get(subject) ?? -1) > opened, "it was sent back for a second reading after the ballot was opened");
   const proposal = waiting(state).get(subject);
@@ -91,7 +95,7 @@ export const endorse = (state, { subject, adopted, opened }) => {
     change(state, proposal, { returned: true });
     return { kind: "returned", version: unhex(subject) };
   }
-  if (openOf(state, subject).length === 0) return release(state, proposal);
+  if (openQuestions(state, subject).length === 0) return release(state, proposal);
   change(state, proposal, { endorsed: true, returned: false });
   return { kind: "endorsed", version: unhex(subject) };
 };
@@ -102,25 +106,25 @@ const checker = ({ charter, seats }) => [...seats].find(([, link]) => isCheck(ch
 
 const nameOf = (subject, text) => hex(hash(encode([unhex(subject), text])));
 
-/** What counts of what a council says about the texts that wait here. */
+/** Return the checking council's questions and stay for each waiting subject. Return nothing for any other council. */
 export const scrutiny = (state, link) => {
   if (!isCheck(state.charter, link)) return [];
-  const said = link.said.get(state.council) ?? new Map();
+  const reviews = link.said.get(state.council) ?? new Map();
   return [...waiting(state).keys()].sort().map((subject) => {
-    const { questions = [], stay = null } = said.get(subject) ?? {};
+    const { questions = [], stay = null } = reviews.get(subject) ?? {};
     return [subject, questions.slice(0, state.charter.check.questions), stay];
   });
 };
 
-/** The names of the questions about a text that nobody has answered. */
-const openOf = (state, subject) => {
-  const found = checker(state);
-  const [, questions = []] = (found === undefined ? [] : scrutiny(state, found[1])).find(([one]) => one === subject) ?? [];
+/** Return the ids of the unanswered questions about a subject. */
+const openQuestions = (state, subject) => {
+  const entry = checker(state);
+  const [, questions = []] = (entry === undefined ? [] : scrutiny(state, entry[1])).find(([key]) => key === subject) ?? [];
   return questions.map((text) => nameOf(subject, text)).filter((name) => !state.answered.has(name));
 };
 
 const answer = (state, number, { subject, question, text }) => {
-  unless(!openOf(state, hex(subject)).includes(hex(question)), "nobody asks that, or it is answered already");
+  unless(!openQuestions(state, hex(subject)).includes(hex(question)), "nobody asks that, or it is answered already");
   state.answered.add(hex(question));
   return { subject, question, text };
 };
@@ -129,12 +133,15 @@ export const ANSWERED = { answer };
 
 export const isChecker = (state, seat) => checker(state)?.[0] === seat;
 
-/** The end of every epoch: who checks never votes, what was sent back, what waited for answers alone. */
+/**
+ * Run at the end of every epoch: keep the checking council's seat suspended, apply its stays, and put into force what
+ * was only waiting for answers.
+ */
 export const endEpoch = (state, number) => {
   const effects = [];
-  const found = checker(state);
-  if (found !== undefined) {
-    const [seat, link] = found;
+  const entry = checker(state);
+  if (entry !== undefined) {
+    const [seat, link] = entry;
     const member = state.members.get(seat);
     state.members.set(seat, { ...member, absent: true, seat: member.seat.with(3, true) });
     for (const [subject, , stay] of scrutiny(state, link)) {
@@ -145,12 +152,12 @@ export const endEpoch = (state, number) => {
     }
   }
   for (const [subject, proposal] of waiting(state)) {
-    if (itemOf(state, proposal).endorsed && openOf(state, subject).length === 0) effects.push(release(state, proposal));
+    if (itemOf(state, proposal).endorsed && openQuestions(state, subject).length === 0) effects.push(release(state, proposal));
   }
   return effects;
 };
 
-/** For the state digest. */
+/** Return the endorsement fields of the state digest. Empty fields are left out. */
 export const referredData = ({ referred, amendment, answered, stayed }) => {
   const lists = {
     referred: [...referred].sort().map(([proposal, { force, returned, endorsed }]) => [unhex(proposal), force && unhex(force), returned, ...(endorsed ? [true] : [])]),

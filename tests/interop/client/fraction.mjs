@@ -1,11 +1,11 @@
-// Exact fractions, for weights: every node must reach the same bytes.
+// Exact fractions for weights, because every node must compute the same bytes.
 
 const gcd = (a, b) => (b === 0n ? a : gcd(b, a % b));
 
 export const fraction = (a, b = 1) => {
   const [top, bottom] = [BigInt(a), BigInt(b)];
-  const shared = gcd(top < 0n ? -top : top, bottom) || 1n;
-  return { top: top / shared, bottom: bottom / shared };
+  const divisor = gcd(top < 0n ? -top : top, bottom) || 1n;
+  return { top: top / divisor, bottom: bottom / divisor };
 };
 
 export const plus = (x, y) => fraction(x.top * y.bottom + y.top * x.bottom, x.bottom * y.bottom);
@@ -23,14 +23,14 @@ export const over = (x, y) => fraction(x.top * y.bottom, x.bottom * y.top);
 
 export const sum = (list) => list.reduce(plus, fraction(0));
 
-/** As results write it: an integer where it is whole and below 2^63, else text. */
+/** Format a fraction for a result: as an integer if it is whole and below 2^63, otherwise as text. */
 export const written = ({ top, bottom }) => {
   if (bottom !== 1n) return `${top}/${bottom}`;
   if (top >= 1n << 63n) return `${top}`;
   return top <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(top) : top;
 };
 
-/** Is `part` enough of `whole`? Nothing never is. */
+/** Whether `part` of `whole` meets a threshold. Zero never does. */
 export const enough = ({ share, strict }, part, whole) => {
   const left = part.top * share.bottom * whole.bottom;
   const right = share.top * whole.top * part.bottom;

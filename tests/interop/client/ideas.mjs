@@ -1,61 +1,63 @@
-// What is said about idea questions (chapter 5): whether it has an effect, and which ideas take part.
+// Idea questions (chapter 5): which operations have an effect, and which ideas take part.
 
 import { ascending, hex } from "./bytes.mjs";
 
-const OWN = 5; // so many ideas of one member take part
+const MAX_IDEAS_PER_MEMBER = 5; // a member's further ideas do not take part
 
 export class Ideas {
   constructor() {
-    this.said = new Map(); // operation -> its kind, its body and who said it
+    this.said = new Map(); // operation -> its kind, body and author
   }
 
   static judges(kind) {
     return /^topic\.(ask|idea|mark|end|hide)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
-    const why = this.why(kind, body, who, deps);
-    if (why === null) this.said.set(id, { kind, body, who });
-    return why;
+    const refusal = this.why(kind, body, who, deps);
+    if (refusal === null) this.said.set(id, { kind, body, who });
+    return refusal;
   }
 
   why(kind, body, who, deps) {
-    const named = (one) => (deps.includes(hex(one)) ? this.said.get(hex(one)) : undefined);
+    const lookUp = (ref) => (deps.includes(hex(ref)) ? this.said.get(hex(ref)) : undefined);
     if (kind === "topic.ask") return (body.from ?? null) === null || deps.includes(hex(body.from)) ? null : "ideas-from";
     if (kind === "topic.hide") {
-      if (named(body.on)?.kind !== "topic.idea") return "ideas-hide";
+      if (lookUp(body.on)?.kind !== "topic.idea") return "ideas-hide";
       return body.hidden && (body.reason ?? null) === null ? "hide-reason" : null;
     }
-    const ask = named(body.ask);
+    const ask = lookUp(body.ask);
     if (ask?.kind !== "topic.ask") return "ideas";
     if (kind === "topic.end") return ask.who === who ? null : "ideas-by";
-    const isIdea = (one) => named(one)?.kind === "topic.idea" && hex(named(one).body.ask) === hex(body.ask);
+    const isIdea = (ref) => lookUp(ref)?.kind === "topic.idea" && hex(lookUp(ref).body.ask) === hex(body.ask);
     if (kind === "topic.idea") return ascending(body.from ?? []) && (body.from ?? []).every(isIdea) ? null : "ideas-from";
-    const marked = body.marks.map(([one]) => one);
-    return ascending(marked) && marked.every((one) => hex(one) === hex(body.ask) || isIdea(one)) ? null : "ideas-marks";
+    const marked = body.marks.map(([ref]) => ref);
+    return ascending(marked) && marked.every((ref) => hex(ref) === hex(body.ask) || isIdea(ref)) ? null : "ideas-marks";
   }
 }
 
-/** How a question stands: the ideas that take part, which others are replaced, and what members think of them.
- *
- * about: the facts of a kind about it, in the order of the log. isErased: whether the title of an operation is. */
+/**
+ * Return the state of an idea question: the ideas that take part, the replaced ones, and the members' marks.
+ * about: returns the facts of one kind about the question, in log order.
+ * isErased: tells whether an operation's title was erased.
+ */
 export const ideasOf = (asked, about, people, isErased) => {
   const ideas = about("topic.idea");
-  const by = new Map(ideas.map(({ id, who }) => [id, who]));
+  const authorOf = new Map(ideas.map(({ id, who }) => [id, who]));
   const replaced = new Set();
   for (const { id, who, body } of [...ideas].reverse()) {
     if (isErased(id, body) && !replaced.has(id)) continue;
-    for (const source of (body.from ?? []).map(hex)) if (by.get(source) === who) replaced.add(source);
+    for (const source of (body.from ?? []).map(hex)) if (authorOf.get(source) === who) replaced.add(source);
   }
   const counts = new Map();
   const entered = ideas.filter(({ id, who, body }) => {
     if (replaced.has(id) || isErased(id, body)) return false;
     counts.set(who, (counts.get(who) ?? 0) + 1);
-    return counts.get(who) <= OWN;
+    return counts.get(who) <= MAX_IDEAS_PER_MEMBER;
   });
   const marks = new Map([...entered.map(({ id, who }) => [id, new Map(people.has(who) ? [[who, "yes"]] : [])]), [asked.id, new Map()]]);
-  for (const { who, body } of about("topic.mark").filter((one) => people.has(one.who))) {
+  for (const { who, body } of about("topic.mark").filter((mark) => people.has(mark.who))) {
     for (const [on, says] of body.marks) marks.get(hex(on))?.set(who, says);
   }
   const ends = about("topic.end");

@@ -1,6 +1,7 @@
-// Which operations have an effect, and what was said (chapters 5 and 10).
+// Decides which operations have an effect, and records their content (chapters 5 and 10).
 //
-// All of it is a function of an operation's own past, so each is judged once, when it comes; what of it shows in the state is a matter of what is kept.
+// The verdict depends only on an operation's own past, so each operation is judged once, on arrival. Whether it appears
+// in the state depends on whether it is kept.
 
 import { Refused, hex, isBlank, unhex } from "./bytes.mjs";
 import { BallotBox } from "./ballots.mjs";
@@ -22,10 +23,10 @@ import { Signups } from "./signups.mjs";
 import { Surveys } from "./surveys.mjs";
 import { listingProven, enrolled } from "./proofs.mjs";
 
-const NAMED = { "motion.assent": "motion", "motion.withdraw": "assent", "council.uninvite": "invitation", "replacement.sign": "offer" };
+const TARGET_FIELDS = { "motion.assent": "motion", "motion.withdraw": "assent", "council.uninvite": "invitation", "replacement.sign": "offer" };
 
 export class Judge {
-  /** council: what it has to know of the log around it; see `Council`. */
+  /** council: the `Council` whose log is judged. */
   constructor(council) {
     this.council = council;
     this.motions = new Set();
@@ -47,13 +48,13 @@ export class Judge {
     this.signups = new Signups();
   }
 
-  /** Why a fact has no effect, or null; the fact is completed with what an epoch must know of it. */
+  /** Return the rule that denies a fact its effect, or null. Also add to the fact what an epoch needs to know about it. */
   take(fact, operation) {
     if (BallotBox.judges(fact.kind)) return this.box.take(fact, operation);
     if (Seats.judges(fact.kind)) return this.tried(() => this.seats.take(fact, operation));
-    const why = this.judge(fact, operation.deps);
-    if (why === null) this.remember(fact);
-    return why;
+    const refusal = this.judge(fact, operation.deps);
+    if (refusal === null) this.remember(fact);
+    return refusal;
   }
 
   tried(work) {
@@ -74,14 +75,14 @@ export class Judge {
       return enrolled(context, body) && listingProven(context, body) ? null : "request-proof";
     }
     if (kind === "council.accept") {
-      fact.invitation = deps[0]; // it could not come in without its proofs
+      fact.invitation = deps[0]; // its proofs were checked on insertion
       return null;
     }
     if (kind === "merge" || kind === "trace.bring") return null;
     if (kind === "council.found") return "founding";
     if (Signups.judges(kind)) return this.signups.take(fact, deps);
     if (who === null && kind !== "teller.entries") return "voice";
-    if (kind in NAMED && !deps.includes(hex(body[NAMED[kind]]))) return "deps";
+    if (kind in TARGET_FIELDS && !deps.includes(hex(body[TARGET_FIELDS[kind]]))) return "deps";
     if (kind === "motion.move" && body.effect.kind === "shares") return this.shares(body.effect, fact);
     if (kind === "motion.move") return this.effect(body.effect, deps, fact.time);
     if (kind === "motion.assent" && !this.motions.has(hex(body.motion))) return "assent";
@@ -113,13 +114,16 @@ export class Judge {
     return null;
   }
 
-  /** Only a motion can change what votes weigh, and only by these rules (chapter 18.9). */
+  /** Check a change of shares. Only a motion can make one, and only if the charter has shares (chapter 18.9). */
   shares({ shares }, { epoch }) {
     const named = new Set(shares.map(([who]) => hex(who)));
     return this.council.epoch(epoch).state.charter.shares === undefined || named.size < shares.length ? "motion-shares" : null;
   }
 
-  /** Why an effect cannot be moved by an operation with these deps, or null. latest: the motion's time, or the ballot's deadline. */
+  /**
+   * Return the rule that forbids moving an effect with these deps, or null.
+   * latest: the motion's time, or the ballot's deadline.
+   */
   effect(effect, deps, latest) {
     if (effect.kind === "shares") return "motion-shares";
     if (effect.kind === "admit") {
@@ -134,8 +138,8 @@ export class Judge {
     } else if (effect.kind === "seat") {
       if (!deps.includes(hex(effect.application)) || !this.seats.isApplication(hex(effect.application))) return "motion-seat";
     } else if (effect.kind === "office") {
-      const held = effect.members.map(hex);
-      if (new Set(held).size !== held.length || isBlank(effect.office)) return "motion-office";
+      const holders = effect.members.map(hex);
+      if (new Set(holders).size !== holders.length || isBlank(effect.office)) return "motion-office";
     } else if (effect.kind === "form" || effect.kind === "reform") {
       if (!canBe(effect)) return "motion-committee";
     }

@@ -1,4 +1,4 @@
-// Ed25519 under domains (chapter 2), with libsodium's rules of acceptance on top of OpenSSL's.
+// Ed25519 with domain separation (chapter 2). It adds libsodium's acceptance rules to those of OpenSSL.
 
 import { createPrivateKey, createPublicKey, sign as cryptoSign, verify as cryptoVerify } from "node:crypto";
 
@@ -8,40 +8,40 @@ export const DOMAINS = Object.fromEntries(
   ["operation", "enrolment", "possession", "revocation", "leave", "node", "teller", "epoch", "replacement", "decision", "session", "room"].map((name) => [name.toUpperCase(), domain(name)]),
 );
 
-// What DER puts before the 32 bytes of a public key and of a seed (RFC 8410).
-const PUBLIC = Buffer.from("302a300506032b6570032100", "hex");
-const SECRET = Buffer.from("302e020100300506032b657004220420", "hex");
+// The DER prefixes for the 32 bytes of a public key and of a seed (RFC 8410).
+const PUBLIC_PREFIX = Buffer.from("302a300506032b6570032100", "hex");
+const SECRET_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 const P = 2n ** 255n - 19n;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
-const little = (bytes) => BigInt(`0x${Buffer.from(bytes).reverse().toString("hex")}`);
-const height = (point) => little(point) & (2n ** 255n - 1n); // the y coordinate, without the sign of x
+const littleEndian = (bytes) => BigInt(`0x${Buffer.from(bytes).reverse().toString("hex")}`);
+const yOf = (point) => littleEndian(point) & (2n ** 255n - 1n); // the y coordinate, without the sign of x
 
-// The y coordinates of the eight points of small order, and their encodings that are not reduced.
+// The y coordinates of the eight points of small order, including their unreduced encodings.
 const ORDER_EIGHT = ["26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05", "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a"];
-const SMALL = new Set([0n, 1n, P - 1n, P, P + 1n, ...ORDER_EIGHT.map((y) => little(Buffer.from(y, "hex")))]);
+const SMALL_ORDER = new Set([0n, 1n, P - 1n, P, P + 1n, ...ORDER_EIGHT.map((y) => littleEndian(Buffer.from(y, "hex")))]);
 
-const known = new Map();
+const keyCache = new Map();
 
 const publicKey = (key) => {
   const name = key.toString("latin1");
-  if (!known.has(name)) known.set(name, createPublicKey({ key: Buffer.concat([PUBLIC, key]), format: "der", type: "spki" }));
-  return known.get(name);
+  if (!keyCache.has(name)) keyCache.set(name, createPublicKey({ key: Buffer.concat([PUBLIC_PREFIX, key]), format: "der", type: "spki" }));
+  return keyCache.get(name);
 };
 
-const seeded = (seed) => createPrivateKey({ key: Buffer.concat([SECRET, seed]), format: "der", type: "pkcs8" });
+const privateKey = (seed) => createPrivateKey({ key: Buffer.concat([SECRET_PREFIX, seed]), format: "der", type: "pkcs8" });
 
-export const keyOf = (seed) => createPublicKey(seeded(seed)).export({ format: "der", type: "spki" }).subarray(PUBLIC.length);
+export const keyOf = (seed) => createPublicKey(privateKey(seed)).export({ format: "der", type: "spki" }).subarray(PUBLIC_PREFIX.length);
 
-export const sign = (seed, name, message) => cryptoSign(null, Buffer.concat([name, message]), seeded(seed));
+export const sign = (seed, name, message) => cryptoSign(null, Buffer.concat([name, message]), privateKey(seed));
 
 export const verify = (key, name, message, signature) => {
   if (key.length !== 32 || signature.length !== 64) return false;
-  if (little(signature.subarray(32)) >= L || SMALL.has(height(signature.subarray(0, 32)))) return false;
-  if (height(key) >= P || SMALL.has(height(key))) return false;
+  if (littleEndian(signature.subarray(32)) >= L || SMALL_ORDER.has(yOf(signature.subarray(0, 32)))) return false;
+  if (yOf(key) >= P || SMALL_ORDER.has(yOf(key))) return false;
   try {
     return cryptoVerify(null, Buffer.concat([name, message]), publicKey(Buffer.from(key)), signature);
   } catch {
-    return false; // a key that is no point of the curve
+    return false; // the key is not a point on the curve
   }
 };

@@ -1,7 +1,7 @@
-// Why an effect that is due does not take place (chapter 7.2).
+// A lapse is the reason why an effect that is due does not take place (chapter 7.2).
 
 export class Lapse extends Error {}
 
-export const unless = (wrong, why) => {
-  if (wrong) throw new Lapse(why);
+export const unless = (lapses, reason) => {
+  if (lapses) throw new Lapse(reason);
 };

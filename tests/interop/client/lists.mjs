@@ -1,4 +1,4 @@
-// Lists that all members add to (chapter 5): what has an effect, and how each item stands.
+// Shared lists (chapter 5): which operations have an effect, and the state of each item.
 
 import { hex } from "./bytes.mjs";
 
@@ -11,7 +11,7 @@ export class Lists {
     return /^list\.(add|mark)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body }, deps) {
     if (kind === "list.add") this.items.add(id);
     else if (!deps.includes(hex(body.item)) || !this.items.has(hex(body.item))) return "list-item";
@@ -19,10 +19,10 @@ export class Lists {
   }
 }
 
-/** Who has an item, and whether it was removed from its list. */
-export const itemOf = (added, of) => {
+/** Return who has taken an item, and whether it was removed from its list. */
+export const itemOf = (added, factsOf) => {
   let [who, gone] = [null, false];
-  for (const mark of of("list.mark").filter(({ body }) => hex(body.item) === added.id)) {
+  for (const mark of factsOf("list.mark").filter(({ body }) => hex(body.item) === added.id)) {
     const { state } = mark.body;
     if (state === "taken") who ??= mark.who;
     else if (state === "gone") gone = true;

@@ -1,4 +1,4 @@
-// What is checked of whole councils: the vector with every step's outcome, and exported logs (chapter 12).
+// Checks whole councils: the vectors with the outcome of each step, and exported logs (chapter 12).
 
 import { deepStrictEqual as equal, ok, throws } from "node:assert";
 
@@ -12,20 +12,20 @@ import { plain } from "./vectors.mjs";
 
 const encoded = (value) => hex(encode(value));
 
-/** Every operation's fate, every epoch, and what the state is in the end. */
+/** Check the outcome of every operation, every epoch, and the final state. */
 export const checkCouncil = ({ council: id, steps, epochs, kept, heads, state, state_digest: digest, beside = {} }) => {
   const [first, ...rest] = steps;
   const council = new Council(readEnvelope(unhex(first.envelope)));
   equal(council.id, id);
   rest.forEach((step, i) => {
     const operation = readEnvelope(unhex(step.envelope));
-    const became = council.insert(operation);
-    const where = `step ${i + 1}, ${operation.kind}, ${became.rule ?? ""} (${step.breaks ?? step.shows ?? ""})`;
-    equal(became.outcome, step.outcome, where);
+    const result = council.insert(operation);
+    const where = `step ${i + 1}, ${operation.kind}, ${result.rule ?? ""} (${step.breaks ?? step.shows ?? ""})`;
+    equal(result.outcome, step.outcome, where);
     if (step.outcome !== "inserted") return;
-    equal([became.epoch, became.kept], [step.epoch, step.kept], where);
-    // What nobody in standing vouches for is judged when somebody does.
-    if (step.kept) equal(became.without !== null, step.without_effect !== undefined, `${where}: ${became.without} / ${step.without_effect}`);
+    equal([result.epoch, result.kept], [step.epoch, step.kept], where);
+    // The node judges an operation only once it is kept, so only kept ones are compared.
+    if (step.kept) equal(result.without !== null, step.without_effect !== undefined, `${where}: ${result.without} / ${step.without_effect}`);
   });
   equal(council.epochs.map((epoch) => [epoch.number, hex(epoch.digest)]), epochs.map((epoch) => [epoch.number, epoch.digest]));
   epochs.forEach((epoch, i) => equal(encoded(council.epochs[i].effects), encoded(plain(epoch.effects))));
@@ -34,12 +34,12 @@ export const checkCouncil = ({ council: id, steps, epochs, kept, heads, state, s
   const data = stateData(council);
   for (const name of Object.keys(state)) equal(encoded(data[name]), encoded(plain(state[name])), name);
   equal(hex(stateDigest(council)), digest);
-  const stands = standing(council);
-  for (const name of new Set([...Object.keys(beside), ...Object.keys(stands)])) equal(encoded(stands[name] ?? null), encoded(beside[name] ?? null), `${name}: ${JSON.stringify(stands[name])}`);
+  const actual = standing(council);
+  for (const name of new Set([...Object.keys(beside), ...Object.keys(actual)])) equal(encoded(actual[name] ?? null), encoded(beside[name] ?? null), `${name}: ${JSON.stringify(actual[name])}`);
   return { steps: steps.length, epochs: epochs.length, kept: kept.length };
 };
 
-/** Founding operations: those that found a council, and those that found none. */
+/** Check that valid founding operations are accepted and invalid ones refused. */
 export const checkFoundings = ({ accepted, refused }) => {
   for (const { envelope, council } of accepted) equal(new Council(readEnvelope(unhex(envelope))).id, council);
   for (const { why, envelope } of refused) throws(() => new Council(readEnvelope(unhex(envelope))), (error) => "rule" in error, why);
@@ -48,7 +48,7 @@ export const checkFoundings = ({ accepted, refused }) => {
 
 const isAttachment = (item) => item[0] === 0x83 && item[1] < 0x20; // [index, ...]; an envelope begins with a byte string
 
-/** Build the council anew from an exported log; what was checked, or an error at the first thing that is wrong. */
+/** Rebuild the council from an exported log. Return counts of what was checked, or throw at the first error. */
 export const checkLog = (data) => {
   const [first, ...items] = decodeSequence(data);
   const head = decode(first);
@@ -66,8 +66,8 @@ export const checkLog = (data) => {
     operations += 1;
     if (council === null) council = new Council(last);
     else {
-      const became = council.insert(last);
-      equal(became.outcome, "inserted", `${last.kind} ${last.id}: ${became.rule}`);
+      const result = council.insert(last);
+      equal(result.outcome, "inserted", `${last.kind} ${last.id}: ${result.rule}`);
     }
   }
   equal(operations, head.operations, "the log is cut off");

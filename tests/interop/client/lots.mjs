@@ -1,4 +1,4 @@
-// Lots (chapter 10.5): numbers from a seed, and places that they decide.
+// Drawing lots (chapter 10.5): random numbers from a seed, and tie-breaking with them.
 
 import { hash } from "./bytes.mjs";
 
@@ -8,13 +8,13 @@ const eightBytes = (number) => {
   return bytes;
 };
 
-/** The seed of a ballot's lots, from the nonces of its value's closes. */
+/** Derive the seed for a ballot's lots from the nonces of the closes in its value. */
 export const lotSeed = (ballot, instance, nonces) => {
   const parts = [ballot, eightBytes(instance), ...[...nonces].sort(Buffer.compare)];
   return hash("folkmoot/lot-seed/1\0", ...parts.flatMap((part) => [eightBytes(part.length), part]));
 };
 
-/** Whole numbers, each exactly as likely as any other. */
+/** A deterministic stream of uniformly distributed integers. */
 export class Stream {
   constructor(seed, label) {
     this.key = hash(label, "\0", seed);
@@ -47,9 +47,9 @@ export class Lots {
     this.drawn = [];
   }
 
-  /** One of those equal; a single one without a lot. A question that comes again is the same lot. */
-  pick(equal, round, purpose) {
-    const among = [...equal].sort((a, b) => a - b);
+  /** Pick one of the tied options. A single option needs no lot, and the same arguments always give the same lot. */
+  pick(tied, round, purpose) {
+    const among = [...tied].sort((a, b) => a - b);
     if (among.length === 1) return among[0];
     const chosen = among[new Stream(this.seed, `folkmoot/lot/1/${purpose}/${round}/${among.join(",")}`).below(among.length)];
     const same = (lot) => lot.round === round && lot.purpose === purpose && lot.among.join() === among.join();
@@ -57,7 +57,7 @@ export class Lots {
     return chosen;
   }
 
-  /** Who takes the seats of a ranking, best tier first. */
+  /** Fill the seats from a ranking, best tier first, and return the elected options. */
   fill(ranking, seats) {
     const elected = [];
     for (const tier of ranking) {

@@ -1,30 +1,30 @@
-// What is said about meetings (chapter 5): whether it has an effect. Nothing else follows from it here.
+// Operations about meetings (chapter 5). This module only decides whether they have an effect.
 
 import { hex } from "./bytes.mjs";
 
-const DAY = 86_400_000n;
+const DAY_MS = 86_400_000n;
 
 export class Meetings {
   constructor(judge) {
     this.judge = judge;
-    this.said = new Map(); // operation -> its kind, the meeting that it is about, and who said it
+    this.said = new Map(); // operation -> its kind, meeting and author
   }
 
   static judges(kind) {
     return /^meet\.(call|say|point|note|hold|attest)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take(fact, deps) {
     const { id, kind, body, who } = fact;
-    const named = [body.on, body.about, body.replaces, body.held].filter((one) => (one ?? null) !== null).map(hex);
-    if (named.some((one) => !deps.includes(one))) return "meeting-deps";
+    const refs = [body.on, body.about, body.replaces, body.held].filter((ref) => (ref ?? null) !== null).map(hex);
+    if (refs.some((ref) => !deps.includes(ref))) return "meeting-deps";
     const on = (body.on ?? null) === null ? null : hex(body.on);
     const called = this.said.get(on);
     if (on !== null && (called?.kind !== "meet.call" || called.on !== null)) return "meeting-on";
-    const why = this[kind.slice("meet.".length)](body, fact, called);
-    if (why === null) this.said.set(id, { kind, on, who });
-    return why;
+    const refusal = this[kind.slice("meet.".length)](body, fact, called);
+    if (refusal === null) this.said.set(id, { kind, on, who });
+    return refusal;
   }
 
   members({ epoch }) {
@@ -51,12 +51,12 @@ export class Meetings {
   }
 
   hold({ begun, ended = null, people = null }, fact) {
-    if (ended !== null && (BigInt(ended) < BigInt(begun) || BigInt(ended) > BigInt(begun) + DAY)) return "meeting-ended";
+    if (ended !== null && (BigInt(ended) < BigInt(begun) || BigInt(ended) > BigInt(begun) + DAY_MS)) return "meeting-ended";
     return people === null || Number(people[0]) + Number(people[1]) <= this.members(fact).size ? null : "meeting-people";
   }
 
   attest({ on, held }) {
-    const found = this.said.get(hex(held));
-    return found?.kind === "meet.hold" && found.on === hex(on) ? null : "meeting-held";
+    const hold = this.said.get(hex(held));
+    return hold?.kind === "meet.hold" && hold.on === hex(on) ? null : "meeting-held";
   }
 }

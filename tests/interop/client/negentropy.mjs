@@ -1,4 +1,4 @@
-// The messages of `compare` (chapter 11.1): Negentropy Protocol V1, timestamp := depth.
+// The messages of `compare` (chapter 11.1): Negentropy Protocol V1, with an operation's depth as its timestamp.
 
 import { Refused, hash, hex, require, unhex } from "./bytes.mjs";
 
@@ -6,10 +6,10 @@ const VERSION = 0x61;
 const [SKIP, FINGERPRINT, IDS] = [0, 1, 2];
 const INFINITY = 2n ** 64n - 1n;
 const BUCKETS = 16;
-const RESERVE = 200; // bytes of a frame that are left for what closes a message
+const RESERVE = 200; // bytes of a frame reserved for the range that ends a message
 
-const bounded = (timestamp, prefix) => ({ timestamp, prefix, key: timestamp.toString(16).padStart(16, "0") + hex(prefix).padEnd(64, "0") });
-const END = { timestamp: INFINITY, prefix: Buffer.alloc(0), key: "g" }; // behind every hexadecimal digit
+const makeBound = (timestamp, prefix) => ({ timestamp, prefix, key: timestamp.toString(16).padStart(16, "0") + hex(prefix).padEnd(64, "0") });
+const END = { timestamp: INFINITY, prefix: Buffer.alloc(0), key: "g" }; // "g" sorts after every hexadecimal digit
 
 const varint = (value) => {
   const digits = [Number(value & 127n)];
@@ -22,12 +22,12 @@ export const fingerprint = (items) => {
   return hash(Buffer.from(total.toString(16).padStart(64, "0"), "hex").reverse(), varint(BigInt(items.length))).subarray(0, 16);
 };
 
-const NOTHING = hex(fingerprint([]));
+const EMPTY_FINGERPRINT = hex(fingerprint([]));
 
 class Reader {
   constructor(message) {
     Object.assign(this, { message, at: 1, timestamp: 0n, last: "", ends: 0 });
-    this.last = bounded(0n, Buffer.alloc(0)).key;
+    this.last = makeBound(0n, Buffer.alloc(0)).key;
   }
 
   get more() {
@@ -56,7 +56,7 @@ class Reader {
     require(length <= 32n, "negentropy-bound");
     const prefix = this.take(length);
     if (offset === 0n) {
-      // An answer that filled its frame exactly is closed by an empty range that ends there too.
+      // A reply that exactly filled its frame ends with an empty range, so infinity may occur twice.
       this.ends += 1;
       require(prefix.length === 0 && this.ends <= 2, "negentropy-bound");
       this.last = END.key;
@@ -64,7 +64,7 @@ class Reader {
     }
     this.timestamp += offset - 1n;
     require(this.timestamp < INFINITY, "negentropy-bound");
-    const bound = bounded(this.timestamp, prefix);
+    const bound = makeBound(this.timestamp, prefix);
     require(bound.key > this.last, "negentropy-order");
     this.last = bound.key;
     return bound;
@@ -100,16 +100,16 @@ class Writer {
   }
 }
 
-/** The shortest bound between two neighbours. */
+/** Return the shortest bound that separates two adjacent items. */
 const between = (before, after) => {
-  if (before.timestamp !== after.timestamp) return bounded(after.timestamp, Buffer.alloc(0));
+  if (before.timestamp !== after.timestamp) return makeBound(after.timestamp, Buffer.alloc(0));
   const shared = before.id.findIndex((byte, i) => byte !== after.id[i]);
-  return bounded(after.timestamp, after.id.subarray(0, shared + 1));
+  return makeBound(after.timestamp, after.id.subarray(0, shared + 1));
 };
 
 export class Side {
   constructor(items, initiator, frameLimit = 0) {
-    this.items = items.map(({ timestamp, id }) => ({ timestamp, id, key: bounded(timestamp, id).key })).sort((a, b) => (a.key < b.key ? -1 : 1));
+    this.items = items.map(({ timestamp, id }) => ({ timestamp, id, key: makeBound(timestamp, id).key })).sort((a, b) => (a.key < b.key ? -1 : 1));
     this.initiator = initiator;
     this.most = frameLimit ? frameLimit - RESERVE : Infinity;
   }
@@ -131,11 +131,11 @@ export class Side {
   }
 
   lowerBound(bound, from) {
-    const found = this.items.findIndex((item, i) => i >= from && item.key >= bound.key);
-    return found < 0 ? this.items.length : found;
+    const index = this.items.findIndex((item, i) => i >= from && item.key >= bound.key);
+    return index < 0 ? this.items.length : index;
   }
 
-  /** The answer to a message (null: done), and what the initiator learns: ids to send and to ask for. */
+  /** Return the reply to a message (null when done) and, for the initiator, the ids to send and to request. */
   answer(message) {
     require(message.length > 0, "negentropy-short");
     require(message[0] >= 0x60 && message[0] <= 0x6f, "negentropy-version");
@@ -146,20 +146,20 @@ export class Side {
     const [have, need] = [[], new Set()];
     const [reader, writer] = [new Reader(message), new Writer()];
     let reply = Buffer.from([VERSION]);
-    let [high, said, rest] = [0, 0, null];
+    let [high, covered, rest] = [0, 0, null];
     while (reader.more && rest === null) {
       let bound = reader.bound();
       const mode = reader.take(1)[0];
       const low = high;
       high = this.lowerBound(bound, low);
       const ours = this.items.slice(low, high);
-      let made = null;
+      let ranges = null;
       if (mode === FINGERPRINT) {
         const theirs = hex(reader.take(16));
         if (theirs !== hex(fingerprint(ours))) {
-          made = this.split(low, high, bound, writer);
-          // Where the other side has nothing, the fingerprint of what lies behind would hide this range from it.
-          if (reply.length + made.length > this.most) rest = theirs === NOTHING ? said : high;
+          ranges = this.split(low, high, bound, writer);
+          // If the peer has nothing in this range, a fingerprint of only the later items would hide the range from it.
+          if (reply.length + ranges.length > this.most) rest = theirs === EMPTY_FINGERPRINT ? covered : high;
         }
       } else if (mode === IDS && this.initiator) {
         const listed = reader.ids();
@@ -170,17 +170,17 @@ export class Side {
         const room = Math.floor((this.most - reply.length) / 32) + 1;
         if (room < high - low) {
           high = low + room;
-          bound = bounded(this.items[high].timestamp, this.items[high].id);
+          bound = makeBound(this.items[high].timestamp, this.items[high].id);
         }
         reply = Buffer.concat([reply, writer.ids(bound, this.items.slice(low, high))]);
         if (reply.length > this.most) rest = high;
-        said = high;
+        covered = high;
         continue;
       } else if (mode !== SKIP) throw new Refused("negentropy-mode");
-      if (made === null) writer.skipped = bound;
+      if (ranges === null) writer.skipped = bound;
       else if (rest === null) {
-        reply = Buffer.concat([reply, made]);
-        said = high;
+        reply = Buffer.concat([reply, ranges]);
+        covered = high;
       }
     }
     if (rest !== null) reply = Buffer.concat([reply, writer.fingerprint(END, this.items.slice(rest))]);
@@ -189,16 +189,16 @@ export class Side {
 }
 
 const numbered = ({ number: [from, to], per_timestamp: per = 1, step = 1, without = [] }) => {
-  const left = new Set(without);
-  const made = [];
+  const excluded = new Set(without);
+  const items = [];
   for (let n = from; n < to; n += step) {
-    if (left.has(n)) continue;
+    if (excluded.has(n)) continue;
     const bytes = Buffer.alloc(8);
     bytes.writeBigUInt64BE(BigInt(n));
-    made.push({ timestamp: BigInt(Math.floor(n / per)), id: hash(bytes) });
+    items.push({ timestamp: BigInt(Math.floor(n / per)), id: hash(bytes) });
   }
-  return made;
+  return items;
 };
 
-/** The items of a vector: written out, or made. */
-export const itemsOf = (list) => list.flatMap((one) => (one.number === undefined ? [{ timestamp: BigInt(one.timestamp), id: unhex(one.id) }] : numbered(one)));
+/** Return the items of a test vector, which are either listed or generated from a range of numbers. */
+export const itemsOf = (list) => list.flatMap((entry) => (entry.number === undefined ? [{ timestamp: BigInt(entry.timestamp), id: unhex(entry.id) }] : numbered(entry)));

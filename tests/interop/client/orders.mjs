@@ -1,28 +1,28 @@
-// What is said about orders (chapter 5): whether it has an effect. Nothing else follows from it here.
+// Operations about group orders (chapter 5). This module only decides whether they have an effect.
 
 import { hex } from "./bytes.mjs";
 
 export class Orders {
   constructor() {
-    this.said = new Map(); // operation -> its kind, its body and who said it
+    this.said = new Map(); // operation -> its kind, body and author
   }
 
   static judges(kind) {
     return /^order\.(open|longer|say|sent|came)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
-    const why = kind === "order.open" ? null : this.why(kind, body, who, deps);
-    if (why === null) this.said.set(id, { kind, body, who });
-    return why;
+    const refusal = kind === "order.open" ? null : this.why(kind, body, who, deps);
+    if (refusal === null) this.said.set(id, { kind, body, who });
+    return refusal;
   }
 
   why(kind, body, who, deps) {
-    const named = (one) => (deps.includes(hex(one)) ? this.said.get(hex(one)) : undefined);
-    const order = named(body.order);
+    const lookUp = (ref) => (deps.includes(hex(ref)) ? this.said.get(hex(ref)) : undefined);
+    const order = lookUp(body.order);
     if (order?.kind !== "order.open") return "order";
-    const inOrder = (rows) => rows.every(([place], at) => Number(place) < order.body.articles.length && (at === 0 || place > rows[at - 1][0]));
+    const inOrder = (rows) => rows.every(([article], i) => Number(article) < order.body.articles.length && (i === 0 || article > rows[i - 1][0]));
     if (kind === "order.say") {
       if (!inOrder(body.wants)) return "order-articles";
       return body.wants.some(([, wants, most]) => most < wants) ? "order-most" : null;
@@ -30,8 +30,8 @@ export class Orders {
     if (order.who !== who) return "order-by";
     if (kind === "order.longer") return null;
     if (kind === "order.came") return inOrder(body.came) ? null : "order-articles";
-    const words = body.says.map(named);
-    const good = words.every((one) => one?.kind === "order.say" && hex(one.body.order) === hex(body.order));
-    return good && new Set(words.map((one) => one.who)).size === words.length ? null : "order-says";
+    const wishes = body.says.map(lookUp);
+    const allValid = wishes.every((wish) => wish?.kind === "order.say" && hex(wish.body.order) === hex(body.order));
+    return allValid && new Set(wishes.map((wish) => wish.who)).size === wishes.length ? null : "order-says";
   }
 }

@@ -1,4 +1,4 @@
-// Texts that people carry from one computer to another (chapter 12), beside tickets.
+// Texts other than tickets that people copy from one computer to another (chapter 12).
 
 import { deepStrictEqual as equal, throws } from "node:assert";
 
@@ -7,7 +7,7 @@ import { decode, encode } from "./cbor.mjs";
 import { enrolled, nodeProven, tellerProven } from "./proofs.mjs";
 import { fromBase58 } from "./texts.mjs";
 
-/** Word -> whether what stands behind it is proven. */
+/** For each prefix, a function that verifies the proofs in the payload. */
 const PROVEN = {
   mootdevice1: ([membership, person, device, grant, possession, node, proof]) =>
     enrolled(membership, { person, device, grant, possession }) && (node === null ? proof === null : isBytes(proof) && nodeProven(membership, node, proof)),
@@ -22,24 +22,24 @@ const PROVEN = {
   moothave1: () => true,
 };
 
-/** `[word, value]` of a text. */
+/** Parse a text into `[prefix, value]`. */
 export const readPaper = (text) => {
   const clean = text.replace(/[^a-zA-Z0-9]/g, "");
-  const word = Object.keys(PROVEN).find((one) => clean.startsWith(one));
-  require(word !== undefined, "word");
-  const whole = fromBase58(clean.slice(word.length));
-  const [data, check] = [whole.subarray(0, -4), whole.subarray(-4)];
-  require(same(hash(Buffer.from(word), data).subarray(0, 4), check), "checksum");
+  const prefix = Object.keys(PROVEN).find((known) => clean.startsWith(known));
+  require(prefix !== undefined, "word");
+  const decoded = fromBase58(clean.slice(prefix.length));
+  const [data, check] = [decoded.subarray(0, -4), decoded.subarray(-4)];
+  require(same(hash(Buffer.from(prefix), data).subarray(0, 4), check), "checksum");
   const value = decode(data, 4096);
-  require(Array.isArray(value) && PROVEN[word](value), "proof");
-  return [word, value];
+  require(Array.isArray(value) && PROVEN[prefix](value), "proof");
+  return [prefix, value];
 };
 
-/** The vectors; plain: the CBOR value behind its JSON form. */
+/** Return the check for these texts' test vectors. `plain` converts a value's JSON form to its CBOR value. */
 export const checkPapers = (plain) => ({ texts, also, refused }) => {
   for (const { word, text, value } of texts) {
-    const [found, read] = readPaper(text);
-    equal([found, hex(encode(read))], [word, hex(encode(plain(value)))]);
+    const [prefix, parsed] = readPaper(text);
+    equal([prefix, hex(encode(parsed))], [word, hex(encode(plain(value)))]);
   }
   for (const text of also) readPaper(text);
   for (const text of refused) throws(() => readPaper(text), (error) => error instanceof Refused, text);

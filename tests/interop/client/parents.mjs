@@ -1,4 +1,4 @@
-// What a council decides about the councils to which it belongs (chapters 7.2, 15.3, 15.4 and 15.7).
+// A council's decisions about its parent councils (chapters 7.2, 15.3, 15.4 and 15.7).
 
 import { hex, isBlank, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -7,25 +7,25 @@ import { fraction, sum } from "./fraction.mjs";
 import { unless } from "./lapse.mjs";
 import { enrolled } from "./proofs.mjs";
 
-const MOST = 64;
+const MAX_ENTRIES = 64;
 
-const belong = (state, parent) => unless(!state.parents.has(hex(parent)), "the council does not belong to that one");
+const checkParent = (state, parent) => unless(!state.parents.has(hex(parent)), "the council does not belong to that one");
 
 const join = (state, number, { parent }) => {
   unless(hex(parent) === state.council, "a council does not belong to itself");
   unless(state.parents.has(hex(parent)), "the council belongs to that one already");
-  unless(state.parents.size >= MOST, "the council belongs to as many others as it can");
+  unless(state.parents.size >= MAX_ENTRIES, "the council belongs to as many others as it can");
   state.parents.add(hex(parent));
   return { parent };
 };
 
 const part = (state, number, { parent }) => {
-  belong(state, parent);
+  checkParent(state, parent);
   for (const collection of [state.parents, state.mandates, state.matters]) collection.delete(hex(parent));
   return { parent };
 };
 
-/** Whether a person is on the roll, or the first delegate of a seat here until then. */
+/** Whether a person is on the roll, or is a seat's first delegate with a mandate that lasts at least to `until`. */
 const hasVoice = (state, person, until) =>
   [...state.members.values()].some((member) => {
     if (member.seat === undefined) return member.person === hex(person);
@@ -35,11 +35,11 @@ const hasVoice = (state, person, until) =>
 
 const mandate = (state, number, { parent, delegates: named, since, until }) => {
   const { term = null, terms = Infinity } = state.charter.mandates ?? {};
-  belong(state, parent);
+  checkParent(state, parent);
   unless(until <= since, "the mandate would end before it begins");
   unless(term !== null && BigInt(until) - BigInt(since) > BigInt(term) * 1000n, "the mandate would be longer than the charter allows");
   const context = Buffer.concat([unhex(state.council), parent]);
-  const delegates = named.filter((one) => hasVoice(state, one.person, until) && enrolled(context, one));
+  const delegates = named.filter((delegate) => hasVoice(state, delegate.person, until) && enrolled(context, delegate));
   const people = delegates.map(({ person }) => hex(person));
   unless(people.length === 0 || new Set(people).size < people.length, "nobody of the delegates is a member, or speaks here for one as long, and proven; or one is named twice");
   const earlier = state.represented.get(hex(parent)) ?? [];
@@ -52,35 +52,35 @@ const mandate = (state, number, { parent, delegates: named, since, until }) => {
 
 const recall = (state, number, { parent, person }) => {
   const name = hex(parent);
-  const held = state.mandates.get(name);
-  const delegates = held?.delegates.filter((one) => hex(one.person) !== hex(person));
-  unless(held === undefined || delegates.length === held.delegates.length, "the person has no mandate there");
+  const current = state.mandates.get(name);
+  const delegates = current?.delegates.filter((delegate) => hex(delegate.person) !== hex(person));
+  unless(current === undefined || delegates.length === current.delegates.length, "the person has no mandate there");
   if (delegates.length === 0) state.mandates.delete(name);
   else {
     const earlier = state.represented.get(name);
     state.represented.set(name, earlier.with(-1, [...earlier.at(-1), hex(delegates[0].person)]));
-    state.mandates.set(name, { ...held, delegates });
+    state.mandates.set(name, { ...current, delegates });
   }
   return { parent, person };
 };
 
 const instruct = (state, number, { parent, ballot, split = [], allowed = [], why = "" }) => {
-  belong(state, parent);
+  checkParent(state, parent);
   const filled = Object.entries({ split, allowed, why }).filter(([, value]) => value.length > 0);
   return { parent, ballot, ...Object.fromEntries(filled), ...(isReferring(state) && { alone: true }) };
 };
 
 const handUp = (state, number, { parent, matter, handed }) => {
-  belong(state, parent);
+  checkParent(state, parent);
   const matters = state.matters.get(hex(parent)) ?? [];
   unless(handed && matters.includes(matter), "the matter was handed up already");
-  unless(handed && matters.length >= MOST, "the council handed up as many matters as it can");
-  state.matters.set(hex(parent), handed ? [...matters, matter] : matters.filter((one) => one !== matter));
+  unless(handed && matters.length >= MAX_ENTRIES, "the council handed up as many matters as it can");
+  state.matters.set(hex(parent), handed ? [...matters, matter] : matters.filter((other) => other !== matter));
   return { parent, matter, handed };
 };
 
 const review = (state, number, { parent, subject, text }) => {
-  belong(state, parent);
+  checkParent(state, parent);
   return { parent, subject, text };
 };
 
@@ -94,7 +94,10 @@ export const endMandates = (state) =>
     return gone.map(({ person }) => ({ kind: "recall", ...recall(state, null, { parent: unhex(name), person }) }));
   });
 
-/** Why an effect about a parent cannot be moved, or null. latest: the motion's time, or the ballot's deadline. */
+/**
+ * Return the rule that forbids moving an effect about a parent, or null.
+ * latest: the motion's time, or the ballot's deadline.
+ */
 export const judgeUpwards = ({ kind, since, matter, split = [], allowed = [] }, latest) => {
   if (kind === "mandate" && since > latest) return "motion-mandate";
   if (kind === "hand-up" && isBlank(matter)) return "motion-matter";
@@ -104,7 +107,7 @@ export const judgeUpwards = ({ kind, since, matter, split = [], allowed = [] }, 
   return hasOne && top <= bottom && encode([split, allowed]).length <= 2048 ? null : "motion-instruction";
 };
 
-/** The fields `parents`, `mandates` and `matters` of the state digest, as far as they are not empty. */
+/** Return the fields `parents`, `mandates` and `matters` of the state digest. Empty fields are left out. */
 export const parentsData = ({ parents, mandates, matters }) => {
   const ascending = [...parents].sort();
   const byBytes = (a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b));

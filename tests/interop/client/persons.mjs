@@ -1,11 +1,11 @@
-// Who is who among all memberships, and whom a ballot asks (chapter 7.7).
+// Which memberships belong to the same person, and who may vote in a ballot (chapter 7.7).
 
 import { hex } from "./bytes.mjs";
 
-/** Memberships of one person: whoever comes with the last key of an earlier one. */
+/** Groups memberships by person. A new membership continues an earlier one if it joins with that one's last key. */
 export class Persons {
   constructor({ membership, person }) {
-    this.keys = new Map([[person, membership]]); // person key -> the first membership of whose it is
+    this.keys = new Map([[person, membership]]); // person key -> that person's first membership
     this.firsts = new Map([[membership, membership]]);
     this.since = new Map([[membership, 0]]);
   }
@@ -14,12 +14,12 @@ export class Persons {
     return this.firsts.get(who) ?? who;
   }
 
-  /** In the order in which they began. */
+  /** Return all memberships of the same person, oldest first. */
   all(who) {
-    return [...this.firsts].filter(([, first]) => first === this.first(who)).map(([one]) => one);
+    return [...this.firsts].filter(([, first]) => first === this.first(who)).map(([membership]) => membership);
   }
 
-  /** What an epoch decided; members: its roll. */
+  /** Apply the effects of an epoch. `members` is that epoch's roll. */
   follow(number, effects, members) {
     for (const { kind, seat, child, membership = seat, person = child, replaces } of effects) {
       const who = membership && hex(membership);
@@ -35,44 +35,50 @@ export class Persons {
   }
 }
 
-/** number: the epoch on which a ballot was opened; whole: its roll; roll: whom the ballot asked of it; open: whether somebody can come. */
+/**
+ * The voters of a ballot, as members leave and join while it is open.
+ * number: the epoch in which the ballot was opened.
+ * whole: that epoch's full roll.
+ * roll: the members of it who may vote.
+ * open: whether members who join later may vote.
+ */
 export class Electorate {
   constructor(persons, number, whole, roll, open) {
     Object.assign(this, { persons, number, roll, open });
     this.here = new Map([...whole.keys()].map((who) => [persons.first(who), who]));
   }
 
-  /** Under which membership the ballot asks somebody. */
+  /** Return the membership under which a person votes in this ballot. */
   place(who) {
     const { persons } = this;
-    return this.here.get(persons.first(who)) ?? persons.all(who).find((one) => persons.since.get(one) > this.number) ?? who;
+    return this.here.get(persons.first(who)) ?? persons.all(who).find((membership) => persons.since.get(membership) > this.number) ?? who;
   }
 
-  /** Whether a close on an epoch can say that these went or came. */
+  /** Whether a close in epoch `number` may claim that these people left or joined. */
   fits(people, number, members) {
     const { persons } = this;
     const present = new Set([...members.keys()].map((who) => persons.first(who)));
-    const came = (who) => this.open && persons.since.get(who) <= number && !this.here.has(persons.first(who)) && this.place(who) === who;
-    return people.every((who) => (this.roll.has(who) ? !present.has(persons.first(who)) : came(who)));
+    const hasJoined = (who) => this.open && persons.since.get(who) <= number && !this.here.has(persons.first(who)) && this.place(who) === who;
+    return people.every((who) => (this.roll.has(who) ? !present.has(persons.first(who)) : hasJoined(who)));
   }
 
-  /** These people, each under the membership that she has on a roll, if she has one there. */
+  /** Map each person to their membership on the given roll, if they have one. */
   present(people, members) {
-    const here = new Map([...members.keys()].map((who) => [this.persons.first(who), who]));
-    return [...new Set(people.map((who) => here.get(this.persons.first(who)) ?? who))];
+    const current = new Map([...members.keys()].map((who) => [this.persons.first(who), who]));
+    return [...new Set(people.map((who) => current.get(this.persons.first(who)) ?? who))];
   }
 
-  /** Whom a value asks by its closes, and whether these are others than the roll says. */
+  /** Return the voters according to a value's closes, and whether they differ from the original roll. */
   asked(closes, f) {
-    const told = new Map();
-    for (const { people } of closes) for (const who of people) told.set(who, (told.get(who) ?? 0) + 1);
-    const moved = [...told].filter(([, tellers]) => tellers > f).map(([who]) => who);
+    const mentions = new Map();
+    for (const { people } of closes) for (const who of people) mentions.set(who, (mentions.get(who) ?? 0) + 1);
+    const moved = [...mentions].filter(([, tellers]) => tellers > f).map(([who]) => who);
     const stay = [...this.roll].filter(([who]) => !moved.includes(who));
-    const came = moved.filter((who) => !this.roll.has(who)).map((who) => [who, null]);
-    return { roll: new Map([...stay, ...came]), changed: moved.length > 0 };
+    const joined = moved.filter((who) => !this.roll.has(who)).map((who) => [who, null]);
+    return { roll: new Map([...stay, ...joined]), changed: moved.length > 0 };
   }
 
-  /** One cast for everybody who is asked: that of her latest membership. casts: the best of each membership. */
+  /** Return one cast for each voter: that of their latest membership. `casts` holds the best cast of each membership. */
   chosen(casts, roll) {
     const rank = (who) => this.persons.all(who).indexOf(who);
     const best = new Map();

@@ -1,4 +1,4 @@
-// Who must have signed what (chapter 2): enrolments, nodes, tellers, departures, epochs.
+// Signature checks (chapter 2) for enrolments, nodes, tellers, departures and epochs.
 
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -10,12 +10,12 @@ export const possessionProven = (context, { person, device, possession }) => ver
 
 export const enrolled = (context, keys) => enrolmentProven(context, keys) && possessionProven(context, keys);
 
-/** Somebody who was chosen brings the grant that enrolled the device in another council. */
+/** Verify a `council.accept`, in which a chosen person reuses the grant that enrolled their device in another council. */
 export const accepted = (context, body) => enrolmentProven(body.context, body) && possessionProven(context, body) && listingProven(context, body);
 
 export const nodeProven = (context, node, possession) => verify(node, DOMAINS.NODE, encode([context, node]), possession);
 
-/** A node and its proof come together, or neither. */
+/** Verify an optional node. The node and its proof must be both present or both absent. */
 export const listingProven = (context, { node = null, node_possession = null }) =>
   node === null || node_possession === null ? node === node_possession : nodeProven(context, node, node_possession);
 
@@ -26,14 +26,14 @@ export const leaveProven = (council, membership, person, grant) => verify(person
 export const revocationProven = (council, membership, person, device, grant) =>
   verify(person, DOMAINS.REVOCATION, Buffer.concat([unhex(council), unhex(membership), device]), grant);
 
-/** Have q of these tellers signed the record in this one round? */
+/** Whether q of these tellers signed the record in the same round. */
 export const signedByTellers = (digest, { round, signatures }, tellers, q) => {
   const keys = new Set(tellers.map((teller) => teller.key));
   const message = encode([digest, round]);
   return signatures.filter(([key, signature]) => keys.has(hex(key)) && verify(key, DOMAINS.EPOCH, message, signature)).length >= q;
 };
 
-/** Have devices of two thirds of the whole roll signed it? Nobody is not two thirds of nobody. */
+/** Whether devices of two thirds of the whole roll signed the record. An empty roll never qualifies. */
 export const signedByMembers = (digest, { signatures }, members) => {
   const owner = new Map([...members.values()].flatMap((member) => [...member.devices].map((device) => [device, member.membership])));
   const signed = new Set(

@@ -1,29 +1,29 @@
-// What is said about quick questions (chapter 5): whether it has an effect. Nothing else follows from it here.
+// Operations about quick questions (chapter 5). This module only decides whether they have an effect.
 
 import { hex } from "./bytes.mjs";
 import { isDay } from "./rota.mjs";
 
 export class Quick {
   constructor() {
-    this.said = new Map(); // question -> its body and who asked
+    this.said = new Map(); // question -> its body and author
   }
 
   static judges(kind) {
     return /^quick\.(ask|say|end)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
     if (kind === "quick.ask") {
-      const why = Quick.asks(body);
-      if (why === null) this.said.set(id, { body, who });
-      return why;
+      const refusal = Quick.asks(body);
+      if (refusal === null) this.said.set(id, { body, who });
+      return refusal;
     }
-    const found = deps.includes(hex(body.ask)) ? this.said.get(hex(body.ask)) : undefined;
-    if (found === undefined) return "quick";
-    if (kind === "quick.end") return found.who === who ? null : "quick-by";
-    const { answers = [], days = false, several = false } = found.body;
-    const inOrder = body.says.every(([place], at) => place < Math.max(1, answers.length) && (at === 0 || place > body.says[at - 1][0]));
+    const question = deps.includes(hex(body.ask)) ? this.said.get(hex(body.ask)) : undefined;
+    if (question === undefined) return "quick";
+    if (kind === "quick.end") return question.who === who ? null : "quick-by";
+    const { answers = [], days = false, several = false } = question.body;
+    const inOrder = body.says.every(([answer], i) => answer < Math.max(1, answers.length) && (i === 0 || answer > body.says[i - 1][0]));
     if (!inOrder) return "quick-says";
     return !several && !days && body.says.filter(([, says]) => says !== "no").length > 1 ? "quick-one" : null;
   }
@@ -34,8 +34,8 @@ export class Quick {
   }
 }
 
-/** `2027-03-01` or `2027-03-01 19:00`, where there is such a day and such an hour. */
+/** Whether a text is a valid date, or date and time, such as `2027-03-01` or `2027-03-01 19:00`. */
 function isMoment(text) {
-  const found = /^([1-9][0-9]{3}-[0-9]{2}-[0-9]{2})(?: ([01][0-9]|2[0-3]):[0-5][0-9])?$/.exec(text);
-  return found !== null && isDay(found[1]);
+  const match = /^([1-9][0-9]{3}-[0-9]{2}-[0-9]{2})(?: ([01][0-9]|2[0-3]):[0-5][0-9])?$/.exec(text);
+  return match !== null && isDay(match[1]);
 }

@@ -1,13 +1,13 @@
-// What an epoch's operation claims (chapter 7): its record and the signatures, read but not judged.
+// Parses the record and the signatures in an epoch's operation (chapter 7), without verifying them.
 
 import { ascending, hash, hex, isBytes, require } from "./bytes.mjs";
 import { decode, isInteger, isMap } from "./cbor.mjs";
 
-const PARTS = 131_072;
+const MAX_PARTS_BYTES = 131_072;
 
-/** The part `signatures` of an epoch or a certificate. */
+/** Parse the `signatures` part of an epoch or a certificate. */
 export const readSignatures = (part) => {
-  const value = decode(part, PARTS);
+  const value = decode(part, MAX_PARTS_BYTES);
   require(isMap(value) && Object.keys(value).length === 2, "signatures");
   const { round, signatures } = value;
   require(isInteger(round) && round >= 0 && round < 2 ** 32 && Array.isArray(signatures), "signatures");
@@ -17,7 +17,7 @@ export const readSignatures = (part) => {
 };
 
 export const readRecord = (data, number) => {
-  const value = decode(data, PARTS);
+  const value = decode(data, MAX_PARTS_BYTES);
   require(isMap(value) && value.version === 1 && value.number === number, "epoch-record");
   const { basis, previous, effects } = value;
   require(isBytes(previous) && Array.isArray(effects) && Array.isArray(basis) && basis.length > 0 && basis.every(isBytes), "epoch-record");
@@ -25,7 +25,7 @@ export const readRecord = (data, number) => {
   return { number, previous, basis: basis.map(hex), effects, data, digest: hash(data), members };
 };
 
-/** The claim in an epoch's operation. */
+/** Parse the record and the signatures that an epoch's operation claims. */
 export const readClaim = ({ body, places }) => ({
   ...readRecord(places[body.record].bytes, body.number),
   seals: readSignatures(places[body.signatures].bytes),

@@ -1,4 +1,4 @@
-// What is said about the rota (chapter 5): whether it has an effect. Nothing else follows from it here.
+// Operations about the rota (chapter 5). This module only decides whether they have an effect.
 
 import { hex } from "./bytes.mjs";
 
@@ -9,23 +9,23 @@ export const isDay = (text) => {
   return !Number.isNaN(day.getTime()) && day.toISOString().startsWith(text);
 };
 
-const twice = (rows) => new Set(rows.map(([first]) => (typeof first === "string" ? first : hex(first)))).size < rows.length;
+const hasDuplicates = (rows) => new Set(rows.map(([first]) => (typeof first === "string" ? first : hex(first)))).size < rows.length;
 
 export class Rota {
   constructor(judge) {
     this.judge = judge;
-    this.said = new Map(); // operation -> its kind, and how many shifts a list has
+    this.said = new Map(); // operation -> its kind and, for a list, its number of shifts
   }
 
   static judges(kind) {
     return /^rota\.(task|say|part|week|list|swap|take)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
-    const why = this[`${kind.slice("rota.".length)}Why`](body, deps, who);
-    if (why === null) this.said.set(id, { kind, shifts: body.shifts?.length });
-    return why;
+    const refusal = this[`${kind.slice("rota.".length)}Why`](body, deps, who);
+    if (refusal === null) this.said.set(id, { kind, shifts: body.shifts?.length });
+    return refusal;
   }
 
   taskWhy({ since = null }) {
@@ -49,14 +49,14 @@ export class Rota {
     const { proposalOf, council } = this.judge;
     if (!deps.includes(hex(on)) || !proposalOf.has(hex(on)) || council.membershipOf(hex(on)) !== who) return "rota-on";
     if (!isDay(day) || Date.parse(day) + (Number(days) - 1) * 86_400_000 > LAST_DAY) return "rota-day";
-    if (twice(tasks) || twice(people)) return "rota-twice";
-    const most = [Number(days), tasks.length, people.length];
-    return shifts.every((shift) => shift.every((place, which) => place < most[which])) ? null : "rota-shift";
+    if (hasDuplicates(tasks) || hasDuplicates(people)) return "rota-twice";
+    const limits = [Number(days), tasks.length, people.length];
+    return shifts.every((shift) => shift.every((index, column) => index < limits[column])) ? null : "rota-shift";
   }
 
   swapWhy({ list, shift }, deps) {
-    const found = deps.includes(hex(list)) ? this.said.get(hex(list)) : undefined;
-    return found?.kind === "rota.list" && shift < found.shifts ? null : "rota-swap";
+    const entry = deps.includes(hex(list)) ? this.said.get(hex(list)) : undefined;
+    return entry?.kind === "rota.list" && shift < entry.shifts ? null : "rota-swap";
   }
 
   takeWhy({ swap }, deps) {

@@ -1,4 +1,4 @@
-// The rules by which options are chosen (chapter 10.5).
+// The counting rules for ballots with several options (chapter 10.5).
 
 import { hash, hex, require } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -6,24 +6,24 @@ import { equalShares, judgement, stv } from "./counts.mjs";
 import { compare, enough, fraction, minus, plus, sum, times, written } from "./fraction.mjs";
 import { Lots, Stream } from "./lots.mjs";
 
-const MOST = 48 * 1024;
+const MAX_RESULT_BYTES = 48 * 1024;
 const ZERO = fraction(0);
 
 const zeros = (options) => options.map(() => ZERO);
 const equal = (x, y) => compare(x, y) === 0;
 
-/** Options by their sums, the greatest first, equals together. */
+/** Rank options by descending sum, with tied options in one tier. */
 const rankedBy = (sums) => {
-  const left = sums.map((_, option) => option).sort((a, b) => compare(sums[b], sums[a]) || a - b);
+  const sorted = sums.map((_, option) => option).sort((a, b) => compare(sums[b], sums[a]) || a - b);
   const tiers = [];
-  for (const option of left) {
+  for (const option of sorted) {
     if (tiers.length && equal(sums[tiers.at(-1)[0]], sums[option])) tiers.at(-1).push(option);
     else tiers.push([option]);
   }
   return tiers;
 };
 
-const greatest = (pointsOf) => ({ options, seats }, votes, seed) => {
+const highestSum = (pointsOf) => ({ options, seats }, votes, seed) => {
   const sums = zeros(options);
   for (const [weight, choice] of votes) for (const [option, points] of pointsOf(choice)) sums[option] = plus(sums[option], times(weight, fraction(points)));
   const [ranking, lots] = [rankedBy(sums), new Lots(seed)];
@@ -70,8 +70,8 @@ const schulze = (margins) => ({ options, seats, settings = {} }, votes, seed) =>
   const all = [...options.keys()];
   const wins = all.map(() => zeros(options));
   for (const [weight, ranking] of votes) {
-    ranking.forEach((tier, place) => {
-      for (const below of ranking.slice(place + 1).flat()) for (const above of tier) wins[above][below] = plus(wins[above][below], weight);
+    ranking.forEach((tier, rank) => {
+      for (const below of ranking.slice(rank + 1).flat()) for (const above of tier) wins[above][below] = plus(wins[above][below], weight);
     });
   }
   const { status_quo: quo = null, threshold = null } = settings;
@@ -93,8 +93,8 @@ const schulze = (margins) => ({ options, seats, settings = {} }, votes, seed) =>
   const tiersOf = (paths, among) => {
     const tiers = [];
     for (let left = among; left.length; left = left.filter((option) => !tiers.at(-1).includes(option))) {
-      const now = left;
-      tiers.push(now.filter((a) => now.every((b) => compare(paths[a][b], paths[b][a]) >= 0)));
+      const remaining = left;
+      tiers.push(remaining.filter((a) => remaining.every((b) => compare(paths[a][b], paths[b][a]) >= 0)));
     }
     return tiers;
   };
@@ -102,9 +102,9 @@ const schulze = (margins) => ({ options, seats, settings = {} }, votes, seed) =>
   const paths = pathsOf(kept);
   const ranking = [...tiersOf(paths, kept), ...(dropped.length ? tiersOf(pathsOf(dropped), dropped) : [])];
   const others = kept.filter((option) => option !== quo);
-  const stands = quo !== null && others.length === 0 ? [quo] : others;
+  const eligible = quo !== null && others.length === 0 ? [quo] : others;
   const lots = new Lots(seed);
-  const elected = lots.fill(ranking.map((tier) => tier.filter((option) => stands.includes(option))).filter((tier) => tier.length), seats);
+  const elected = lots.fill(ranking.map((tier) => tier.filter((option) => eligible.includes(option))).filter((tier) => tier.length), seats);
   const square = (rows) => rows.map((row) => row.map(written));
   const round = { pairwise: square(wins), paths: square(paths), status_quo: quo, threshold: share && { share: written(share.share), strict: share.strict }, dropped };
   return { elected, ranking, rounds: [round], ties: lots.ties };
@@ -114,16 +114,16 @@ const sortition = ({ options, seats, settings = {} }, votes, seed) => {
   const { classes = [], shares = [] } = settings;
   const bytewise = (a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b));
   const drawn = shares.length ? shares.map(([name, a, b]) => [name, fraction(a, b)]).sort(([a], [b]) => bytewise(a, b)) : [["", fraction(1)]];
-  const whole = drawn.map(([, share]) => Number((share.top * BigInt(seats)) / share.bottom));
-  const rests = drawn.map(([, share], i) => minus(times(share, fraction(seats)), fraction(whole[i])));
+  const allotted = drawn.map(([, share]) => Number((share.top * BigInt(seats)) / share.bottom));
+  const remainders = drawn.map(([, share], i) => minus(times(share, fraction(seats)), fraction(allotted[i])));
   const rounding = new Stream(seed, "folkmoot/sortition/1/rounding");
   const waiting = new Set(drawn.keys());
-  for (let free = seats - whole.reduce((a, b) => a + b, 0); free > 0; free -= 1) {
-    const most = [...waiting].map((i) => rests[i]).reduce((a, b) => (compare(b, a) > 0 ? b : a));
-    const alike = [...waiting].filter((i) => equal(rests[i], most));
-    const lucky = alike.length > 1 ? alike[rounding.below(alike.length)] : alike[0];
-    waiting.delete(lucky);
-    whole[lucky] += 1;
+  for (let free = seats - allotted.reduce((a, b) => a + b, 0); free > 0; free -= 1) {
+    const largest = [...waiting].map((i) => remainders[i]).reduce((a, b) => (compare(b, a) > 0 ? b : a));
+    const tied = [...waiting].filter((i) => equal(remainders[i], largest));
+    const winner = tied.length > 1 ? tied[rounding.below(tied.length)] : tied[0];
+    waiting.delete(winner);
+    allotted[winner] += 1;
   }
   const rounds = drawn.map(([name, share], i) => {
     const left = [...options.keys()].filter((option) => (shares.length ? classes[option] === name : true)).sort((a, b) => bytewise(options[a], options[b]));
@@ -134,14 +134,14 @@ const sortition = ({ options, seats, settings = {} }, votes, seed) => {
       [left[lot], left[left.length - 1]] = [left[left.length - 1], left[lot]];
       order.push(left.pop());
     }
-    return { name, share: written(share), seats: whole[i], order };
+    return { name, share: written(share), seats: allotted[i], order };
   });
-  return { elected: rounds.flatMap(({ order, seats: theirs }) => order.slice(0, theirs)), ranking: [], rounds, ties: null };
+  return { elected: rounds.flatMap(({ order, seats: count }) => order.slice(0, count)), ranking: [], rounds, ties: null };
 };
 
 const RULES = {
-  "approval/1": greatest((choice) => choice.map((option) => [option, 1])),
-  "score/1": greatest((choice) => choice.map((grade, option) => [option, grade ?? 0])),
+  "approval/1": highestSum((choice) => choice.map((option) => [option, 1])),
+  "score/1": highestSum((choice) => choice.map((grade, option) => [option, grade ?? 0])),
   "irv/1": irv,
   "schulze-winning/1": schulze(false),
   "schulze-margins/1": schulze(true),
@@ -154,10 +154,10 @@ const ruleNamed = (rule) => RULES[rule] ?? (rule.startsWith("equal-shares-") ? e
 
 export const isCounted = (rule) => Object.hasOwn(RULES, rule) || rule.startsWith("equal-shares-");
 
-/** The result as plain data. votes: pairs of a weight and a choice. */
+/** Count an election, and return the result as plain data. `votes` holds `[weight, choice]` pairs. */
 export const choose = (question, votes, seed) => {
   const { rule, options = [], seats = 1, settings } = question;
   require(isCounted(rule), "uncounted");
   const result = { rule, ...ruleNamed(rule)({ options, seats, settings }, votes, seed) };
-  return encode(result).length > MOST ? { ...result, rounds: [{ digest: hex(hash(encode(result.rounds))) }] } : result;
+  return encode(result).length > MAX_RESULT_BYTES ? { ...result, rounds: [{ digest: hex(hash(encode(result.rounds))) }] } : result;
 };

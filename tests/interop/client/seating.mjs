@@ -1,4 +1,5 @@
-// Councils that sit in this one (chapter 15.2): what was carried of them, and what an epoch takes in of that.
+// Councils with a seat in this one (chapter 15.2): the epochs of theirs that were carried here, and how an epoch takes
+// them in.
 
 import { decode } from "./cbor.mjs";
 import { hex, isBytes, require, same, unhex } from "./bytes.mjs";
@@ -8,22 +9,22 @@ import { readEnvelope } from "./operation.mjs";
 import { readSignatures } from "./record.mjs";
 import { follow, foundingLink, readRecord, readRoll } from "./seats.mjs";
 
-const PARTS = 131_072;
+const MAX_PARTS_BYTES = 131_072;
 
-/** The epochs in a part: `[[record, signatures, roll or null], ...]`. */
+/** Parse a part that lists epochs as `[[record, signatures, roll or null], ...]`. */
 const readEpochs = (part) => {
-  const list = decode(part, PARTS);
-  require(Array.isArray(list) && list.length <= 64 && list.every((one) => Array.isArray(one) && one.length === 3 && isBytes(one[0]) && isBytes(one[1])), "carry-epochs");
+  const list = decode(part, MAX_PARTS_BYTES);
+  require(Array.isArray(list) && list.length <= 64 && list.every((row) => Array.isArray(row) && row.length === 3 && isBytes(row[0]) && isBytes(row[1])), "carry-epochs");
   return list.map(([record, signatures, roll]) => ({ record: readRecord(record), seals: readSignatures(signatures), roll: roll === null ? null : readRoll(roll) }));
 };
 
-/** What a light client reads of an epoch's effects: the parents of a council, who speaks for it there, and more. */
-const told = (link, effects) => {
+/** Update a link with the effects that a light client tracks: parents, mandates, instructions, matters and reviews. */
+const applyEffects = (link, effects) => {
   const parents = new Set(link.parents);
   const mandates = new Map(link.mandates);
   const instructions = new Map(link.instructions);
-  const matters = new Map([...link.matters].map(([parent, some]) => [parent, new Set(some)]));
-  const said = new Map([...link.said].map(([parent, some]) => [parent, new Map(some)]));
+  const matters = new Map([...link.matters].map(([parent, names]) => [parent, new Set(names)]));
+  const said = new Map([...link.said].map(([parent, reviews]) => [parent, new Map(reviews)]));
   for (const effect of effects) {
     if (effect.kind === "join" && isBytes(effect.parent) && parents.size < 64) parents.add(hex(effect.parent));
     if (effect.kind === "part" && isBytes(effect.parent)) {
@@ -33,10 +34,10 @@ const told = (link, effects) => {
     }
     if (effect.kind === "mandate" && isBytes(effect.parent)) mandates.set(hex(effect.parent), { delegates: effect.delegates, until: effect.until });
     if (effect.kind === "hand-up") {
-      const some = matters.get(hex(effect.parent)) ?? new Set();
-      if (effect.handed) some.add(effect.matter);
-      else some.delete(effect.matter);
-      matters.set(hex(effect.parent), some);
+      const names = matters.get(hex(effect.parent)) ?? new Set();
+      if (effect.handed) names.add(effect.matter);
+      else names.delete(effect.matter);
+      matters.set(hex(effect.parent), names);
     }
     if (effect.kind === "ask" || effect.kind === "stay") {
       const texts = said.get(hex(effect.parent)) ?? new Map();
@@ -47,19 +48,19 @@ const told = (link, effects) => {
     }
     if (effect.kind === "instruct") instructions.set(`${hex(effect.parent)} ${hex(effect.ballot)}`, effect);
     if (effect.kind === "recall" && isBytes(effect.parent)) {
-      const one = mandates.get(hex(effect.parent));
-      const left = one?.delegates.filter(({ person }) => hex(person) !== hex(effect.person)) ?? [];
-      if (left.length) mandates.set(hex(effect.parent), { ...one, delegates: left });
+      const mandate = mandates.get(hex(effect.parent));
+      const left = mandate?.delegates.filter(({ person }) => hex(person) !== hex(effect.person)) ?? [];
+      if (left.length) mandates.set(hex(effect.parent), { ...mandate, delegates: left });
       else mandates.delete(hex(effect.parent));
     }
   }
   return { ...link, parents, mandates, instructions, matters, said };
 };
 
-const next = (link, { record, seals, roll }) => ({ ...told(follow(link, record, seals, roll), record.effects), previous: record.previous });
-const begin = (founding) => told({ ...foundingLink(founding), parents: [], mandates: [], instructions: [], matters: [], said: [] }, []);
+const nextLink = (link, { record, seals, roll }) => ({ ...applyEffects(follow(link, record, seals, roll), record.effects), previous: record.previous });
+const firstLink = (founding) => applyEffects({ ...foundingLink(founding), parents: [], mandates: [], instructions: [], matters: [], said: [] }, []);
 
-/** Which operations about seats have an effect, and what they carry. */
+/** Judges the operations about seats, and records the epochs that they carry. */
 export class Seats {
   constructor(judge) {
     this.judge = judge;
@@ -74,7 +75,7 @@ export class Seats {
     return this.carried.get(id)?.seat === id;
   }
 
-  /** Why a fact has no effect; throws where that is so. */
+  /** Record an operation. Throw a refusal if it has no effect. */
   take(fact, { deps, places }) {
     const { id, kind, body, who, epoch } = fact;
     const epochs = readEpochs(places[body.epochs].bytes);
@@ -82,16 +83,16 @@ export class Seats {
     let link;
     if (kind === "seat.apply") {
       require(who !== null, "voice");
-      link = begin(readEnvelope(places[body.founding].bytes));
+      link = firstLink(readEnvelope(places[body.founding].bytes));
     } else {
       seat = hex(body.seat);
       require(epochs.length > 0, "carry-epochs");
       link = this.start(seat, body.after ?? null, deps, epoch);
     }
     const links = kind === "seat.apply" ? [[link, null]] : [];
-    for (const one of epochs) {
-      link = next(link, one);
-      links.push([link, one.roll]);
+    for (const entry of epochs) {
+      link = nextLink(link, entry);
+      links.push([link, entry.roll]);
     }
     this.carried.set(id, { seat, links });
     fact.carried = { seat, links };
@@ -111,45 +112,45 @@ export class Seats {
 
 // --- what an epoch takes in -----------------------------------------------------------------------
 
-const MOST = 64;
+const MAX_CARRIED_EFFECTS = 64;
 
-/** Note what was carried: for each application its links by digest, with the lowest operation that brought each. */
+/** Record carried epochs: for each application, its links by digest, each with the lowest operation id that carried it. */
 export const noteCarried = (state, { id, carried: { seat, links } }) => {
   const known = new Map(state.carried.get(seat));
   for (const [link, roll] of links) {
     const digest = hex(link.digest);
-    const held = known.get(digest);
-    known.set(digest, { link, roll: roll ?? held?.roll ?? null, reason: held === undefined || id < held.reason ? id : held.reason });
+    const existing = known.get(digest);
+    known.set(digest, { link, roll: roll ?? existing?.roll ?? null, reason: existing === undefined || id < existing.reason ? id : existing.reason });
   }
   state.carried.set(seat, known);
 };
 
-/** From an epoch of a council on to the last that follows among what was carried; `reason` is null where nothing does. */
-const onwards = (state, seat, tip) => {
+/** Follow the carried epochs from `tip` as far as they go. `reason` is null if none follows it. */
+const advance = (state, seat, tip) => {
   const known = [...(state.carried.get(seat)?.values() ?? [])];
   const believed = state.believed.get(seat) ?? [];
-  let [at, reason] = [tip, null];
+  let [current, reason] = [tip, null];
   for (;;) {
-    const after = known.filter(({ link }) => link.number === at.number + 1 && same(link.previous, at.digest));
-    const good = after.filter(({ link }) => !link.members || believed.includes(hex(link.digest)));
-    const [found] = good.sort((a, b) => believed.includes(hex(b.link.digest)) - believed.includes(hex(a.link.digest)) || Buffer.compare(a.link.digest, b.link.digest));
-    if (found === undefined) return { link: at, reason };
-    const shown = found.roll === null ? { people: at.people, nodes: at.nodes } : { people: found.roll.people, nodes: found.roll.nodes };
-    at = { ...found.link, ...shown };
-    reason = found.reason;
+    const after = known.filter(({ link }) => link.number === current.number + 1 && same(link.previous, current.digest));
+    const trusted = after.filter(({ link }) => !link.members || believed.includes(hex(link.digest)));
+    const [best] = trusted.sort((a, b) => believed.includes(hex(b.link.digest)) - believed.includes(hex(a.link.digest)) || Buffer.compare(a.link.digest, b.link.digest));
+    if (best === undefined) return { link: current, reason };
+    const shown = best.roll === null ? { people: current.people, nodes: current.nodes } : { people: best.roll.people, nodes: best.roll.nodes };
+    current = { ...best.link, ...shown };
+    reason = best.reason;
   }
 };
 
-/** The row of a council that sits here. before: its row so far. */
+/** Build the roll entry of a seated council. `before` is its previous entry. */
 const memberOf = (state, seat, link, since, before = null) => {
   const mandate = link.mandates.get(state.council) ?? null;
   const device = mandate === null ? null : hex(mandate.delegates[0].device);
-  const held = device !== null && before?.devices.has(device);
-  const free = device !== null && !state.devicesEver.has(device) && ![...state.tellers, ...state.former].some(({ key }) => key === device);
+  const isHeld = device !== null && before?.devices.has(device);
+  const isUnused = device !== null && !state.devicesEver.has(device) && ![...state.tellers, ...state.former].some(({ key }) => key === device);
   const suspended = before?.seat[3] ?? false;
   return {
     membership: seat, person: hex(link.council), since, absent: suspended,
-    devices: new Set(held || free ? [device] : []), nodes: new Map(link.tellers.map(({ node }) => [node, []])),
+    devices: new Set(isHeld || isUnused ? [device] : []), nodes: new Map(link.tellers.map(({ node }) => [node, []])),
     seat: [link.number, link.digest, link.people ?? null, suspended, mandate === null ? null : mandate.until],
   };
 };
@@ -158,12 +159,12 @@ const enter = (state, seat, link, member) => {
   for (const device of member.devices) state.devicesEver.add(device);
   state.members.set(seat, member);
   state.seats.set(seat, link);
-  const ahead = new Map([...(state.carried.get(seat) ?? [])].filter(([, one]) => one.link.number > link.number));
+  const ahead = new Map([...(state.carried.get(seat) ?? [])].filter(([, entry]) => entry.link.number > link.number));
   state.carried.delete(seat);
   if (ahead.size) state.carried.set(seat, ahead);
 };
 
-/** Who sat here and does no more: what was known of that council last stays known. */
+/** Remove a member from the roll. If it is a seat, remember the last known epoch of its council. */
 export const leaveSeat = (state, seat) => {
   const last = state.seats.get(seat);
   if (last !== undefined) state.gone.set(hex(last.council), last);
@@ -172,15 +173,18 @@ export const leaveSeat = (state, seat) => {
   state.carried.delete(seat);
 };
 
-const reachOf = (state, link) => JSON.stringify([link.profile, link.tellers, link.nodes, [...link.mandates], [...link.instructions], [...link.matters].map(([parent, some]) => [parent, ...[...some].sort()]), scrutiny(state, link)].map((one) => one ?? null), (_, value) => (typeof value === "bigint" ? String(value) : value));
+const reachOf = (state, link) => JSON.stringify([link.profile, link.tellers, link.nodes, [...link.mandates], [...link.instructions], [...link.matters].map(([parent, names]) => [parent, ...[...names].sort()]), scrutiny(state, link)].map((field) => field ?? null), (_, value) => (typeof value === "bigint" ? String(value) : value));
 
-/** What was carried of the councils that sit here: its effects, and whether any of that presses. */
+/**
+ * Take in the carried epochs of the seated councils. Return their effects, and whether any of them justifies an epoch
+ * by itself.
+ */
 export const takeSeats = (state) => {
   const effects = [];
   let presses = false;
   for (const [seat, tip] of [...state.seats].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const { link, reason } = onwards(state, seat, tip);
-    if (reason === null || effects.length === MOST) continue;
+    const { link, reason } = advance(state, seat, tip);
+    if (reason === null || effects.length === MAX_CARRIED_EFFECTS) continue;
     const left = !link.parents.has(state.council);
     effects.push({ kind: "carried", seat: unhex(seat), child: link.council, number: link.number, epoch: link.digest, left, reason: unhex(reason) });
     presses ||= left || reachOf(state, link) !== reachOf(state, tip);
@@ -196,7 +200,7 @@ const seat = (state, number, { application }) => {
   const known = state.carried.get(id);
   const first = [...(known?.values() ?? [])].find(({ link }) => link.number === 0);
   unless(first === undefined || state.seats.has(id), "there is no such application, or it was granted");
-  const { link } = onwards(state, id, state.gone.get(hex(first.link.council)) ?? first.link);
+  const { link } = advance(state, id, state.gone.get(hex(first.link.council)) ?? first.link);
   unless(!link.parents.has(state.council), "the council has not decided to belong to this one");
   const child = hex(link.council);
   unless(child === state.council || [...state.members.values()].some((member) => member.person === child), "the council sits here already");
@@ -225,5 +229,5 @@ const believe = (state, number, { seat: name, epoch }) => {
 
 export const SEATED = { seat, suspend, believe };
 
-/** The nodes that may carry: of the tellers of councils that sit here, and on the rolls that were shown last. */
+/** Return the nodes that may carry epochs: those of the tellers of each seated council, and those on its last known roll. */
 export const carriersOf = ({ seats }) => new Map([...seats.values()].flatMap((link) => [...link.tellers.map(({ node }) => node), ...(link.nodes ?? [])]).map((node) => [node, null]));

@@ -1,4 +1,4 @@
-// A light client (chapter 15): another council's epochs, followed with its tellers' keys alone.
+// A light client (chapter 15), which follows another council's epochs using only its tellers' keys.
 
 import { deepStrictEqual as equal } from "node:assert";
 
@@ -10,7 +10,7 @@ import { readEnvelope, signed } from "./operation.mjs";
 import { enrolmentProven, signedByTellers, tellerProven } from "./proofs.mjs";
 import { readSignatures } from "./record.mjs";
 
-const PARTS = 131_072;
+const MAX_PARTS_BYTES = 131_072;
 const FIELDS = ["basis", "charter", "council", "effects", "number", "previous", "roll", "tellers", "version"];
 const isId = (value) => isBytes(value) && value.length === 32;
 
@@ -18,36 +18,36 @@ const pairsOf = (tellers) => tellers.map(({ key, node }) => ({ key: hex(key), no
 
 const tellersName = (profile, tellers) => hash(encode([profile, tellers.map(({ key, node }) => [unhex(key), unhex(node)])]));
 
-/** The tellers of a founding or of a change, if they fit their profile and are proven. */
+/** Parse the tellers of a founding or a change of tellers. Throw unless they fit the profile and their proofs are valid. */
 const readTellers = (context, profile, tellers) => {
   require(profileNamed(profile) !== null && Array.isArray(tellers), "seat-tellers");
-  require(tellers.every((one) => isMap(one) && isId(one.key) && isId(one.node) && isBytes(one.possession)), "seat-tellers");
+  require(tellers.every((teller) => isMap(teller) && isId(teller.key) && isId(teller.node) && isBytes(teller.possession)), "seat-tellers");
   const { n } = profileNamed(profile);
   require(tellers.length === n && new Set(tellers.map(({ key }) => hex(key))).size === n, "seat-tellers");
-  require(tellers.every((one) => tellerProven(context, one)), "seat-tellers");
+  require(tellers.every((teller) => tellerProven(context, teller)), "seat-tellers");
   return { profile, tellers: pairsOf(tellers) };
 };
 
-const MOST_PEOPLE = 10_000_000_000;
+const MAX_PEOPLE = 10_000_000_000;
 
-/** How many people a row stands for: a council that sits there says so itself, and for none when it is suspended. */
+/** Return the number of people that a roll entry represents. A seat reports its own number, and counts as 0 while suspended. */
 const peopleOf = ([, , , , , , seat]) => {
   if (seat === undefined) return 1;
   const [, , claim, suspended] = seat;
-  require(claim === null || (isInteger(claim) && claim >= 0 && claim <= MOST_PEOPLE), "seat-roll");
+  require(claim === null || (isInteger(claim) && claim >= 0 && claim <= MAX_PEOPLE), "seat-roll");
   return suspended ? 0 : Number(claim ?? 0);
 };
 
 export const readRoll = (data) => {
-  const rows = decode(data, PARTS);
+  const rows = decode(data, MAX_PARTS_BYTES);
   require(Array.isArray(rows) && rows.every((row) => Array.isArray(row) && (row.length === 6 || (row.length === 7 && Array.isArray(row[6])))), "seat-roll");
   require(ascending(rows.map(([membership]) => membership)), "seat-roll");
   const owners = new Map(rows.flatMap(([membership, , , devices]) => devices.map((device) => [hex(device), hex(membership)])));
-  const people = Math.min(MOST_PEOPLE, rows.reduce((sum, row) => sum + peopleOf(row), 0));
+  const people = Math.min(MAX_PEOPLE, rows.reduce((sum, row) => sum + peopleOf(row), 0));
   return { digest: hash(data), people, members: rows.length, owners, nodes: [...new Set(rows.flatMap((row) => row[4].map(([key]) => hex(key))))].sort() };
 };
 
-const counting = (link, roll) =>
+const withHeadcount = (link, roll) =>
   roll !== null && same(roll.digest, link.roll) ? { ...link, people: roll.people, nodes: roll.nodes, counted: link.number } : link;
 
 export const foundingLink = (operation) => {
@@ -58,17 +58,17 @@ export const foundingLink = (operation) => {
   const nodes = body.node ? [[body.node, body.addresses ?? []]] : [];
   const roll = readRoll(encode([[id, body.person, 0, [unhex(operation.author)], nodes, false]]));
   const { profile, tellers } = readTellers(body.nonce, body.charter.tellers, body.tellers);
-  return counting({ council: id, number: 0, digest: id, roll: roll.digest, profile, tellers, members: false }, roll);
+  return withHeadcount({ council: id, number: 0, digest: id, roll: roll.digest, profile, tellers, members: false }, roll);
 };
 
 const signedByRoll = (link, record, seals, roll) => {
   require(roll !== null && same(roll.digest, link.roll) && same(record.roll, link.roll), "seat-roll");
-  const good = seals.signatures.filter(([key, seal]) => roll.owners.has(hex(key)) && verify(key, DOMAINS.REPLACEMENT, record.digest, seal));
-  const members = new Set(good.map(([key]) => roll.owners.get(hex(key)))).size;
+  const valid = seals.signatures.filter(([key, seal]) => roll.owners.has(hex(key)) && verify(key, DOMAINS.REPLACEMENT, record.digest, seal));
+  const members = new Set(valid.map(([key]) => roll.owners.get(hex(key)))).size;
   require(roll.members > 0 && members * 3 >= roll.members * 2, "seat-signatures");
 };
 
-/** The epoch after `link`. */
+/** Verify the epoch that follows `link`, and return its link. */
 export const follow = (link, record, seals, roll) => {
   require(same(record.council, link.council) && record.number === link.number + 1 && same(record.previous, link.digest), "seat-order");
   const [first] = record.effects;
@@ -82,7 +82,7 @@ export const follow = (link, record, seals, roll) => {
 };
 
 export const readRecord = (data) => {
-  const record = decode(data, PARTS);
+  const record = decode(data, MAX_PARTS_BYTES);
   require(isMap(record) && Object.keys(record).sort().join() === FIELDS.join() && record.version === 1, "seat-record");
   require(["council", "previous", "roll", "charter", "tellers"].every((name) => isId(record[name])), "seat-record");
   require(isInteger(record.number) && record.number >= 1 && Array.isArray(record.basis) && record.basis.every(isId), "seat-record");
@@ -100,10 +100,10 @@ const take = (links, rivals, step) => {
   }
   const link = follow(links.at(-1), record, seals, roll);
   require(!link.members || step.decided, "seat-replacement");
-  links.push(counting(link, roll));
+  links.push(withHeadcount(link, roll));
 };
 
-const claimed = (data) => {
+const claimedPeople = (data) => {
   try {
     return readRoll(data).people;
   } catch (error) {
@@ -112,7 +112,7 @@ const claimed = (data) => {
   }
 };
 
-/** Follow a council from its founding: which steps were accepted, the epochs that are held in the end, and the rivals. */
+/** Follow a council from its founding. Return which steps were accepted, the resulting links, and the rival epochs. */
 export const followAll = (founding, steps) => {
   const links = [foundingLink(readEnvelope(unhex(founding)))];
   const rivals = new Set();
@@ -129,14 +129,14 @@ export const followAll = (founding, steps) => {
 };
 
 export const checkSeats = ({ chains, rolls }) => {
-  for (const { roll, people } of rolls) equal(claimed(unhex(roll)), people);
+  for (const { roll, people } of rolls) equal(claimedPeople(unhex(roll)), people);
   for (const { founding, steps, links: wanted, rivals: proofs } of chains) {
     const { accepted, links, rivals } = followAll(founding, steps);
     steps.forEach((step, i) => equal(accepted[i], !("refused" in step), step.refused));
-    const told = links.map(({ number, digest, profile, tellers, members, people, counted, nodes }) => ({
+    const actual = links.map(({ number, digest, profile, tellers, members, people, counted, nodes }) => ({
       number, digest: hex(digest), profile, tellers: tellers.map(({ key }) => key), by_members: members, people, counted, nodes,
     }));
-    equal(told, wanted.map((link) => ({ ...link })));
+    equal(actual, wanted.map((link) => ({ ...link })));
     equal(rivals, proofs);
   }
   return { chains: chains.length, steps: chains.reduce((sum, { steps }) => sum + steps.length, 0) };

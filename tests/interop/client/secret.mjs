@@ -1,4 +1,4 @@
-// Secret votes (chapter 17.4): points of Ed25519 by BigInt alone, and what is to be checked with them.
+// Secret votes (chapter 17.4): Ed25519 arithmetic in plain BigInt, and the proofs that are verified with it.
 
 import { createHash } from "node:crypto";
 import { deepStrictEqual as equal, ok, throws } from "node:assert";
@@ -10,7 +10,7 @@ import { answersOf } from "./questions.mjs";
 
 const P = 2n ** 255n - 19n;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
-const MESSAGE = 29;
+const MESSAGE_BYTES = 29;
 const mod = (a, m = P) => ((a % m) + m) % m;
 const power = (base, exponent) => {
   let result = 1n;
@@ -21,7 +21,7 @@ const D = mod(-121665n * power(121666n, P - 2n));
 const ROOT = power(2n, (P - 1n) / 4n);
 const ZERO = [0n, 1n, 1n, 0n];
 
-/** Twisted Edwards, extended coordinates (Hisil, Wong, Carter, Dawson 2008). */
+/** Add two points in extended twisted Edwards coordinates (Hisil, Wong, Carter, Dawson 2008). */
 const add = ([x1, y1, z1, t1], [x2, y2, z2, t2]) => {
   const a = ((y1 - x1) * (y2 - x2)) % P;
   const b = ((y1 + x1) * (y2 + x2)) % P;
@@ -34,20 +34,20 @@ const negate = ([x, y, z, t]) => [mod(-x), y, z, mod(-t)];
 const minus = (a, b) => add(a, negate(b));
 const sum = (points) => points.reduce(add, ZERO);
 
-const multiples = new WeakMap(); // point -> 0 to 15 times it
+const multiples = new WeakMap(); // point -> its multiples from 0 to 15
 
-/** The sum of scalar * point; all of them double together, four bits at a time. */
+/** Return the sum of scalar * point over all pairs. They share the doublings, with a window of four bits. */
 const combine = (scalars, points) => {
-  const digits = scalars.map((scalar) => [...mod(scalar, L).toString(16).padStart(64, "0")].map((one) => parseInt(one, 16)));
+  const digits = scalars.map((scalar) => [...mod(scalar, L).toString(16).padStart(64, "0")].map((digit) => parseInt(digit, 16)));
   const tables = points.map((point) => {
     if (!multiples.has(point)) multiples.set(point, Array(14).fill(point).reduce((all) => [...all, add(all.at(-1), point)], [ZERO, point]));
     return multiples.get(point);
   });
   let result = ZERO;
-  for (let at = 0; at < 64; at += 1) {
-    for (let twice = 0; twice < 4; twice += 1) result = add(result, result);
-    digits.forEach((one, i) => {
-      if (one[at]) result = add(result, tables[i][one[at]]);
+  for (let position = 0; position < 64; position += 1) {
+    for (let step = 0; step < 4; step += 1) result = add(result, result);
+    digits.forEach((nibbles, i) => {
+      if (nibbles[position]) result = add(result, tables[i][nibbles[position]]);
     });
   }
   return result;
@@ -55,7 +55,7 @@ const combine = (scalars, points) => {
 const times = (scalar, point) => combine([scalar], [point]);
 const isZero = ([x, y, z]) => x === 0n && y === z;
 
-const number = (bytes) => BigInt(`0x${hex(Buffer.from(bytes).reverse())}`);
+const readLittleEndian = (bytes) => BigInt(`0x${hex(Buffer.from(bytes).reverse())}`);
 const bytesOf = (value) => Buffer.from(value.toString(16).padStart(64, "0"), "hex").reverse();
 const encoded = new WeakMap(); // point -> its bytes
 const write = (point) => {
@@ -67,7 +67,7 @@ const write = (point) => {
   return encoded.get(point);
 };
 
-/** Is the point L times over the neutral one? */
+/** Whether L times the point is the neutral element. */
 const ofPrimeOrder = (point) => {
   let result = ZERO;
   for (const bit of L.toString(2)) {
@@ -77,42 +77,42 @@ const ofPrimeOrder = (point) => {
   return isZero(result);
 };
 
-/** A point, or null unless the bytes are canonical, and the point of prime order and not neutral. */
-const known = new Map(); // the bytes of points -> what they are
-const find = (bytes) => {
+/** Cache for `decodePoint`, which returns null unless the bytes canonically encode a non-neutral point of prime order. */
+const pointCache = new Map(); // hex -> point or null
+const decodePoint = (bytes) => {
   const name = hex(bytes);
-  if (!known.has(name)) known.set(name, found(bytes));
-  return known.get(name);
+  if (!pointCache.has(name)) pointCache.set(name, decompress(bytes));
+  return pointCache.get(name);
 };
-const found = (bytes) => {
-  const all = number(bytes);
-  const y = all & ((1n << 255n) - 1n);
+const decompress = (bytes) => {
+  const value = readLittleEndian(bytes);
+  const y = value & ((1n << 255n) - 1n);
   const [u, v] = [mod(y * y - 1n), mod(D * y * y + 1n)];
   let x = mod(u * power(v, 3n) * power(u * power(v, 7n), (P - 5n) / 8n));
   if (mod(v * x * x) !== u) x = mod(x * ROOT);
   if (y >= P || mod(v * x * x) !== u || x === 0n) return null;
-  if ((x & 1n) !== all >> 255n) x = mod(-x);
+  if ((x & 1n) !== value >> 255n) x = mod(-x);
   const point = [x, y, 1n, mod(x * y)];
   encoded.set(point, Buffer.from(bytes));
   return ofPrimeOrder(point) ? point : null;
 };
 
-const cut = (bytes) => Array.from({ length: bytes.length / 32 }, (_, i) => bytes.subarray(32 * i, 32 * i + 32));
+const split32 = (bytes) => Array.from({ length: bytes.length / 32 }, (_, i) => bytes.subarray(32 * i, 32 * i + 32));
 const readPoints = (bytes) => {
   require(bytes.length % 32 === 0, "secret-point");
-  return cut(bytes).map((one) => {
-    const point = find(one);
+  return split32(bytes).map((chunk) => {
+    const point = decodePoint(chunk);
     require(point !== null, "secret-point");
     return point;
   });
 };
 const readScalars = (bytes) => {
-  const scalars = cut(bytes).map(number);
+  const scalars = split32(bytes).map(readLittleEndian);
   require(bytes.length % 32 === 0 && scalars.every((scalar) => scalar < L), "secret-scalar");
   return scalars;
 };
 
-const G = find(bytesOf(mod(4n * power(5n, P - 2n))));
+const G = decodePoint(bytesOf(mod(4n * power(5n, P - 2n))));
 const base = (scalar) => times(scalar, G);
 const written = (points) => Buffer.concat(points.map(write));
 
@@ -123,44 +123,44 @@ const challenge = (domain, ...fields) => {
     size.writeBigUInt64BE(BigInt(field.length));
     state.update(size).update(field);
   }
-  return mod(number(state.digest()), L);
+  return mod(readLittleEndian(state.digest()), L);
 };
 
-/** The point that carries 29 bytes. */
+/** Encode a message of 29 bytes as a point. */
 const encode = (message) => {
   for (let tries = 0; ; tries += 1) {
-    const point = find(Buffer.concat([message, Buffer.from([tries & 255, tries >> 8, 0])]));
+    const point = decodePoint(Buffer.concat([message, Buffer.from([tries & 255, tries >> 8, 0])]));
     if (point !== null) return point;
   }
 };
 const decode = (point) => {
   const bytes = write(point);
-  const message = bytes.subarray(0, MESSAGE);
+  const message = bytes.subarray(0, MESSAGE_BYTES);
   return same(write(encode(message)), bytes) ? message : null;
 };
-const place = (at) => {
+const fourBytes = (index) => {
   const bytes = Buffer.alloc(4);
-  bytes.writeUInt32BE(at);
+  bytes.writeUInt32BE(index);
   return bytes;
 };
-const made = [];
+const generatorCache = [];
 const generators = (count) => {
-  while (made.length < count) {
-    const digest = createHash("sha512").update("folkmoot generator 1\n").update(place(made.length)).digest();
-    made.push(encode(digest.subarray(0, MESSAGE)));
+  while (generatorCache.length < count) {
+    const digest = createHash("sha512").update("folkmoot generator 1\n").update(fourBytes(generatorCache.length)).digest();
+    generatorCache.push(encode(digest.subarray(0, MESSAGE_BYTES)));
   }
-  return made.slice(0, count);
+  return generatorCache.slice(0, count);
 };
 
 // --- keys and votes -------------------------------------------------------------------------------
 
-/** A teller's ballot key, if its maker knows its secret. */
+/** Parse a teller's ballot key, and verify the proof that the teller knows its secret. */
 export const readKey = (published, context) => {
   require(published.length === 96, "secret-length");
   const [key] = readPoints(published.subarray(0, 32));
   const [e, s] = readScalars(published.subarray(32));
-  const said = minus(base(s), times(e, key));
-  require(e === challenge("folkmoot ballot key 1", context, published.subarray(0, 32), write(said)), "secret-key");
+  const commitment = minus(base(s), times(e, key));
+  require(e === challenge("folkmoot ballot key 1", context, published.subarray(0, 32), write(commitment)), "secret-key");
   return key;
 };
 
@@ -175,21 +175,21 @@ export const sumsOf = (keys, q) => {
   return sums;
 };
 
-/** The vote's rows, one for each quorum: `[[a, b], ...]`. */
+/** Verify a sealed vote and return its rows, one for each quorum: `[[a, b], ...]`. */
 export const readVote = (sealed, sums, width, context) => {
   const size = sums.length * width;
   require(sealed.length === 32 + 96 * size, "secret-length");
   const points = readPoints(sealed.subarray(0, 64 * size));
   const [e, ...s] = readScalars(sealed.subarray(64 * size));
   const rows = sums.map((_, i) => Array.from({ length: width }, (_, j) => points.slice(2 * (i * width + j), 2 * (i * width + j) + 2)));
-  const said = rows.flatMap((row, i) => row.map(([a], j) => minus(base(s[i * width + j]), times(e, a))));
+  const commitments = rows.flatMap((row, i) => row.map(([a], j) => minus(base(s[i * width + j]), times(e, a))));
   for (let i = 1; i < sums.length; i += 1) {
     for (let j = 0; j < width; j += 1) {
       const gap = minus(rows[0][j][1], rows[i][j][1]);
-      said.push(combine([s[j], -s[i * width + j], -e], [sums[0], sums[i], gap]));
+      commitments.push(combine([s[j], -s[i * width + j], -e], [sums[0], sums[i], gap]));
     }
   }
-  require(e === challenge("folkmoot sealed vote 1", context, written(sums), sealed.subarray(0, 64 * size), written(said)), "secret-vote");
+  require(e === challenge("folkmoot sealed vote 1", context, written(sums), sealed.subarray(0, 64 * size), written(commitments)), "secret-vote");
   return rows;
 };
 
@@ -203,26 +203,29 @@ const checkShuffle = (inputs, outputs, key, context, proof) => {
   const [c, links, [e, s1, s2, s3, ...more]] = [readPoints(places), readPoints(chain), readScalars(numbers)];
   const [s4, s5, s6] = [more.slice(0, width), more.slice(width, width + count), more.slice(width + count)];
   const [first, ...h] = generators(count + 1);
-  const shown = [context, write(key), flat(inputs), flat(outputs), places];
-  const seed = bytesOf(challenge("folkmoot shuffle 1", ...shown));
-  const u = inputs.map((_, j) => challenge("folkmoot shuffle weight 1", seed, place(j)));
+  const transcript = [context, write(key), flat(inputs), flat(outputs), places];
+  const seed = bytesOf(challenge("folkmoot shuffle 1", ...transcript));
+  const u = inputs.map((_, j) => challenge("folkmoot shuffle weight 1", seed, fourBytes(j)));
   const product = u.reduce((a, b) => (a * b) % L, 1n);
-  const said = [
+  const commitments = [
     combine([s1, -e], [G, minus(sum(c), sum(h))]),
     combine([s2, -e, e * product], [G, links[count - 1], first]),
-    combine([s3, ...s6, ...u.map((one) => -e * one)], [G, ...h, ...c]),
+    combine([s3, ...s6, ...u.map((weight) => -e * weight)], [G, ...h, ...c]),
   ];
   for (let column = 0; column < width; column += 1) {
     for (const side of [0, 1]) {
       const [out, into] = [outputs, inputs].map((rows) => rows.map((row) => row[column][side]));
-      said.push(combine([-s4[column], ...s6, ...u.map((one) => -e * one)], [side ? key : G, ...out, ...into]));
+      commitments.push(combine([-s4[column], ...s6, ...u.map((weight) => -e * weight)], [side ? key : G, ...out, ...into]));
     }
   }
-  links.forEach((link, i) => said.push(combine([s5[i], s6[i], -e], [G, i ? links[i - 1] : first, link])));
-  require(e === challenge("folkmoot shuffle proof 1", ...shown, chain, written(said)), "secret-shuffle");
+  links.forEach((link, i) => commitments.push(combine([s5[i], s6[i], -e], [G, i ? links[i - 1] : first, link])));
+  require(e === challenge("folkmoot shuffle proof 1", ...transcript, chain, written(commitments)), "secret-shuffle");
 };
 
-/** The votes after a turn. keys: whose layers are still on, that of the teller who speaks first. */
+/**
+ * Verify one teller's turn, and return the votes after it.
+ * keys: the keys whose layers of encryption remain, beginning with that teller's.
+ */
 export const follow = (inputs, keys, [rows, proof], context) => {
   const [count, width] = [inputs.length, inputs[0].length];
   const size = 64 * count * width;
@@ -232,53 +235,53 @@ export const follow = (inputs, keys, [rows, proof], context) => {
   checkShuffle(inputs, outputs, sum(keys), context, proof.subarray(0, -64));
   const layers = readPoints(rows.subarray(size));
   const [e, s] = readScalars(proof.subarray(-64));
-  const a = outputs.flat().map(([one]) => one);
-  const shown = [context, write(keys[0])];
-  const seed = bytesOf(challenge("folkmoot layers 1", ...shown, written(a), rows.subarray(size)));
-  const v = a.map((_, k) => challenge("folkmoot layer weight 1", seed, place(k)));
-  const [one, layer] = [combine(v, a), combine(v, layers)];
-  const said = [combine([s, -e], [G, keys[0]]), combine([s, -e], [one, layer])];
-  require(e === challenge("folkmoot layers proof 1", ...shown, write(one), write(layer), ...said.map(write)), "secret-layers");
+  const a = outputs.flat().map(([first]) => first);
+  const transcript = [context, write(keys[0])];
+  const seed = bytesOf(challenge("folkmoot layers 1", ...transcript, written(a), rows.subarray(size)));
+  const v = a.map((_, k) => challenge("folkmoot layer weight 1", seed, fourBytes(k)));
+  const [combined, layer] = [combine(v, a), combine(v, layers)];
+  const commitments = [combine([s, -e], [G, keys[0]]), combine([s, -e], [combined, layer])];
+  require(e === challenge("folkmoot layers proof 1", ...transcript, write(combined), write(layer), ...commitments.map(write)), "secret-layers");
   return outputs.map((row, i) => row.map(([first, b], j) => [first, minus(b, layers[i * width + j])]));
 };
 
-/** The opened votes, ascending, those without bytes last. */
+/** Return the decrypted votes in ascending order. Those that cannot be decoded are null and come last. */
 export const votesOf = (rows) => {
-  const found = rows.map((row) => row.map(([, b]) => decode(b))).map((parts) => (parts.includes(null) ? null : Buffer.concat(parts)));
-  return found.sort((a, b) => (a === null) - (b === null) || (a === null ? 0 : Buffer.compare(a, b)));
+  const votes = rows.map((row) => row.map(([, b]) => decode(b))).map((parts) => (parts.includes(null) ? null : Buffer.concat(parts)));
+  return votes.sort((a, b) => (a === null) - (b === null) || (a === null ? 0 : Buffer.compare(a, b)));
 };
 
 // --- one ballot ---------------------------------------------------------------------------------
 
-const SORTS = { "approval/1": "approvals", "score/1": "grades", "majority-judgement/1": "grades" };
-const sortOf = (rule) => (answersOf(rule).length ? "question" : SORTS[rule] ?? (rule.startsWith("equal-shares-") ? "budget" : "rankings"));
+const CHOICE_KINDS = { "approval/1": "approvals", "score/1": "grades", "majority-judgement/1": "grades" };
+const choiceKindOf = (rule) => (answersOf(rule).length ? "question" : CHOICE_KINDS[rule] ?? (rule.startsWith("equal-shares-") ? "budget" : "rankings"));
 
-/** A choice in the bytes of an opened vote; what no program writes says nothing. */
+/** Decode the choice in a decrypted vote. Malformed bytes count as a blank vote. */
 const choiceIn = ({ rule, options = [], settings = {} }, vote) => {
-  const [sort, answers, most] = [sortOf(rule), answersOf(rule), Math.max(1, options.length)];
-  const nothing = { question: "abstain", grades: options.map(() => null) }[sort] ?? [];
-  if (vote === null || vote.subarray(most).some((byte) => byte !== 0)) return nothing;
-  const bytes = [...vote.subarray(0, most)];
+  const [kind, answers, length] = [choiceKindOf(rule), answersOf(rule), Math.max(1, options.length)];
+  const blank = { question: "abstain", grades: options.map(() => null) }[kind] ?? [];
+  if (vote === null || vote.subarray(length).some((byte) => byte !== 0)) return blank;
+  const bytes = [...vote.subarray(0, length)];
   const named = bytes.flatMap((byte, option) => (byte ? [option] : []));
-  if (sort === "question") return answers[bytes[0]] ?? nothing;
-  if (sort === "approvals") return bytes.every((byte) => byte <= 1) ? named : nothing;
-  if (sort === "grades") return bytes.every((byte) => byte <= settings.best + 1) ? bytes.map((byte) => (byte ? byte - 1 : null)) : nothing;
-  if (sort === "budget") return named.map((option) => [option, bytes[option]]);
+  if (kind === "question") return answers[bytes[0]] ?? blank;
+  if (kind === "approvals") return bytes.every((byte) => byte <= 1) ? named : blank;
+  if (kind === "grades") return bytes.every((byte) => byte <= settings.best + 1) ? bytes.map((byte) => (byte ? byte - 1 : null)) : blank;
+  if (kind === "budget") return named.map((option) => [option, bytes[option]]);
   const tiers = Math.max(0, ...bytes);
   const ranking = Array.from({ length: tiers }, (_, tier) => named.filter((option) => bytes[option] === tier + 1));
-  return ranking.every((tier) => tier.length) ? ranking : nothing;
+  return ranking.every((tier) => tier.length) ? ranking : blank;
 };
 
-/** The sealed votes of one ballot, and how its tellers open them. keys: `[[teller, key], ...]`. */
+/** The sealed votes of one ballot, and the tellers' turns that decrypt them. `keys` is `[[teller, key], ...]`. */
 export class SecretVotes {
   constructor(ballot, question, keys, q) {
     const sorted = [...keys].sort(([a], [b]) => (a < b ? -1 : 1));
-    Object.assign(this, { ballot: unhex(ballot), question, q, keys: new Map(sorted), width: Math.ceil(Math.max(1, (question.options ?? []).length) / MESSAGE) });
+    Object.assign(this, { ballot: unhex(ballot), question, q, keys: new Map(sorted), width: Math.ceil(Math.max(1, (question.options ?? []).length) / MESSAGE_BYTES) });
     this.tellers = sorted.map(([teller]) => teller);
     this.quorums = quorums(this.tellers, q);
     this.sums = sumsOf(sorted.map(([, key]) => key), q);
     this.sealed = new Map(); // cast -> { voter, part }
-    this.rows = new Map(); // cast -> its rows, or null where it does not hold
+    this.rows = new Map(); // cast -> its rows, or null if its proof is invalid
     this.turns = new Map();
   }
 
@@ -286,7 +289,7 @@ export class SecretVotes {
     return 32 + 96 * this.sums.length * this.width;
   }
 
-  /** What `work` gives, or null where it refuses. */
+  /** Return the result of `work`, or null if it throws a refusal. */
   static tried(work) {
     try {
       return work();
@@ -305,7 +308,7 @@ export class SecretVotes {
     return this.rows.get(cast) !== null;
   }
 
-  /** Take a turn in, or refuse it before any mathematics. */
+  /** Record a turn after checking its order and size. Its proofs are verified later. */
   addTurn(id, teller, { value, quorum, after = null }, parts, casts) {
     const before = after === null ? null : this.turns.get(hex(after));
     require(after === null || (before !== undefined && same(before.value, value) && before.quorum === quorum), "unseal-turn");
@@ -328,7 +331,7 @@ export class SecretVotes {
     return turn.left;
   }
 
-  /** The votes with what they say, or null where they are not open yet, or a turn does not hold. */
+  /** Return the decrypted votes with their choices, or null if a turn is missing or invalid. */
   opened(turn, casts) {
     const rows = turn.place + 1 === this.q ? this.after(turn, casts) : null;
     return rows && votesOf(rows).map((vote) => ({ vote, choice: choiceIn(this.question, vote) }));
@@ -339,10 +342,10 @@ export class SecretVotes {
 
 const keysOf = (keys) => keys.map(({ published, context }) => readKey(unhex(published), unhex(context)));
 
-/** The rows of a vote, for each quorum of q tellers with these keys. */
+/** Verify a vote and return its rows, one for each quorum of q tellers with these keys. */
 export const readVoteOf = ({ keys, q, sealed, context }) => readVote(unhex(sealed), sumsOf(keysOf(keys), q), 1, unhex(context));
 
-/** The votes after these turns of one quorum, in hexadecimal; null for those that say nothing. */
+/** Return the votes after one quorum's turns, in hexadecimal. Votes that cannot be decoded are null. */
 export const openVotes = ({ keys, q, quorum, votes, turns }) => {
   let rows = votes.map((vote) => readVoteOf({ keys, q, ...vote })[quorum]);
   let left = quorums(keysOf(keys), q)[quorum];
@@ -352,27 +355,27 @@ export const openVotes = ({ keys, q, quorum, votes, turns }) => {
 
 const refuses = (work, why) => throws(work, (error) => error instanceof Refused, why);
 
-export const checkSecret = ({ keys, votes, quorum, turns, opened, neutral, sums, ...told }) => {
-  const made = keys.map((one) => readKey(unhex(one.published), unhex(one.context)));
-  for (const [why, one] of Object.entries(told["refused keys"])) refuses(() => readKey(unhex(one.published), unhex(one.context)), why);
-  const quorumSums = sumsOf(made, 2);
-  equal(quorumSums.map((one) => hex(write(one))), sums);
-  let rows = votes.map((one) => readVote(unhex(one.sealed), quorumSums, 1, unhex(one.context))[quorum]);
-  for (const [why, one] of Object.entries(told.refused)) refuses(() => readVote(unhex(one.sealed), quorumSums, 1, unhex(one.context)), why);
-  let left = quorums(made, 2)[quorum];
+export const checkSecret = ({ keys, votes, quorum, turns, opened, neutral, sums, ...vectors }) => {
+  const ballotKeys = keys.map((entry) => readKey(unhex(entry.published), unhex(entry.context)));
+  for (const [why, entry] of Object.entries(vectors["refused keys"])) refuses(() => readKey(unhex(entry.published), unhex(entry.context)), why);
+  const quorumSums = sumsOf(ballotKeys, 2);
+  equal(quorumSums.map((point) => hex(write(point))), sums);
+  let rows = votes.map((vote) => readVote(unhex(vote.sealed), quorumSums, 1, unhex(vote.context))[quorum]);
+  for (const [why, vote] of Object.entries(vectors.refused)) refuses(() => readVote(unhex(vote.sealed), quorumSums, 1, unhex(vote.context)), why);
+  let left = quorums(ballotKeys, 2)[quorum];
   let refused = 0;
   for (const { context, parts, refused: bad } of turns) {
-    const follows = (one) => follow(rows, left, one.map(unhex), unhex(context));
-    for (const [why, one] of Object.entries(bad)) refuses(() => follows(one), why);
+    const follows = (hexParts) => follow(rows, left, hexParts.map(unhex), unhex(context));
+    for (const [why, badParts] of Object.entries(bad)) refuses(() => follows(badParts), why);
     refused += Object.keys(bad).length;
     [rows, left] = [follows(parts), left.slice(1)];
   }
-  for (const [why, one] of Object.entries(told["refused openings"])) refuses(() => openVotes({ keys, q: 2, ...one }), why);
-  const shown = (list) => votesOf(list).map((vote) => vote && hex(vote));
-  equal(shown(rows), opened);
+  for (const [why, entry] of Object.entries(vectors["refused openings"])) refuses(() => openVotes({ keys, q: 2, ...entry }), why);
+  const hexVotes = (list) => votesOf(list).map((vote) => vote && hex(vote));
+  equal(hexVotes(rows), opened);
   ok(isZero(ZERO));
-  const strange = cut(unhex(neutral.rows)).map((bytes) => find(bytes) ?? ZERO);
-  const given = Array.from({ length: strange.length / 2 }, (_, i) => [strange.slice(2 * i, 2 * i + 2)]);
-  equal(shown(follow(given, [made[0]], neutral.parts.map(unhex), unhex(neutral.context))), neutral.opened);
-  return { keys: keys.length, votes: votes.length, turns: turns.length, refused: refused + Object.keys(told.refused).length };
+  const points = split32(unhex(neutral.rows)).map((bytes) => decodePoint(bytes) ?? ZERO);
+  const inputs = Array.from({ length: points.length / 2 }, (_, i) => [points.slice(2 * i, 2 * i + 2)]);
+  equal(hexVotes(follow(inputs, [ballotKeys[0]], neutral.parts.map(unhex), unhex(neutral.context))), neutral.opened);
+  return { keys: keys.length, votes: votes.length, turns: turns.length, refused: refused + Object.keys(vectors.refused).length };
 };

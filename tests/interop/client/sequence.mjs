@@ -1,4 +1,5 @@
-// What follows from a basis by the rules `folkmoot/3` (chapter 7.6): one operation after the other, each on what those before it left.
+// Computes the next epoch under `folkmoot/3` (chapter 7.6). Operations are applied one by one, each to the state that
+// the earlier ones left.
 
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -13,13 +14,13 @@ import { takeSeats } from "./seating.mjs";
 import { copyOf, isAct, isForming, isTurning, officesOf, seal, takeIn } from "./state.mjs";
 import { decidedBy, nameOf, thingsOf } from "./things.mjs";
 
-const ROOM = { decisions: 96, bytes: 65_536, acts: 8 };
-const QUARTER = 90 * 86_400_000; // milliseconds
+const LIMITS = { decisions: 96, bytes: 65_536, acts: 8 };
+const QUARTER_MS = 90 * 86_400_000; // 90 days
 const ABSENCES = ["member.absent", "member.return"];
-const ALWAYS = ["device.revoke", "member.leave"];
-const COMING = ["admit", "seat", "return"];
-/** What an author can take back, and where the operation names it. */
-const TAKEN_BACK = { "council.uninvite": "invitation", "proposal.withdraw": "proposal", "talk.erase": "operation" };
+const UNLIMITED_ACTS = ["device.revoke", "member.leave"];
+const ARRIVALS = ["admit", "seat", "return"];
+/** For each kind of retraction, the field that names its target. */
+const RETRACTION_FIELDS = { "council.uninvite": "invitation", "proposal.withdraw": "proposal", "talk.erase": "operation" };
 
 class Sequence {
   constructor(previous, dag) {
@@ -28,15 +29,15 @@ class Sequence {
 
   hasRoom() {
     const [now, before] = [this.state.charter, this.previous.charter];
-    return this.decisions < ROOM.decisions && this.bytes < ROOM.bytes && isInTurn(now) && isPrompt(now) === isPrompt(before) && isLasting(now) === isLasting(before);
+    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && isInTurn(now) && isPrompt(now) === isPrompt(before) && isLasting(now) === isLasting(before);
   }
 
   add(effect) {
     const { state } = this;
     this.effects.push(effect);
     this.bytes += encode(effect).length;
-    // Who came in, or back from being away, by this very epoch is reckoned in it only if she agrees.
-    if (COMING.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
+    // Members who joined or returned in this same epoch are counted in it only if they assent.
+    if (ARRIVALS.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
     if (isTurning(effect)) state.decisionsIn = [...state.decisionsIn, this.number];
     Object.assign(state, { offices: officesOf(state), committees: committeesOf(state) });
     for (const ended of effect.kind === "carried" ? [] : endMandates(state)) {
@@ -48,7 +49,7 @@ class Sequence {
     if (wasForming && !this.forming) this.begin();
   }
 
-  /** There are enough members now: what waited for that is taken up. */
+  /** Process the acts and motions that were waiting for the council to reach its minimum size. */
   begin() {
     this.actAgain();
     for (const id of [...this.state.motions.keys()].sort()) {
@@ -61,7 +62,7 @@ class Sequence {
     return nameOf(effect, isPrompt(this.previous.charter));
   }
 
-  /** How many people are behind a decision; by the rules `folkmoot/4` nobody who has left. */
+  /** Count the people behind a decision. From `folkmoot/4` on, those who have left are not counted. */
   behind({ behind }) {
     return isPrompt(this.state.charter) ? [...behind].filter((who) => this.state.members.has(who)).length : behind.size;
   }
@@ -78,8 +79,8 @@ class Sequence {
   take(fact) {
     const { kind, body } = fact;
     this.current = fact.id;
-    const spoken = ["motion.withdraw", "ballot.cast", "council.uninvite", "proposal.withdraw", ...(isPrompt(this.previous.charter) ? ["motion.move", "motion.assent"] : [])];
-    if (spoken.includes(kind) && !this.speaks(fact)) return;
+    const needsDevice = ["motion.withdraw", "ballot.cast", "council.uninvite", "proposal.withdraw", ...(isPrompt(this.previous.charter) ? ["motion.move", "motion.assent"] : [])];
+    if (needsDevice.includes(kind) && !this.speaks(fact)) return;
     if (isAct(kind)) this.act(fact);
     else if (kind === "ballot.cast") this.vote(fact);
     else if (kind === "teller.certify") this.certify(fact);
@@ -92,20 +93,20 @@ class Sequence {
     }
   }
 
-  /** Whom the only member chose comes in with an answer (chapter 7.9). */
+  /** Admit a person whom the sole member chose, as soon as that person accepts (chapter 7.9). */
   join(id) {
     const { state, number } = this;
     if (!state.invitations.get(state.requests.get(id).invitation).decided) return;
-    const effect = apply(state, number, { kind: "admit", request: unhex(id) }, { uninvited: (one) => state.invitations.get(one).withdrawn });
+    const effect = apply(state, number, { kind: "admit", request: unhex(id) }, { uninvited: (invitation) => state.invitations.get(invitation).withdrawn });
     if (effect.kind === "lapse") return;
     this.decisions += 1;
     this.add({ ...effect, reason: unhex(id) });
   }
 
-  /** Nothing follows from it by itself. */
+  /** Record a fact that causes no effect by itself. */
   note(fact) {
     const { state } = this;
-    const field = TAKEN_BACK[fact.kind];
+    const field = RETRACTION_FIELDS[fact.kind];
     if (field !== undefined) {
       const target = hex(fact.body[field]);
       if (fact.kind === "proposal.withdraw" && state.adopted.has(target)) return;
@@ -119,20 +120,20 @@ class Sequence {
 
   act(fact) {
     const { state, acts } = this;
-    const of = `${fact.who} ${fact.kind}`;
-    const counts = !ALWAYS.includes(fact.kind);
-    if (counts && (acts.get(of) ?? 0) >= ROOM.acts) this.later.add(fact.who);
-    if ((ABSENCES.includes(fact.kind) && isForming(state)) || this.bytes >= ROOM.bytes || (counts && this.later.has(fact.who))) {
+    const key = `${fact.who} ${fact.kind}`;
+    const isLimited = !UNLIMITED_ACTS.includes(fact.kind);
+    if (isLimited && (acts.get(key) ?? 0) >= LIMITS.acts) this.later.add(fact.who);
+    if ((ABSENCES.includes(fact.kind) && isForming(state)) || this.bytes >= LIMITS.bytes || (isLimited && this.later.has(fact.who))) {
       state.acts = [...state.acts, fact];
       return;
     }
     const effect = act(state, fact);
     if (effect === null) return;
-    if (counts) acts.set(of, (acts.get(of) ?? 0) + 1);
+    if (isLimited) acts.set(key, (acts.get(key) ?? 0) + 1);
     this.add(effect);
   }
 
-  /** What waited, once more. */
+  /** Retry the acts that were deferred. */
   actAgain() {
     const waiting = this.state.acts;
     this.state.acts = [];
@@ -152,7 +153,7 @@ class Sequence {
     this.agree(fact, id);
   }
 
-  /** A yes: the last of a device stands. */
+  /** Record an assent. Each device's latest assent replaces its earlier one. */
   agree({ id, who, author }, name) {
     const { state } = this;
     const motion = state.motions.get(name);
@@ -163,29 +164,32 @@ class Sequence {
     }
     const against = state.against.get(`${who} ${this.name(motion.effect)}`);
     if (against !== undefined && !this.knows(id, against)) return;
-    const stands = [...motion.assents].find(([assent, { device }]) => device === author && !motion.withdrawn.has(assent));
-    if (stands !== undefined && !this.knows(id, stands[0])) return;
+    const active = [...motion.assents].find(([assent, { device }]) => device === author && !motion.withdrawn.has(assent));
+    if (active !== undefined && !this.knows(id, active[0])) return;
     const others = [...motion.assents].filter(([, { device }]) => device !== author);
-    const taken = { ...motion, assents: new Map(others).set(id, { who, device: author }) };
-    state.motions.set(name, taken);
-    this.decide(taken, id);
+    const updated = { ...motion, assents: new Map(others).set(id, { who, device: author }) };
+    state.motions.set(name, updated);
+    this.decide(updated, id);
   }
 
-  /** What an assembly decided, only an assembly changes (chapter 18.7). by: who decided the effect. */
-  apply(by, effect, seen) {
+  /**
+   * Apply an effect. Only an assembly can change what an assembly decided (chapter 18.7).
+   * by: "motion", "ballot" or "assembly".
+   */
+  apply(by, effect, retracted) {
     const { state, number } = this;
     const { kind, office } = effect;
     const thing = kind === "adopt" ? hex(effect.proposal) : kind === "office" ? `office ${office}` : null;
     const isHeld = kind === "adopt" || (by === "ballot" && (state.offices.get(office) ?? []).length > 0);
     if (by !== "assembly" && state.reserved.has(thing) && isHeld && state.charter.rules.includes(ASSEMBLY)) return { kind: "lapse", why: "only an assembly can change this" };
-    const made = apply(state, number, effect, seen);
-    if (thing !== null && made.kind !== "lapse") state.reserved[by === "assembly" ? "add" : "delete"](thing);
-    return made;
+    const result = apply(state, number, effect, retracted);
+    if (thing !== null && result.kind !== "lapse") state.reserved[by === "assembly" ? "add" : "delete"](thing);
+    return result;
   }
 
   withdraw({ who }, assent) {
-    const motion = [...this.state.motions.values()].find((one) => one.assents.get(assent)?.who === who);
-    if (motion !== undefined) this.end(motion, [...motion.assents].filter(([, one]) => one.who === who).map(([id]) => id));
+    const motion = [...this.state.motions.values()].find((candidate) => candidate.assents.get(assent)?.who === who);
+    if (motion !== undefined) this.end(motion, [...motion.assents].filter(([, entry]) => entry.who === who).map(([id]) => id));
   }
 
   isOld(motion) {
@@ -193,17 +197,17 @@ class Sequence {
     return decisionsIn.filter((epoch) => epoch > motion.moved).length - (motion.before ?? 0) >= charter.durations.motion_epochs;
   }
 
-  /** The assents by which a motion is due, or null. */
+  /** Return the assents that make a motion due, or null. */
   due(motion) {
     const { state, number, fresh } = this;
     const { effect } = motion;
     if (this.isOld(motion) || (isForming(state) && !FORMING.includes(effect.kind))) return null;
     const isNew = (member) => (matterOf(effect) === "admission" || fresh.size > 0) && member.since === number;
     const isAway = (member) => member.absent || fresh.has(member.membership);
-    const all = standing(state, motion, undefined, isNew, isAway);
-    if (all === null) return null;
-    const outweighs = (last) => all.length > this.behind(last) || standing(state, motion, (id) => this.knows(id, last.by), isNew, isAway) !== null;
-    return thingsOf(effect).every((thing) => !state.last.has(thing) || outweighs(state.last.get(thing))) ? all : null;
+    const assents = standing(state, motion, undefined, isNew, isAway);
+    if (assents === null) return null;
+    const outweighs = (last) => assents.length > this.behind(last) || standing(state, motion, (id) => this.knows(id, last.by), isNew, isAway) !== null;
+    return thingsOf(effect).every((thing) => !state.last.has(thing) || outweighs(state.last.get(thing))) ? assents : null;
   }
 
   decide(motion, by) {
@@ -212,27 +216,36 @@ class Sequence {
     if (assents === null) return;
     state.motions.delete(motion.id);
     this.passed.set(motion.id, motion);
-    const seen = this.seen(by, true);
-    // Its author erased the text without knowing that it was decided (chapter 7.8).
+    const retracted = this.seen(by, true);
+    // An erasure also counts if its author did not yet know of the decision (chapter 7.8).
     const isErased = (version) => isLasting(this.previous.charter) && this.erasures.some((fact) => hex(fact.body.operation) === version && !this.knows(fact.id, by));
-    const effect = this.apply("motion", motion.effect, { ...seen, erased: (version) => seen.erased(version) || isErased(version) });
+    const effect = this.apply("motion", motion.effect, { ...retracted, erased: (version) => retracted.erased(version) || isErased(version) });
     const behind = new Set(assents.map((assent) => motion.assents.get(assent).who));
     this.decided({ ...effect, reason: unhex(motion.id), assents: assents.map(unhex) }, motion.effect, { by, behind, motion: motion.id });
   }
 
-  /** What authors took back, as far as it counts for what is decided `by` an operation. allErased: whether all erasures do that were taken in. */
+  /**
+   * Return tests for the retractions that count against a decision.
+   * by: the operation whose past must contain the retraction.
+   * allErased: whether every erasure that was taken in counts, even outside that past.
+   */
   seen(by, allErased) {
     const { state } = this;
-    // What other rules took in counts always.
-    const knows = (kind, one) => (state.takenBack.get(`${kind} ${one}`) ?? [null]).some((id) => id === null || this.knows(by, id));
+    // A retraction that was taken in under earlier rules always counts.
+    const knows = (kind, target) => (state.takenBack.get(`${kind} ${target}`) ?? [null]).some((id) => id === null || this.knows(by, id));
     return {
-      uninvited: (one) => state.invitations.get(one).withdrawn && knows("council.uninvite", one),
-      withdrawn: (one) => state.withdrawn.has(one) && !state.adopted.has(one) && knows("proposal.withdraw", one),
-      erased: (one) => state.ownErased.has(one) && (allErased || knows("talk.erase", one)),
+      uninvited: (invitation) => state.invitations.get(invitation).withdrawn && knows("council.uninvite", invitation),
+      withdrawn: (proposal) => state.withdrawn.has(proposal) && !state.adopted.has(proposal) && knows("proposal.withdraw", proposal),
+      erased: (version) => state.ownErased.has(version) && (allErased || knows("talk.erase", version)),
     };
   }
 
-  /** effect: as the record has it. moved: as it was put. last: who decided, and by which operation. */
+  /**
+   * Record a decision, and end the assents that it supersedes.
+   * effect: the effect as it appears in the record.
+   * moved: the effect as it was proposed.
+   * last: who decided, and by which operation.
+   */
   decided(effect, moved, last) {
     const { state } = this;
     this.decisions += 1;
@@ -254,12 +267,12 @@ class Sequence {
     else this.state.against.delete(`${who} ${this.name(vote.effect)}`);
   }
 
-  /** From now on this voter's yeses to motions for the effect count only if they know of that. */
+  /** Record a vote against an effect. The voter's assents to that effect now count only if they have this vote in their past. */
   oppose(id, who, effect) {
     const { state } = this;
     state.against.set(`${who} ${effect}`, id);
     for (const motion of state.motions.values()) {
-      if (this.name(motion.effect) === effect) this.end(motion, [...motion.assents].filter(([assent, one]) => one.who === who && !this.knows(assent, id)).map(([assent]) => assent));
+      if (this.name(motion.effect) === effect) this.end(motion, [...motion.assents].filter(([assent, entry]) => entry.who === who && !this.knows(assent, id)).map(([assent]) => assent));
     }
   }
 
@@ -275,7 +288,10 @@ class Sequence {
     this.decided({ ballot: unhex(ballot), ...effect, record, reason: unhex(id) }, keeps ? decision.kept : decision.effect, last);
   }
 
-  /** Whether it was decided otherwise since the ballot was opened, by as many; a ballot asked before this one has to have more. */
+  /**
+   * Whether a different decision since the ballot opened overrides it. That takes at least as many people, or more if
+   * it came from a ballot that was opened earlier.
+   */
   isLate({ ballot, voters }, effect) {
     const others = thingsOf(effect).map((thing) => this.state.last.get(thing)).filter((last) => last !== undefined && last.name !== this.name(effect) && !this.knows(ballot, last.by));
     return others.some((last) => voters.length < this.behind(last) + (last.ballot !== undefined && this.knows(ballot, last.ballot) ? 0 : 1));
@@ -296,39 +312,39 @@ class Sequence {
       return { kind: "decision" };
     }
     if (this.isLate(decision, effect)) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
-    return this.apply(decision.item ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER));
+    return this.apply(decision.item ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER_MS));
   }
 }
 
-/** What follows from a basis, as far as an epoch goes. */
+/** Apply the operations in the past of a basis until the epoch is full. */
 const sequence = (previous, dag, basis) => {
-  const all = new Sequence(previous, dag);
+  const run = new Sequence(previous, dag);
   const facts = inOrder(dag, dag.gather(basis));
-  all.erasures = [...previous.waiting, ...facts].filter(({ kind }) => kind === "talk.erase");
+  run.erasures = [...previous.waiting, ...facts].filter(({ kind }) => kind === "talk.erase");
   const isCarried = ({ kind }) => kind === "seat.apply" || kind === "seat.carry";
-  for (const fact of facts.filter(isCarried)) takeIn(all.state, fact);
-  const { effects, presses } = takeSeats(all.state);
-  effects.forEach((effect) => all.add(effect));
-  all.quiet = presses ? 0 : effects.length;
-  all.actAgain();
+  for (const fact of facts.filter(isCarried)) takeIn(run.state, fact);
+  const { effects, presses } = takeSeats(run.state);
+  effects.forEach((effect) => run.add(effect));
+  run.quiet = presses ? 0 : effects.length;
+  run.actAgain();
   const queue = [...previous.waiting, ...facts.filter((fact) => !isCarried(fact))];
-  while (queue.length && all.hasRoom()) all.take(queue.shift());
-  all.state.waiting = queue.map((fact) => (fact.epoch === previous.number ? { ...fact, epoch: all.number } : fact));
-  return all;
+  while (queue.length && run.hasRoom()) run.take(queue.shift());
+  run.state.waiting = queue.map((fact) => (fact.epoch === previous.number ? { ...fact, epoch: run.number } : fact));
+  return run;
 };
 
-/** The motions that no epoch took in, as these heads leave them, those that are due too. */
+/** Return the pending motions as of these heads, including those that are already due. */
 export const pendingMotions = (previous, dag, heads) => {
   const { state, passed } = sequence(previous, dag, heads);
   return new Map([...state.motions, ...passed]);
 };
 
-/** The record that follows the state `previous` from a basis; null: nothing does. */
+/** Return the record that follows `previous` from a basis, or null if none does. */
 export const composeInTurn = (previous, dag, basis) => {
-  const all = sequence(previous, dag, basis);
-  const { state, effects } = all;
-  if (effects.length === all.quiet) return null;
-  const old = [...state.motions.values()].filter((motion) => all.isOld(motion)).map((motion) => motion.id);
+  const run = sequence(previous, dag, basis);
+  const { state, effects } = run;
+  if (effects.length === run.quiet) return null;
+  const old = [...state.motions.values()].filter((motion) => run.isOld(motion)).map((motion) => motion.id);
   for (const id of old.sort().slice(0, MOST.lapses)) {
     state.motions.delete(id);
     effects.push({ kind: "lapse", why: "too old", reason: unhex(id) });

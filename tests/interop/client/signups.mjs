@@ -9,7 +9,7 @@ export class Signups {
 
   static judges = (kind) => kind.startsWith("signup.") || kind === "teller.signups";
 
-  /** Why an operation has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
     if ((kind === "teller.signups") !== (who === null)) return who === null ? "voice" : "teller-only";
     if (kind === "signup.offer") {
@@ -19,7 +19,7 @@ export class Signups {
     }
     const offer = deps.includes(hex(body.on)) && this.offers.get(hex(body.on));
     if (!offer) return "signup";
-    if (kind === "teller.signups") return body.seen.every((one) => deps.includes(hex(one))) ? null : "signup-seen";
+    if (kind === "teller.signups") return body.seen.every((ref) => deps.includes(hex(ref))) ? null : "signup-seen";
     if (kind === "signup.answer") return body.slot < offer.slots ? null : "signup-slot";
     if (who !== offer.who) return "signup-by";
     return (body.places?.length ?? offer.slots) === offer.slots ? null : "signup-slot";

@@ -1,4 +1,4 @@
-// Who may write, in which epochs (chapter 4). A standing is one key in one role; ended ones never return.
+// Who may write in which epochs (chapter 4). A standing is one key in one role. Once ended, it never resumes.
 
 export class Standings {
   constructor() {
@@ -19,14 +19,14 @@ export class Standings {
     return (this.byKey.get(key) ?? []).find(({ since, until }) => since <= epoch && (until === null || epoch < until)) ?? null;
   }
 
-  /** Begin and end what differs between two states: key -> membership, null for a teller. */
+  /** Begin and end standings to match a new state. Both maps go from key to membership, or to null for a teller. */
   change(before, after, number) {
     for (const key of before.keys()) if (!after.has(key)) this.end(key, number);
     for (const [key, membership] of after) if (!before.has(key)) this.begin(key, membership, number);
   }
 }
 
-/** All keys with a standing in a state. */
+/** Map each key that has a standing in a state to its membership, or to null for a teller. */
 export const keysOf = (state) =>
   new Map([
     ...[...state.members.values()].flatMap((member) => [...member.devices].map((device) => [device, member.membership])),

@@ -1,4 +1,4 @@
-// What a council is in one epoch, and what is pending in it (chapter 7).
+// The state of a council in one epoch, including what is pending (chapter 7).
 
 import { hash, hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -41,15 +41,17 @@ export const foundingState = (operation, charter) => {
     members: new Map([[founder.membership, founder]]), devicesEver: new Set([operation.author]), barred: new Set(), programs: new Map(),
     invitations: new Map(), requests: new Map(), motions: new Map(), acts: [], decisions: new Map(), decided: new Set(), accepted: new Map(),
     adopted: new Map(), offices: new Map(), committees: new Map(), resolved: new Map(), erased: new Set(), ownErased: new Set(), withdrawn: new Set(), turns: [],
-    // By the rules `folkmoot/3`: thing -> who decided on it last; voter and effect -> her vote against it; what was taken back -> by which operations; the epoch of each decision; what waits for room.
     seats: new Map(), believed: new Map(), carried: new Map(), gone: new Map(), referred: new Map(), amendment: null, answered: new Set(), stayed: new Map(),
     // For each parent: who represents the council there, the matters that are handed up, and the first delegates of each mandate so far.
     parents: new Set(), mandates: new Map(), matters: new Map(), represented: new Map(),
+    // For `folkmoot/3`: `last` maps a thing to its latest decision, `against` maps a voter and an effect to a vote
+    // against it, `takenBack` maps a target to its retractions, `decisionsIn` lists the epoch of each decision, and
+    // `waiting` holds the facts that did not fit into the epoch.
     items: new Set(), reserved: new Set(), shares: new Map(), last: new Map(), against: new Map(), takenBack: new Map(), decisionsIn: [], waiting: [],
   };
 };
 
-/** A copy whose collections may be changed. What is in them is replaced, never changed. */
+/** Return a copy whose collections may be changed. Their elements are shared, so replace them instead of mutating them. */
 export const copyOf = (state) =>
   Object.fromEntries(
     Object.entries(state).map(([name, value]) => [
@@ -70,11 +72,11 @@ const TAKE = {
   "council.request": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
   "council.invite": (state, { id, body }) => state.invitations.set(id, { uses: body.uses, expires: body.expires ?? null, used: 0, withdrawn: false }),
   "council.accept": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
-  // Whom the only member chooses, the council has admitted.
+  // A person whom the sole member chooses counts as admitted by the council.
   "council.choose": (state, { id }) => state.invitations.set(id, { uses: 1, expires: null, used: 0, withdrawn: false, decided: state.members.size === 1 }),
   "council.uninvite": (state, { body }) => {
-    const named = hex(body.invitation);
-    if (state.invitations.has(named)) state.invitations.set(named, { ...state.invitations.get(named), withdrawn: true });
+    const invitation = hex(body.invitation);
+    if (state.invitations.has(invitation)) state.invitations.set(invitation, { ...state.invitations.get(invitation), withdrawn: true });
   },
   "motion.move": (state, { id, epoch, who, author, body }) =>
     state.motions.set(id, { id, moved: epoch, effect: body.effect, assents: new Map([[id, { who, device: author }]]), withdrawn: new Set() }),
@@ -84,7 +86,7 @@ const TAKE = {
   },
   "motion.withdraw": (state, { who, body }) => {
     const assent = hex(body.assent);
-    const motion = [...state.motions.values()].find((one) => one.assents.get(assent)?.who === who);
+    const motion = [...state.motions.values()].find((candidate) => candidate.assents.get(assent)?.who === who);
     if (motion !== undefined) state.motions.set(motion.id, { ...motion, withdrawn: new Set(motion.withdrawn).add(assent) });
   },
   "proposal.withdraw": (state, { body }) => state.withdrawn.add(hex(body.proposal)),
@@ -105,16 +107,16 @@ const ACTS = ["device.revoke", "member.leave", "device.enrol", "program.enrol", 
 
 export const isAct = (kind) => ACTS.includes(kind);
 
-/** Take one fact into what is pending. */
+/** Add one fact to the pending state. */
 export const takeIn = (state, fact) => {
   if (fact.kind in TAKE) TAKE[fact.kind](state, fact);
   if (isAct(fact.kind)) state.acts.push(fact);
 };
 
-/** Kinds that an epoch can take as a reason, or that change what is one. */
+/** Whether a kind of operation can cause an epoch's effect, or influence one. */
 export const isGoverning = (kind) => kind in TAKE || isAct(kind);
 
-/** The state with facts, in `(depth, id)` order, taken into what is pending. Nothing takes effect here. */
+/** Return a copy of the state with these facts, in `(depth, id)` order, added as pending. Nothing takes effect yet. */
 export const absorb = (state, facts) => {
   const taken = copyOf(state);
   for (const fact of [...taken.waiting, ...facts]) takeIn(taken, fact);
@@ -122,7 +124,10 @@ export const absorb = (state, facts) => {
   return taken;
 };
 
-/** The tellers of earlier epochs whose terms go on: enough accepted a ballot that nothing is certified of yet. */
+/**
+ * Return the former tellers who must still serve, because they are in a quorum that accepted a ballot that is not
+ * certified yet.
+ */
 const formerOf = (previous, after) => {
   const serving = new Set(after.tellers.map((teller) => teller.key));
   const bound = new Set();
@@ -134,18 +139,18 @@ const formerOf = (previous, after) => {
   return sortedEntries(before).map(([, teller]) => teller).filter((teller) => bound.has(teller.key));
 };
 
-/** Offices without those who left the roll, and without those that nobody holds. */
+/** Return the offices without the holders who have left the roll. Vacant offices are dropped. */
 export const officesOf = (after) => {
   const held = [...after.offices].map(([name, holders]) => [name, holders.filter((member) => after.members.has(member))]);
   return new Map(held.filter(([, holders]) => holders.length > 0));
 };
 
-/** Effects by which no motion grows old: one member can have them as often as she likes. */
+/** Effects that do not age motions, because a single member can cause any number of them. */
 const QUIET = ["revoke-device", "enrol-device", "enrol-program", "revoke-node", "enrol-node", "absent", "return", "carried", "decision", "lapse"];
 
 export const isTurning = ({ kind }) => !QUIET.includes(kind);
 
-/** The record of the epoch whose effects turned `previous` into `after`, with the state that it makes. */
+/** Return the record of the epoch whose effects turned `previous` into `after`, and the resulting state. */
 export const seal = (previous, basis, before, after) => {
   const number = previous.number + 1;
   const effects = [...before, ...endMandates(after), ...endEpoch(after, number)];

@@ -1,17 +1,18 @@
-// What is said about surveys (chapter 5): whether it has an effect. The answers that councils bring are checked by whoever reads them (15.9).
+// Operations about surveys (chapter 5). This module only decides whether they have an effect. The councils' answers are
+// verified by their readers (chapter 15.9).
 
 import { hex } from "./bytes.mjs";
 
 export class Surveys {
   constructor() {
-    this.said = new Map(); // survey -> who asked
+    this.said = new Map(); // survey -> its author
   }
 
   static judges(kind) {
     return /^survey\.(ask|end|sum)$/.test(kind);
   }
 
-  /** Why a fact has no effect, or null. */
+  /** Record an operation. Return the name of the rule that denies it an effect, or null. */
   take({ id, kind, body, who }, deps) {
     if (kind === "survey.ask") {
       if (new Set(body.statements).size < body.statements.length) return "survey-statements";

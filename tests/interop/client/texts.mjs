@@ -27,38 +27,38 @@ export const fromBase58 = (text) => {
   return Buffer.concat([Buffer.alloc(zeros), number ? Buffer.from(digits.padStart(digits.length + (digits.length % 2), "0"), "hex") : Buffer.alloc(0)]);
 };
 
-/** Bits in groups of five, the most significant first, the last group filled with zeros. */
+/** Encode bits in groups of five, most significant first. The last group is padded with zeros. */
 export const toBase32 = (bytes, alphabet = BASE32) => {
-  let [text, bits, held] = ["", 0, 0];
+  let [text, bits, buffer] = ["", 0, 0];
   for (const byte of bytes) {
-    held = (held << 8) | byte;
-    for (bits += 8; bits >= 5; bits -= 5) text += alphabet[(held >> (bits - 5)) & 31];
-    held &= 31;
+    buffer = (buffer << 8) | byte;
+    for (bits += 8; bits >= 5; bits -= 5) text += alphabet[(buffer >> (bits - 5)) & 31];
+    buffer &= 31;
   }
-  return bits > 0 ? text + alphabet[(held << (5 - bits)) & 31] : text;
+  return bits > 0 ? text + alphabet[(buffer << (5 - bits)) & 31] : text;
 };
 
 export const fromBase32 = (text, alphabet = BASE32) => {
   const out = [];
-  let [bits, held] = [0, 0];
+  let [bits, buffer] = [0, 0];
   for (const letter of text) {
     const value = alphabet.indexOf(letter);
     require(value >= 0, "base32");
-    held = (held << 5) | value;
+    buffer = (buffer << 5) | value;
     bits += 5;
     if (bits >= 8) {
       bits -= 8;
-      out.push((held >> bits) & 255);
+      out.push((buffer >> bits) & 255);
     }
-    held &= 255;
+    buffer &= 255;
   }
-  // Else several texts would stand for the same bytes.
-  require(bits < 5 && (held & ((1 << bits) - 1)) === 0, "base32");
+  // The padding must be zero, or several texts would decode to the same bytes.
+  require(bits < 5 && (buffer & ((1 << bits) - 1)) === 0, "base32");
   return Buffer.from(out);
 };
 
-const prefixed = (prefix, bytes, what) => {
-  require(bytes.length === prefix.length + 32 && prefix.every((byte, i) => bytes[i] === byte), what);
+const stripPrefix = (prefix, bytes, rule) => {
+  require(bytes.length === prefix.length + 32 && prefix.every((byte, i) => bytes[i] === byte), rule);
   return bytes.subarray(prefix.length);
 };
 
@@ -72,10 +72,10 @@ export const operationText = (id) => `b${toBase32(Buffer.concat([Buffer.from(CID
 
 export const parsePerson = (text) => {
   require(text.startsWith("did:key:z"), "person");
-  return prefixed(PERSON, fromBase58(text.slice(9)), "person");
+  return stripPrefix(PERSON, fromBase58(text.slice(9)), "person");
 };
-export const parsePeer = (text) => prefixed(PEER, fromBase58(text), "peer");
+export const parsePeer = (text) => stripPrefix(PEER, fromBase58(text), "peer");
 export const parseOperation = (text) => {
   require(text.startsWith("b"), "operation");
-  return prefixed(CID, fromBase32(text.slice(1)), "operation");
+  return stripPrefix(CID, fromBase32(text.slice(1)), "operation");
 };

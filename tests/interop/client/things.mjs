@@ -1,4 +1,4 @@
-// What effects are about (chapter 7.6), and which are the same.
+// The things that effects concern (chapter 7.6), and when two effects are equal.
 
 import { hex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -23,7 +23,7 @@ const THINGS = {
 
 export const thingsOf = (effect) => THINGS[effect.kind]?.(effect) ?? [];
 
-/** About what it is a decision, which is something else for two. */
+/** Return the things that an effect decides. This differs from `thingsOf` only for `erase` and `adopt`. */
 export const decidedBy = (effect) => {
   if (effect.kind === "erase") return [];
   return effect.kind === "adopt" ? [`words ${hex(effect.version)}`] : thingsOf(effect);
@@ -36,10 +36,13 @@ const UNORDERED = {
   tellers: (tellers) => tellers.map(({ key, node }) => [key, node]).sort((one, other) => Buffer.compare(...[one, other].map(Buffer.concat))),
 };
 
-/** The same text for effects that are the same. prompt: whether a text is the same text, whatever matter it is to stand under (7.7). */
+/**
+ * Return a key that is equal for equal effects.
+ * prompt: whether to ignore the `matter` of an adoption (chapter 7.7).
+ */
 export const nameOf = (effect, prompt = false) => {
-  const isOut = (name) => LEFT_OUT.includes(name) || (prompt && effect.kind === "adopt" && name === "matter");
+  const isIgnored = (name) => LEFT_OUT.includes(name) || (prompt && effect.kind === "adopt" && name === "matter");
   const isDefault = (value) => value === null || value.length === 0;
-  const fields = Object.entries(effect).filter(([name, value]) => !isOut(name) && !isDefault(value));
+  const fields = Object.entries(effect).filter(([name, value]) => !isIgnored(name) && !isDefault(value));
   return hex(encode(Object.fromEntries(fields.map(([name, value]) => [name, UNORDERED[name]?.(value) ?? value]))));
 };

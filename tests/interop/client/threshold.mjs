@@ -1,18 +1,18 @@
-// Thresholds (chapter 6): whole numbers only, so that no rounding enters.
+// Thresholds (chapter 6). They use only integers, to avoid rounding.
 
-export const meets = ([sort, a, b], y, n) => {
-  const [left, right] = [BigInt(y) * BigInt(b), BigInt(n) * BigInt(a)];
-  return y >= 1 && (sort === "at_least" ? left >= right : left > right);
+export const meets = ([comparison, a, b], yes, total) => {
+  const [left, right] = [BigInt(yes) * BigInt(b), BigInt(total) * BigInt(a)];
+  return yes >= 1 && (comparison === "at_least" ? left >= right : left > right);
 };
 
-/** Nothing but more than half? */
-export const isMajority = ([sort, a, b]) => {
+/** Whether a threshold can only be met by more than half. */
+export const isMajority = ([comparison, a, b]) => {
   const twice = 2n * BigInt(a);
-  return sort === "at_least" ? twice > BigInt(b) : twice >= BigInt(b);
+  return comparison === "at_least" ? twice > BigInt(b) : twice >= BigInt(b);
 };
 
 export const needed = (threshold, of) => {
-  let y = 1;
-  while (!meets(threshold, y, of)) y += 1;
-  return y;
+  let yes = 1;
+  while (!meets(threshold, yes, of)) yes += 1;
+  return yes;
 };

@@ -12,15 +12,15 @@ const checksum = (data) => hash(Buffer.from(PREFIX), data).subarray(0, 5);
 export const ticketText = (data) => {
   const body = toBase32(Buffer.concat([data, checksum(data)]), ALPHABET);
   let length = "";
-  for (let place = 15; place >= 0; place -= 5) length += ALPHABET[(body.length >> place) & 31];
+  for (let shift = 15; shift >= 0; shift -= 5) length += ALPHABET[(body.length >> shift) & 31];
   return PREFIX + length + body;
 };
 
-/** The data of a ticket's text, as bytes. */
+/** Decode the text of a ticket to bytes. */
 export const parseTicket = (text) => {
   const clean = text.toLowerCase().replace(/[\s-]/g, "");
   require(clean.startsWith(PREFIX), "prefix");
-  // Letters that people confuse; the prefix itself has an o and a 1, so it is taken off first.
+  // Correct the letters that people confuse. The prefix is removed first, because it contains the letter o.
   const letters = clean.slice(PREFIX.length).replace(/o/g, "0").replace(/[il]/g, "1");
   require(letters.length >= 4, "length");
   const length = [...letters.slice(0, 4)].reduce((sum, letter) => sum * 32 + ALPHABET.indexOf(letter), 0);

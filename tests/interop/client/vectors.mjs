@@ -1,4 +1,5 @@
-// The vectors of what stands by itself: codec, ids, keys, operations, charters, tickets. Each function returns how much it checked and throws at a mismatch.
+// Checks the vectors that need no council: codec, ids, keys, operations, charters and tickets. Each function returns
+// counts of what it checked, and throws on a mismatch.
 
 import { deepStrictEqual as equal, ok, throws } from "node:assert";
 
@@ -17,7 +18,7 @@ import { operationText, parseOperation, parsePeer, parsePerson, peerText, person
 import { needed } from "./threshold.mjs";
 import { parseTicket, readTicket, ticketText, writeTicket } from "./ticket.mjs";
 
-/** The CBOR value behind its JSON form. */
+/** Convert a value's JSON form to its CBOR value. */
 export const plain = (value) => {
   if (Array.isArray(value)) return value.map(plain);
   if (!isMap(value)) return value;
@@ -25,7 +26,7 @@ export const plain = (value) => {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, plain(item)]));
 };
 
-/** JSON, with integers beyond 2^53 as they are written: JSON.parse would round them. */
+/** Parse JSON, and keep integers beyond 2^53 exact. JSON.parse alone would round them. */
 export const readJson = (text) =>
   JSON.parse(text.replace(/(?<=[\s[:,])-?\d{16,}(?=\s*[,\]}\n])/g, (digits) => `{"integer":"${digits}"}`), (_, value) =>
     isMap(value) && typeof value.integer === "string" ? BigInt(value.integer) : value,
@@ -52,40 +53,40 @@ const ids = ({ ids: cases }) => {
 const keys = ({ domains, seed, key, message, cases, odd }) => {
   equal(Object.fromEntries(Object.entries(DOMAINS).map(([name, bytes]) => [name, bytes.toString()])), { ...domains });
   equal(hex(keyOf(unhex(seed))), key);
-  const said = unhex(message);
+  const messageBytes = unhex(message);
   for (const { domain, signature, valid } of cases) {
-    equal(verify(unhex(key), DOMAINS[domain], said, unhex(signature)), valid);
-    if (valid) equal(hex(sign(unhex(seed), DOMAINS[domain], said)), signature);
+    equal(verify(unhex(key), DOMAINS[domain], messageBytes, unhex(signature)), valid);
+    if (valid) equal(hex(sign(unhex(seed), DOMAINS[domain], messageBytes)), signature);
   }
-  for (const one of odd) {
-    equal(verify(unhex(one.key), DOMAINS[one.domain], one.message === undefined ? said : unhex(one.message), unhex(one.signature)), one.valid, one.why);
+  for (const vector of odd) {
+    equal(verify(unhex(vector.key), DOMAINS[vector.domain], vector.message === undefined ? messageBytes : unhex(vector.message), unhex(vector.signature)), vector.valid, vector.why);
   }
   return { domains: Object.keys(domains).length, signatures: cases.length, odd: odd.length };
 };
 
 const operations = ({ accepted, refused }) => {
-  for (const one of accepted) {
-    const operation = readEnvelope(unhex(one.envelope));
+  for (const vector of accepted) {
+    const operation = readEnvelope(unhex(vector.envelope));
     ok(signed(operation));
-    equal([operation.id, operation.author, operation.depth, operation.kind], [one.id, one.author, one.depth, one.kind]);
-    equal(operation.deps, one.deps);
-    equal(hex(encode(operation.body)), hex(encode(plain(one.body))));
-    equal(hex(writeEnvelope(operation)), one.envelope);
-    equal(hex(writeEnvelope(operation, true)), one.bare);
-    equal(readEnvelope(unhex(one.bare)).id, one.id);
+    equal([operation.id, operation.author, operation.depth, operation.kind], [vector.id, vector.author, vector.depth, vector.kind]);
+    equal(operation.deps, vector.deps);
+    equal(hex(encode(operation.body)), hex(encode(plain(vector.body))));
+    equal(hex(writeEnvelope(operation)), vector.envelope);
+    equal(hex(writeEnvelope(operation, true)), vector.bare);
+    equal(readEnvelope(unhex(vector.bare)).id, vector.id);
   }
   for (const { why, envelope } of refused) throws(() => readEnvelope(unhex(envelope)), (error) => "rule" in error, why);
   return { accepted: accepted.length, refused: refused.length };
 };
 
 const charter = ({ charters, refused = [], needed: cases }) => {
-  for (const one of charters) {
-    const read = readCharter(decode(unhex(one.encoded)));
-    equal(hex(encode(plain(one.charter))), one.encoded);
-    equal(hex(charterDigest(read)), one.digest);
+  for (const vector of charters) {
+    const parsed = readCharter(decode(unhex(vector.encoded)));
+    equal(hex(encode(plain(vector.charter))), vector.encoded);
+    equal(hex(charterDigest(parsed)), vector.digest);
   }
-  for (const one of refused) throws(() => readCharter(decode(unhex(one.encoded))), (error) => error.rule === one.rule, one.why);
-  for (const one of cases) equal(needed(one.threshold, one.of), one.needed);
+  for (const vector of refused) throws(() => readCharter(decode(unhex(vector.encoded))), (error) => error.rule === vector.rule, vector.why);
+  for (const vector of cases) equal(needed(vector.threshold, vector.of), vector.needed);
   return { charters: charters.length, refused: refused.length, needed: cases.length };
 };
 
@@ -121,48 +122,48 @@ const units = ({ digits: places }) => {
   return { units: Object.keys(places).length };
 };
 
-/** The value behind its JSON form, where `{times, of}` is so many times the same. */
-const grown = (value) => {
-  if (Array.isArray(value)) return value.map(grown);
+/** Like `plain`, but also expand `{times, of}` to that many repetitions. */
+const expand = (value) => {
+  if (Array.isArray(value)) return value.map(expand);
   if (!isMap(value)) return value;
   if (Object.keys(value).join() === "times,of") {
-    const [times, one] = [Number(value.times), grown(value.of)];
-    return typeof one === "string" ? one.repeat(times) : isBytes(one) ? Buffer.alloc(times) : Array(times).fill(one[0]);
+    const [times, unit] = [Number(value.times), expand(value.of)];
+    return typeof unit === "string" ? unit.repeat(times) : isBytes(unit) ? Buffer.alloc(times) : Array(times).fill(unit[0]);
   }
   if (Object.keys(value).join() === "bytes") return unhex(value.bytes);
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, grown(item)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, expand(item)]));
 };
 
-/** For each case of a kind's vector, whether the body fits if one field is left out or has another value. */
+/** Return whether a body fits its kind, and whether it still fits in each case, which removes or changes one field. */
 export const fitting = ({ kind, body, cases }) => {
   const effect = kind.startsWith("effect ");
-  const fits = (one) => (effect ? isEffect(one) : hasShape(kind, one));
-  const good = grown(body);
+  const fits = (candidate) => (effect ? isEffect(candidate) : hasShape(kind, candidate));
+  const good = expand(body);
   return {
     good: fits(good),
     fits: cases.map(([name, ...value]) => {
       const { [name]: _, ...rest } = good;
-      return fits(value.length === 1 ? { ...rest, [name]: grown(value[0]) } : rest);
+      return fits(value.length === 1 ? { ...rest, [name]: expand(value[0]) } : rest);
     }),
   };
 };
 
 const shapes = ({ kinds }) => {
-  const wrong = [];
+  const mismatches = [];
   let checked = 0;
   for (const [kind, { body, cases }] of Object.entries(kinds)) {
     if (!kind.startsWith("effect ") && !isKnown(kind)) {
-      wrong.push(`${kind}: unknown`);
+      mismatches.push(`${kind}: unknown`);
       continue;
     }
-    const found = fitting({ kind, body, cases: cases.map((one) => one.slice(0, -1)) });
-    if (!found.good) wrong.push(`${kind}: ${JSON.stringify(body)}`);
+    const result = fitting({ kind, body, cases: cases.map((vector) => vector.slice(0, -1)) });
+    if (!result.good) mismatches.push(`${kind}: ${JSON.stringify(body)}`);
     cases.forEach(([name, ...more], i) => {
-      if (found.fits[i] !== more.at(-1)) wrong.push(`${kind}, ${name}: ${JSON.stringify(more, (_, value) => (typeof value === "bigint" ? String(value) : value)).slice(0, 200)}`);
+      if (result.fits[i] !== more.at(-1)) mismatches.push(`${kind}, ${name}: ${JSON.stringify(more, (_, value) => (typeof value === "bigint" ? String(value) : value)).slice(0, 200)}`);
     });
     checked += cases.length;
   }
-  equal(wrong, []);
+  equal(mismatches, []);
   return { kinds: Object.keys(kinds).length, cases: checked };
 };
 

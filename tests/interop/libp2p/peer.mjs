@@ -1,7 +1,7 @@
-// A js-libp2p node for the tests: echoes frames, dials the node that it is told, and says what happens.
-// One JSON object a line on stdout; the topic and the echo protocol are those of the tests.
+// A js-libp2p node for the tests. It echoes frames, dials the address in its argument, and prints each event as one
+// line of JSON. The topic and the echo protocol match those of the tests.
 
-// Node 20 lacks it, and js-libp2p 3 needs it.
+// js-libp2p 3 needs Promise.withResolvers, which Node 20 lacks.
 Promise.withResolvers ??= function () {
   let resolve, reject
   const promise = new Promise((a, b) => { resolve = a; reject = b })
@@ -20,7 +20,7 @@ const { multiaddr } = await import('@multiformats/multiaddr')
 const ECHO = '/test/echo/1'
 const TOPIC = '/folkmoot/council/1'
 const [, , target] = process.argv
-const say = (what, more = {}) => console.log(JSON.stringify({ what, ...more }))
+const report = (what, details = {}) => console.log(JSON.stringify({ what, ...details }))
 
 const node = await createLibp2p({
   addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
@@ -34,34 +34,34 @@ const node = await createLibp2p({
   }
 })
 
-await node.handle(ECHO, async (a) => {
-  const stream = a.stream ?? a
+await node.handle(ECHO, async (incoming) => {
+  const stream = incoming.stream ?? incoming
   for await (const data of stream) stream.send(data)
   await stream.close()
 })
 
 node.services.pubsub.addEventListener('message', async (event) => {
-  say('heard', { text: Buffer.from(event.detail.data).toString() })
+  report('heard', { text: Buffer.from(event.detail.data).toString() })
   await node.services.pubsub.publish(TOPIC, Buffer.from('from JavaScript'))
 })
 node.services.pubsub.subscribe(TOPIC)
 
-say('listening', { address: node.getMultiaddrs()[0].toString() })
+report('listening', { address: node.getMultiaddrs()[0].toString() })
 
-const there = multiaddr(target)
-say('pinged', { milliseconds: await node.services.ping.ping(there) })
+const remote = multiaddr(target)
+report('pinged', { milliseconds: await node.services.ping.ping(remote) })
 
-const stream = await node.dialProtocol(there, ECHO)
+const stream = await node.dialProtocol(remote, ECHO)
 const body = Buffer.alloc(100_000, 7)
 const head = Buffer.alloc(4)
 head.writeUInt32BE(body.length)
 stream.send(Buffer.concat([head, body]))
-let back = Buffer.alloc(0)
+let echoed = Buffer.alloc(0)
 for await (const data of stream) {
-  back = Buffer.concat([back, Buffer.from(data.subarray())])
-  if (back.length >= 4 + body.length) break
+  echoed = Buffer.concat([echoed, Buffer.from(data.subarray())])
+  if (echoed.length >= 4 + body.length) break
 }
-say('echoed', { same: back.equals(Buffer.concat([head, body])) })
+report('echoed', { same: echoed.equals(Buffer.concat([head, body])) })
 await stream.close()
 
 process.stdin.resume()

@@ -1,10 +1,10 @@
-// Follows a public council by docs/protocol.md, 11.1, and works out its state: node sync.mjs ADDRESS COUNCIL
+// Syncs a public council as docs/protocol.md 11.1 describes, and computes its state: node sync.mjs ADDRESS COUNCIL
 import { decode, encode } from '../client/cbor.mjs'
 import { Council } from '../client/council.mjs'
 import { stateDigest } from '../client/digest.mjs'
 import { readEnvelope } from '../client/operation.mjs'
 
-// Node 20 lacks it, and js-libp2p 3 needs it.
+// js-libp2p 3 needs Promise.withResolvers, which Node 20 lacks.
 Promise.withResolvers ??= function () {
   let resolve, reject
   const promise = new Promise((a, b) => { resolve = a; reject = b })
@@ -30,7 +30,7 @@ const send = (message) => {
   stream.send(Buffer.concat([head, body]))
 }
 
-async function * heard () {
+async function * readFrames () {
   let rest = Buffer.alloc(0)
   for await (const data of stream) {
     rest = Buffer.concat([rest, Buffer.from(data.subarray())])
@@ -42,25 +42,25 @@ async function * heard () {
   }
 }
 
-const frames = heard()
-const answer = async (...expected) => {
+const frames = readFrames()
+const receive = async (...expected) => {
   const { value = ['the end of the stream'] } = await frames.next()
   if (!expected.includes(value[0])) throw new Error(`${value} came in place of ${expected}`)
   return value
 }
 
 send(['hello', { version: 1, council: Buffer.from(council, 'hex'), operations: 0, first: 0, epochs: [] }])
-const [, hello] = await answer('hello')
+const [, hello] = await receive('hello')
 send(['all', 0, new Uint8Array()])
-let held = null
+let replica = null
 let operations = 0
-for (let [sort, envelopes] = await answer('operations'); sort !== 'end'; [sort, envelopes] = await answer('operations', 'end')) {
+for (let [kind, envelopes] = await receive('operations'); kind !== 'end'; [kind, envelopes] = await receive('operations', 'end')) {
   for (const operation of envelopes.map(readEnvelope)) {
     operations += 1
-    if (held === null) held = new Council(operation)
-    else if (held.insert(operation).outcome !== 'inserted') throw new Error(operation.id)
+    if (replica === null) replica = new Council(operation)
+    else if (replica.insert(operation).outcome !== 'inserted') throw new Error(operation.id)
   }
 }
-console.log(JSON.stringify({ operations, promised: Number(hello.operations), digest: Buffer.from(stateDigest(held)).toString('hex') }))
+console.log(JSON.stringify({ operations, promised: Number(hello.operations), digest: Buffer.from(stateDigest(replica)).toString('hex') }))
 await node.stop()
 process.exit(0)
