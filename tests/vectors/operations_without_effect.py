@@ -21,35 +21,35 @@ from tests.unit.council.voting import test_secret_ballots as secret_ballots
 __all__ = ["invalid_ballots", "invalid_secret_ballots", "refused_openings"]
 
 _OPEN_BALLOT_TESTS: list[Callable[[open_ballots.Hall], None]] = [
-    open_ballots.test_a_proposal_names_one_close_each_from_a_quorum,
-    open_ballots.test_a_ballot_opened_on_an_old_roll,
+    open_ballots.test_teller_proposal_must_list_one_close_each_from_a_quorum,
+    open_ballots.test_ballot_opened_on_an_old_roll_is_refused,
     open_ballots.test_ballot_with_an_impossible_quorum_is_refused,
     open_ballots.test_ballot_can_only_pin_texts_among_its_deps,
     open_ballots.test_a_support_of_something_other_than_a_proposal_has_no_effect,
     open_ballots.test_invalid_ballot_terms_are_refused,
-    open_ballots.test_a_cast_in_no_ballot_or_without_its_ballot_among_its_deps,
+    open_ballots.test_cast_must_build_on_an_existing_ballot,
     open_ballots.test_a_vote_by_a_non_voter_is_refused,
-    open_ballots.test_a_cast_by_a_teller,
+    open_ballots.test_cast_by_a_teller_is_refused,
     open_ballots.test_a_choice_unknown_to_the_rule_is_refused,
-    open_ballots.test_a_revision_revises_the_voters_own_last_cast,
-    open_ballots.test_open_casts_in_an_open_ballot_and_hidden_ones_in_a_hidden_one,
+    open_ballots.test_revision_must_replace_the_voters_own_last_cast,
+    open_ballots.test_cast_must_be_hidden_exactly_if_its_ballot_is,
     open_ballots.test_only_tellers_of_the_ballot_count_it,
     open_ballots.test_tellers_operations_on_a_ballot_have_to_name_it,
-    open_ballots.test_a_receipt_lists_casts_of_this_ballot_in_its_past,
-    open_ballots.test_a_close_keeps_to_its_accept_its_instance_and_its_past,
+    open_ballots.test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on,
+    open_ballots.test_close_must_match_its_accept_its_instance_and_its_deps,
     open_ballots.test_invalid_openings_of_hidden_votes_are_ignored,
-    open_ballots.test_two_closes_of_one_teller_are_not_those_of_two,
-    open_ballots.test_a_vote_names_a_close_of_its_instance,
-    open_ballots.test_a_certificate_in_the_log_that_proves_nothing,
+    open_ballots.test_two_closes_of_one_teller_do_not_count_twice_towards_the_quorum,
+    open_ballots.test_teller_vote_must_build_on_a_close_of_its_instance,
+    open_ballots.test_invalid_certificates_in_the_log_have_no_effect,
     open_ballots.test_an_extension_is_not_certified,
     open_ballots.test_certificate_of_an_unknown_instance_is_refused,
 ]
 _SECRET_BALLOT_TESTS: list[Callable[[SecretCouncil], None]] = [
     secret_ballots.test_invalid_ballot_keys_are_refused,
     secret_ballots.test_ballots_that_cannot_be_secret_are_refused,
-    secret_ballots.test_keys_that_the_ballot_does_not_build_on,
-    secret_ballots.test_votes_that_are_not_sealed_as_the_ballot_wants,
-    secret_ballots.test_a_turn_for_votes_that_are_too_few_has_no_effect,
+    secret_ballots.test_ballot_must_build_on_the_keys_that_it_names,
+    secret_ballots.test_incorrectly_sealed_votes_are_refused,
+    secret_ballots.test_decryption_of_too_few_votes_has_no_effect,
 ]
 
 
@@ -168,7 +168,7 @@ def invalid_secret_ballots() -> tuple[Envelope, list[Envelope]]:
     council.run(900, until="teller.unseal")
     assert ballot.votes is not None
     (turn,) = ballot.votes.turns.values()
-    secret_ballots.test_a_quorum_of_liars_does_not_decide_alone((council, ballot, turn.value))
+    secret_ballots.test_quorum_of_dishonest_tellers_cannot_certify_a_false_result((council, ballot, turn.value))
     again = council.open(secret_ballots.PLAIN)
     for who in council.people:
         council.vote(again, who, "yes")

@@ -49,7 +49,9 @@ def build_import_command(kind: Literal["hours", "money"]) -> click.Command:
     action = "helped whom, and for how long" if kind == "hours" else "paid how much, and optionally for whom"
 
     @click.command(
-        "bring", help=_HELP.format(sort=kind, did=action), short_help='Import existing records from a spreadsheet or another app.'
+        "bring",
+        help=_HELP.format(sort=kind, did=action),
+        short_help="Import existing records from a spreadsheet or another app.",
     )
     @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
     @click.option(

@@ -155,7 +155,7 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help='Name the member who gave or received help that another council has reported.')
+@click.command("whose", short_help="Name the member who gave or received help that another council has reported.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council

@@ -256,7 +256,7 @@ def count(caller: CommandContext, amount: str, sure: bool) -> None:
     return None
 
 
-@command.command("back", short_help='Record that you used the common fund to reimburse a member.')
+@command.command("back", short_help="Record that you used the common fund to reimburse a member.")
 @click.argument("entry")
 @signs_in_council
 def back(caller: CommandContext, entry: str) -> None:

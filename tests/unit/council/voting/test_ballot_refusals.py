@@ -97,7 +97,7 @@ def closed(hall: Hall) -> bytes:
 # --- opening ------------------------------------------------------------------------------------
 
 
-def test_a_ballot_opened_on_an_old_roll(hall: Hall) -> None:
+def test_ballot_opened_on_an_old_roll_is_refused(hall: Hall) -> None:
     old = hall.world.council.branch.links[1].digest
     assert ada(hall, "ballot.open", opening(hall, epoch=old), title="A stove?") == "ballot-epoch"
 
@@ -196,7 +196,7 @@ def cast(hall: Hall, ballot: bytes, choice: object = "yes", **more: Any) -> str 
     return ada(hall, "ballot.cast", body, needs, deps=deps, parts=parts)
 
 
-def test_a_cast_in_no_ballot_or_without_its_ballot_among_its_deps(hall: Hall) -> None:
+def test_cast_must_build_on_an_existing_ballot(hall: Hall) -> None:
     ballot = opened(hall)
     link = hall.world.council.branch.links[-1].operation
     assert cast(hall, ballot, deps=(link,)) == "ballot"
@@ -211,7 +211,7 @@ def test_a_vote_by_a_non_voter_is_refused(hall: Hall) -> None:
     assert rule(hall, DOV.device_seed(), "ballot.cast", body, (ballot,)) == "cast-roll"
 
 
-def test_a_cast_by_a_teller(hall: Hall) -> None:
+def test_cast_by_a_teller_is_refused(hall: Hall) -> None:
     ballot = opened(hall)
     body = {"ballot": ballot, "revision": 0, "choice": "yes"}
     assert rule(hall, hall.tellers[0][0].seed, "ballot.cast", body, (ballot,)) == "voice"
@@ -223,7 +223,7 @@ def test_a_choice_unknown_to_the_rule_is_refused(hall: Hall) -> None:
     assert cast(hall, ballot, [0]) == "choice"
 
 
-def test_a_revision_revises_the_voters_own_last_cast(hall: Hall) -> None:
+def test_revision_must_replace_the_voters_own_last_cast(hall: Hall) -> None:
     world, ballot = hall.world, opened(hall)
 
     def cast_revision(who: Person, revision: int, *replaces: bytes) -> bytes:
@@ -258,7 +258,7 @@ def test_two_casts_with_the_same_device_and_revision_are_reported_as_equivocatio
     assert len(state.latest(Membership(bytes(32)))) == 0
 
 
-def test_open_casts_in_an_open_ballot_and_hidden_ones_in_a_hidden_one(hall: Hall) -> None:
+def test_cast_must_be_hidden_exactly_if_its_ballot_is(hall: Hall) -> None:
     plain, hidden = opened(hall), opened(hall, hidden=True)
     keys = tuple(teller.key for teller, _ in hall.tellers)
     boxes = seal_boxes(keys, SECRET, "yes")
@@ -323,7 +323,7 @@ def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: Hall) -> None:
     assert not state.accepted()
 
 
-def test_a_receipt_lists_casts_of_this_ballot_in_its_past(hall: Hall) -> None:
+def test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on(hall: Hall) -> None:
     ballot, other = opened(hall), opened(hall)
     hall.cast(ADA, ballot, "yes")
     (mine,) = hall.world.council.box.ballots[ballot].casts
@@ -340,7 +340,7 @@ def test_a_receipt_lists_casts_of_this_ballot_in_its_past(hall: Hall) -> None:
     assert by_teller(hall, 1, "teller.seen", beside, (), parts=(encode([mine]),), deps=(ballot,)) == "seen-casts"
 
 
-def test_a_close_keeps_to_its_accept_its_instance_and_its_past(hall: Hall) -> None:
+def test_close_must_match_its_accept_its_instance_and_its_deps(hall: Hall) -> None:
     ballot = opened(hall)
     hall.cast(ADA, ballot, "yes")
     state = hall.world.council.box.ballots[ballot]
@@ -408,7 +408,7 @@ def test_invalid_openings_of_hidden_votes_are_ignored(hall: Hall) -> None:
         assert state.instances[0].closes[close].casts == listed
 
 
-def test_a_proposal_names_one_close_each_from_a_quorum(hall: Hall) -> None:
+def test_teller_proposal_must_list_one_close_each_from_a_quorum(hall: Hall) -> None:
     ballot = closed(hall)
     state = hall.world.council.box.ballots[ballot]
     instance = state.instances[0]
@@ -431,7 +431,7 @@ def test_a_proposal_names_one_close_each_from_a_quorum(hall: Hall) -> None:
     assert list(instance.values.values()) == [tuple(closes)]
 
 
-def test_two_closes_of_one_teller_are_not_those_of_two(hall: Hall) -> None:
+def test_two_closes_of_one_teller_do_not_count_twice_towards_the_quorum(hall: Hall) -> None:
     ballot = closed(hall)
     state = hall.world.council.box.ballots[ballot]
     instance = state.instances[0]
@@ -449,7 +449,7 @@ def test_two_closes_of_one_teller_are_not_those_of_two(hall: Hall) -> None:
     assert by_teller(hall, number, "teller.propose", proposal, tuple(named)) == "propose-closes"
 
 
-def test_a_vote_names_a_close_of_its_instance(hall: Hall) -> None:
+def test_teller_vote_must_build_on_a_close_of_its_instance(hall: Hall) -> None:
     ballot = closed(hall)
     vote = {"of": ballot, "instance": 0, "round": 0, "value": NIL_VALUE}
     assert by_teller(hall, 0, "teller.prevote", vote, (), deps=(ballot,)) == "vote-close"
@@ -466,7 +466,7 @@ def closes(hall: Hall, ballot: bytes) -> set[bytes]:
 # --- certificates -------------------------------------------------------------------------------
 
 
-def test_a_certificate_in_the_log_that_proves_nothing(hall: Hall) -> None:
+def test_invalid_certificates_in_the_log_have_no_effect(hall: Hall) -> None:
     _, ballot = adoption(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")

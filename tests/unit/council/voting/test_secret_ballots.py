@@ -232,7 +232,7 @@ def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
         assert (None if refusal is None else refusal.rule) == rule, (more, refusal)
 
 
-def test_keys_that_the_ballot_does_not_build_on(lane: SecretCouncil) -> None:
+def test_ballot_must_build_on_the_keys_that_it_names(lane: SecretCouncil) -> None:
     named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
     terms = {"epoch": lane.council.head.digest, "question": PLAIN, "deadline": lane.world.clock + 600_000}
     link = lane.council.branch.links[-1].operation
@@ -261,7 +261,7 @@ def test_delegates_and_oversized_groups_cannot_vote_secretly(lane: SecretCouncil
     assert "delegates vote on behalf" in refusal.message
 
 
-def test_votes_that_are_not_sealed_as_the_ballot_wants(lane: SecretCouncil) -> None:
+def test_incorrectly_sealed_votes_are_refused(lane: SecretCouncil) -> None:
     ada = lane.people[0]
     ballot = lane.open(PLAIN)
     good = sealed(ballot, membership(lane.world, ada), "yes")
@@ -346,7 +346,7 @@ def test_invalid_turns_have_no_effect(opened: tuple[SecretCouncil, Any, bytes]) 
     assert council.council.without_effect[link_only.operation.id].rule == "unseal-turn"
 
 
-def test_a_turn_for_votes_that_are_too_few_has_no_effect(lane: SecretCouncil) -> None:
+def test_decryption_of_too_few_votes_has_no_effect(lane: SecretCouncil) -> None:
     ballot = lane.open(PLAIN)
     for who in lane.people[:2]:
         lane.vote(ballot, who, "yes")
@@ -361,7 +361,7 @@ def test_a_turn_for_votes_that_are_too_few_has_no_effect(lane: SecretCouncil) ->
     assert said(lane, first.seed, "teller.unseal", body, needs, parts) == "unseal-value"
 
 
-def test_a_quorum_of_liars_does_not_decide_alone(opened: tuple[SecretCouncil, Any, bytes]) -> None:
+def test_quorum_of_dishonest_tellers_cannot_certify_a_false_result(opened: tuple[SecretCouncil, Any, bytes]) -> None:
     """Nodes count only votes whose decryption they checked.
 
     All tellers sign another result here, and no node accepts it.
