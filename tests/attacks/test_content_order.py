@@ -21,8 +21,8 @@ from protocol.light_client.trace_leg import read_traced_council
 from protocol.log.operation import MAX_PARTS, Content, Draft, Envelope, decode_envelope
 from protocol.tellers.signatures import pack_signatures
 from tests.small_councils import World, attachment
-from tests.unit.councils.test_branch_evidence import service_at
-from tests.unit.light_client.test_survey_sums import CHOICES, SURVEY, village
+from tests.unit.councils.test_branch_evidence import start_service
+from tests.unit.light_client.test_survey_sums import CHOICES, SURVEY, run_survey
 
 from .test_rival_epochs import make_rival_epochs
 
@@ -45,7 +45,7 @@ def reorder_epoch(world: World, epoch: Envelope) -> Envelope:
 async def test_a_teller_cannot_hide_a_rival_epoch_by_reordering_its_parts(tmp_path: Path) -> None:
     world, _, first, rival = make_rival_epochs()
     world.insert(first)
-    service = service_at(tmp_path / "store.db")
+    service = start_service(tmp_path / "store.db")
     await service.submit([envelope.encode() for envelope in world.said])
     await service.submit([reorder_epoch(world, rival).encode()], b"s" * 32)
     listed = list_rival_epochs(service, service.get_council(world.council.id))
@@ -57,7 +57,7 @@ async def test_an_epoch_with_reordered_parts_can_be_proved_to_other_councils(tmp
     world, _, usual, _ = make_rival_epochs()
     reordered = reorder_epoch(world, usual)
     assert isinstance(world.insert(reordered), InsertedOperation)
-    service = service_at(tmp_path / "store.db")
+    service = start_service(tmp_path / "store.db")
     await service.submit([envelope.encode() for envelope in world.said])
     assert service.get_epoch_parts(world.council.id, reordered.operation.id) == usual.parts()
 
@@ -83,7 +83,7 @@ def test_an_audit_refuses_an_epoch_whose_record_has_no_valid_position(position: 
 
 
 def test_a_survey_result_whose_title_has_a_negative_position_is_refused() -> None:
-    world, proof = village(*CHOICES)
+    world, proof = run_survey(*CHOICES)
     for position in (-1, -9):
         opening = rewrite(world, decode_envelope(proof.opening), (attachment(SURVEY.title),), title=position)
         record = encode({**decode(proof.record, MAX_PARTS), "ballot": opening.operation.id})
