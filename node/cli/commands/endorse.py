@@ -118,8 +118,8 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
     - The charter sets no time limit for answers, so the councils were not asked
       automatically. Set the time with --in or --deadline.
     - The councils did not endorse the text, and you want to ask them again.
-    - Your common council belongs to a larger one, which has asked it to endorse
-      a text. You want to pass this question on to your member councils.
+    - A larger common council has asked yours to endorse a text.
+      You want to pass this question on to your member councils.
 
     If you pass a question on, your member councils must answer before the larger council's deadline. By default, they
     get two thirds of the remaining time, such as six days out of nine. They always get at least the time that your

@@ -70,7 +70,7 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
         choice: The answer given by the person whose vote the trace follows, or null.
         device: The public key of the device that signed this answer, or null.
         mine: Whether this answer is yours.
-        claims: The statements that the trace does not prove.
+        claims: What the trace says but does not prove, as a list of sentences.
         bytes: The size of the trace.
     When the command lists decisions, the only field is:
         decisions: A list of AboveLine objects.

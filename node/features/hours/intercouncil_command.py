@@ -125,8 +125,8 @@ def carry(caller: CommandContext) -> None:
     2. Another member of Barn confirms it: moot hours yes ENTRY
     3. Barn's delegate reports the help:   moot hours carry
 
-    If the helper takes the first step, Mill must also confirm the hours before the common council counts them. In both
-    examples, replace ENTRY with the entry's id.
+    If the helper takes the first step, the hours take effect in the common council only after Mill has confirmed them.
+    In both examples, replace ENTRY with the entry's id.
 
     JSON:
         entries: The ids of the new entries.
@@ -155,15 +155,16 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Name the member who gave or received help that another council has reported.")
+@click.command("whose", short_help='Say which member was involved in help between two councils.')
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Name the member who gave or received help that another council has reported.
+    """Say which member was involved in help between two councils.
 
-    For example, suppose that another council, Mill, reports two hours of help from someone in your council. You know
-    that the helper was Cleo, so you type:
+    A report from another council names only your council, and not the person who gave or received the help. For
+    example, suppose that a council called Mill reports two hours of help from your council. You know that the helper
+    was Cleo, so you type:
 
     \b
       moot hours whose ENTRY cleo

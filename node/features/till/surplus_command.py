@@ -57,7 +57,7 @@ def share(caller: CommandContext, vote: str, amount: str, since: date | None, un
     1. Members record their hours:
          moot hours gave 2h --for-us cooking
     2. The council votes on how hard each task is.
-       In this command, --seats must equal the number of tasks, so that each gets a rating:
+       So that every task gets a rating, --seats must equal the number of tasks:
          moot ballot open "How hard is it?" --rule majority-judgement \\
              --setting best=5 --option cooking --option snow --seats 2
     3. When the vote has ended, calculate the shares:
