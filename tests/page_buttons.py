@@ -1,6 +1,4 @@
-"""Read the buttons of a council's web pages without a browser: which operations each one signs, and what they refer to.
-Tests use this.
-"""
+"""Test helpers that read the buttons of a page without a browser: which operations they sign, and about what."""
 
 import re
 from collections import defaultdict
@@ -17,11 +15,11 @@ from protocol.council.operations.kinds import OPERATION_KINDS
 
 __all__ = ["Button", "buttons", "links", "signs"]
 
-_PART = re.compile(r"^(?:export )?(?:async )?(?:const|let|function)\*? (\w+)", re.MULTILINE)
+_DEFINITION = re.compile(r"^(?:export )?(?:async )?(?:const|let|function)\*? (\w+)", re.MULTILINE)
 _IMPORT = re.compile(r'^import \{([^}]*)\} from "\./(\w+)\.js"', re.MULTILINE)
-_PASSED = re.compile(r'^export \* from "\./(\w+)\.js"', re.MULTILINE)
+_REEXPORT = re.compile(r'^export \* from "\./(\w+)\.js"', re.MULTILINE)
 _COMMENT = re.compile(r"(^|\s)//.*")
-_WORDS = re.compile(r"""(?<![/"\w.-])\w+""")
+_IDENTIFIER = re.compile(r"""(?<![/"\w.-])\w+""")
 """Matches the names in the code of a script, but not words in texts and addresses."""
 _KIND = re.compile(r'"([a-z]+\.[a-z-]+)"')
 _ID = re.compile(r"bafyrei[a-z2-7]{52}")
@@ -30,8 +28,9 @@ _ID = re.compile(r"bafyrei[a-z2-7]{52}")
 class Button(NamedTuple):
     """A button of a web page, with the form that it submits.
 
-    act: the name of the function that signs. about: the ids in the data that the form sends. page: the ids in the
-    address of its page.
+    act: the name of the script function that signs.
+    about: the ids in the data that the form sends.
+    page: the ids in the address of its page.
     """
 
     act: str
@@ -39,62 +38,70 @@ class Button(NamedTuple):
     page: frozenset[str]
 
 
-class _Forms(HTMLParser):
+class _FormParser(HTMLParser):
     def __init__(self, address: str) -> None:
         super().__init__()
         self._page, self.found = frozenset(_ID.findall(address)), list[Button]()
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = dict(attrs)
-        given.pop("data-sources", None)  # what the form was filled in from, which its button does not act on
-        about = frozenset(_ID.findall(" ".join(value or "" for value in given.values())))
-        if tag == "form" and given.get("data-act"):
-            self.found.append(Button(given["data-act"] or "", about, self._page))
+        attributes = dict(attrs)
+        attributes.pop("data-sources", None)  # these ids only prefill the form; the button does not act on them
+        about = frozenset(_ID.findall(" ".join(value or "" for value in attributes.values())))
+        if tag == "form" and attributes.get("data-act"):
+            self.found.append(Button(attributes["data-act"] or "", about, self._page))
         elif tag == "input" and self.found:
             last = self.found.pop()
             self.found.append(last._replace(about=last.about | about))
 
 
 def buttons(html: str, address: str) -> list[Button]:
-    """Return the buttons of a page. address: that of the page."""
-    read = _Forms(address)
-    read.feed(html)
-    return read.found
+    """Return the buttons in the HTML of the page at `address`."""
+    parser = _FormParser(address)
+    parser.feed(html)
+    return parser.found
 
 
 @cache
 def signs() -> Mapping[str, frozenset[str]]:
     """Return the kinds of operations that each action of a page's form (`data-act`) signs, according to the scripts."""
-    static, said, calls = Path(static_files.__file__).parent / "static", dict[str, set[str]](), dict[str, set[str]]()
-    features, ours = node_features.feature_files("*.js"), static / "form_actions.js"
+    static, kinds, calls = Path(static_files.__file__).parent / "static", dict[str, set[str]](), dict[str, set[str]]()
+    features, actions_file = node_features.feature_files("*.js"), static / "form_actions.js"
     for path in [*static.glob("*.js"), *features]:
         text = _COMMENT.sub("", path.read_text("utf-8"))
-        taken = {name: f"{module}.{name}" for some, module in _IMPORT.findall(text) for name in _WORDS.findall(some)}
-        begins = [*_PART.finditer(text)]
-        for one, after in zip(begins, [*begins[1:], None], strict=False):
-            words = text[one.start() : None if after is None else after.start()]
-            name, named = f"{path.stem}.{one[1]}", set(_WORDS.findall(words))
-            said[name] = {kind for kind in _KIND.findall(words) if kind in OPERATION_KINDS}
-            calls[name] = {f"{path.stem}.{word}" for word in named} | {taken[word] for word in named & taken.keys()}
-    acts = {"form_actions", *_PASSED.findall(ours.read_text("utf-8")), *(path.stem for path in features)}
-    found = defaultdict[str, frozenset[str]](frozenset)
-    for module, _, name in (one.partition(".") for one in said):
-        if module in acts:
-            found[name] |= _reached(f"{module}.{name}", said, calls)
-    return found
+        imported = {
+            name: f"{module}.{name}" for names, module in _IMPORT.findall(text) for name in _IDENTIFIER.findall(names)
+        }
+        definitions = [*_DEFINITION.finditer(text)]
+        for match, next_match in zip(definitions, [*definitions[1:], None], strict=False):
+            source = text[match.start() : None if next_match is None else next_match.start()]
+            name, identifiers = f"{path.stem}.{match[1]}", set(_IDENTIFIER.findall(source))
+            kinds[name] = {kind for kind in _KIND.findall(source) if kind in OPERATION_KINDS}
+            calls[name] = {f"{path.stem}.{word}" for word in identifiers} | {
+                imported[word] for word in identifiers & imported.keys()
+            }
+    action_modules = {
+        "form_actions",
+        *_REEXPORT.findall(actions_file.read_text("utf-8")),
+        *(path.stem for path in features),
+    }
+    kinds_by_action = defaultdict[str, frozenset[str]](frozenset)
+    for module, _, name in (qualified.partition(".") for qualified in kinds):
+        if module in action_modules:
+            kinds_by_action[name] |= _collect_reachable_kinds(f"{module}.{name}", kinds, calls)
+    return kinds_by_action
 
 
-def _reached(name: str, said: Mapping[str, Iterable[str]], calls: Mapping[str, Iterable[str]]) -> set[str]:
-    known, todo = {name}, [name]
+def _collect_reachable_kinds(
+    name: str, kinds: Mapping[str, Iterable[str]], calls: Mapping[str, Iterable[str]]
+) -> set[str]:
+    visited, todo = {name}, [name]
     while todo:
-        more = {one for one in calls[todo.pop()] if one in said} - known
-        known |= more
-        todo += more
-    return {kind for one in known for kind in said[one]}
+        callees = {callee for callee in calls[todo.pop()] if callee in kinds} - visited
+        visited |= callees
+        todo += callees
+    return {kind for function in visited for kind in kinds[function]}
 
 
 def links(html: str, path: str) -> set[str]:
-    """Return the links of a page to other pages of the same council, without `path`, the address at which they all
-    begin.
-    """
+    """Return a page's links to other pages of the same council, without their common prefix `path`."""
     return {unescape(one) for one in re.findall(rf'href="{re.escape(path)}([^"#]*)', html)}

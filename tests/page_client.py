@@ -1,6 +1,4 @@
-"""Read a council's web pages without a browser, for tests: a real node in this process answers requests as a browser
-sends them.
-"""
+"""A test client that requests a council's web pages from a real node in this process, without a browser."""
 
 import json
 from collections.abc import AsyncIterator, Mapping
@@ -28,7 +26,10 @@ __all__ = ["Opened", "opened"]
 
 @dataclass
 class Opened:
-    """A node in this process whose pages a test reads without a browser. world: the council that the pages show."""
+    """A node in this process whose pages a test reads without a browser.
+
+    world: the council that the pages show.
+    """
 
     hall: Hall
     node: Node
@@ -46,10 +47,12 @@ class Opened:
     async def page(
         self, who: Person | None, path: str = "", language: str = "en", device: int = 0, **cookies: str
     ) -> str:
-        """Return a page as the browser of `who` gets it; None is someone who has not signed in.
+        """Return a page as the browser of `who` receives it.
 
-        path: within the council's pages, or within the whole server if it starts with two slashes. device: the number
-        of the person's device. cookies: additional ones.
+        who: the member, or None for a visitor who has not signed in.
+        path: relative to the council's pages, or to the server's root if it starts with two slashes.
+        device: the number of the person's device.
+        cookies: additional cookies to send.
         """
         status, body = await self.asks(who, path, language, device, **cookies)
         assert status < 500, body
@@ -70,12 +73,15 @@ class Opened:
             self.app, self.hall.address.host, address, language, cookies, self.adds
         )
         self.headers = {name.decode(): value.decode() for name, value in headers}
-        told = [value.decode().partition(";")[0] for name, value in headers if name == b"set-cookie"]
-        self.given = dict(one.split("=", 1) for one in told)
+        set_cookies = [value.decode().partition(";")[0] for name, value in headers if name == b"set-cookie"]
+        self.given = dict(pair.split("=", 1) for pair in set_cookies)
         return status, self.data.decode(errors="replace")
 
     async def download(self, who: Person, path: str) -> bytes:
-        """Return a file that the council's web server offers for download. path: within the council's pages."""
+        """Return a file that the council's web server offers for download.
+
+        path: the full path on the server.
+        """
         cookie = self.hall.build_session_cookie(self.hall.sessions.create_session(who.device(0), brief=False))
         cookies = {cookie.key: cookie.value or ""}
         status, _, body = await _asked(self.app, self.hall.address.host, path, "en", cookies, self.adds)
@@ -83,11 +89,12 @@ class Opened:
         return body
 
     async def press(
-        self, who: Person, path: str, said: Any, *, brief: bool = False, device: int = 0
+        self, who: Person, path: str, payload: Any, *, brief: bool = False, device: int = 0
     ) -> tuple[int, Any]:
         """Post data as `who`, as a page's script does; return the status and the decoded JSON response.
 
-        path: as in `page`. brief: whether she signed in on a computer that several people use.
+        path: as in `page`.
+        brief: whether the member signed in on a shared computer.
         """
         cookie = self.hall.build_session_cookie(self.hall.sessions.create_session(who.device(device), brief=brief))
         address = path[1:] if path.startswith("//") else f"/c/{format_operation_id(self.world.council.id)}{path}"
@@ -99,15 +106,17 @@ class Opened:
             "en",
             cookies,
             {},
-            said if isinstance(said, bytes) else json.dumps(said).encode(),
+            payload if isinstance(payload, bytes) else json.dumps(payload).encode(),
         )
         return status, json.loads(body)
 
     async def hears(self) -> None:
         """Submit to the node all operations of the test's council that it does not have yet."""
         known = self.node.service.councils.get(self.world.council.id)
-        news = [one for one in self.world.said if known is None or one.operation.id not in known.dag.rows]
-        await self.node.service.submit([wire(one) for one in news])
+        missing = [
+            envelope for envelope in self.world.said if known is None or envelope.operation.id not in known.dag.rows
+        ]
+        await self.node.service.submit([wire(envelope) for envelope in missing])
 
 
 @asynccontextmanager
@@ -115,14 +124,14 @@ async def opened(home: Path, world: World) -> AsyncIterator[Opened]:
     """Open the web pages of a council on a node of its own, whose clock shows the time of the test's council."""
     keys = NodeKeys(seed("node", "hall"), seed("teller", "elsewhere"))
     async with node_at(home, keys=keys, clock=lambda: world.clock) as node:
-        doors = SignInLinks()
+        sign_in_links = SignInLinks()
         local = NodeContext(
-            node.service, node.peer_connections, node.teller, node.carrier, node.keys, node.config, 0, node.started_at, node.clock, node.arrival_counts, doors,
+            node.service, node.peer_connections, node.teller, node.carrier, node.keys, node.config, 0, node.started_at, node.clock, node.arrival_counts, sign_in_links,
         )  # fmt: skip
-        hall = Hall(local, HallAddress.for_localhost(1), doors)
-        made = Opened(hall, node, world, build_application(hall))
-        await made.hears()
-        yield made
+        hall = Hall(local, HallAddress.for_localhost(1), sign_in_links)
+        client = Opened(hall, node, world, build_application(hall))
+        await client.hears()
+        yield client
         assert not node.arrival_counts.faults.counts["features"], node.arrival_counts.faults.latest
 
 
@@ -132,8 +141,8 @@ async def _asked(
     address: str,
     language: str,
     cookies: Mapping[str, str],
-    more: Mapping[str, str],
-    said: bytes | None = None,
+    extra_headers: Mapping[str, str],
+    body: bytes | None = None,
 ) -> tuple[int, list[tuple[bytes, bytes]], bytes]:
     path, _, query = address.partition("?")
     headers = {
@@ -141,15 +150,15 @@ async def _asked(
         "accept": "text/html",
         "accept-language": language,
         "cookie": "; ".join(f"{name}={value}" for name, value in cookies.items()),
-        **more,
+        **extra_headers,
     }
-    if said is not None:
+    if body is not None:
         headers |= {"accept": "application/json", "content-type": "application/json", "origin": f"http://{host}"}
     scope: dict[str, Any] = {
         "type": "http",
         "asgi": {"version": "3.0"},
         "http_version": "1.1",
-        "method": "GET" if said is None else "POST",
+        "method": "GET" if body is None else "POST",
         "scheme": "http",
         "path": path,
         "raw_path": path.encode(),
@@ -160,22 +169,26 @@ async def _asked(
         "server": ("127.0.0.1", 1),
         "state": {},
     }
-    came: list[Any] = []
+    messages: list[Any] = []
 
-    asked, answered = False, trio.Event()
+    is_sent, answered = False, trio.Event()
 
     async def receive() -> dict[str, Any]:
-        nonlocal asked
-        if asked:
+        nonlocal is_sent
+        if is_sent:
             await answered.wait()
             return {"type": "http.disconnect"}
-        asked = True
-        return {"type": "http.request", "body": said or b"", "more_body": False}
+        is_sent = True
+        return {"type": "http.request", "body": body or b"", "more_body": False}
 
     async def send(message: Any) -> None:
-        came.append(message)
+        messages.append(message)
         if message["type"] == "http.response.body" and not message.get("more_body"):
             answered.set()
 
     await app(scope, receive, send)
-    return (came[0]["status"], came[0]["headers"], b"".join(one.get("body", b"") for one in came[1:]))
+    return (
+        messages[0]["status"],
+        messages[0]["headers"],
+        b"".join(message.get("body", b"") for message in messages[1:]),
+    )

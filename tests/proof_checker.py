@@ -37,6 +37,8 @@ def check_files(folder: Path, files: Iterable[bytes]) -> list[str]:
     }
     scripts = {path.name: path.read_text() for path in (Path(static_files.__file__).parent / "static").glob("*.js")}
     (folder / "check.mjs").write_text(bundle_script("runner.js", {**scripts, "runner.js": _RUNNER}))
-    given = json.dumps({"texts": {**texts, "language": "en-GB"}, "files": [file.hex() for file in files]})
-    done = subprocess.run(["node", folder / "check.mjs"], input=given, stdout=subprocess.PIPE, text=True, check=True)
-    return json.loads(done.stdout)
+    payload = json.dumps({"texts": {**texts, "language": "en-GB"}, "files": [file.hex() for file in files]})
+    result = subprocess.run(
+        ["node", folder / "check.mjs"], input=payload, stdout=subprocess.PIPE, text=True, check=True
+    )
+    return json.loads(result.stdout)

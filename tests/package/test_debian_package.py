@@ -1,6 +1,6 @@
-"""Tests of the Debian package: build it on a new Debian 13, and use it on computers where Folkmoot was never installed.
+"""Tests of the Debian package: build it on a new Debian 13, and use it on computers that never had Folkmoot.
 
-SYSTEMS="/srv/testing /srv/noble" names folders with other systems, for which it is tried too. `mmdebstrap` makes one, as root:
+To test on more systems, name their root folders: SYSTEMS="/srv/testing /srv/noble". Create one as root with:
 mmdebstrap --variant=minbase --include=adduser,ca-certificates,libgmp10,libstdc++6,python3,tzdata,dbus,openssl,procps,systemd-sysv testing /srv/testing
 """
 
@@ -22,13 +22,13 @@ from tests.package.disposable_computer import ROOT, Computer, computer
 from tests.package.systemd_computer import SystemdComputer
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package")]
-KEPT = "/var/lib/folkmoot"
+DATA_DIR = "/var/lib/folkmoot"
 SYSTEMS = [Path(one) for one in os.environ.get("SYSTEMS", "").split()]
 DEPENDS = ("adduser", "ca-certificates", "libgmp10", "libstdc++6", "python3", "tzdata")
-SERVER = ("dbus", "openssl", "procps", "systemd-sysv")
+SERVER_PACKAGES = ("dbus", "openssl", "procps", "systemd-sysv")
 """The Debian packages that the test of hosted councils needs on a server, in addition to a minimal system."""
-_AUTHORITIES = Path("/etc/ssl/certs/ca-certificates.crt")
-_OWN = "/etc/systemd/system/folkmoot.service"
+_CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
+_LOCAL_UNIT = "/etc/systemd/system/folkmoot.service"
 _SYSTEMCTL = """#!/bin/sh
 echo "$*" >> /run/told
 case "$*" in *is-enabled*) echo enabled;; *is-active*) exit 3;; esac
@@ -41,10 +41,10 @@ def trixie(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     if shutil.which("mmdebstrap") is None:
         pytest.skip("the package is built on a new Debian 13, which needs: sudo apt-get install mmdebstrap")
     system = tmp_path_factory.mktemp("systems") / "trixie"
-    programs = f"--include=git,make,{','.join(DEPENDS + SERVER)}"
+    programs = f"--include=git,make,{','.join(DEPENDS + SERVER_PACKAGES)}"
     subprocess.run(["mmdebstrap", "--quiet", "--variant=minbase", programs, "trixie", system], check=True)
-    # Some networks inspect traffic from the package registry: there, only their own certificate is valid.
-    shutil.copy(_AUTHORITIES, system / _AUTHORITIES.relative_to("/"))
+    # Some networks intercept traffic to the package registry, so the new system must trust the same certificates.
+    shutil.copy(_CA_BUNDLE, system / _CA_BUNDLE.relative_to("/"))
     yield system
     shutil.rmtree(system)  # the folder may be in memory
 
@@ -60,15 +60,17 @@ def package(trixie: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         subprocess.run(["git", "apply"], cwd=source, input=changes, check=True)
     # Leave out variables that this Python and this `make` would pass on.
     env = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "MAKE", "MFLAGS"))}
-    quick = {"PACKED": "none", "PIP_NO_COMPILE": "1"}
-    with computer(folder, trixie) as there:
-        there.run("make", f"--directory={source}", "deb", "DRAFT=1", line=True, env={**env, **quick, "HOME": "/root"})
+    fast_build = {"PACKED": "none", "PIP_NO_COMPILE": "1"}
+    with computer(folder, trixie) as machine:
+        machine.run(
+            "make", f"--directory={source}", "deb", "DRAFT=1", line=True, env={**env, **fast_build, "HOME": "/root"}
+        )
         with file.open("wb") as copy:
-            subprocess.run(there.words("sh", "-c", f"cat {source}/dist/*.deb"), stdout=copy, check=True)
+            subprocess.run(machine.words("sh", "-c", f"cat {source}/dist/*.deb"), stdout=copy, check=True)
     return file
 
 
-def later(package: Path, folder: Path) -> Path:
+def build_newer_package(package: Path, folder: Path) -> Path:
     """Build the same package with a higher version number, and return its path."""
     subprocess.run(["dpkg-deb", "--raw-extract", package, folder / "next"], check=True)
     control = folder / "next" / "DEBIAN" / "control"
@@ -81,44 +83,44 @@ def later(package: Path, folder: Path) -> Path:
 
 
 @contextmanager
-def node(there: Computer, *, runs: bool = True) -> Iterator[None]:
-    """Run the node on the computer `there` until the block ends, started as by systemd.
+def run_node(machine: Computer, *, must_start: bool = True) -> Iterator[None]:
+    """Run the node on `machine` until the block ends, started the way systemd starts it.
 
-    runs: whether it must be able to start.
+    must_start: whether to assert that it starts.
     """
     with child(
-        there.words("/usr/bin/python3", ROOT / "tests/package/socket_activation.py"), stdout=subprocess.PIPE
-    ) as started:
-        assert started.stdout is not None
-        assert started.stdout.readline() == "held\n"
-        assert not runs or "Node started." in started.stdout.readline()
+        machine.words("/usr/bin/python3", ROOT / "tests/package/socket_activation.py"), stdout=subprocess.PIPE
+    ) as process:
+        assert process.stdout is not None
+        assert process.stdout.readline() == "held\n"
+        assert not must_start or "Node started." in process.stdout.readline()
         yield
-        runs_as = there.run("pgrep", "--full", "node run", copy=True).split()[0]  # there are no others in there
-        there.run("kill", runs_as, copy=True)
-        started.communicate()
+        pid = machine.run("pgrep", "--full", "node run", copy=True).split()[0]  # the only node on that system
+        machine.run("kill", pid, copy=True)
+        process.communicate()
 
 
-def visit(there: Computer, *words: str) -> None:
-    """Run functions of `browser_visits` in a browser on the computer `there`, as an ordinary user.
+def run_in_browser(machine: Computer, *args: str) -> None:
+    """Run functions of `browser_visits` in a browser on `machine`, as an ordinary user.
 
-    words: names and arguments.
+    args: the names of the functions, and their arguments.
     """
     env = ["env", f"--chdir={ROOT}", "HOME=/home/ana", "PYTHONDONTWRITEBYTECODE=1"]
-    there.run(*env, sys.executable, "-m", "tests.package.browser_visits", *words, user="ana", copy=True)
+    machine.run(*env, sys.executable, "-m", "tests.package.browser_visits", *args, user="ana", copy=True)
 
 
-def moot(there: Computer, *words: str) -> str:
-    """Run a `moot` command for the node on the computer `there`, and return its output."""
-    return there.run("env", f"MOOT_HOME={KEPT}", "moot", *words, user="folkmoot")
+def moot(machine: Computer, *args: str) -> str:
+    """Run a `moot` command for the node on `machine`, and return its output."""
+    return machine.run("env", f"MOOT_HOME={DATA_DIR}", "moot", *args, user="folkmoot")
 
 
-def decide_at_a_terminal(there: Computer) -> None:
+def decide_at_a_terminal(machine: Computer) -> None:
     """Follow the README as an ordinary user of the package: found a council, propose, agree and verify."""
 
-    def moot(*words: str, signs: int = 0) -> str:
+    def moot(*args: str, signs: int = 0) -> str:
         passphrases = ["--passphrase-fd", "0"] if signs else []
-        command = ["env", "--chdir=/home/ana", "HOME=/home/ana", "moot", *words, *passphrases]
-        return there.run(*command, user="ana", input="larch bench\n" * signs)
+        command = ["env", "--chdir=/home/ana", "HOME=/home/ana", "moot", *args, *passphrases]
+        return machine.run(*command, user="ana", input="larch bench\n" * signs)
 
     moot("council", "found", "--name", "Larch Court", "ana", "ben", signs=2)
     moot("propose", "A bench", "--text", "Of larch.", "--as", "ben", signs=1)
@@ -129,67 +131,69 @@ def decide_at_a_terminal(there: Computer) -> None:
     moot("node", "stop")
 
 
-def test_people_decide_on_the_system_that_built_the_package(package: Path, trixie: Path, tmp_path: Path) -> None:
-    with computer(tmp_path, trixie) as there:
-        there.run("adduser", "--disabled-password", "--gecos", "", "ana")
-        there.run("dpkg", "--install", shutil.copy(package, tmp_path))  # the other system can read this folder
-        decide_at_a_terminal(there)
+def test_package_works_on_the_system_that_built_it(package: Path, trixie: Path, tmp_path: Path) -> None:
+    with computer(tmp_path, trixie) as machine:
+        machine.run("adduser", "--disabled-password", "--gecos", "", "ana")
+        machine.run("dpkg", "--install", shutil.copy(package, tmp_path))  # the other system can read this folder
+        decide_at_a_terminal(machine)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("system", [None, *SYSTEMS], ids=lambda one: "here" if one is None else one.name)
-def test_a_council_outlives_its_program(package: Path, tmp_path: Path, system: Path | None) -> None:
-    with computer(tmp_path, system) as there:
+def test_council_survives_upgrade_purge_and_restore_from_backup(
+    package: Path, tmp_path: Path, system: Path | None
+) -> None:
+    with computer(tmp_path, system) as machine:
         needed = " ".join(DEPENDS)
-        there.run("sh", "-c", f"dpkg-query -W {needed} || (apt-get update && apt-get install -y {needed})", line=True)
+        machine.run("sh", "-c", f"dpkg-query -W {needed} || (apt-get update && apt-get install -y {needed})", line=True)
         # Units are not started here; the commands for systemd are only recorded.
-        there.run(
+        machine.run(
             "sh",
             "-c",
             "mkdir -p /run/systemd/system; cat >/usr/bin/systemctl; chmod a+x /usr/bin/systemctl; rm -f /usr/sbin/policy-rc.d",
             input=_SYSTEMCTL,
         )
-        # Only root may be able to read the folders of the tests and their Python.
-        there.run("chmod", "a+x", *{*ROOT.parents, *Path(sys.base_prefix).parents}, copy=True)
+        # The tests and their Python may be in folders that only root can enter.
+        machine.run("chmod", "a+x", *{*ROOT.parents, *Path(sys.base_prefix).parents}, copy=True)
         for copy in {True, system is None}:
-            there.run("adduser", "--uid", "4747", "--disabled-password", "--gecos", "", "ana", copy=copy)
-        there.run("sh", "-c", f"echo Environment=MOOT_HOME={KEPT} >{_OWN}")
+            machine.run("adduser", "--uid", "4747", "--disabled-password", "--gecos", "", "ana", copy=copy)
+        machine.run("sh", "-c", f"echo Environment=MOOT_HOME={DATA_DIR} >{_LOCAL_UNIT}")
 
-        assert "Open it from the menu, or http://localhost:4749" in there.run("dpkg", "--install", package)
-        told = [
-            line.split()[-2:] for line in there.run("cat", "/run/told").splitlines() if re.search("start|stop", line)
+        assert "Open it from the menu, or http://localhost:4749" in machine.run("dpkg", "--install", package)
+        calls = [
+            line.split()[-2:] for line in machine.run("cat", "/run/told").splitlines() if re.search("start|stop", line)
         ]
         starting = [["start", "folkmoot.socket"], ["restart", "folkmoot.service"]]
-        assert told == [["stop", "folkmoot.service"], *starting]
-        there.run("test", "!", "-e", _OWN)  # it would take precedence over the package's unit
-        decide_at_a_terminal(there)
-        with node(there):
-            visit(there, "decide")
-            visit(there, "take", "/home/ana/folkmoot.backup")
-            there.run("dpkg", "--install", later(package, tmp_path))
-            assert "Mill Street" in moot(there, "council", "list")
-        with node(there):
-            assert "Mill Street" in moot(there, "council", "list")
+        assert calls == [["stop", "folkmoot.service"], *starting]
+        machine.run("test", "!", "-e", _LOCAL_UNIT)  # it would take precedence over the package's unit
+        decide_at_a_terminal(machine)
+        with run_node(machine):
+            run_in_browser(machine, "decide")
+            run_in_browser(machine, "take", "/home/ana/folkmoot.backup")
+            machine.run("dpkg", "--install", build_newer_package(package, tmp_path))
+            assert "Mill Street" in moot(machine, "council", "list")
+        with run_node(machine):
+            assert "Mill Street" in moot(machine, "council", "list")
 
-        there.run("dpkg", "--remove", "folkmoot")
-        assert f"is still in {KEPT}" in there.run("dpkg", "--purge", "folkmoot")
-        there.run("test", "!", "-e", "/usr/lib/folkmoot")
-        there.run("dpkg", "--install", package)
-        with node(there):
-            assert "Mill Street" in moot(there, "council", "list")
+        machine.run("dpkg", "--remove", "folkmoot")
+        assert f"is still in {DATA_DIR}" in machine.run("dpkg", "--purge", "folkmoot")
+        machine.run("test", "!", "-e", "/usr/lib/folkmoot")
+        machine.run("dpkg", "--install", package)
+        with run_node(machine):
+            assert "Mill Street" in moot(machine, "council", "list")
 
-        there.run("sh", "-c", f"rm -r {KEPT}/*")  # as on another computer
-        with node(there):
-            visit(there, "bring", "/home/ana/folkmoot.backup")
-            assert "Mill Street" in moot(there, "council", "list")
+        machine.run("sh", "-c", f"rm -r {DATA_DIR}/*")  # simulates a new computer
+        with run_node(machine):
+            run_in_browser(machine, "bring", "/home/ana/folkmoot.backup")
+            assert "Mill Street" in moot(machine, "council", "list")
 
-        there.run(
+        machine.run(
             "sh",
             "-c",
-            f"mount -t tmpfs -o size=300k,uid=$(id -u folkmoot),mode=700 none {KEPT}; cat /dev/zero >{KEPT}/film || true",
+            f"mount -t tmpfs -o size=300k,uid=$(id -u folkmoot),mode=700 none {DATA_DIR}; cat /dev/zero >{DATA_DIR}/film || true",
         )
-        with node(there, runs=False):
-            visit(there, "full")
+        with run_node(machine, must_start=False):
+            run_in_browser(machine, "full")
 
 
 _LEGO = """#!/bin/sh
@@ -202,7 +206,7 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 
 """
 
 
-_WALLS = """
+_PROBE_UNIT = """
 [Service]
 Type=oneshot
 Restart=no
@@ -221,9 +225,9 @@ def set_up_host(server: SystemdComputer, package: Path) -> str:
     _, *lines = guide[guide.index("\napt install") + 1 : guide.index("\n```\n\nThe last command")].splitlines()
     server.type("cat >/usr/bin/lego; chmod a+x /usr/bin/lego", _LEGO)
     server.install(package)
-    said = "".join(server.type(line.replace("=...", "=abc")) for line in lines)
-    link = re.search(r"https://valley\.example/start/\w+", said)
-    assert link is not None, said
+    output = "".join(server.type(line.replace("=...", "=abc")) for line in lines)
+    link = re.search(r"https://valley\.example/start/\w+", output)
+    assert link is not None, output
     return link[0]
 
 
@@ -240,11 +244,11 @@ def start_council(link: str) -> tuple[HostedPhone, HostedPhone]:
     return ana, ben
 
 
-def list_open_walls(server: SystemdComputer, own: str, other: str) -> str:
+def probe_isolation(server: SystemdComputer, own: str, other: str) -> str:
     """List what a program could do to others if it ran in the process of the hosted council `own`."""
     script = (ROOT / "tests/package/room_walls.py").read_text()
     server.type("cat >/usr/local/lib/room_walls.py", script)
-    unit = server.run("systemctl", "cat", "folkmoot.service") + f"{_WALLS}{KEPT} {own} {other}\n"
+    unit = server.run("systemctl", "cat", "folkmoot.service") + f"{_PROBE_UNIT}{DATA_DIR} {own} {other}\n"
     server.type("cat >/run/systemd/system/walls.service; systemctl daemon-reload; systemctl start walls", unit)
     return server.run("cat", "/run/possible")
 
@@ -259,15 +263,15 @@ def test_a_server_hosts_councils_as_in_the_guide(
         (ana, ben), (eva, _) = server.visit(lambda: (start_council(link), start_council(link)))
         own, other = (phone.address[8:18] for phone in (ana, eva))
         assert "All councils run as the same user" not in server.run("moot", "gate", "list")
-        assert list_open_walls(server, own, other) == "in its own folder: write\n"
+        assert probe_isolation(server, own, other) == "in its own folder: write\n"
         server.run("moot", "gate", "backup", "/var/backups/folkmoot")
         server.run("test", "-s", f"/var/backups/folkmoot/{own}.backup")
 
-        # A council saves who is signed in when its process ends. It can do so only if its home stays open to it.
-        server.install(later(package, tmp_path))
+        # A council saves who is signed in when its process ends. For that it must keep access to its data folder.
+        server.install(build_newer_package(package, tmp_path))
         assert "Ben" in server.visit(lambda: ana.open_page(f"{ana.path}/us"))
         server.run(
-            "pkill", "--signal", "KILL", "--uid", server.run("stat", "--format=%u", f"{KEPT}/rooms/{own}").strip()
+            "pkill", "--signal", "KILL", "--uid", server.run("stat", "--format=%u", f"{DATA_DIR}/rooms/{own}").strip()
         )
         server.visit(ana.sign_in)
     with server.running():  # after a power cut

@@ -16,21 +16,21 @@ from tests.package.disposable_computer import ROOT
 @pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
-def test_the_wheel_has_all_that_the_demonstration_needs(tmp_path: Path) -> None:
+def test_demo_runs_from_the_installed_wheel(tmp_path: Path) -> None:
     python = tmp_path / "clean" / "bin" / "python"
     pip = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
-    made, folder = tmp_path / "made", tmp_path / "some where"
-    subprocess.run([*pip, "wheel", "-q", "--no-deps", "--no-build-isolation", "-w", made, ROOT], check=True)
+    wheel_dir, folder = tmp_path / "made", tmp_path / "some where"
+    subprocess.run([*pip, "wheel", "-q", "--no-deps", "--no-build-isolation", "-w", wheel_dir, ROOT], check=True)
     venv.create(tmp_path / "clean", with_pip=False)
-    wheel = next(made.iterdir())
+    wheel = next(wheel_dir.iterdir())
     subprocess.run([*pip, "--python", python, "install", "-q", "--no-deps", "--no-index", wheel], check=True)
-    # The environment borrows the installed libraries, but nothing of this checkout.
+    # The new environment uses the installed libraries, but no file of this checkout.
     (site,) = (tmp_path / "clean" / "lib").glob("python*/site-packages")
     (site / "lent.pth").write_text(f"{sysconfig.get_path('purelib')}\n")
     folder.mkdir()
     (folder / "cli.py").write_text("raise SystemExit('this is somebody else\\'s')")
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
-    done = subprocess.run(
+    result = subprocess.run(
         [python.with_name("moot"), "demo", "--street", "--json"],
         cwd=folder,
         env={**environment, "MOOT_HOME": str(tmp_path / "home")},
@@ -38,5 +38,5 @@ def test_the_wheel_has_all_that_the_demonstration_needs(tmp_path: Path) -> None:
         text=True,
         check=False,
     )
-    assert done.returncode == 0, done.stderr
-    assert json.loads(done.stdout)["decided"] is True
+    assert result.returncode == 0, result.stderr
+    assert json.loads(result.stdout)["decided"] is True

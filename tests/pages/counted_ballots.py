@@ -17,10 +17,13 @@ DAYS = 2
 def counted(
     world: World, title: str, rule: str, options: Sequence[str], choices: Sequence[tuple[Person, Any]], **settings: Any
 ) -> OperationId:
-    """Hold a vote with these choices, from its opening until its result takes effect; return the ballot's id.
+    """Hold a vote from its opening until its result takes effect, and return the ballot's id.
 
-    rule: the counting rule. choices: each person's vote. settings: those of the counting rule. The clock of `world`
-    moves forward by two days.
+    The clock of `world` moves forward by two days.
+
+    rule: the counting rule.
+    choices: each person's vote.
+    settings: the settings of the counting rule.
     """
     teller = TellerTasks(world.council, world.teller.seed, OnTime())
     question = {
@@ -79,12 +82,10 @@ def every_rule(world: World) -> None:
 
 
 def last_months(world: World) -> None:
-    """Write the history of the council Mill Lane: votes under every rule, and a proposal that can be put to the vote
-    now.
-    """
+    """Write the history of Mill Lane: a vote under every rule, and a proposal that is ready for a vote."""
     world.proposal(Person("Ben"), "Paint the gate", "Green, as it was.")
     every_rule(world)
     bench = next(iter(world.council.box.ballots.values()))
     cast = next(one.id for one in bench.casts.values() if one.voter == world.council.head.persons()[Person("Ben").key])
-    for who, words in (("Ada", "On paper, with Ada"), ("Ben", "On paper, with Cleo"), ("Cleo", "On paper, with Cleo")):
-        world.say(Person(who), "comment.write", {"on": cast, "text": 0}, (cast,), texts=(words,))
+    for who, text in (("Ada", "On paper, with Ada"), ("Ben", "On paper, with Cleo"), ("Cleo", "On paper, with Cleo")):
+        world.say(Person(who), "comment.write", {"on": cast, "text": 0}, (cast,), texts=(text,))

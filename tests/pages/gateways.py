@@ -1,6 +1,6 @@
-"""A gateway, a public server that forwards phones to councils' web servers, for tests. It uses names below `gate.test`.
+"""Test helpers that run a gateway, a public server that forwards phones to councils' web servers.
 
-A certificate authority (Debian's pebble) and a council's web server run on this computer too.
+It uses names below `gate.test`. A certificate authority (Debian's pebble) and a council's web server run locally too.
 """
 
 import contextlib
@@ -25,16 +25,20 @@ from tests.warm_moot import Warm, warm
 PROGRAM = f"{ROOT / 'tests' / 'loopback_dns'}:{ROOT}"
 """The PYTHONPATH of a node: the program, and a module that resolves the host names of these tests."""
 NAME = "millstreet.gate.test"
-_WARM = "WARM_MOOT"
+_WARM_MOOT_VARIABLE = "WARM_MOOT"
 
 
 @contextlib.contextmanager
 def gate_at(
     home: Path, phones: int, domain: str = "gate.test", ip: str = "127.0.0.1", warm: Warm | None = None
 ) -> Iterator[NodeProcess]:
-    """Run a gateway, a public server that forwards phones to councils' web servers, until the block ends. It gives the
-    web servers names below `domain`. home: its data folder. phones: the port to which phones connect. ip: the address
-    of this computer at which they do. warm: a `moot` that starts at once.
+    """Run a gateway until the block ends.
+
+    home: its data folder.
+    phones: the port to which phones connect.
+    domain: the domain below which it gives names to councils' web servers.
+    ip: the local address on which it listens.
+    warm: a preloaded `moot`, which starts at once.
     """
     node = NodeProcess(home, NodeKeys(seed("node", domain), seed("teller", domain)), warm=warm)
     node.program = PROGRAM
@@ -51,61 +55,58 @@ def gate_at(
         node.end(signal.SIGTERM)
 
 
-def moot(home: Path, *words: str, code: int | None = 0) -> str:
+def moot(home: Path, *args: str, code: int | None = 0) -> str:
     """Run a `moot` command for the node in `home`, and return its output. It resolves the host names of these tests.
 
     code: the expected exit code; None accepts any.
     """
-    program = os.environ.get(_WARM)
-    done = subprocess.run(
-        [*([sys.executable, "-m", "cli"] if program is None else [program]), *words],
+    program = os.environ.get(_WARM_MOOT_VARIABLE)
+    result = subprocess.run(
+        [*([sys.executable, "-m", "cli"] if program is None else [program]), *args],
         check=False,
         env={**os.environ, "MOOT_HOME": str(home), "PYTHONPATH": PROGRAM},
         capture_output=True,
         text=True,
         cwd=home,
     )
-    assert code in (None, done.returncode), done.stderr
-    return done.stdout
+    assert code in (None, result.returncode), result.stderr
+    return result.stdout
 
 
 def invited(gate: NodeProcess, name: str) -> list[str]:
-    """Let the gateway, a public server that forwards phones, offer a name; return the arguments of `moot` with which a
-    council's administrator accepts it.
-    """
+    """Let the gateway offer a name; return the `moot` arguments with which an administrator accepts it."""
     return moot(gate.home, "gate", "invite", name).splitlines()[-1].split()[1:]
 
 
 @contextlib.contextmanager
 def warm_here(folder: Path, patch: pytest.MonkeyPatch) -> Iterator[Warm]:
-    """Start a process that runs `moot` commands at once, and resolves the host names of these tests; yield the program
-    for it.
-    """
+    """Start and yield a preloaded `moot` that resolves the host names of these tests."""
     patch.setenv("PYTHONPATH", PROGRAM)
-    with warm(folder) as made:
-        patch.setenv(_WARM, made.moot)
-        yield made
+    with warm(folder) as preloaded:
+        patch.setenv(_WARM_MOOT_VARIABLE, preloaded.moot)
+        yield preloaded
 
 
 @contextlib.contextmanager
 def town(folder: Path, seconds: int = 90 * 86_400) -> Iterator[tuple[NodeProcess, Street]]:
-    """Run a gateway, and a council's web server to which it forwards phones, at the address `url`; yield both. seconds:
-    how long the web server's certificates are valid.
+    """Run a gateway and a council's web server behind it, and yield both.
+
+    seconds: how long the web server's certificates are valid.
     """
-    phones, here = free_ports(2)
+    phone_port, hall_port = free_ports(2)
     with (
         pytest.MonkeyPatch.context() as patch,
-        authority(folder / "authority", phones, seconds) as url,
+        authority(folder / "authority", phone_port, seconds) as url,
         warm_here(folder, patch) as warm,
-        gate_at(folder / "gate", phones, warm=warm) as gate,
+        gate_at(folder / "gate", phone_port, warm=warm) as gate,
         street(
             folder / "hall",
-            f'{SETTINGS.replace("hall_port = 0", f"hall_port = {here}")}hall_authority = "{url}"\n',
+            f'{SETTINGS.replace("hall_port = 0", f"hall_port = {hall_port}")}hall_authority = "{url}"\n',
             others=[inviting()],
             program=PROGRAM,
             warm=warm,
         ) as hall,
     ):
         moot(hall.node.home, *invited(gate, "millstreet"))
-        hall.url = f"https://{NAME}:{phones}"
+        hall.url = f"https://{NAME}:{phone_port}"
         yield gate, hall

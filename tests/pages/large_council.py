@@ -1,6 +1,4 @@
-"""Lime Street, a council of thirty people on three computers, for tests of its pages. Its time passes when a test says
-so.
-"""
+"""Lime Street, a council of about thirty people on three computers, for page tests. The test controls its clock."""
 
 import contextlib
 import json
@@ -42,8 +40,8 @@ OTHERS = [
     )
 ]  # fmt: skip
 """The members of the council whose pages the test does not open. It signs for them directly."""
-SHORTLY, PATIENCE = 1.0, 200.0  # s
-A_WHILE = 60.0  # s
+FIRST_TIMEOUT, PATIENCE = 1.0, 200.0  # s
+CLOCK_STEP = 60.0  # s
 
 
 class Computer(NodeProcess):
@@ -55,7 +53,7 @@ class Computer(NodeProcess):
         self.ready()
 
     def off(self) -> None:
-        """Switch the computer off, as people do."""
+        """Shut the computer down cleanly."""
         code = self.end(signal.SIGTERM)
         assert code == 0, self.words()
 
@@ -88,17 +86,17 @@ def lime_street() -> World:
         named=True,
     )
     neighbours = [BEN, CLEO, DORA, GRACE, HANS, NOOR, *OTHERS]
-    letter = world.invite(ADA, uses=len(neighbours))
+    invitation = world.invite(ADA, uses=len(neighbours))
     requests = []
     for who in neighbours:
-        node = who.listing(letter.id) if who is HANS else {}
-        body = {**who.enrolment(letter.id), **node, "name": 0}
-        said = Draft(
-            world.council.id, derive_public_key(letter.seed), letter.depth + 1, (letter.id,), world.clock, "council.request", body,
+        node = who.listing(invitation.id) if who is HANS else {}
+        body = {**who.enrolment(invitation.id), **node, "name": 0}
+        envelope = Draft(
+            world.council.id, derive_public_key(invitation.seed), invitation.depth + 1, (invitation.id,), world.clock, "council.request", body,
             (attachment(who.name),),
-        ).signed(letter.seed)  # fmt: skip
-        world.insert(said)
-        requests.append(said.operation.id)
+        ).signed(invitation.seed)  # fmt: skip
+        world.insert(envelope)
+        requests.append(envelope.operation.id)
     for request in requests:
         world.move(ADA, {"kind": "admit", "request": request}, (request,))
     world.epoch()
@@ -107,8 +105,9 @@ def lime_street() -> World:
 
 
 class Month:
-    """A month of the council on three computers: the main one, which counts its votes, Hans's in the mill, and Ada's at
-    home.
+    """A month in the life of the council, on three computers.
+
+    `hall` is the main one, which counts the votes. `mill` is Hans's, and `home` is Ada's.
     """
 
     def __init__(self, world: World, clock: Clock, hall: Computer, mill: Computer, home: Computer) -> None:
@@ -132,22 +131,25 @@ class Month:
         roll = self.hall.client.get(f"{self.place}/roll", list[MemberAnswer])
         return {one.name: one.membership for one in roll}
 
-    def agree(self, place: str, who: Iterable[Person]) -> None:
+    def agree(self, path: str, who: Iterable[Person]) -> None:
         """Let these people agree to a proposal or motion to which someone has agreed before.
 
-        place: the path of its page, `/p/ID` or `/m/ID`.
+        path: the path of its page, `/p/ID` or `/m/ID`.
         """
-        what, memberships = place[3:], self.memberships()
-        for one in who:
-            query = {"membership": memberships[one.name]}
-            wanted = self.hall.client.get(f"{self.place}/agreeing/{what}", AgreeingAnswer, **query)
+        item_id, memberships = path[3:], self.memberships()
+        for person in who:
+            query = {"membership": memberships[person.name]}
+            wanted = self.hall.client.get(f"{self.place}/agreeing/{item_id}", AgreeingAnswer, **query)
             for motion in wanted.assent:
                 self.hall.say(
-                    one, self.council, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion]
+                    person, self.council, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion]
                 )
 
     def vote(self, place: str, choices: Iterable[tuple[Person, Any]]) -> None:
-        """Cast these votes for people who use no page. place: the path of the ballot's page, `/b/ID`."""
+        """Cast these votes directly, without a page.
+
+        place: the path of the ballot's page, `/b/ID`.
+        """
         ballot = place[3:]
         for who, choice in choices:
             body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": choice}
@@ -164,18 +166,18 @@ class Month:
         self.clock.pass_by(days * DAY)
         self.alike()
 
-    def until(self, computer: Computer, look: Callable[[], bool]) -> None:
-        """Wait until `look` returns True, which depends on what a computer receives.
+    def until(self, computer: Computer, condition: Callable[[], bool]) -> None:
+        """Wait until `condition` returns True, which depends on what a computer receives.
 
         Time moves forward now and then, so that disconnected nodes try again. In between it stands still, longer each
         time, so that a request can be answered however busy the processor is.
         """
-        patience = SHORTLY
-        while patience < PATIENCE:
+        timeout = FIRST_TIMEOUT
+        while timeout < PATIENCE:
             with contextlib.suppress(TimeoutError):
-                return computer.client.wait(None, lambda: look() or None, patience)
-            self.clock.pass_by(A_WHILE)
-            patience *= 2
+                return computer.client.wait(None, lambda: condition() or None, timeout)
+            self.clock.pass_by(CLOCK_STEP)
+            timeout *= 2
         raise AssertionError(f"it has not come to that:\n{computer.words()}")
 
     def counted(self, place: str) -> BallotAnswer:
@@ -188,57 +190,59 @@ class Month:
         return self.ballot(place)
 
     def ballot(self, place: str) -> BallotAnswer:
-        """Return a vote as the council's main computer knows it. place: the path of its page, `/b/ID`."""
+        """Return the ballot whose page is at `place` (`/b/ID`), as the main computer knows it."""
         return self.hall.client.get(f"{self.place}/ballots/{place[3:]}", BallotAnswer)
 
     def alike(self) -> None:
         """Wait until all computers that are on hold the same operations."""
         for computer in (self.mill, self.home):
             if computer.running:
-                self.until(computer, lambda computer=computer: self._log(computer) == self._log(self.hall))
+                self.until(
+                    computer, lambda computer=computer: self._get_log_state(computer) == self._get_log_state(self.hall)
+                )
 
-    def certified(self, *places: str) -> None:
+    def certified(self, *paths: str) -> None:
         """Check that each computer has a valid certificate, a signed proof, of the results of these votes.
 
-        places: the paths of their pages.
+        paths: the paths of their pages.
         """
-        for place in places:
+        for path in paths:
             for computer in (self.hall, self.mill, self.home):
-                proof = b"".join(computer.client.read(f"{self.place}/ballots/{place[3:]}/certificate"))
+                proof = b"".join(computer.client.read(f"{self.place}/ballots/{path[3:]}/certificate"))
                 assert verify_certificate(read_certificate(proof)).refusal is None
 
-    def _log(self, computer: Computer) -> tuple[int, str]:
-        here = self.here(computer)
-        return here.operations, here.state_digest
+    def _get_log_state(self, computer: Computer) -> tuple[int, str]:
+        council = self.here(computer)
+        return council.operations, council.state_digest
 
 
 @contextlib.contextmanager
 def month(folder: Path, moot: Warm) -> Iterator[Month]:
     """Run the council from noon on a Monday, so that no day ends in the middle of a test's actions."""
-    moot.clock.reach(_monday())
+    moot.clock.reach(_next_monday_noon())
     world = lime_street()
-    said = [wire(one) for one in world.said]
+    envelopes = [wire(one) for one in world.said]
     with contextlib.ExitStack() as stack:
 
-        def begins(name: str, keys: NodeKeys, settings: str) -> Computer:
+        def start_computer(name: str, keys: NodeKeys, settings: str) -> Computer:
             computer = Computer(folder / name, keys, warm=moot)
             (computer.home / "settings.toml").write_text(settings)
-            computer.hold(said)
+            computer.hold(envelopes)
             stack.callback(computer.end, signal.SIGTERM)
             computer.on()
             return computer
 
-        hall = begins("hall", NodeKeys(seed("node", "hall"), seed("teller", "hall")), SETTINGS)
-        there = hall.ask("GET", "/v1/node")
-        addresses = [f"{one.partition('/p2p/')[0]}/p2p/{there['peer']}" for one in there["addresses"]]
+        hall = start_computer("hall", NodeKeys(seed("node", "hall"), seed("teller", "hall")), SETTINGS)
+        hall_node = hall.ask("GET", "/v1/node")
+        addresses = [f"{one.partition('/p2p/')[0]}/p2p/{hall_node['peer']}" for one in hall_node["addresses"]]
         settings = f"{SETTINGS}peers = {json.dumps(addresses)}\n"
-        home = begins("home", NodeKeys(ADA.node_seed, seed("teller", "home")), settings)
+        home = start_computer("home", NodeKeys(ADA.node_seed, seed("teller", "home")), settings)
         # Phones know a hall by its address: no other program may take the port while the computer is off.
-        kept = stack.enter_context(socket.socket())
-        kept.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        kept.bind(("127.0.0.1", 0))
-        port = kept.getsockname()[1]
-        mill = begins(
+        reserved = stack.enter_context(socket.socket())
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        port = reserved.getsockname()[1]
+        mill = start_computer(
             "mill",
             NodeKeys(HANS.node_seed, seed("teller", "mill")),
             settings.replace("hall_port = 0", f"hall_port = {port}"),
@@ -246,7 +250,7 @@ def month(folder: Path, moot: Warm) -> Iterator[Month]:
         yield Month(world, moot.clock, hall, mill, home)
 
 
-def _monday() -> int:
+def _next_monday_noon() -> int:
     """Return noon of the next Monday, in ms."""
     day = today(_now())
     return day_start((day + timedelta(days=7 - day.weekday())).isoformat()) + DAY * 500

@@ -90,14 +90,14 @@ def waiting() -> World:
     return world
 
 
-def _commune(name: str, *people: Person) -> Assembly:
+def _create_commune(name: str, *people: Person) -> Assembly:
     world = World(people[0], small_charter(name), clock=_now() - 10 * DAY)
-    for place in range(1, len(people)):
-        world.admit(people[place], *people[:place])
+    for index in range(1, len(people)):
+        world.admit(people[index], *people[:index])
     return Assembly(world, people)
 
 
-def _adopted(parent: Assembly, title: str, text: str) -> bytes:
+def _adopt_text(parent: Assembly, title: str, text: str) -> bytes:
     """Adopt a text in the federation `parent`, which then waits until its communes endorse it; return the text's id."""
     version = parent.world.proposal(parent.people[0], title, text)
     parent.decide({"kind": "adopt", "proposal": version, "version": version, "replaces": None}, version)
@@ -105,50 +105,54 @@ def _adopted(parent: Assembly, title: str, text: str) -> bytes:
 
 
 def valley() -> tuple[World, World]:
-    """Found Mill Row, a council of Fay, Gus and Hal, and the Valley, the federation to which it belongs, where Gus is
-    the delegate.
+    """Found Mill Row, a council of Fay, Gus and Hal, and its federation, the Valley, where Gus is its delegate.
 
     The Valley's computer is elsewhere, and offline. The Valley decided on a mower, although Mill Row was against it. A
     text waits for the endorsement of the communes, and two votes are open, one of them about a night bus.
     """
     people = [FAY, GUS, HAL]
     row = World(FAY, small_charter("Mill Row"), clock=_now() - 10 * DAY)
-    for place, who in enumerate(people[1:], 1):
+    for index, who in enumerate(people[1:], 1):
         request = asked(row, who)
-        decide(row, people[:place], {"kind": "admit", "request": request}, request)
-    above = parent_of(name="The Valley", endorsement=MORE_THAN_HALF)
-    above.clock = _now() - 9 * DAY
-    beside = [_commune("Elm End", *map(Person, ("Elsa", "Emil"))), _commune("Quay", *map(Person, ("Quin", "Rosa")))]
-    parent = Assembly(above, VALLEY, [Assembly(row, people), *beside])
-    decide(row, people, mandate(row, above, GUS))
-    some = sorted(row.council.head.members)[:2]
-    decide(row, people, {"kind": "form", "committee": "Garden", "remit": "What grows in the yard.", "members": some})
+        decide(row, people[:index], {"kind": "admit", "request": request}, request)
+    federation = parent_of(name="The Valley", endorsement=MORE_THAN_HALF)
+    federation.clock = _now() - 9 * DAY
+    siblings = [
+        _create_commune("Elm End", *map(Person, ("Elsa", "Emil"))),
+        _create_commune("Quay", *map(Person, ("Quin", "Rosa"))),
+    ]
+    parent = Assembly(federation, VALLEY, [Assembly(row, people), *siblings])
+    decide(row, people, mandate(row, federation, GUS))
+    gardeners = sorted(row.council.head.members)[:2]
+    decide(
+        row, people, {"kind": "form", "committee": "Garden", "remit": "What grows in the yard.", "members": gardeners}
+    )
     parent.bring(0)
-    mower = parent.ask(_adopted(parent, "A mower", "One for all, in the barn."))
+    mower = parent.ask(_adopt_text(parent, "A mower", "One for all, in the barn."))
     parent.answer(0, mower, "no", why="It is loud.")
-    for place in (1, 2):
-        parent.answer(place, mower, "yes")
+    for index in (1, 2):
+        parent.answer(index, mower, "yes")
     parent.count(mower)
-    tools = open_ballot(above, parent.tellers, {"rule": "majority-simple/1"}, title="Shall we share tools?")
-    told = {"kind": "instruct", "parent": above.council.id, "ballot": tools}
-    row.move(FAY, {**told, "split": [[1, 1, "no"]]})
-    decide(row, [GUS, HAL], {**told, "split": [[1, 1, "yes"]]})
+    tools = open_ballot(federation, parent.tellers, {"rule": "majority-simple/1"}, title="Shall we share tools?")
+    instruction = {"kind": "instruct", "parent": federation.council.id, "ballot": tools}
+    row.move(FAY, {**instruction, "split": [[1, 1, "no"]]})
+    decide(row, [GUS, HAL], {**instruction, "split": [[1, 1, "yes"]]})
     parent.bring(0)
     parent.tells(0, tools)
     for who in VALLEY:
-        cast_in(above, tools, who, "yes")
+        cast_in(federation, tools, who, "yes")
     parent.count(tools)
-    above.clock = _now() - DAY
-    open_ballot(above, parent.tellers, {"rule": "majority-simple/1"}, deadline=_now() + 3 * DAY)
-    bus = above.proposal(VALLEY[1], "A night bus", "On Fridays at eleven. It costs each commune 40 a month.")
+    federation.clock = _now() - DAY
+    open_ballot(federation, parent.tellers, {"rule": "majority-simple/1"}, deadline=_now() + 3 * DAY)
+    bus = federation.proposal(VALLEY[1], "A night bus", "On Fridays at eleven. It costs each commune 40 a month.")
     terms = {
-        "epoch": above.council.head.digest,
+        "epoch": federation.council.head.digest,
         "question": {"rule": "majority-simple/1"},
         "deadline": _now() + 5 * DAY,
     }
     body = {"title": 0, **terms, "proposal": bus, "pins": [bus]}
-    above.say(VALLEY[1], "ballot.open", body, (bus,), texts=("Shall a night bus run?",))
-    tell(above, parent.tellers, 0, "teller.accept")
+    federation.say(VALLEY[1], "ballot.open", body, (bus,), texts=("Shall a night bus run?",))
+    tell(federation, parent.tellers, 0, "teller.accept")
     _, version = parent.adopt()
     parent.ask(version, deadline=_now() + 4 * DAY)
-    return row, above
+    return row, federation

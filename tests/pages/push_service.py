@@ -13,7 +13,10 @@ from wsproto.events import AcceptConnection, Request, TextMessage
 
 
 class PushService:
-    """A push service for one browser. came: what the browser reports about messages and cancelled subscriptions."""
+    """A push service for one browser.
+
+    came: the browser's acknowledgements of messages, and its requests to unsubscribe.
+    """
 
     def __init__(self) -> None:
         self._listener = socket.create_server(("127.0.0.1", 0))
@@ -36,47 +39,47 @@ class PushService:
         return self
 
     def __exit__(
-        self, sort: type[BaseException] | None, fault: BaseException | None, trace: TracebackType | None
+        self, exc_type: type[BaseException] | None, exc: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self._listener.close()
 
     def send(self, message: bytes) -> None:
         """Pass a notification on to the subscribed browser, as the push service does."""
-        say, channel = self._channel.get(timeout=60)
+        reply, channel = self._channel.get(timeout=60)
         data = urlsafe_b64encode(message).rstrip(b"=").decode()
         headers = {"encoding": "aes128gcm"}
-        say(messageType="notification", channelID=channel, version="1", ttl=60, data=data, headers=headers)
+        reply(messageType="notification", channelID=channel, version="1", ttl=60, data=data, headers=headers)
 
     def _run(self) -> None:
-        line, _ = self._listener.accept()
+        connection, _ = self._listener.accept()
         self._listener.close()
-        talk, text = WSConnection(ConnectionType.SERVER), ""
+        websocket, text = WSConnection(ConnectionType.SERVER), ""
 
-        def say(**message: Any) -> None:
-            line.sendall(talk.send(TextMessage(data=json.dumps(message))))
+        def reply(**message: Any) -> None:
+            connection.sendall(websocket.send(TextMessage(data=json.dumps(message))))
 
-        with line:
-            while data := line.recv(65536):
-                talk.receive_data(data)
-                for event in talk.events():
+        with connection:
+            while data := connection.recv(65536):
+                websocket.receive_data(data)
+                for event in websocket.events():
                     if isinstance(event, Request):
-                        line.sendall(talk.send(AcceptConnection(subprotocol="push-notification")))
+                        connection.sendall(websocket.send(AcceptConnection(subprotocol="push-notification")))
                     elif isinstance(event, TextMessage):
                         text += event.data
                         if event.message_finished:
-                            self._answer(json.loads(text), say)
+                            self._answer(json.loads(text), reply)
                             text = ""
 
-    def _answer(self, said: dict[str, Any], say: Any) -> None:
-        match said.get("messageType"):
+    def _answer(self, message: dict[str, Any], reply: Any) -> None:
+        match message.get("messageType"):
             case "hello":
-                say(messageType="hello", uaid="a" * 32, status=200, use_webpush=True, broadcasts={})
+                reply(messageType="hello", uaid="a" * 32, status=200, use_webpush=True, broadcasts={})
             case "register":
                 address = "https://updates.push.services.mozilla.com/wpush/v2/ben"
-                say(messageType="register", channelID=said["channelID"], status=200, pushEndpoint=address)
-                self._channel.put((say, said["channelID"]))
+                reply(messageType="register", channelID=message["channelID"], status=200, pushEndpoint=address)
+                self._channel.put((reply, message["channelID"]))
             case "unregister":
-                say(messageType="unregister", channelID=said["channelID"], status=200)
-                self.came.put(said)
+                reply(messageType="unregister", channelID=message["channelID"], status=200)
+                self.came.put(message)
             case "ack" | "nack":
-                self.came.put(said)
+                self.came.put(message)

@@ -1,6 +1,4 @@
-"""Send requests to a council's web server without a browser, also those that our own pages would never send. Tests use
-this.
-"""
+"""Test helpers that send raw requests to a council's web server, including ones that its pages never send."""
 
 import http.client
 import json
@@ -19,7 +17,7 @@ from tests.pages.halls import Street
 from tests.small_councils import Person, attachment
 
 SALT = bytes(16)
-_TRUST = create_unverified_context()  # halls of tests use self-signed certificates
+_TLS_CONTEXT = create_unverified_context()  # halls of tests use self-signed certificates
 
 
 @dataclass
@@ -56,7 +54,8 @@ def ask(
 def line(hall: Street, source: str = "127.0.0.1", to: str = "127.0.0.1") -> http.client.HTTPConnection:
     """Return a connection to a council's web server.
 
-    source: the address that it comes from. to: the address at which the server is reached.
+    source: the local address to connect from.
+    to: the server's address, for HTTPS.
     """
     port = int(hall.url.rpartition(":")[2])
     if hall.url.startswith("http:"):
@@ -72,12 +71,12 @@ class Line(http.client.HTTPSConnection):
         self._source, self._to = source, to
 
     def connect(self) -> None:
-        line = socket.socket()
-        line.bind((self._source, 0))
-        line.settimeout(120)
-        line.connect((self._to, self.port))
-        line.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.sock = _TRUST.wrap_socket(line, server_hostname=self.host)
+        sock = socket.socket()
+        sock.bind((self._source, 0))
+        sock.settimeout(120)
+        sock.connect((self._to, self.port))
+        sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.sock = _TLS_CONTEXT.wrap_socket(sock, server_hostname=self.host)
 
 
 def posted(hall: Street, path: str, what: Any, **headers: str) -> Answer:
@@ -89,39 +88,52 @@ def posted(hall: Street, path: str, what: Any, **headers: str) -> Answer:
 
 def signed_in(hall: Street, who: Person) -> dict[str, str]:
     """Sign a member in to the council's pages, and return the headers with which her browser sends its requests."""
-    asked = posted(hall, "/challenge", {}).json["challenge"]
-    signature = sign(who.device_seed(), SESSION_DOMAIN, encode([hall.url, bytes.fromhex(asked)])).hex()
-    answer = posted(hall, "/session", {"key": format_did_key(who.device()), "challenge": asked, "signature": signature})
+    challenge = posted(hall, "/challenge", {}).json["challenge"]
+    signature = sign(who.device_seed(), SESSION_DOMAIN, encode([hall.url, bytes.fromhex(challenge)])).hex()
+    answer = posted(
+        hall, "/session", {"key": format_did_key(who.device()), "challenge": challenge, "signature": signature}
+    )
     assert answer.status == 200, answer.said
     return {"origin": hall.url, "cookie": answer.headers["set-cookie"].partition(";")[0]}
 
 
 def attached(hall: Street, who: Person, headers: dict[str, str], *files: bytes | int) -> str:
-    """Submit a proposal with files that are not uploaded yet; return the address to which file number N is uploaded,
-    without N.
+    """Submit a proposal whose files are not uploaded yet, and return the base path for uploading them.
 
-    headers: those of the signed-in browser. files: their contents, or just the size of a file that will never be
-    uploaded.
+    File number N is uploaded to that path followed by `/N`.
+
+    headers: the headers of the signed-in browser.
+    files: the content of each file, or only the size of one that will never be uploaded.
     """
-    place = f"{hall.path.removeprefix(hall.url)}"
-    at = posted(hall, f"{place}/draft", {"needs": []}, **headers).json
-    deps = [parse_operation_id(dep) for dep in at["deps"]]
+    path = f"{hall.path.removeprefix(hall.url)}"
+    draft = posted(hall, f"{path}/draft", {"needs": []}, **headers).json
+    deps = [parse_operation_id(dep) for dep in draft["deps"]]
     texts = [attachment("A stove"), attachment("Buy one.")]
-    described = [[0, one.reference().hash, one.reference().size] for one in texts]
-    described += [
+    references = [[0, one.reference().hash, one.reference().size] for one in texts]
+    references += [
         [0, bytes(32), file] if isinstance(file, int) else [0, sha256(SALT + file).digest(), len(file)]
         for file in files
     ]
     body = {"title": 0, "text": 1, "files": [*range(2, 2 + len(files))]}
     header = encode(
-        [1, hall.world.council.id, who.device(), at["depth"], sorted(deps), at["now"], "proposal.open", body, described]
+        [
+            1,
+            hall.world.council.id,
+            who.device(),
+            draft["depth"],
+            sorted(deps),
+            draft["now"],
+            "proposal.open",
+            body,
+            references,
+        ]
     )
-    along = [[text.salt, text.data] for text in texts] + [None] * len(files)
-    said = encode([header, sign(who.device_seed(), OPERATION_DOMAIN, header), along])
-    outcome = ask(hall, "POST", "/operations", said, **{**headers, "content_type": "application/cbor"}).json
+    contents = [[text.salt, text.data] for text in texts] + [None] * len(files)
+    envelope = encode([header, sign(who.device_seed(), OPERATION_DOMAIN, header), contents])
+    outcome = ask(hall, "POST", "/operations", envelope, **{**headers, "content_type": "application/cbor"}).json
     if outcome["state"] != "accepted":
         raise Refused(outcome["rule"], outcome["message"])
-    return f"{place}/operations/{outcome['id']}/contents"
+    return f"{path}/operations/{outcome['id']}/contents"
 
 
 def upload(data: bytes) -> bytes:

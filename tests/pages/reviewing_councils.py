@@ -26,20 +26,20 @@ PIA, QUIN, RAE = Person("Pia"), Person("Quin"), Person("Rae")
 SAM, TESS = Person("Sam"), Person("Tess")
 OLA, PAM, ZOE = Person("Ola"), Person("Pam"), Person("Zoe")
 DAY = 86_400_000
-FREE = {"durations": {"notice": 0, "discussion": 0}}
+NO_WAITING = {"durations": {"notice": 0, "discussion": 0}}
 
 
-def _council(name: str, *people: Person) -> World:
-    world = World(people[0], small_charter(name, **FREE), clock=time.time_ns() // 1_000_000 - 5 * DAY)
-    for place, who in enumerate(people[1:], 1):
-        admitted(world, who, people[:place])
+def _create_council(name: str, *people: Person) -> World:
+    world = World(people[0], small_charter(name, **NO_WAITING), clock=time.time_ns() // 1_000_000 - 5 * DAY)
+    for index, who in enumerate(people[1:], 1):
+        admitted(world, who, people[:index])
     return world
 
 
-def _choir(world: World, people: list[Person]) -> None:
+def _form_choir(world: World, people: list[Person]) -> None:
     """Found a committee of the first two people, which has made a decision."""
-    some = [membership(world, who) for who in people[:2]]
-    decide(world, people, {"kind": "form", "committee": "Choir", "remit": "What we sing.", "members": some})
+    members = [membership(world, who) for who in people[:2]]
+    decide(world, people, {"kind": "form", "committee": "Choir", "remit": "What we sing.", "members": members})
     teller = TellerTasks(world.council, world.teller.seed, OnTime())
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "committee": "Choir"}
     terms["deadline"] = world.clock + DAY // 2
@@ -53,7 +53,7 @@ def _choir(world: World, people: list[Person]) -> None:
     world.epoch()
 
 
-def _speaks(who: Person, child: World, parent: World) -> dict[str, object]:
+def _build_mandate(who: Person, child: World, parent: World) -> dict[str, object]:
     """Return the decision that makes `who` the delegate of the council `child` in the council `parent`.
 
     She uses a separate device key there, which is derived from her 24 recovery words.
@@ -65,20 +65,19 @@ def _speaks(who: Person, child: World, parent: World) -> dict[str, object]:
 
 
 def reviewing() -> tuple[World, World, World]:
-    """Found Reed Lane, a council of Pia, Quin and Rae; Civic Row, of Sam and Tess; and the Glen, founded by Ola and
-    Pam.
+    """Found Reed Lane (Pia, Quin and Rae), Civic Row (Sam and Tess), and the federation The Glen (Ola and Pam).
 
     Quin is Reed Lane's delegate in the Glen, and Zoe has asked to join Reed Lane. In the Glen, a text waits for the
     endorsement of the councils, and Civic Row may ask two questions about it.
     """
-    lane, civic = _council("Reed Lane", PIA, QUIN, RAE), _council("Civic Row", SAM, TESS)
+    lane, civic = _create_council("Reed Lane", PIA, QUIN, RAE), _create_council("Civic Row", SAM, TESS)
     low = ["at_least", 1, 2]
     changes = {
         "size": {"min": 1, "max": 12, "reason": "a test"},
         "thresholds": {"admission": low, "adoption": low},
         "endorsement": MORE_THAN_HALF,
         "check": {"council": format_operation_id(civic.council.id), "stay": 0, "questions": 2},
-        **FREE,
+        **NO_WAITING,
     }
     glen = World(OLA, create_charter("federation", "The Glen", "to test", **changes), clock=lane.clock)
     admitted(glen, PAM, [OLA])
@@ -86,8 +85,8 @@ def reviewing() -> tuple[World, World, World]:
         decide(child, people, {"kind": "join", "parent": glen.council.id})
         applied = apply(glen, OLA, child)
         assert decide(glen, [OLA, PAM], {"kind": "seat", "application": applied}, applied)["kind"] == "seat"
-    decide(lane, [PIA, QUIN, RAE], _speaks(QUIN, lane, glen))
-    _choir(lane, [PIA, QUIN, RAE])
+    decide(lane, [PIA, QUIN, RAE], _build_mandate(QUIN, lane, glen))
+    _form_choir(lane, [PIA, QUIN, RAE])
     asked(lane, ZOE)
     text = glen.proposal(OLA, "A ferry", "From the mill to the island.")
     decide(glen, [OLA, PAM], {"kind": "adopt", "proposal": text, "version": text, "replaces": None}, text)

@@ -1,6 +1,4 @@
-"""Tests of the accessibility check that all tests of web pages use: it checks each text style once and confuses no
-styles.
-"""
+"""Test of the accessibility check that page tests use: its cache of readable text styles hides no fault."""
 
 import pytest
 

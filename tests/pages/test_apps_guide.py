@@ -1,6 +1,4 @@
-"""Test that follows the guide to apps word for word: type its page into a file, run `moot app try`, and use it in a
-browser.
-"""
+"""Tests that follow the guide to apps: save its page in a file, run `moot app try`, and use it in a browser."""
 
 import json
 import os
@@ -25,7 +23,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
 @contextmanager
-def tried(folder: Path, command: str) -> Iterator[dict[str, str]]:
+def run_app_try(folder: Path, command: str) -> Iterator[dict[str, str]]:
     """Run `moot app try FILE` until the block ends; yield the address that it prints for each of three neighbours."""
     words = command.split()
     assert words[:3] == ["moot", "app", "try"]
@@ -51,10 +49,10 @@ def window(browser: Browser) -> Iterator[BrowserContext]:
     context.close()
 
 
-def comes(window: BrowserContext, address: str) -> tuple[Page, FrameLocator]:
+def open_as_neighbour(window: BrowserContext, address: str) -> tuple[Page, FrameLocator]:
     """Open a neighbour's address in a new tab, and press the button there; return the tab and the frame of the app."""
     page, errors = window.new_page(), list[str]()
-    page.on("console", lambda said: errors.append(said.text) if said.type == "error" else None)
+    page.on("console", lambda message: errors.append(message.text) if message.type == "error" else None)
     page.goto(address)
     page.get_by_role("button", name="Yes, it’s me").click()
     app = page.frame_locator("#app")
@@ -63,7 +61,7 @@ def comes(window: BrowserContext, address: str) -> tuple[Page, FrameLocator]:
     return page, app
 
 
-def says(page: Page, app: FrameLocator, press: str) -> None:
+def press_and_confirm(page: Page, app: FrameLocator, press: str) -> None:
     app.get_by_role("button", name=press).first.click()
     page.get_by_role("dialog").get_by_role("button", name="Yes").click()
     expect(page.get_by_role("dialog")).to_be_hidden()
@@ -71,16 +69,19 @@ def says(page: Page, app: FrameLocator, press: str) -> None:
 
 def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window: BrowserContext) -> None:
     guide = (GUIDES / "apps.md").read_text()
-    page, waits = re.finditer(r"```html\n(.*?)```", guide, re.DOTALL)
+    page, pending_page = re.finditer(r"```html\n(.*?)```", guide, re.DOTALL)
     command = re.search(r"(?m)^\$ (moot app try .*)$", guide)
     assert command is not None
     assert page[1] == (EXAMPLES / "cakes.html").read_text()
     file = tmp_path / command[1].split()[-1]
     file.write_text(page[1])
-    with tried(tmp_path, command[1]) as addresses:
-        (bens, ben), (_, cleo) = comes(window, addresses["Ben"]), comes(window, addresses["Cleo"])
+    with run_app_try(tmp_path, command[1]) as addresses:
+        (bens, ben), (_, cleo) = (
+            open_as_neighbour(window, addresses["Ben"]),
+            open_as_neighbour(window, addresses["Cleo"]),
+        )
         ben.get_by_label("My cake").fill("Plum cake")
-        says(bens, ben, "I bring it")
+        press_and_confirm(bens, ben, "I bring it")
         expect(cleo.get_by_text("Plum cake, by Ben")).to_be_visible()
         # The file changes, and the reloaded page reports the error in it.
         file.write_text(
@@ -89,7 +90,7 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
         bens.reload()
         expect(ben.get_by_role("heading")).to_have_text("Cakes on Sunday")
         expect(bens.locator("#mistakes")).to_contain_text("prompt asks nothing in an app")
-        file.write_text(waits[1])
+        file.write_text(pending_page[1])
         bens.reload()
         ben.get_by_role("link", name="cakes").click()
         expect(bens.locator("#leads")).to_contain_text("This link opens another page of the hall")
@@ -97,42 +98,42 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
         bens.reload()
         for week in (0, 2, 7):
             ben.get_by_role("checkbox").nth(week).check()
-        says(bens, ben, "I do these weeks")
+        press_and_confirm(bens, ben, "I do these weeks")
         expect(ben.get_by_text(": Ben")).to_have_count(3)
         ben.get_by_role("checkbox").nth(2).uncheck()
-        says(bens, ben, "I do these weeks")
+        press_and_confirm(bens, ben, "I do these weeks")
         expect(ben.get_by_text(": Ben")).to_have_count(2)
         file.write_text((EXAMPLES / "tools.html").read_text())
         bens.reload()
         cleos, cleo = window.pages[1], window.pages[1].frame_locator("#app")
         cleos.reload()
         ben.get_by_label("I lend").fill("A drill")
-        says(bens, ben, "Put it on the shelf")
-        says(cleos, cleo, "I take it")
+        press_and_confirm(bens, ben, "Put it on the shelf")
+        press_and_confirm(cleos, cleo, "I take it")
         expect(ben.get_by_text("A drill, of Ben: Cleo has it")).to_be_visible()
-        says(cleos, cleo, "I bring it back")
+        press_and_confirm(cleos, cleo, "I bring it back")
         expect(ben.get_by_role("button", name="I take it")).to_be_visible()
-        says(cleos, cleo, "I take it")
-        says(bens, ben, "It is back")
+        press_and_confirm(cleos, cleo, "I take it")
+        press_and_confirm(bens, ben, "It is back")
         expect(cleo.get_by_role("button", name="I take it")).to_be_visible()
         assert bens.locator("#mistakes").inner_text() == ""
         file.write_text((EXAMPLES / "shopping.html").read_text())
         bens.reload()
         cleos.reload()
         ben.get_by_label("What is missing?").fill("Oat milk")
-        says(bens, ben, "Add")
+        press_and_confirm(bens, ben, "Add")
         cleo.get_by_role("checkbox", name="Oat milk, for Ben").check()
-        says(cleos, cleo, "I bought these")
+        press_and_confirm(cleos, cleo, "I bought these")
         expect(ben.get_by_text("Oat milk, by Cleo")).to_be_visible()
         assert bens.locator("#mistakes").inner_text() == ""
 
 
-def test_test_of_the_guide_passes(tmp_path: Path) -> None:
+def test_example_test_in_the_guide_passes_and_can_fail(tmp_path: Path) -> None:
     guide = (GUIDES / "apps.md").read_text()
     recipe = re.search(r"```python\n(.*?)```", guide, re.DOTALL)
     assert recipe is not None
     browser = shutil.which("chromium-headless-shell") or shutil.which("chromium")
-    ours = recipe[1].replace(".launch()", f".launch(executable_path={browser!r}, args=['--no-sandbox'])")
+    script = recipe[1].replace(".launch()", f".launch(executable_path={browser!r}, args=['--no-sandbox'])")
     shutil.copy(EXAMPLES / "cakes.html", tmp_path)
     moot = tmp_path / "moot"
     moot.write_text(f'#!/bin/sh\nexec "{sys.executable}" -P -m cli "$@"\n')
@@ -141,10 +142,10 @@ def test_test_of_the_guide_passes(tmp_path: Path) -> None:
         "PATH": f"{tmp_path}:{os.environ['PATH']}", "PYTHONPATH": str(GUIDES.parents[1]), "HOME": str(tmp_path)
     }  # fmt: skip
     for text, code in (
-        (ours, 0),
-        (ours.replace("Plum cake, by Ben", "Pie").replace("visible()", "visible(timeout=1)"), 1),
+        (script, 0),
+        (script.replace("Plum cake, by Ben", "Pie").replace("visible()", "visible(timeout=1)"), 1),
     ):
-        done = subprocess.run(
+        result = subprocess.run(
             [sys.executable, "-c", text], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
         )
-        assert done.returncode == code, done.stderr
+        assert result.returncode == code, result.stderr

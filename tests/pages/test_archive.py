@@ -1,6 +1,4 @@
-"""Tests of groups that begin to use the pages: discussions from Loomio, another website for groups, become an archive,
-and everyone on a list of members gets an invitation.
-"""
+"""Tests of moving a group in: discussions from Loomio become an archive, and a list of members is invited."""
 
 from pathlib import Path
 
@@ -12,7 +10,7 @@ from tests.pages.halls import ADA, BEN, BROKEN, Phones, Street, barriers, next_t
 
 
 @pytest.mark.long
-def test_a_group_moves_in_from_loomio(phones: Phones, hall: Street, tmp_path: Path) -> None:
+def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: Street, tmp_path: Path) -> None:
     export = tmp_path / "mill.json"
     export.write_bytes(write_export(300))  # large enough to be shortened before it is sent
     ada, ben = phones.of(ADA), phones.of(BEN)

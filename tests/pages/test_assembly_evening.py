@@ -79,7 +79,10 @@ MINUTE, EVENING = 60_000, 90 * 60_000
 
 
 class Evening:
-    """The assembly on its phones. Browsers for all 40 people would take too long, so most send only what phones send."""
+    """The participants of the assembly.
+
+    Browsers for all 40 people would take too long, so most of them submit their operations directly.
+    """
 
     def __init__(self, house: Commune, moot: Warm, address: str) -> None:
         self.house, self.moot, self.address = house, moot, address
@@ -98,8 +101,8 @@ class Evening:
         self.house.hall.say(who, parse_operation_id(self.council), kind, body, needs=needs)
 
     def running(self) -> list[BallotLine]:
-        found = self.house.hall.client.get(f"/v1/councils/{self.council}/ballots", list[BallotLine])
-        return [one for one in found if one.state == "open"]
+        ballots = self.house.hall.client.get(f"/v1/councils/{self.council}/ballots", list[BallotLine])
+        return [one for one in ballots if one.state == "open"]
 
     def open(self, chair: Page, *items: int) -> list[BallotLine]:
         """Open the votes on some items, as the chair does; return them once people can vote."""
@@ -125,15 +128,15 @@ class Evening:
         client, counted = self.house.hall.client, {vote.ballot for vote in votes}
 
         def is_over() -> bool:
-            found = client.get(f"/v1/councils/{self.council}/ballots", list[BallotLine])
-            return {one.ballot for one in found if one.state == "certified"} >= counted
+            ballots = client.get(f"/v1/councils/{self.council}/ballots", list[BallotLine])
+            return {one.ballot for one in ballots if one.state == "certified"} >= counted
 
         with self.moot.clock.hurrying():
             self.house.until(is_over)
 
 
 def call_assembly(house: Commune) -> tuple[str, int]:
-    """Call the assembly as Ana; return the address of its page, and when it begins, ms."""
+    """Call the assembly as Ana; return the address of its page and its start time in ms."""
     ana = house.of(ANA)
     goes(ana, "Us", "General assemblies", "Call an assembly")
     for number, title in enumerate(ITEMS, 1):
@@ -175,7 +178,7 @@ def cut_power(evening: Evening) -> None:
     evening.moot.clock.pass_by(300)
     (hall.home / "settings.toml").write_text(SETTINGS.replace("hall_port = 0", f"hall_port = {port}"))
     hall.on()
-    # Ana's own computer has a copy, and is off. Someone who knows that answers for it, or the teller waits ten minutes.
+    # Ana's computer has a copy but is off. Without this confirmation, the teller would wait ten minutes for it.
     hall.ask("POST", f"/v1/councils/{evening.council}/teller", b"{}")
 
 
@@ -258,5 +261,5 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         assert barriers(ben) == []
         with ben.expect_download() as proof:
             ben.get_by_role("link", name="Save the proof").click()
-        found = verify_assembly(read_assembly_file(proof.value.path().read_bytes()))
-        assert (len(found.votes), found.problems) == (12, ())
+        result = verify_assembly(read_assembly_file(proof.value.path().read_bytes()))
+        assert (len(result.votes), result.problems) == (12, ())

@@ -20,27 +20,27 @@ ROOF = ("A new roof", "ordinary", None, None, False)
 BOARD = ("The board", "approval/1", None, "board", False)
 
 
-async def save(folder: Path, counts: Counted) -> None:
+async def save_proof_files(folder: Path, counts: Counted) -> None:
     """Save the proof of an assembly as proof.cbor, a changed copy as changed.cbor, and the page that checks them."""
-    us = GathersNow(counts=counts)
+    group = GathersNow(counts=counts)
     if counts != "heads":
-        motion = us.world.move(ADA, {"kind": "shares", "shares": [[us.member(CYD), 5], [us.member(DOV), 3]]})
+        motion = group.world.move(ADA, {"kind": "shares", "shares": [[group.member(CYD), 5], [group.member(DOV), 3]]})
         for who in (BEN, CYD, DOV):
-            us.world.assent(who, motion)
-        us.world.epoch()
-    call = us.call(ROOF, BOARD)
-    given = us.world.say(DOV, "proxy.give", {"call": call, "to": us.member(BEN), "revision": 0}, (call,))
-    us.reach(call)
-    roof = us.open(call, 0)
+            group.world.assent(who, motion)
+        group.world.epoch()
+    call = group.call(ROOF, BOARD)
+    proxy = group.world.say(DOV, "proxy.give", {"call": call, "to": group.member(BEN), "revision": 0}, (call,))
+    group.reach(call)
+    roof = group.open(call, 0)
     for who, choice in ((ADA, "yes"), (BEN, "yes"), (CYD, "no")):
-        cast_in(us.world, roof, who, choice)
-    body = {"ballot": roof, "revision": 0, "choice": "abstain", "for": us.member(DOV)}
-    us.world.say(BEN, "proxy.cast", body, (roof, given))
-    us.wait(3 * MINUTE)
-    cast_in(us.world, us.open(call, 1), ADA, [0])
-    us.wait(3 * MINUTE)
-    async with opened(folder / "hall", us.world) as hall:
-        council = hall.node.service.councils[us.world.council.id]
+        cast_in(group.world, roof, who, choice)
+    body = {"ballot": roof, "revision": 0, "choice": "abstain", "for": group.member(DOV)}
+    group.world.say(BEN, "proxy.cast", body, (roof, proxy))
+    group.wait(3 * MINUTE)
+    cast_in(group.world, group.open(call, 1), ADA, [0])
+    group.wait(3 * MINUTE)
+    async with opened(folder / "hall", group.world) as hall:
+        council = hall.node.service.councils[group.world.council.id]
 
         def load(operation: bytes) -> Envelope:
             envelope = hall.node.service.find_envelope(council.id, operation)
@@ -53,7 +53,7 @@ async def save(folder: Path, counts: Counted) -> None:
         (folder / "check.html").write_text(await hall.page(None, "//check/page"))
 
 
-def drop(page: Page, *files: Path) -> None:
+def drop_files(page: Page, *files: Path) -> None:
     """Drag files onto the heading of a page, as from a file manager."""
     session, data = (
         page.context.new_cdp_session(page),
@@ -65,12 +65,12 @@ def drop(page: Page, *files: Path) -> None:
 
 @pytest.mark.long
 def test_an_outsider_checks_a_proof_without_a_connection(browser: Browser, tmp_path: Path) -> None:
-    trio.run(save, tmp_path, "heads")
+    trio.run(save_proof_files, tmp_path, "heads")
     page = browser.new_page(viewport={"width": 360, "height": 780}, offline=True)
     page.goto((tmp_path / "check.html").as_uri())
-    file, found, wrong = page.get_by_label("The file"), page.locator("#found"), page.get_by_role("status")
+    file, report, status = page.get_by_label("The file"), page.locator("#found"), page.get_by_role("status")
     file.set_input_files(tmp_path / "proof.cbor")
-    for words in (
+    for text in (
         "The signatures are valid.",
         "15 days before the assembly",
         "Item 1: A new roof",
@@ -79,30 +79,30 @@ def test_an_outsider_checks_a_proof_without_a_connection(browser: Browser, tmp_p
         "This page added up the votes again, and got the same totals.",
         "Item 2: The board",
     ):
-        expect(found).to_contain_text(words)
-    expect(found).not_to_contain_text("Warning")
+        expect(report).to_contain_text(text)
+    expect(report).not_to_contain_text("Warning")
     assert barriers(page) == []
     file.set_input_files(tmp_path / "changed.cbor")
-    expect(wrong).to_have_text("This file proves nothing: it is damaged, or someone changed it.")
-    expect(found).to_be_hidden()
+    expect(status).to_have_text("This file proves nothing: it is damaged, or someone changed it.")
+    expect(report).to_be_hidden()
     file.set_input_files(tmp_path / "check.html")
-    expect(wrong).to_contain_text("This is not a proof.")
-    drop(page, tmp_path / "proof.cbor")
-    expect(found).to_contain_text("Item 1: A new roof")
-    drop(page, tmp_path / "proof.cbor", tmp_path / "changed.cbor")
-    expect(wrong).to_have_text("Drop one file at a time.")
-    expect(found).to_be_hidden()
+    expect(status).to_contain_text("This is not a proof.")
+    drop_files(page, tmp_path / "proof.cbor")
+    expect(report).to_contain_text("Item 1: A new roof")
+    drop_files(page, tmp_path / "proof.cbor", tmp_path / "changed.cbor")
+    expect(status).to_have_text("Drop one file at a time.")
+    expect(report).to_be_hidden()
     page.close()
 
 
-def test_votes_by_shares_are_counted_again(browser: Browser, tmp_path: Path) -> None:
-    trio.run(save, tmp_path, "both")
+def test_proof_page_recounts_votes_by_shares(browser: Browser, tmp_path: Path) -> None:
+    trio.run(save_proof_files, tmp_path, "both")
     page = browser.new_page(offline=True)
     page.goto((tmp_path / "check.html").as_uri())
     page.get_by_label("The file").set_input_files(tmp_path / "proof.cbor")
-    found = page.locator("#found")
+    report = page.locator("#found")
     # Most members are in favour, but not most shares.
     figures = "By shares: Yes: 2. No: 5. Abstentions: 3. By members: Yes: 2. No: 1. Abstentions: 1."
-    expect(found).to_contain_text(f"Rejected. {figures}")
-    expect(found).to_contain_text("This page added up the votes again, and got the same totals.")
+    expect(report).to_contain_text(f"Rejected. {figures}")
+    expect(report).to_contain_text("This page added up the votes again, and got the same totals.")
     page.close()

@@ -1,6 +1,4 @@
-"""Tests on phones of tasks that follow from decisions: who does one, by when, its progress, and the day on which
-everyone reviews it.
-"""
+"""Browser tests of tasks that follow from decisions: who does them, by when, their progress and their review."""
 
 import re
 from datetime import UTC, datetime, timedelta
@@ -22,7 +20,7 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: Street) -> N
     cleo.get_by_role("button", name="Send").first.click()
     expect(cleo.get_by_text("We decided this today")).to_be_visible()
     expect(cleo.get_by_text("No one has taken this on yet.")).to_be_visible()
-    # What no one does yet comes first.
+    # Unassigned tasks are listed first.
     ben.goto(f"{hall.path}/decided?todo=true")
     expect(ben.locator("#tasks ~ ul li").first).to_have_text(re.compile("A shelf for the hall.*No one yet", re.DOTALL))
     day = datetime.now(UTC).astimezone().date()
@@ -35,7 +33,7 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: Street) -> N
     expect(cleo.get_by_text("You are doing this. How is it going?")).to_be_visible()
     assert barriers(cleo) == []
 
-    # On that day it waits for the person who does it, and for all members who have not reviewed it yet.
+    # On that day the task is pending for its assignee, and for all members who have not reviewed it yet.
     cleo.goto(hall.path)
     expect(cleo.get_by_text("You took this on, and it is due. How is it going?")).to_be_visible()
     ben.goto(hall.path)
@@ -49,7 +47,7 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: Street) -> N
     place(ben, "Decided")
     expect(ben.locator("#parts")).to_contain_text("Cleo, by")
     assert barriers(ben) == []
-    # The day of the review may have passed.
+    # A review date in the past is allowed.
     on = shelf.rpartition("/")[2]
     again = {"on": parse_operation_id(on), "again": (day - timedelta(days=1)).isoformat()}
     hall.node.say(CLEO, hall.world.council.id, "talk.deed", again, needs=[on])

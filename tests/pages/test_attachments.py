@@ -1,6 +1,4 @@
-"""Tests of members' attachments on the council's pages: none of them is served as a page, and only pictures are
-displayed.
-"""
+"""Tests of members' attachments: none is served as a web page, and only pictures are displayed inline."""
 
 from contextlib import ExitStack, closing
 
@@ -19,7 +17,7 @@ JPEG = b"\xff\xd8\xff\xe0" + bytes(20)
 WEBP = b"RIFF\x10\x00\x00\x00WEBPVP8 "
 
 
-def test_only_pictures_are_shown_and_everything_else_is_saved(hall: Street) -> None:
+def test_pictures_are_displayed_and_other_files_are_downloaded(hall: Street) -> None:
     ada = signed_in(hall, ADA)
     pictures = {PNG: "image/png", JPEG: "image/jpeg", WEBP: "image/webp"}
     page, drawing = (
@@ -29,11 +27,11 @@ def test_only_pictures_are_shown_and_everything_else_is_saved(hall: Street) -> N
     others = {page: "3", drawing: "4", b"GIF89a" + page: "5", b"RIFF0000WAVE": "6", b"": "7", b"%PDF-1.7": "8.pdf"}
     files = [*pictures, *others]
     # The declared content type has no effect, since files are stored without names and types.
-    place = attached(hall, ADA, ada, *files)
+    path = attached(hall, ADA, ada, *files)
     for number, data in enumerate(files, 2):
-        sent = ask(hall, "PUT", f"{place}/{number}", upload(data), **ada, content_type="text/html")
+        sent = ask(hall, "PUT", f"{path}/{number}", upload(data), **ada, content_type="text/html")
         assert sent.status == 200, sent.said
-        shown = ask(hall, "GET", f"{place}/{number}", cookie=ada["cookie"], accept="text/html")
+        shown = ask(hall, "GET", f"{path}/{number}", cookie=ada["cookie"], accept="text/html")
         assert (shown.status, shown.said) == (200, data)
         assert shown.headers["x-content-type-options"] == "nosniff"
         assert shown.headers["content-security-policy"] == "default-src 'none'; sandbox"
@@ -44,13 +42,13 @@ def test_only_pictures_are_shown_and_everything_else_is_saved(hall: Street) -> N
             assert shown.headers["content-type"] == "application/octet-stream"
             assert shown.headers["content-disposition"].startswith('attachment; filename="')
     assert shown.headers["content-disposition"].endswith('.pdf"')
-    assert ask(hall, "GET", f"{place}/2").status == 403, "a visitor sees none"
-    text = place.split("/")[-2]
-    page = ask(hall, "GET", place.replace(f"operations/{text}/contents", f"p/{text}"), cookie=ada["cookie"])
-    assert page.said.count(f'<a href="{place}/'.encode()) == len(files)
+    assert ask(hall, "GET", f"{path}/2").status == 403, "a visitor sees none"
+    text = path.split("/")[-2]
+    page = ask(hall, "GET", path.replace(f"operations/{text}/contents", f"p/{text}"), cookie=ada["cookie"])
+    assert page.said.count(f'<a href="{path}/'.encode()) == len(files)
 
 
-SHARES = """
+IPHONE_SHARING = """
   self.shared = [];
   let presses = 0;
   Object.assign(navigator, { canShare: () => true, share: async ({ files: [file] }) => {
@@ -64,46 +62,46 @@ SHARES = """
 
 def test_iphone_app_shares_files_instead_of_opening_them_over_the_page(phones: Phones, hall: Street) -> None:
     ada = signed_in(hall, ADA)
-    place = attached(hall, ADA, ada, b"%PDF-1.7", PNG)
+    path = attached(hall, ADA, ada, b"%PDF-1.7", PNG)
     for number, data in enumerate((b"%PDF-1.7", PNG), 2):
-        assert ask(hall, "PUT", f"{place}/{number}", upload(data), **ada).status == 200
+        assert ask(hall, "PUT", f"{path}/{number}", upload(data), **ada).status == 200
     phone = phones.of(BEN, fresh=True)
-    phone.add_init_script(SHARES)
-    text = place.split("/")[-2]
+    phone.add_init_script(IPHONE_SHARING)
+    text = path.split("/")[-2]
     address = f"{hall.path}/p/{text}"
     phone.goto(address)
-    link = phone.locator(f'a[href="{place}/2"]')
+    link = phone.locator(f'a[href="{path}/2"]')
     link.click()
     expect(phone.get_by_text("The file is ready. Press again to open it.")).to_be_visible()
     link.click()
     phone.wait_for_function("() => shared.length")
     assert phone.evaluate("shared") == [["3.pdf", "%PDF-1.7"]]
     assert phone.url == address
-    phone.locator(f'a[href="{place}/3"]').click()
-    phone.wait_for_url(f"**{place}/3")  # a picture is displayed
+    phone.locator(f'a[href="{path}/3"]').click()
+    phone.wait_for_url(f"**{path}/3")  # a picture is displayed
 
 
 def test_unread_download_uses_no_memory(named: Street) -> None:
     ben, data = signed_in(named, BEN), PNG + bytes(14 << 20)
-    place = f"{attached(named, BEN, ben, data)}/2"
-    assert ask(named, "PUT", place, upload(data), **ben).status == 200
-    assert ask(named, "GET", place, **ben).said == data
+    path = f"{attached(named, BEN, ben, data)}/2"
+    assert ask(named, "PUT", path, upload(data), **ben).status == 200
+    assert ask(named, "GET", path, **ben).said == data
     before = named.node.memory()
     with ExitStack() as stack:
         for _ in range(20):
             asking = stack.enter_context(closing(line(named)))
-            asking.request("GET", place, headers={"Host": named.url.partition("://")[2], **ben})
+            asking.request("GET", path, headers={"Host": named.url.partition("://")[2], **ben})
             assert asking.getresponse().headers["content-length"] == str(len(data)), "it is on its way"
         assert named.node.memory() - before < 2 * len(data)
 
 
-def test_a_file_past_its_limit_is_refused(hall: Street) -> None:
+def test_oversized_or_mismatched_upload_is_refused(hall: Street) -> None:
     ada = signed_in(hall, ADA)
-    place = attached(hall, ADA, ada, 5)
-    said = ask(hall, "PUT", f"{place}/2", **ada, content_length=str(MAX_ATTACHMENT + 65))
-    assert (said.status, said.json["rule"]) == (413, "size")
-    said = ask(hall, "PUT", f"{place}/2", upload(b"other"), **ada)
-    assert said.status == 400, "it is not the one that was signed"
+    path = attached(hall, ADA, ada, 5)
+    response = ask(hall, "PUT", f"{path}/2", **ada, content_length=str(MAX_ATTACHMENT + 65))
+    assert (response.status, response.json["rule"]) == (413, "size")
+    response = ask(hall, "PUT", f"{path}/2", upload(b"other"), **ada)
+    assert response.status == 400, "it is not the one that was signed"
 
 
 def test_files_of_a_member_cannot_exceed_the_members_share(hall: Street) -> None:
@@ -112,26 +110,26 @@ def test_files_of_a_member_cannot_exceed_the_members_share(hall: Street) -> None
         attached(hall, ADA, signed_in(hall, ADA), MAX_ATTACHMENT, MAX_ATTACHMENT)
 
 
-def test_a_member_sends_one_file_at_a_time(hall: Street) -> None:
+def test_member_can_upload_only_one_file_at_a_time(hall: Street) -> None:
     ben, ada = signed_in(hall, BEN), signed_in(hall, ADA)
-    place, other = attached(hall, BEN, ben, b"first", b"second"), attached(hall, ADA, ada, b"hers")
+    path, other = attached(hall, BEN, ben, b"first", b"second"), attached(hall, ADA, ada, b"hers")
     data = upload(b"first")
     sending = line(hall)
-    sending.putrequest("PUT", f"{place}/2", skip_host=True)
+    sending.putrequest("PUT", f"{path}/2", skip_host=True)
     for name, value in {**ben, "host": hall.url.partition("://")[2], "content-length": str(len(data))}.items():
         sending.putheader(name, value)
     sending.endheaders()
     # Until the hall has started on the first file, the second one is refused for another reason: its content.
-    others = (ask(hall, "PUT", f"{place}/3", upload(b"no such file"), **ben) for _ in range(100))
+    others = (ask(hall, "PUT", f"{path}/3", upload(b"no such file"), **ben) for _ in range(100))
     assert any(other.json["rule"] == "upload" for other in others)
     assert ask(hall, "PUT", f"{other}/2", upload(b"hers"), **ada).status == 200
     sending.send(data)
     assert sending.getresponse().status == 200
     sending.close()
-    assert ask(hall, "PUT", f"{place}/3", upload(b"second"), **ben).status == 200
+    assert ask(hall, "PUT", f"{path}/3", upload(b"second"), **ben).status == 200
 
 
-def test_a_file_too_large_is_not_sent(phones: Phones) -> None:
+def test_page_does_not_send_an_oversized_file(phones: Phones) -> None:
     phone = phones.of(BEN)
     phone.goto(f"{phone.url}/new?what=proposal")
     phone.get_by_label("What should happen?").fill("A film night")

@@ -1,6 +1,4 @@
-"""Tests of the import of a bank's file: people check it first, only new payers need an answer, and nothing is recorded
-twice.
-"""
+"""Test of importing a bank file: it is previewed, only new payers need an answer, and nothing is recorded twice."""
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -11,7 +9,7 @@ HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung\n"
 MAY = "03.05.2026;N. Novak;flat 21 May;50,00;SEK\n14.05.2026;Elverket;power;-30,00;SEK\n15.05.2026;Elverket;more power;-3,00;SEK\n"
 
 
-def choose(page: Page, text: str) -> None:
+def preview_file(page: Page, text: str) -> None:
     page.get_by_label("The file", exact=True).set_input_files(
         {"name": "may.csv", "mimeType": "text/csv", "buffer": text.encode()}
     )
@@ -22,15 +20,15 @@ def choose(page: Page, text: str) -> None:
 def test_bank_file_is_recorded_once(phones: Phones, hall: Street) -> None:
     ada = phones.of(ADA)
     ada.goto(f"{hall.path}/year/bank")
-    choose(ada, HEAD + "soon;Ada;x;5,00;SEK\n")
+    preview_file(ada, HEAD + "soon;Ada;x;5,00;SEK\n")
     expect(ada.get_by_text("Line 2: “soon” is not a date. Correct it.")).to_be_visible()
-    # The file could be a credit card's: the person who sees its first payments confirms once what they are.
-    choose(ada, "Datum;Text;Betrag\n03.05.2026;N. Novak flat 21 May;50,00 SEK\n14.05.2026;Elverket;-30,00 SEK\n")
+    # This file could be a credit card statement, so the user confirms the direction of its payments once.
+    preview_file(ada, "Datum;Text;Betrag\n03.05.2026;N. Novak flat 21 May;50,00 SEK\n14.05.2026;Elverket;-30,00 SEK\n")
     expect(ada.get_by_label("SEK 50.00 came from N. Novak flat 21 May.")).to_be_checked()
     assert barriers(ada) == []
     ada.get_by_role("button", name="That is right").click()
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
-    choose(ada, HEAD + MAY)
+    preview_file(ada, HEAD + MAY)
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     expect(ada.get_by_role("button", name="That is right")).to_be_hidden()
     assert barriers(ada) == []
@@ -47,8 +45,8 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: Street) -> None:
     expect(ada.get_by_text("3 lines are already in the accounts.")).to_be_visible()
     expect(ada.get_by_role("button", name="Record it")).to_be_hidden()
 
-    # One payment is shared this time, but not the next one.
-    choose(ada, HEAD + MAY + "01.06.2026;N. Novak;June;50,00;SEK\n")
+    # A payment can be split for this time only.
+    preview_file(ada, HEAD + MAY + "01.06.2026;N. Novak;June;50,00;SEK\n")
     ada.get_by_text("SEK 50.00 N. Novak: flat 21").click()
     ada.get_by_label("Whose is it this time?").first.select_option("flat 21")
     ada.get_by_role("button", name="Several share it").and_(ada.locator(":visible")).click()

@@ -34,7 +34,7 @@ _PHOTO = """async () => {
     const { width, height } = await whole(new Blob([data]));
     return [name, width, height, new TextDecoder().decode(data).includes("+52.52")];
 }"""
-_KEEPING = """async () => {
+_USE_STORAGE = """async () => {
     const { transaction } = IDBDatabase.prototype, { commit } = IDBTransaction.prototype;
     let [begun, ended] = [0, 0];
     IDBDatabase.prototype.transaction = function (...what) { begun++; return transaction.apply(this, what); };
@@ -50,53 +50,53 @@ _KEEPING = """async () => {
 
 
 def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: Street) -> None:
-    new = phones.new()
-    new.add_init_script(_IPHONE)
-    new.goto(f"{hall.url}/open#{letter(hall, Person('an iPhone'))[1]}")
-    expect(new.get_by_text("Add to Home Screen")).to_be_visible()
-    expect(new.get_by_text("Do not use a private window")).to_be_visible()
-    assert barriers(new) == []
-    new.get_by_label("Your name").fill("Ines")
-    new.get_by_role("button", name="Ask to join").click()
-    expect(new.locator("#words li")).to_have_count(24)
-    expect(new.get_by_text("Do it now")).to_be_visible()
-    expect(new.get_by_role("link", name="Remind me tomorrow")).to_be_hidden()
-    new.get_by_text("As numbers").click()
-    expect(new.locator("#numbers li").first).to_have_text(re.compile(r"^\d{1,4}$"))
-    assert barriers(new) == []
-    new.emulate_media(media="print")
-    expect(new.locator("#words")).to_be_visible()
-    expect(new.locator("#paper")).to_be_hidden()
-    manifest = new.evaluate("fetch(document.querySelector('link[rel=manifest]').href).then((one) => one.json())")
+    phone = phones.new()
+    phone.add_init_script(_IPHONE)
+    phone.goto(f"{hall.url}/open#{letter(hall, Person('an iPhone'))[1]}")
+    expect(phone.get_by_text("Add to Home Screen")).to_be_visible()
+    expect(phone.get_by_text("Do not use a private window")).to_be_visible()
+    assert barriers(phone) == []
+    phone.get_by_label("Your name").fill("Ines")
+    phone.get_by_role("button", name="Ask to join").click()
+    expect(phone.locator("#words li")).to_have_count(24)
+    expect(phone.get_by_text("Do it now")).to_be_visible()
+    expect(phone.get_by_role("link", name="Remind me tomorrow")).to_be_hidden()
+    phone.get_by_text("As numbers").click()
+    expect(phone.locator("#numbers li").first).to_have_text(re.compile(r"^\d{1,4}$"))
+    assert barriers(phone) == []
+    phone.emulate_media(media="print")
+    expect(phone.locator("#words")).to_be_visible()
+    expect(phone.locator("#paper")).to_be_hidden()
+    manifest = phone.evaluate("fetch(document.querySelector('link[rel=manifest]').href).then((one) => one.json())")
     assert (manifest["display"], manifest["start_url"]) == ("standalone", "/")
-    assert new.evaluate("(name) => fetch(name).then(({ status }) => status)", manifest["icons"][0]["src"]) == 200
+    assert phone.evaluate("(name) => fetch(name).then(({ status }) => status)", manifest["icons"][0]["src"]) == 200
 
 
 def test_browser_without_cookies_gets_an_explanation_and_stops_asking(phones: Phones, hall: Street) -> None:
-    new, came = phones.new(), []
+    phone, requests = phones.new(), []
 
-    def dropped(route: Route) -> None:
-        came.append(1)
+    def drop_cookies(route: Route) -> None:
+        requests.append(1)
         answer = route.fetch()
-        new.context.clear_cookies()  # the cookies that Playwright took from the answer
+        phone.context.clear_cookies()  # the cookies that Playwright took from the answer
         route.fulfill(status=answer.status, body=answer.body(), content_type="application/json")
 
-    new.route("**/session", dropped)
-    phones.aside(new)
-    new.evaluate(SIGN_IN, list(BEN.device_seed()))
-    new.goto(hall.url)
-    expect(new.get_by_text("This browser does not accept cookies")).to_be_visible()
-    assert len(came) == 2, "once for the key, and once at the door"
+    phone.route("**/session", drop_cookies)
+    phones.aside(phone)
+    phone.evaluate(SIGN_IN, list(BEN.device_seed()))
+    phone.goto(hall.url)
+    expect(phone.get_by_text("This browser does not accept cookies")).to_be_visible()
+    assert len(requests) == 2, "once for the key, and once at the door"
     # A person who blocks all cookies also blocks all other storage of a page.
     blocked = "{ get() { throw new DOMException('denied', 'SecurityError'); } }"
-    new.add_init_script(
+    phone.add_init_script(
         f"for (const name of ['sessionStorage', 'indexedDB']) Object.defineProperty(self, name, {blocked});"
     )
-    new.reload()
-    expect(new.get_by_text("This is a private window, which saves nothing.")).to_be_visible()
+    phone.reload()
+    expect(phone.get_by_text("This is a private window, which saves nothing.")).to_be_visible()
 
 
-def test_a_phone_offers_no_notices_and_says_whose_hours_it_shows(phones: Phones, hall: Street) -> None:
+def test_iphone_hides_notices_explains_the_time_zone_and_rotates_photos(phones: Phones, hall: Street) -> None:
     phone = phones.of(CLEO, fresh=True)
     expect(phone.locator("#hours")).to_be_hidden()
     phone.add_init_script(_IPHONE)
@@ -112,16 +112,14 @@ def test_a_phone_offers_no_notices_and_says_whose_hours_it_shows(phones: Phones,
     assert phone.evaluate(_PHOTO) == ["bench.jpg", 20, 40, False]
 
 
-def test_page_ends_its_own_storage_transactions(phones: Phones) -> None:
-    """Each storage transaction of a page must end by itself. Otherwise Safari would keep a page in memory after it was
-    left, and all later writes would wait for it.
-    """
+def test_page_commits_each_storage_transaction(phones: Phones) -> None:
+    """Safari keeps a closed page with an open transaction in memory, and all later writes wait for it."""
     phone = phones.new()
     phones.aside(phone)
-    assert phone.evaluate(_KEEPING) == [{"title": "A bench", "text": "By the oak."}, ["draft"], [], 7, 7]
+    assert phone.evaluate(_USE_STORAGE) == [{"title": "A bench", "text": "By the oak."}, ["draft"], [], 7, 7]
 
 
-def test_ten_tabs_open_with_notices(phones: Phones, hall: Street) -> None:
+def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: Street) -> None:
     phone = phones.of(CLEO, fresh=True)
     phone.context.grant_permissions(["notifications"])
     phone.evaluate(
@@ -137,7 +135,7 @@ def test_ten_tabs_open_with_notices(phones: Phones, hall: Street) -> None:
     expect(tabs[0].get_by_role("heading", name="How we decide")).to_be_visible()
 
 
-def test_page_without_its_script_says_so(phones: Phones, hall: Street) -> None:
+def test_page_warns_when_its_script_fails_to_load(phones: Phones, hall: Street) -> None:
     """The connection fails between a page of the council and its script, so that no button would ever work."""
     ben = phones.of(BEN)
     next_time(ben, "**/static/**/page.js", lambda one: one.abort())
@@ -153,21 +151,19 @@ def test_page_without_its_script_says_so(phones: Phones, hall: Street) -> None:
 
 
 def test_outdated_browser_gets_an_explanation(phones: Phones, hall: Street) -> None:
-    """Browsers that are too old are not installed here. They do not support `:has()`, and they reject the entire
-    script.
-    """
+    """Imitate an old browser, which does not support `:has()` and rejects the entire script."""
     ben = phones.of(BEN, fresh=True)
-    told = ben.get_by_text("This browser is too old for these pages")
-    expect(told).to_be_hidden()
+    notice = ben.get_by_text("This browser is too old for these pages")
+    expect(notice).to_be_hidden()
 
-    def old(route: Route) -> None:
+    def disable_has_selector(route: Route) -> None:
         answer = route.fetch()
         route.fulfill(response=answer, body=answer.text().replace(":has(", ":had("))
 
-    ben.route("**/static/**/hall.css", old)
+    ben.route("**/static/**/hall.css", disable_has_selector)
     ben.route("**/static/**/page.js", lambda one: one.abort())
     ben.goto(hall.path)
-    expect(told).to_be_visible()
+    expect(notice).to_be_visible()
     ben.evaluate("for (const one of document.getAnimations()) one.finish()")
     expect(ben.get_by_text("its buttons do not work")).to_be_hidden()  # the connection is not the cause
     assert barriers(ben) == []

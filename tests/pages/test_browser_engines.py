@@ -13,7 +13,7 @@ pytestmark = pytest.mark.engines
 
 
 @pytest.mark.long
-def test_a_member_uses_every_page_of_the_hall(phones: Phones, hall: Street) -> None:
+def test_member_signs_in_votes_and_comments(phones: Phones, hall: Street) -> None:
     """The member signs in on a new phone by keyboard alone, votes, and receives a comment while she is typing."""
     cleo = phones.new()
     cleo.goto(hall.url)
@@ -29,7 +29,7 @@ def test_a_member_uses_every_page_of_the_hall(phones: Phones, hall: Street) -> N
     expect(cleo.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     cleo.wait_for_load_state()  # Firefox fails a navigation that begins while the one before is not complete
 
-    # Safari keeps the page that someone leaves, with any read or write that it has begun.
+    # Safari keeps a page in memory after it is left, together with any storage transaction that it has begun.
     address = hall.asks("Do we fix the fence?")
     for _ in range(4):
         cleo.goto(hall.path)
@@ -50,7 +50,7 @@ def test_a_member_uses_every_page_of_the_hall(phones: Phones, hall: Street) -> N
 
 
 @pytest.mark.long
-def test_a_vote_is_sealed_on_the_phone(phones: Phones, hall: Street) -> None:
+def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: Street) -> None:
     uma = phones.of(UMA, council="Birch Close")
     uma.goto(hall.asks("Do we ask Tom to leave?", world=hall.others["Birch Close"], secret=True))
     uma.get_by_role("radio", name="Yes").check()
@@ -58,5 +58,5 @@ def test_a_vote_is_sealed_on_the_phone(phones: Phones, hall: Street) -> None:
     expect(uma.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
     # WebKitGTK itself rejects keys whose seed begins with a zero byte, which affects one person in 256.
     seed = bytes(32)
-    made = "(seed) => import(STATIC + '/key.js').then(({ keyOf }) => keyOf(Uint8Array.from(seed))).then((key) => [...key.publicKey])"
-    assert bytes(uma.evaluate(made, list(seed))) == derive_public_key(seed)
+    derive_key = "(seed) => import(STATIC + '/key.js').then(({ keyOf }) => keyOf(Uint8Array.from(seed))).then((key) => [...key.publicKey])"
+    assert bytes(uma.evaluate(derive_key, list(seed))) == derive_public_key(seed)

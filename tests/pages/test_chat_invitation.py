@@ -1,4 +1,4 @@
-"""Tests of an invitation that is sent by chat: it is valid for a day, and then the council's server deletes its code."""
+"""Test of an invitation that is sent by chat, and is valid for a day."""
 
 import re
 
@@ -7,15 +7,15 @@ from playwright.sync_api import Browser, expect
 
 from tests.pages.halls import BEN, Phones, Street, barriers
 
-SHARED = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
-"""A script that replaces the dialog in which phones ask how to share something, and which the headless browser lacks."""
+FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
+"""A script that stands in for the share dialog of phones, which the headless browser lacks."""
 
 
 @pytest.mark.long
-def test_invitation_by_chat_expires_after_a_day(named: Street, browser: Browser) -> None:
+def test_chat_invitation_shares_a_link_that_is_valid_until_tomorrow(named: Street, browser: Browser) -> None:
     with Phones(browser, named.url) as phones:
         ben = phones.of(BEN, fresh=True)
-        ben.add_init_script(SHARED)
+        ben.add_init_script(FAKE_SHARE)
         ben.goto(f"{named.path}/letters")
         assert barriers(ben) == []
         ben.get_by_label("Who is it for?").fill("Gül")

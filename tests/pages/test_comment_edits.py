@@ -7,7 +7,7 @@ from tests.pages.test_hidden_comments import more, write
 
 
 @pytest.mark.long
-def test_comment_is_edited(phones: Phones, hall: Street) -> None:
+def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: Street) -> None:
     address = hall.proposes(ADA, "A swing", "From the old oak.")
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(address)

@@ -6,7 +6,7 @@ from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, expect
 
 
 @pytest.mark.long
-def test_a_member_agrees(phones: Phones, hall: Street) -> None:
+def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Street) -> None:
     phone = phones.of(BEN)
     phone.get_by_role("link", name="Proposals").click()
     phone.get_by_role("link", name="Heat the hall").click()

@@ -1,6 +1,4 @@
-"""Tests of the limits for many simultaneous visitors of a council's pages: their connections, the node's time, and how
-often they can ask.
-"""
+"""Tests of the limits that protect a council's web server: connections, invalid requests and repeated requests."""
 
 import selectors
 import socket
@@ -21,8 +19,8 @@ pytestmark = pytest.mark.long
 
 
 @contextmanager
-def lines(hall: Street, *sources: str) -> Iterator[list[socket.socket]]:
-    """Open connections to a council's web server that send nothing, one from each of these addresses of this computer."""
+def open_connections(hall: Street, *sources: str) -> Iterator[list[socket.socket]]:
+    """Open an idle connection to a council's web server from each of these local addresses."""
     port = int(hall.url.rpartition(":")[2])
     with ExitStack() as stack:
         yield [
@@ -30,38 +28,34 @@ def lines(hall: Street, *sources: str) -> Iterator[list[socket.socket]]:
         ]
 
 
-def closed(connections: list[socket.socket], number: int) -> int:
-    """Wait until the council's web server has closed at least `number` of these connections; return how many it has
-    closed.
-    """
-    with selectors.DefaultSelector() as waiting:
-        for one in connections:
-            waiting.register(one, selectors.EVENT_READ)
-        while len(found := waiting.select(60)) < number:
-            assert found, "the hall closes none"
-        return len(found)
+def wait_until_closed(connections: list[socket.socket], count: int) -> int:
+    """Wait until the server has closed at least `count` of these connections; return how many it has closed."""
+    with selectors.DefaultSelector() as selector:
+        for connection in connections:
+            selector.register(connection, selectors.EVENT_READ)
+        while len(ready := selector.select(60)) < count:
+            assert ready, "the hall closes none"
+        return len(ready)
 
 
-def test_an_address_has_64_connections_and_the_hall_256(named: Street) -> None:
-    """Members who share a router at a meeting are within these limits of the council's web server. Other visitors get
-    an error message.
-    """
-    place, ada = named.path.removeprefix(named.url), signed_in(named, ADA)["cookie"]
-    with lines(named, *["127.0.0.2"] * 64):
-        told = ask(named, "GET", "/open", source="127.0.0.2")
-        assert (told.status, told.said) == (
+def test_connections_are_limited_to_64_per_address_and_256_in_all(named: Street) -> None:
+    """Visitors above a limit get an error, but signed-in members, who may share a router, are still served."""
+    path, ada = named.path.removeprefix(named.url), signed_in(named, ADA)["cookie"]
+    with open_connections(named, *["127.0.0.2"] * 64):
+        response = ask(named, "GET", "/open", source="127.0.0.2")
+        assert (response.status, response.said) == (
             503,
             b"Too many people are using the hall right now. Try again in a minute.",
         )
-        assert ask(named, "GET", place, source="127.0.0.2", cookie=ada).status == 200
+        assert ask(named, "GET", path, source="127.0.0.2", cookie=ada).status == 200
         assert ask(named, "GET", "/open", source="127.0.0.3").status == 200, "others come in"
         others = [f"127.0.0.{last}" for last in (4, 5, 6, 7) for _ in range(48)]
-        with lines(named, *others):
+        with open_connections(named, *others):
             assert ask(named, "GET", "/open", source="127.0.0.8").status == 503, "256 are all"
-            assert ask(named, "GET", place, source="127.0.0.8", cookie=ada).status == 200
-            with lines(named, *["127.0.0.8"] * 17) as more:
-                assert closed(more, 1) >= 1, "and some who say nothing"
-    while True:  # the slots are free as soon as the hall has noticed
+            assert ask(named, "GET", path, source="127.0.0.8", cookie=ada).status == 200
+            with open_connections(named, *["127.0.0.8"] * 17) as more:
+                assert wait_until_closed(more, 1) >= 1, "and some who say nothing"
+    while True:  # the slots are freed once the hall notices that the connections have closed
         try:
             if ask(named, "GET", "/open", source="127.0.0.2").status == 200:
                 break
@@ -69,16 +63,16 @@ def test_an_address_has_64_connections_and_the_hall_256(named: Street) -> None:
             continue
 
 
-def test_visitor_cannot_exhaust_the_hall(hall: Street) -> None:
+def test_visitor_cannot_store_anything_on_the_hall(hall: Street) -> None:
     council = hall.world.council.id
-    place = f"{hall.path.removeprefix(hall.url)}"
-    said = wire(hall.world.said[-1])
+    path = f"{hall.path.removeprefix(hall.url)}"
+    envelope = wire(hall.world.said[-1])
     cbor = {"origin": hall.url, "content_type": "application/cbor"}
     answers = [
-        ask(hall, "POST", "/operations", said, **cbor),
-        ask(hall, "POST", f"{place}/operations", encode([said]), **cbor),
-        ask(hall, "PUT", f"{place}/operations/{format_operation_id(council)}/contents/0", b"", **cbor),
-        posted(hall, f"{place}/letters", {"invitation": format_operation_id(council), "seed": "00" * 32}),
+        ask(hall, "POST", "/operations", envelope, **cbor),
+        ask(hall, "POST", f"{path}/operations", encode([envelope]), **cbor),
+        ask(hall, "PUT", f"{path}/operations/{format_operation_id(council)}/contents/0", b"", **cbor),
+        posted(hall, f"{path}/letters", {"invitation": format_operation_id(council), "seed": "00" * 32}),
     ]
     assert [answer.status for answer in answers] == [403] * 4
     # Nor can a member found another council there.
@@ -93,36 +87,36 @@ def test_invalid_requests_do_not_stop_the_node(hall: Street) -> None:
         b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + b"\xff" * 100,
         b"GET / HTTP/9\r\n\r\n",
     ):
-        with lines(hall, "127.0.0.1") as (one,):
-            one.sendall(junk)
-            one.shutdown(socket.SHUT_WR)
+        with open_connections(hall, "127.0.0.1") as (connection,):
+            connection.sendall(junk)
+            connection.shutdown(socket.SHUT_WR)
             with suppress(ConnectionError):
-                while one.recv(4096):
+                while connection.recv(4096):
                     pass
         assert ask(hall, "GET", "/open").status == 200
 
 
-def test_many_sign_in_at_once(hall: Street) -> None:
+def test_simultaneous_sign_ins_get_separate_sessions(hall: Street) -> None:
     with ThreadPoolExecutor(12) as phones:
-        found = list(phones.map(lambda _: signed_in(hall, ADA)["cookie"], range(24)))
-    assert len(set(found)) == 24
+        cookies = list(phones.map(lambda _: signed_in(hall, ADA)["cookie"], range(24)))
+    assert len(set(cookies)) == 24
 
 
 def test_a_wrong_signature_is_refused_as_a_stranger(hall: Street) -> None:
-    asked = posted(hall, "/challenge", {}).json["challenge"]
+    challenge = posted(hall, "/challenge", {}).json["challenge"]
     key = {
         "key": "did:key:z6MkiTBz1ymuepAQ4HEHYSF1H8quG5GLVVQR3djdX3mDooWp",
-        "challenge": asked,
+        "challenge": challenge,
         "signature": "00" * 64,
     }
     for path in ("/session", "/who"):
-        said = posted(hall, path, key)
-        assert (said.status, said.json["rule"]) == (403, "stranger")
+        response = posted(hall, path, key)
+        assert (response.status, response.json["rule"]) == (403, "stranger")
 
 
-def test_waiting_applicants_page_asks_less_and_less_often(phones: Phones, hall: Street) -> None:
+def test_waiting_applicants_page_polls_with_backoff(phones: Phones, hall: Street) -> None:
     phone = phones.new()
-    # This phone's clock runs as fast as it can, and records how long the page would have waited.
+    # This script makes timers fire at once, and records how long the page would have waited.
     phone.add_init_script("""
         const [later, pauses] = [setTimeout, []];
         self.waited = new Promise((done) => {
@@ -139,7 +133,7 @@ def test_waiting_applicants_page_asks_less_and_less_often(phones: Phones, hall: 
     assert pauses[-1] == 300_000
 
 
-def test_hidden_page_follows_no_changes(phones: Phones) -> None:
+def test_hidden_page_closes_its_event_stream(phones: Phones) -> None:
     phone = phones.of(ADA)
     address = phone.url
     phone.goto("about:blank")  # otherwise the stream of the previous page might answer
@@ -151,9 +145,9 @@ def test_hidden_page_follows_no_changes(phones: Phones) -> None:
         turned(phone, away=False)
 
 
-def test_a_page_is_fetched_again_when_something_changed_before_it_followed(phones: Phones) -> None:
+def test_page_is_fetched_again_if_it_changed_before_its_stream_opened(phones: Phones) -> None:
     phone = phones.of(ADA, fresh=True)
-    new = """() => new Promise((done) => {
+    check_current = """() => new Promise((done) => {
       const told = new EventSource(`${document.body.dataset.path}/events`);
       told.addEventListener("ready", ({ data }) => {
         told.close();
@@ -161,12 +155,12 @@ def test_a_page_is_fetched_again_when_something_changed_before_it_followed(phone
       });
     })"""
 
-    def is_new() -> bool:
+    def is_current() -> bool:
         phone.reload()
-        return bool(phone.evaluate(new))
+        return bool(phone.evaluate(check_current))
 
     # Recent operations of others may change the council between a page and its stream, but not every time.
-    assert any(is_new() for _ in range(20))
+    assert any(is_current() for _ in range(20))
     phone.add_init_script(
         "document.addEventListener('readystatechange', () => (document.body.dataset.moment = 'earlier'))"
     )
@@ -174,7 +168,7 @@ def test_a_page_is_fetched_again_when_something_changed_before_it_followed(phone
         phone.reload()
 
 
-def test_a_page_is_fetched_only_for_what_it_does_not_show(phones: Phones, hall: Street) -> None:
+def test_page_is_fetched_again_only_for_changes_that_it_does_not_show(phones: Phones, hall: Street) -> None:
     phone = phones.of(ADA, fresh=True)
     # The test sends the page the same events as the hall would.
     phone.add_init_script("""
@@ -185,12 +179,12 @@ def test_a_page_is_fetched_only_for_what_it_does_not_show(phones: Phones, hall: 
         self.tell = async (moment) => (await stream).dispatchEvent(new MessageEvent("changed", { data: JSON.stringify({ moment }) }));
     """)
     phone.reload()
-    heard = """() => new Promise((ready) => {
+    subscribe = """() => new Promise((ready) => {
       const told = new Stream(`${document.body.dataset.path}/events`);
       told.addEventListener("ready", ({ data }) => ready(JSON.parse(data).moment));
       self.changed = new Promise((came) => told.addEventListener("changed", ({ data }) => came(JSON.parse(data).moment)));
     })"""
-    before = phone.evaluate(heard)
+    before = phone.evaluate(subscribe)
     hall.proposes(ADA, "A doormat", "Of coir.")
     after = phone.evaluate("changed")
     assert before != after

@@ -1,6 +1,4 @@
-"""Long tests of voting on the pages: every rule, hidden votes, no connection, keyboard only, two nodes, all results on
-one sheet.
-"""
+"""Browser tests of voting: every counting rule, hidden votes, offline votes, the keyboard, two nodes, printing."""
 
 import re
 from pathlib import Path
@@ -30,12 +28,12 @@ def marks(phone: Page) -> None:
     phone.get_by_role("group", name="Tom").get_by_text("0").click()
 
 
-def typed(phone: Page) -> None:
+def type_score(phone: Page) -> None:
     # If a browser dropped the comma, this would become 25.
-    for slip, told in (("2,5", "A whole number, in digits only"), ("25", "The most you can enter here is 20")):
-        phone.get_by_label("Mei").fill(slip)
+    for typo, message in (("2,5", "A whole number, in digits only"), ("25", "The most you can enter here is 20")):
+        phone.get_by_label("Mei").fill(typo)
         phone.get_by_role("button", name="Vote", exact=True).click()
-        assert told in phone.get_by_label("Mei").evaluate("(field) => field.validationMessage")
+        assert message in phone.get_by_label("Mei").evaluate("(field) => field.validationMessage")
     phone.get_by_label("Mei").fill("17")
 
 
@@ -68,7 +66,7 @@ def block(phone: Page) -> None:
         ("consent/1", (), {}, block, "block", "I can’t live with it"),
         ("approval/1", NAMES, {}, ticks, [0, 2], "Ali and Tom"),
         ("score/1", NAMES, {"settings": {"best": 5}}, marks, [5, None, 0], "Ali 5, Tom 0"),
-        ("majority-judgement/1", NAMES, {"settings": {"best": 20}}, typed, [None, 17, None], "Mei 17"),
+        ("majority-judgement/1", NAMES, {"settings": {"best": 20}}, type_score, [None, 17, None], "Mei 17"),
         ("irv/1", NAMES, {}, order, [[2], [0]], "Tom, then Ali"),
         ("equal-shares-cost/1", TASKS, MONEY, money, [[1, 1]], "Lamps"),
         ("equal-shares-points/1", TASKS, MONEY, points, [[1, 1], [2, 9]], "Lamps 1, A bike 9"),
@@ -89,7 +87,7 @@ def test_vote_under_each_rule_is_stored_as_entered(
     assert cast_of(hall, address, "Ben")["choice"] == choice
 
 
-def test_a_hidden_vote_is_remembered_by_the_phone_alone(phones: Phones, hall: Street) -> None:
+def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: Street) -> None:
     address = hall.asks("Do we ask Ali to leave?", hidden=True)
     phone = phones.of(BEN)
     phone.goto(address)
@@ -227,7 +225,7 @@ def test_options_can_be_ranked_by_dragging(phones: Phones, hall: Street) -> None
     vote(phone, "Tom, then Ali, then Mei")
 
 
-def test_two_phones_at_two_halls_see_each_others_votes_by_themselves(
+def test_votes_on_two_nodes_appear_on_both_without_a_reload(
     browser: Browser, phones: Phones, hall: Street, tmp_path: Path
 ) -> None:
     with at_adas(tmp_path / "ada", hall) as own, Phones(browser, own.url) as others:
@@ -257,11 +255,11 @@ def test_every_vote_prints_as_one_sheet(phones: Phones, hall: Street) -> None:
         assert sheets == 1, f"{phone.title()}: {sheets} sheets"
 
 
-def test_a_vote_reads_without_a_script(browser: Browser, phones: Phones, hall: Street) -> None:
+def test_ballot_page_is_readable_without_javascript(browser: Browser, phones: Phones, hall: Street) -> None:
     address = hall.asks("Do we paint the boat?")
     cookies = phones.of(BEN).context.cookies()
     context = browser.new_context(java_script_enabled=False)
-    context.add_cookies(cookies)  # type: ignore[arg-type]  # as it gives them
+    context.add_cookies(cookies)  # type: ignore[arg-type]  # Playwright returned them in this form
     page = context.new_page()
     page.goto(address)
     expect(page.get_by_role("heading", name="Do we paint the boat?")).to_be_visible()

@@ -1,6 +1,4 @@
-"""Test of the import of earlier debts: the page first shows Splitwise's export, then asks each person who owes
-something.
-"""
+"""Test of importing earlier debts from a Splitwise export, which the page shows before it records anything."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,6 +1,4 @@
-"""Tests on phones of people with a task from the council: a delegate with a second phone, and a committee; and how both
-are ended.
-"""
+"""Browser test: a delegate adds a second phone and is recalled, and a committee's decision is overturned."""
 
 import pytest
 from playwright.sync_api import expect
@@ -16,7 +14,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: St
     quin = phones.of(QUIN, council="Reed Lane")
     quin.get_by_role("link", name="Us", exact=True).click()
     quin.get_by_role("link", name="See their questions").click()
-    above = quin.url
+    parent_url = quin.url
     quin.get_by_text("Cannot sign there on this phone?").click()
     words = quin.get_by_label("Your 24 recovery words")
     words.fill(seed_to_words(SAM.seed))
@@ -34,7 +32,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: St
     expect(quin.locator("#talk")).to_contain_text("From Reed Lane: gladly.")
 
     pia = phones.of(PIA, council="Reed Lane")
-    pia.goto(above)
+    pia.goto(parent_url)
     pia.get_by_text("Quin should step down").click()
     assert barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()
@@ -43,7 +41,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: St
     pia.get_by_role("button", name="Yes", exact=True).click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     agrees(hall, "Reed Lane", RAE, pia)
-    pia.goto(above)
+    pia.goto(parent_url)
     expect(pia.get_by_role("heading", name="Who could represent us?")).to_be_visible()
     expect(pia.get_by_text("Quin should step down")).to_have_count(0)
 

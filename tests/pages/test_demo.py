@@ -1,4 +1,4 @@
-"""Test of the demo of the pages: a person who has never used them presses one button, and acts as a member called Nina."""
+"""Tests of the browser demos (`moot demo --hall` and `--host`), as a first-time visitor uses them."""
 
 import json
 import os
@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 
 
 @holds_for("hour", range(24))
-def test_the_vote_on_the_money_is_urgent_at_any_time(hour: int) -> None:
+def test_demo_deadline_is_always_between_an_hour_and_a_day_away(hour: int) -> None:
     for minute in (0, 1, 30, 59):
         now = datetime(2026, 12, 31, hour, minute, 30, tzinfo=UTC)
         left = get_next_evening(now) / 1000 - now.timestamp()
@@ -59,15 +59,15 @@ def test_demo_visitor_starts_a_group_that_friends_join(tmp_path: Path, browser: 
         stdout=subprocess.PIPE,
     ) as demonstration:
         assert demonstration.stdout is not None
-        told = json.loads(demonstration.stdout.readline())
+        links = json.loads(demonstration.stdout.readline())
         phone = browser.new_page()
         phone.set_default_timeout(PATIENCE)
-        phone.goto(told["join"])
+        phone.goto(links["join"])
         phone.get_by_label("Your name").fill("Zoe")
         phone.get_by_role("button", name="Ask to join").click()
         expect(phone.get_by_role("heading", name="When do we meet?")).to_be_visible()
 
-        phone.goto(told["start"])
+        phone.goto(links["start"])
         phone.get_by_label("Your group’s name").fill("Barn")
         phone.get_by_label("Your name").fill("Zoe")
         phone.get_by_role("button", name="Start").click()

@@ -1,6 +1,4 @@
-"""Tests of new and lost phones: adding one with the 24 recovery words, or with an invitation if these are lost too, and
-removing one.
-"""
+"""Tests of adding a phone, with the 24 recovery words or with an invitation, and of removing a lost one."""
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
@@ -11,7 +9,7 @@ from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.test_main_pages import propose
 
 
-def by_words(phones: Phones, hall: Street, lost: bool = False) -> Page:
+def add_phone_with_words(phones: Phones, hall: Street, lost: bool = False) -> Page:
     """Enter Ben's 24 recovery words on a new phone, which then waits for a member's confirmation; return its page.
 
     lost: whether he says that he has lost his old phone.
@@ -25,17 +23,17 @@ def by_words(phones: Phones, hall: Street, lost: bool = False) -> Page:
     return new
 
 
-def known(phones: Phones) -> Page:
+def open_confirmation(phones: Phones) -> Page:
     """Return Cleo's page, once it asks her to confirm Ben's new phone."""
     cleo = phones.of(CLEO)
     card = cleo.locator("#turns .turn", has_text="Ben has a new phone.")
     expect(card).to_be_visible()
-    # If another item is open, the new one arrives closed.
+    # If another item is expanded, the new one is collapsed when it arrives.
     card.evaluate("(one) => { one.open = true; }")
     return cleo
 
 
-def others_of(phones: Phones, hall: Street) -> tuple[Page, Locator, int]:
+def find_other_phones(phones: Phones, hall: Street) -> tuple[Page, Locator, int]:
     """Return the page on which Ben manages his phones, the buttons to remove his other phones, and how many there are."""
     ben = phones.of(BEN)
     ben.goto(f"{hall.path}/me")  # the page is complete then, so they can be counted
@@ -44,18 +42,18 @@ def others_of(phones: Phones, hall: Street) -> tuple[Page, Locator, int]:
 
 
 @pytest.mark.long
-def test_a_lost_phone_is_revoked_by_the_press_that_admits_the_new_one(phones: Phones, hall: Street) -> None:
-    first = by_words(phones, hall)
-    known(phones).get_by_role("button", name="Yes, confirm it").click()
+def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Street) -> None:
+    first = add_phone_with_words(phones, hall)
+    open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
     expect(first.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     propose(first, "A hammock", "Between the walnut and the wall.")
-    second = by_words(phones, hall, lost=True)
+    second = add_phone_with_words(phones, hall, lost=True)
     expect(second.get_by_text("Tick the one that you have lost")).to_be_visible()
     assert barriers(second) == []
     second.get_by_role("checkbox", name="In use since").first.check()
     second.get_by_role("button", name="It’s me").click()
     expect(second.get_by_text("Now a member has to confirm it.")).to_be_visible()
-    cleo = known(phones)
+    cleo = open_confirmation(phones)
     expect(cleo.get_by_text("The old one is lost, and will be removed.")).to_be_visible()
     assert barriers(cleo) == []
     cleo.get_by_role("button", name="Yes, confirm it").click()
@@ -66,7 +64,7 @@ def test_a_lost_phone_is_revoked_by_the_press_that_admits_the_new_one(phones: Ph
     first.reload()
     expect(first.get_by_role("heading", name="This page is for members.")).to_be_visible()
     # People can remove their other phones from any phone that they still have.
-    ben, others, before = others_of(phones, hall)
+    ben, others, before = find_other_phones(phones, hall)
     others.first.click()
     assert barriers(ben) == []
     ben.get_by_role("button", name="Remove").first.click()
@@ -80,13 +78,14 @@ def test_a_lost_phone_is_revoked_by_the_press_that_admits_the_new_one(phones: Ph
 
 @pytest.mark.long
 def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: Street) -> None:
-    new = by_words(phones, hall)
-    known(phones).get_by_role("button", name="Yes, confirm it").click()
+    new = add_phone_with_words(phones, hall)
+    open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
     expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
-    _, others, before = others_of(phones, hall)
+    _, others, before = find_other_phones(phones, hall)
     new.get_by_role("link", name="Ben", exact=True).click()
     new.get_by_label("I won’t use this browser again").check()
-    new.get_by_role("button", name="Sign out").click()  # without the words: it signed its own removal when it was added
+    # No recovery words are needed, because the phone's removal was signed in advance when it was added.
+    new.get_by_role("button", name="Sign out").click()
     expect(new.get_by_role("heading", name="This page is for members.")).to_be_visible()
     expect(others).to_have_count(before - 1)
 
@@ -103,22 +102,22 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     digits = lea.locator("#digits").inner_text()
     assert barriers(lea) == []
 
-    def comes_with_the_letter() -> Page:
+    def enter_invitation_code() -> Page:
         phone = phones.new()
         phone.goto(f"{hall.url}/open")
         phone.get_by_label("The nine-digit code").fill(digits)
         phone.get_by_role("button", name="Continue").click()
         return phone
 
-    new = comes_with_the_letter()
+    new = enter_invitation_code()
     expect(new.get_by_role("heading", name="Are you Noa?")).to_be_visible()
     assert barriers(new) == []
     new.get_by_role("button", name="Yes, it’s me").click()
     expect(new.locator("#words li")).to_have_count(24)
     new.get_by_role("link", name="Remind me tomorrow").click()
     expect(new.get_by_text("Your neighbours have been asked.")).to_be_visible()
-    # The letter has been used: no one can join with it again.
-    expect(comes_with_the_letter().get_by_text("This code is wrong or has expired.")).to_be_visible()
+    # The invitation has been used: no one can join with it again.
+    expect(enter_invitation_code().get_by_text("This code is wrong or has expired.")).to_be_visible()
     lea.goto(hall.place(hall.others["Fir Lane"]))
     expect(lea.get_by_text("Once 2 of us have confirmed it, the new phone acts for Noa")).to_be_visible()
     assert barriers(lea) == []

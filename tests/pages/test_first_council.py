@@ -1,6 +1,4 @@
-"""Tests of the first evening of a council: it is founded in the browser of the node's computer, and makes its first
-decision.
-"""
+"""Tests of a council's first evening: it is founded in a browser on the node's computer, and makes a decision."""
 
 import re
 from collections.abc import Iterator
@@ -17,12 +15,12 @@ from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")
-_PRIVATE = "navigator.storage.getDirectory = () => Promise.reject(new DOMException('', 'SecurityError'))"
+_PRIVATE_WINDOW = "navigator.storage.getDirectory = () => Promise.reject(new DOMException('', 'SecurityError'))"
 """A script that raises the error with which Firefox refuses storage in a private window."""
 
 
 @contextmanager
-def browsers(browser: Browser, home: Path) -> Iterator[Phones]:
+def open_browsers(browser: Browser, home: Path) -> Iterator[Phones]:
     """Run a node without any council, and open browsers on its computer."""
     with computer(home) as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
         yield phones
@@ -31,33 +29,33 @@ def browsers(browser: Browser, home: Path) -> Iterator[Phones]:
 @pytest.fixture
 def evening(browser: Browser, tmp_path: Path) -> Iterator[Phones]:
     """Browsers on a computer whose node has no council yet."""
-    with browsers(browser, tmp_path / "hall") as phones:
+    with open_browsers(browser, tmp_path / "hall") as phones:
         yield phones
 
 
 def begins(page: Page, name: str) -> None:
-    """Fill in the form that founds a council, and press "Start". name: that of the founder."""
+    """Fill in the form that founds a council, with `name` as the founder, and press "Start"."""
     page.get_by_label("Your group’s name").fill("Mill Street")
     page.get_by_label("How many people have agreed to take part?").fill("3")
     page.locator("#begin").get_by_label("Your own name").fill(name)
     page.get_by_role("button", name="Start", exact=True).click()
 
 
-def never_sent(route: Route) -> None:
+def abort_request(route: Route) -> None:
     """Break a phone's connection before the council's web server receives anything of its request."""
     route.abort()
 
 
-def test_three_neighbours_begin_and_decide(evening: Phones) -> None:
+def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) -> None:
     private = evening.new()
-    private.add_init_script(_PRIVATE)
+    private.add_init_script(_PRIVATE_WINDOW)
     private.goto(evening.url)
     begins(private, "Ana")
     expect(private.get_by_text("This is a private window, which saves nothing.")).to_be_visible()
 
     late = evening.new()
     late.goto(evening.url)
-    next_time(late, "**/begin?*", never_sent)
+    next_time(late, "**/begin?*", abort_request)
     begins(late, "Dan")
     expect(late.get_by_text(BROKEN)).to_be_visible()
 
@@ -74,15 +72,15 @@ def test_three_neighbours_begin_and_decide(evening: Phones) -> None:
     next_time(ana, "**/begin?*", unanswered)
     begins(ana, "Ana")
     expect(ana.get_by_text(BROKEN)).to_be_visible()
-    stumbles = {"rule": "fault", "message": "Something went wrong on the hall’s computer."}
-    next_time(ana, "**/session", lambda route: route.fulfill(status=500, json=stumbles))
+    server_error = {"rule": "fault", "message": "Something went wrong on the hall’s computer."}
+    next_time(ana, "**/session", lambda route: route.fulfill(status=500, json=server_error))
     ana.get_by_role("button", name="Start", exact=True).click()
     expect(ana.get_by_text("Something went wrong on the hall’s computer.")).to_be_visible()
     ana.get_by_role("button", name="Start", exact=True).click()
     words = ana.locator("#words li")
     expect(words).to_have_count(24)
 
-    # Her own phone has her words, and no one else could confirm it.
+    # Ana adds her phone with her recovery words. As the only member, she confirms it herself.
     own = evening.new()
     own.goto(f"{evening.url}/phone")
     own.get_by_label("Your 24 recovery words").fill(" ".join(words.all_inner_texts()))
@@ -94,7 +92,7 @@ def test_three_neighbours_begin_and_decide(evening: Phones) -> None:
     expect(own.get_by_role("navigation", name="Mill Street")).to_be_visible()
     other.close()
 
-    # Dan's keys were created for a council that another browser has founded.
+    # Dan tries again, but meanwhile another browser has founded the council.
     late.get_by_role("button", name="Start", exact=True).click()
     expect(late.get_by_text("There is already a council here: Mill Street.")).to_be_visible()
     late.reload()
@@ -146,7 +144,7 @@ def test_three_neighbours_begin_and_decide(evening: Phones) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_second_computer_keeps_a_copy(evening: Phones, browser: Browser, tmp_path: Path) -> None:
+def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Browser, tmp_path: Path) -> None:
     assert Here(int(evening.url.rpartition(":")[2])).begins(ANA).status == 200
     ana = evening.of(ANA, council="Mill Street")
     ana.get_by_role("link", name="Create an invitation").click()
@@ -155,7 +153,7 @@ def test_a_second_computer_keeps_a_copy(evening: Phones, browser: Browser, tmp_p
     ana.get_by_text("For a computer that will keep a copy").click()
     invitation = ana.locator("#invitation").inner_text()
     assert barriers(ana) == []
-    with browsers(browser, tmp_path / "mill") as mill:
+    with open_browsers(browser, tmp_path / "mill") as mill:
         ben = mill.new()
         ben.goto(mill.url)
         ben.get_by_text("I have an invitation").click()

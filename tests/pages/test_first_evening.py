@@ -1,7 +1,6 @@
-"""Tests of the first evening of a group on a server that hosts councils: two names and one press, a link for the chat,
-and a first question.
+"""Tests of a group's first evening on a hosting server: starting it, inviting by chat, and a first question.
 
-It needs no computer, no account and no recovery words, and every page says who runs the server.
+The group needs no computer, no account and no recovery words, and every page says who runs the server.
 """
 
 import re
@@ -16,13 +15,13 @@ from tests.hosts import DOMAIN, HostHome
 from tests.pages.halls import Phones, barriers, settled
 from tests.warm_moot import Warm
 
-SHARED = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
-"""A script that replaces the dialog in which phones ask how to share something, and which the headless browser lacks."""
+FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
+"""A script that stands in for the share dialog of phones, which the headless browser lacks."""
 NARROW = {"width": 360, "height": 740}
 
 
 @contextmanager
-def chat(page: Page, button: str) -> Iterator[list[str]]:
+def share_link(page: Page, button: str) -> Iterator[list[str]]:
     """Press a button that shares a link in a chat; yield a list with the link."""
     sent: list[str] = []
     page.get_by_role("button", name=button).click()
@@ -41,15 +40,15 @@ def phones(browser: Browser, tmp_path: Path, warm_moot: Warm) -> Iterator[Phones
             yield made
 
 
-def phone(phones: Phones) -> Page:
+def create_phone(phones: Phones) -> Page:
     page = phones.new(viewport=NARROW)
-    page.add_init_script(SHARED)
+    page.add_init_script(FAKE_SHARE)
     return page
 
 
-def asks_to_join(phones: Phones, link: str, name: str) -> Page:
+def ask_to_join(phones: Phones, link: str, name: str) -> Page:
     """Open a group's link on a new phone, and ask to join with this name; return the phone's page."""
-    page = phone(phones)
+    page = create_phone(phones)
     page.goto(link)
     page.get_by_label("Your name").fill(name)
     page.get_by_role("button", name="Ask to join").click()
@@ -57,9 +56,9 @@ def asks_to_join(phones: Phones, link: str, name: str) -> Page:
     return page
 
 
-def starts(phones: Phones, group: str) -> Page:
+def start_group(phones: Phones, group: str) -> Page:
     """Start a group as Ana, which takes two names and one press; return her phone's page."""
-    ana = phone(phones)
+    ana = create_phone(phones)
     ana.goto(phones.url)
     expect(ana.get_by_text("Valley Federation runs this server. They can read everything")).to_be_visible()
     ana.get_by_label("Your group’s name").fill(group)
@@ -72,24 +71,24 @@ def starts(phones: Phones, group: str) -> Page:
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
-    ana = starts(phones, "Larch House")
+    ana = start_group(phones, "Larch House")
     expect(ana.get_by_role("link", name="See the vote")).to_be_visible()
     expect(ana.get_by_text("recovery words")).to_be_hidden()
     assert barriers(ana) == []
-    with chat(ana, "Send the link") as (link,):
-        guest = phone(phones)
+    with share_link(ana, "Send the link") as (link,):
+        guest = create_phone(phones)
         guest.goto(link)
         expect(guest.get_by_text("Then one of them lets you in.")).to_be_visible()
         assert barriers(guest) == []
-        ben = asks_to_join(phones, link, "Ben")
+        ben = ask_to_join(phones, link, "Ben")
     assert barriers(ben) == []
-    with chat(ben, "Tell them in the chat") as (address,):
+    with share_link(ben, "Tell them in the chat") as (address,):
         assert address == link.partition("/open")[0]
     expect(ana.get_by_text("Ben wants to join.")).to_be_visible()
     ana.get_by_role("button", name="Let them in").click()
     expect(ben.get_by_role("heading", name="2 of us are here.")).to_be_visible()
 
-    others = [asks_to_join(phones, link, name) for name in ("Cleo", "Dan", "Eve", "Finn", "Gül", "Hugo")]
+    others = [ask_to_join(phones, link, name) for name in ("Cleo", "Dan", "Eve", "Finn", "Gül", "Hugo")]
     expect(ben.get_by_role("heading", name="Hugo want to join.")).to_be_visible()
     assert barriers(ben) == []
     ben.get_by_role("button", name="Let them in").click()
@@ -112,9 +111,9 @@ def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
 
 
 @pytest.mark.long
-def test_a_group_starts_again_on_its_first_day(phones: Phones, warm_moot: Warm) -> None:
+def test_group_can_be_started_again_on_its_first_day(phones: Phones, warm_moot: Warm) -> None:
     warm_moot.clock.pass_by(30 * 86_400)  # so the clock of Ana's phone is a month behind
-    ana = starts(phones, "Larch Hose")
+    ana = start_group(phones, "Larch Hose")
     room = ana.url.partition("/c/")[0]
     ana.get_by_role("link", name="What they can see").click()
     expect(ana.get_by_role("heading", name="What Valley Federation can see")).to_be_visible()

@@ -1,7 +1,6 @@
-"""Test of a council's pages behind a gateway (a public server that forwards connections to the council's node), as
-people use them.
+"""Tests of a council's pages behind a gateway, a public server that forwards connections to the council's node.
 
-It runs the gateway, a certificate authority, the node, and phones.
+They run the gateway, a certificate authority, the node, and phones.
 """
 
 import json
@@ -24,17 +23,14 @@ from tests.pages.raw_requests import line, posted
 pytestmark = [pytest.mark.long]
 
 
-def found(home: Path, check: str = "gate") -> list[str]:
-    """Return what `moot doctor` reports about the gateway, the public server that forwards phones to the council's web
-    server, or about another of its checks.
-    """
-    said = json.loads(moot(home, "doctor", "--json", code=None))["findings"]
-    return [one["message"] for one in said if one["check"] == check]
+def run_doctor(home: Path, check: str = "gate") -> list[str]:
+    """Return the messages that `moot doctor` reports for one of its checks."""
+    findings = json.loads(moot(home, "doctor", "--json", code=None))["findings"]
+    return [finding["message"] for finding in findings if finding["check"] == check]
 
 
-def visits(hall: Street, digits: str, source: str = "127.0.0.1") -> str:
-    """Enter an invitation code on a phone; return `in` if the council's server accepts it, and otherwise the rule that
-    refuses it.
+def submit_code(hall: Street, digits: str, source: str = "127.0.0.1") -> str:
+    """Submit an invitation code; return `in` if the server accepts it, and otherwise the rule that refuses it.
 
     source: the phone's address.
     """
@@ -42,14 +38,14 @@ def visits(hall: Street, digits: str, source: str = "127.0.0.1") -> str:
     return "in" if answer.status == 200 else str(answer.json["rule"])
 
 
-def anew(node: NodeProcess) -> None:
+def restart_node(node: NodeProcess) -> None:
     """Restart the node of the council or of the gateway."""
     node.end(signal.SIGTERM)
     node.begin()
     node.ready()
 
 
-def moved(node: NodeProcess, home: Path) -> None:
+def move_node(node: NodeProcess, home: Path) -> None:
     """Restore a node from a backup in the folder `home`, as on a new computer, and delete the old one."""
     file = home.with_suffix(".backup")
     moot(node.home, "backup", str(file))
@@ -68,7 +64,7 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
     names = tmp_path / "names"
     monkeypatch.setenv("NAMES", str(names))
     with town(tmp_path) as (gate, hall), Phones(browser, hall.url) as phones:
-        digits = joins_with_a_letter(phones)
+        digits = use_invitation(phones)
         ben = phones.of(BEN)
         ballot = hall.asks("Do we paint the door?")
         expect(ben.get_by_text("Do we paint the door?").first).to_be_visible()
@@ -76,19 +72,19 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
         logs = [node.home / "node.log" for node in (gate, hall.node)]
         before = [log.read_text() for log in logs]
         with ThreadPoolExecutor(10) as together:
-            assert set(together.map(partial(visits, hall), ["0" * 12] * 20)) == {"stranger"}
-            assert set(together.map(partial(visits, hall), [digits] * 50)) == {"in"}, (
+            assert set(together.map(partial(submit_code, hall), ["0" * 12] * 20)) == {"stranger"}
+            assert set(together.map(partial(submit_code, hall), [digits] * 50)) == {"in"}, (
                 "one room is one address at the gate"
             )
             elsewhere = [f"127.0.1.{number + 1}" for number in range(30)]
-            assert set(together.map(partial(visits, hall, "0" * 12), elsewhere)) == {"stranger"}
+            assert set(together.map(partial(submit_code, hall, "0" * 12), elsewhere)) == {"stranger"}
         assert [log.read_text() for log in logs] == before, "nothing tells who was there, nor when"
 
-        assert found(hall.node.home) == [
+        assert run_doctor(hall.node.home) == [
             f"Phones reach the pages at {hall.url} through the gate, which cannot read them."
         ]
-        assert "Connected now: 1" in found(gate.home)[0]
-        assert "None of the" in found(hall.node.home, "peers")[0], "a gate keeps no copy of what is said here"
+        assert "Connected now: 1" in run_doctor(gate.home)[0]
+        assert "None of the" in run_doctor(hall.node.home, "peers")[0], "a gate keeps no copy of what is said here"
 
         # The gateway moves to another server, and the hall finds it by its name.
         settings = gate.home / "settings.toml"
@@ -98,21 +94,21 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
             f'{at[0]}gate_listen = ["/ip4/127.0.0.2{at[2].strip()[:-1]}, "/ip4/127.0.0.1{at[2].strip()[:-1]}]\n'
         )
         names.write_text("127.0.0.2")
-        moved(gate, tmp_path / "gate2")
-        votes(ben, ballot)
+        move_node(gate, tmp_path / "gate2")
+        vote_yes(ben, ballot)
 
         # The hall's saved data about its gateway is damaged; then the hall moves to another computer.
         (hall.node.home / "hall" / "gate.json").write_bytes(b"{")
-        anew(hall.node)
-        moved(hall.node, tmp_path / "hall2")
+        restart_node(hall.node)
+        move_node(hall.node, tmp_path / "hall2")
         ben.reload()
         expect(ben.get_by_text("You said: Yes.")).to_be_visible()
 
-        gets_another_address(phones, ben, gate, hall)
-        gate_ends(gate, hall)
+        change_address(phones, ben, gate, hall)
+        shut_down_gateway(gate, hall)
 
 
-def test_a_commune_with_a_name_of_its_own_changes_its_gate(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_hall_with_its_own_domain_can_change_gateways(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     own, names, beside = "hall.mill.test", tmp_path / "names", "gate.beside.test 127.0.0.2\n127.0.0.1\n"
     names.write_text(f"{own} 192.0.2.9\n{beside}")
     monkeypatch.setenv("NAMES", str(names))
@@ -120,32 +116,32 @@ def test_a_commune_with_a_name_of_its_own_changes_its_gate(tmp_path: Path, monke
         port, home = int(hall.url.rpartition(":")[2]), hall.node.home
         with gate_at(tmp_path / "beside", port, "beside.test", "127.0.0.2", hall.node.warm) as other:
 
-            def answers(gate: str) -> bool:
+            def is_reachable(gate: str) -> bool:
                 """Whether a phone gets an answer through a gateway for that name."""
                 with closing(line(Street(hall.world, hall.node, f"https://{own}:{port}"), to=gate)) as phone:
                     phone.request("GET", "/", headers={"host": f"{own}:{port}"})
                     return phone.getresponse().status != 421
 
-            words = [*invited(gate, own), "--instead"]
-            moot(home, *words, code=1)
-            assert f"{own}. A 127.0.0.1" in found(home)[-1]
+            args = [*invited(gate, own), "--instead"]
+            moot(home, *args, code=1)
+            assert f"{own}. A 127.0.0.1" in run_doctor(home)[-1]
             names.write_text(beside)
-            moot(home, *words)
-            assert answers("127.0.0.1")
+            moot(home, *args)
+            assert is_reachable("127.0.0.1")
             moot(home, *invited(other, own))
-            assert answers("127.0.0.2")
-            assert answers("127.0.0.1"), "phones come by both until all have heard where the name leads now"
+            assert is_reachable("127.0.0.2")
+            assert is_reachable("127.0.0.1"), "phones come by both until all have heard where the name leads now"
             assert "gate.gate.test" in moot(home, "gate", "leave")
 
 
-def gets_another_address(phones: Phones, ben: Page, gate: NodeProcess, hall: Street) -> None:
-    """Give the council's web server another name at the gateway, which forwards phones to it, and let Ben's phone move
-    to the new address. Browsers store keys per address. Ben's phone passes its own key on to the server's next address,
-    and to no other.
+def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: Street) -> None:
+    """Give the hall another name at the gateway, and let Ben's phone move to the new address.
+
+    Browsers store keys per address, so the phone passes its key on to the hall's next address, and to no other.
     """
-    line = invited(gate, "lane")
-    moot(hall.node.home, *line, code=1)
-    moot(hall.node.home, *line, "--instead")
+    args = invited(gate, "lane")
+    moot(hall.node.home, *args, code=1)
+    moot(hall.node.home, *args, "--instead")
     ben.reload()
     ben.get_by_role("link", name="Move this phone over").click()
     expect(ben.get_by_role("heading", name="The hall has a new address.")).to_be_visible()
@@ -158,7 +154,7 @@ def gets_another_address(phones: Phones, ben: Page, gate: NodeProcess, hall: Str
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
-def joins_with_a_letter(phones: Phones) -> str:
+def use_invitation(phones: Phones) -> str:
     """Create an invitation on one phone, and use its code on another; return the code."""
     finn = phones.of(FINN, council="Kiln Lane")
     finn.get_by_role("link", name="Us", exact=True).click()
@@ -174,19 +170,17 @@ def joins_with_a_letter(phones: Phones) -> str:
     return digits
 
 
-def votes(ben: Page, ballot: str) -> None:
-    """Vote yes on Ben's phone. ballot: the address of the vote's page."""
+def vote_yes(ben: Page, ballot: str) -> None:
+    """Vote yes on Ben's phone, on the page at the address `ballot`."""
     ben.goto(ballot)
     ben.get_by_role("radio", name="Yes").check()
     ben.get_by_role("button", name="Vote", exact=True).click()
     expect(ben.get_by_role("heading", name="Thank you")).to_be_visible()
 
 
-def gate_ends(gate: NodeProcess, hall: Street) -> None:
-    """Withdraw the web server's name at the gateway, which forwards phones to it, and then stop the gateway. Each time,
-    `moot doctor` must report it.
-    """
+def shut_down_gateway(gate: NodeProcess, hall: Street) -> None:
+    """Withdraw the hall's name and then stop the gateway, and check that `moot doctor` reports each step."""
     moot(gate.home, "gate", "end", "lane")
-    assert "can no longer use" in found(hall.node.home)[0]
+    assert "can no longer use" in run_doctor(hall.node.home)[0]
     gate.end(signal.SIGTERM)
-    assert "has no connection to others" in found(hall.node.home)[0]
+    assert "has no connection to others" in run_doctor(hall.node.home)[0]

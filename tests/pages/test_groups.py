@@ -1,4 +1,4 @@
-"""A group on three phones: Ada starts it with Ben and Cleo, and Dov, who lives there too, never learns of it."""
+"""Test of a group within a council: Ada starts it with Ben and Cleo, and Dov cannot see it until he is invited."""
 
 from pathlib import Path
 
@@ -11,7 +11,7 @@ from tests.small_councils import Person, World
 DOV = Person("Dov")
 
 
-def with_dov(world: World) -> None:
+def admit_dov(world: World) -> None:
     admitted(world, DOV, [ADA, BEN, CLEO])
 
 
@@ -30,7 +30,7 @@ def start_group(phone: Page, name: str, *people: str) -> str:
 
 @pytest.mark.long
 def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path: Path) -> None:
-    with street(tmp_path / "hall", past=with_dov) as hall, Phones(browser, hall.url) as phones:
+    with street(tmp_path / "hall", past=admit_dov) as hall, Phones(browser, hall.url) as phones:
         ada, ben, cleo, dov = map(phones.of, (ADA, BEN, CLEO, DOV))
         garden = start_group(ada, "Garden", "Ben", "Cleo")
         expect(ada.get_by_text("has not answered yet")).to_have_count(2)

@@ -35,7 +35,7 @@ def test_a_guest_reads_a_public_council_and_checks_a_proof(phones: Phones, hall:
 
 
 @pytest.mark.long
-def test_a_member_whose_session_has_ended_gets_the_members_page(phones: Phones, hall: Street) -> None:
+def test_member_with_an_expired_session_is_not_shown_the_guest_page(phones: Phones, hall: Street) -> None:
     uma, address = phones.of(ULLA, council="Lake Road", fresh=True), hall.place(hall.others["Lake Road"])
     uma.goto(f"{address}/decided")
     uma.context.clear_cookies()

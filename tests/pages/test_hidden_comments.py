@@ -1,6 +1,4 @@
-"""Tests on the pages: hiding comments for a public reason, appealing against that, muting a person, and deleting one's
-own comments.
-"""
+"""Browser tests of hiding a comment for a public reason, appealing, muting a person, and deleting a comment."""
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -18,9 +16,9 @@ def write(phone: Page, words: str) -> None:
     expect(phone.locator("#talk")).to_contain_text(words[:20])
 
 
-def more(phone: Page, words: str) -> None:
-    """Open the page with the options for the comment that contains `words`."""
-    phone.locator("#talk li").filter(has_text=words).get_by_role("link", name="More options for what").first.click()
+def more(phone: Page, text: str) -> None:
+    """Open the page with the options for the comment that contains `text`."""
+    phone.locator("#talk li").filter(has_text=text).get_by_role("link", name="More options for what").first.click()
 
 
 @pytest.mark.long
@@ -82,7 +80,7 @@ def test_person_is_muted_on_one_phone_only(phones: Phones, hall: Street) -> None
 
 
 @pytest.mark.long
-def test_the_reasons_are_kept_together(phones: Phones, hall: Street) -> None:
+def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Street) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A goat", "For the meadow."))
     write(ada, "It eats the grass.")
@@ -98,7 +96,7 @@ def test_the_reasons_are_kept_together(phones: Phones, hall: Street) -> None:
 
 
 @pytest.mark.long
-def test_a_long_thread_shows_its_last_answers(phones: Phones) -> None:
+def test_long_thread_collapses_its_earlier_replies(phones: Phones) -> None:
     eve = phones.of(EVE, council="Oak Yard")
     eve.get_by_role("link", name="Proposals", exact=True).click()
     eve.get_by_role("link", name="A hedge").click()
@@ -111,10 +109,10 @@ def test_a_long_thread_shows_its_last_answers(phones: Phones) -> None:
 
 
 def test_only_members_can_be_muted(hall: Street) -> None:
-    place = hall.path.removeprefix(hall.url)
-    who = signed_in(hall, BEN)
+    path = hall.path.removeprefix(hall.url)
+    headers = signed_in(hall, BEN)
     (proposal, *_) = hall.world.council.talk.proposals
     for member in (format_operation_id(proposal), "", "nobody"):
-        assert posted(hall, f"{place}/unread", {"member": member, "muted": True}, **who).status in (400, 403), member
-    said = ask(hall, "GET", f"{place}/w/{format_operation_id(hall.world.council.id)}", cookie=who["cookie"])
-    assert said.status == 403, "the founding is no word in the talk"
+        assert posted(hall, f"{path}/unread", {"member": member, "muted": True}, **headers).status in (400, 403), member
+    response = ask(hall, "GET", f"{path}/w/{format_operation_id(hall.world.council.id)}", cookie=headers["cookie"])
+    assert response.status == 403, "the founding is no word in the talk"

@@ -1,7 +1,4 @@
-"""Test with communes without a computer of their own, which decide together with others.
-
-Their councils run on servers, and only when needed.
-"""
+"""Test of a federation with communes whose councils are hosted on servers, where they run only on demand."""
 
 import contextlib
 import time
@@ -44,29 +41,31 @@ class HostedCommune(Commune):
     home: Path
     clock: Clock
 
-    def keeps(self, there: int) -> None:
+    def keeps(self, count: int) -> None:
         """Wait until the hosted council's process has stored this many councils."""
 
-        def look() -> bool | None:
+        def has_enough() -> bool | None:
             with closing(Store(self.home / "folkmoot.db")) as store:
-                return store.count()[0] >= there or None
+                return store.count()[0] >= count or None
 
-        self.clock.wait_for(look)
+        self.clock.wait_for(has_enough)
 
 
 @contextlib.contextmanager
-def hosted(host: HostHome, browser: Browser, label: str, name: str, clock: Clock) -> Iterator[HostedCommune]:
+def open_hosted_commune(
+    host: HostHome, browser: Browser, label: str, name: str, clock: Clock
+) -> Iterator[HostedCommune]:
     with Phones(browser, f"https://{label}.{host.domain}:{host.port}", Pocket()) as phones:
-        made = HostedCommune(name, None, phones)
-        made.home, made.clock = host.path / "rooms" / label, clock
-        yield made
+        result = HostedCommune(name, None, phones)
+        result.home, result.clock = host.path / "rooms" / label, clock
+        yield result
 
 
-def put(host: HostHome, label: str, name: str, *people: Person) -> None:
+def install_council(host: HostHome, label: str, name: str, *people: Person) -> None:
     clock = time.time_ns() // 1_000_000 - DAY * 1000
     world = World(people[0], small_charter(name, rules=["folkmoot/3"]), (Teller(name),), clock, named=True)
-    for place, who in enumerate(people[1:], 1):
-        admitted(world, who, list(people[:place]))
+    for index, who in enumerate(people[1:], 1):
+        admitted(world, who, list(people[:index]))
     trio.run(put_council, host, label, world, 2)
 
 
@@ -79,11 +78,11 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         moot = stack.enter_context(warm_here(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
         stack.enter_context(moving(moot.clock))
         one, other = HostHome(tmp_path / "one"), HostHome(tmp_path / "other", domain="lake.test")
-        put(one, HILL, "Hill", LEA, MAX, UMA)
-        put(other, DOCK, "Dock", OTTO, NIA, TOM)
+        install_council(one, HILL, "Hill", LEA, MAX, UMA)
+        install_council(other, DOCK, "Dock", OTTO, NIA, TOM)
         for host in (one, other):
             stack.enter_context(host.running(moot))
-        hill = stack.enter_context(hosted(one, browser, HILL, "Hill", moot.clock))
-        dock = stack.enter_context(hosted(other, browser, DOCK, "Dock", moot.clock))
+        hill = stack.enter_context(open_hosted_commune(one, browser, HILL, "Hill", moot.clock))
+        dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, "Dock", moot.clock))
         elder = stack.enter_context(commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
         begin_together(hill, dock, elder)

@@ -22,7 +22,7 @@ MAX_PRESSES: Final = 4
 
 
 class Neighbour(Thumb):
-    """Someone's phone, on which typing does not count as a press. It counts from the first press to the decision."""
+    """A member's phone that counts all presses up to the decision. Typing does not count as a press."""
 
     def opens(self) -> None:
         """Open the first page of the council, without setting the number of presses back to zero."""
@@ -47,11 +47,11 @@ class Neighbour(Thumb):
         self.press(self.card(title).get_by_role("button", name=re.compile("^Agree( and decide)?$")))
 
 
-def answered(phone: Page) -> Locator:
+def find_answer(phone: Page) -> Locator:
     return phone.locator("[data-answered]", has_text=QUESTION)
 
 
-def move_in(world: World) -> None:
+def admit_neighbours(world: World) -> None:
     """Let five more people join the three of Mill Lane."""
     people = [ADA, BEN, CLEO]
     for who in OTHERS:
@@ -61,7 +61,7 @@ def move_in(world: World) -> None:
 
 @pytest.fixture
 def house(tmp_path: Path) -> Iterator[Street]:
-    with street(tmp_path / "house", past=move_in) as made:
+    with street(tmp_path / "house", past=admit_neighbours) as made:
         for other in made.world.council.talk.proposals:  # nothing else waits for them
             needs = [format_operation_id(other)]
             made.node.say(ADA, made.world.council.id, "proposal.withdraw", {"proposal": other}, needs=needs)
@@ -91,8 +91,8 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
         ben.type("What do you suggest?", "Felt under all chairs")
         ben.answers(("Quiet after ten", "No"))
         ben.type("Why could you not accept", "I come home at eleven.")
-        ben.press(answered(ben.phone).get_by_role("button", name="Send reason"))
-        expect(answered(ben.phone).get_by_label("Why could you not accept")).to_have_count(0)
+        ben.press(find_answer(ben.phone).get_by_role("button", name="Send reason"))
+        expect(find_answer(ben.phone).get_by_label("Why could you not accept")).to_have_count(0)
         assert barriers(ben.phone) == []
 
         # Cleo has no connection. What she adds and answers waits on her phone.
@@ -109,13 +109,13 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
         for one in (dora, emil, finn, gul, hugo):
             one.opens()
             one.answers(("Felt under all chairs", "Yes"))
-            expect(answered(one.phone)).to_contain_text("Yes: Felt under all chairs")
+            expect(find_answer(one.phone)).to_contain_text("Yes: Felt under all chairs")
         assert barriers(hugo.phone) == []
         ada.opens()
         ada.answers()
 
         # The last one to answer turns the best idea into a proposal, and the others agree until it is decided.
-        hugo.press(answered(hugo.phone).get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”"))
+        hugo.press(find_answer(hugo.phone).get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”"))
         hugo.press(hugo.button("Propose something to do"))
         expect(hugo.phone.get_by_role("heading", name="Felt under all chairs")).to_be_visible()
         for one in (ada, ben, cleo, dora):

@@ -1,6 +1,4 @@
-"""Test of a question on phones to which everyone adds ideas: Ada asks, the others say which ideas they could accept,
-and one is proposed.
-"""
+"""Browser tests of idea questions: Ada asks, the others add and rate ideas, and one idea becomes a proposal."""
 
 import re
 import time
@@ -14,17 +12,17 @@ from tests.pages.test_offline import watched
 from tests.pages.test_quick_questions import opened, presses
 
 
-def row(place: Page | Locator, idea: str) -> Locator:
+def find_row(parent: Page | Locator, idea: str) -> Locator:
     """Return the row of an idea in which people press "Yes" or "No"."""
-    return place.locator(".opinions > li", has_text=idea)
+    return parent.locator(".opinions > li", has_text=idea)
 
 
-def says(place: Page | Locator, idea: str, mark: str) -> None:
-    row(place, idea).get_by_text(mark, exact=True).click()
+def mark_idea(place: Page | Locator, idea: str, mark: str) -> None:
+    find_row(place, idea).get_by_text(mark, exact=True).click()
 
 
 @pytest.mark.long
-def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> None:
+def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall: Street) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     ada.get_by_role("link", name="New", exact=True).click()
     form = ada.locator(".begins form")
@@ -48,19 +46,19 @@ def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> Non
     ben.locator("[data-answered]").get_by_role("link", name="See what the others think").click()
     expect(ben.locator(".standing")).to_contain_text("1 yes · 1 OK · 0 no")
 
-    # Cleo answers under Now. A second press on a button takes it back.
+    # Cleo answers under Now. Pressing a button again clears it.
     cleo.goto(hall.path)
     card = opened(cleo, "What do we do about the noise?")
     expect(card.get_by_text("If all of them are OK for you, press nothing else.")).to_be_visible()
-    says(card, "Felt under all chairs", "No")
+    mark_idea(card, "Felt under all chairs", "No")
     expect(card.get_by_text("The ideas without an answer are OK for you.")).to_be_visible()
-    expect(row(card, "Quiet after ten").locator(".silent")).to_be_visible()
-    expect(row(card, "Felt under all chairs").get_by_text("You could not accept it")).to_be_visible()
-    expect(row(card, "Felt under all chairs").get_by_text("You like it")).to_be_hidden()
-    says(card, "Felt under all chairs", "No")
+    expect(find_row(card, "Quiet after ten").locator(".silent")).to_be_visible()
+    expect(find_row(card, "Felt under all chairs").get_by_text("You could not accept it")).to_be_visible()
+    expect(find_row(card, "Felt under all chairs").get_by_text("You like it")).to_be_hidden()
+    mark_idea(card, "Felt under all chairs", "No")
     expect(card.get_by_text("If all of them are OK for you, press nothing else.")).to_be_visible()
-    says(card, "Quiet after ten", "Yes")
-    says(card, "Quiet after ten", "No")
+    mark_idea(card, "Quiet after ten", "Yes")
+    mark_idea(card, "Quiet after ten", "No")
     assert barriers(cleo) == []
     card.get_by_role("button", name="Done").click()
     answered = cleo.locator("[data-answered]")
@@ -68,7 +66,7 @@ def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> Non
         re.compile(r"Your answer is in\.\s*Change my answer\s*No: Quiet after ten\s*The other ideas are OK for you\.")
     )
     answered.get_by_role("link", name="Change my answer").click()
-    expect(row(cleo.locator("#change"), "Quiet after ten").get_by_role("checkbox", name="No")).to_be_checked()
+    expect(find_row(cleo.locator("#change"), "Quiet after ten").get_by_role("checkbox", name="No")).to_be_checked()
     expect(cleo.locator("#change").get_by_role("button", name="Done")).to_be_visible()
     cleo.get_by_label("Why could you not accept “Quiet after ten”?").fill("I come home at eleven.")
     cleo.locator(".standing form", has_text="Why could you").get_by_role("button", name="Send reason").click()
@@ -77,7 +75,7 @@ def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> Non
 
     # Ada sees which idea meets the least resistance, and proposes it with what the others said.
     ada.reload()
-    says(ada, "Felt under all chairs", "Yes")
+    mark_idea(ada, "Felt under all chairs", "Yes")
     presses(ada, "Done")
     first = ada.locator(".standing > li").first
     expect(first).to_contain_text("Felt under all chairs")
@@ -99,9 +97,9 @@ def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> Non
 def test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw(phones: Phones, hall: Street) -> None:
     council, until = hall.world.council.id, time.time_ns() // 1_000_000 + 240 * 3_600_000
     ask = hall.node.say(ADA, council, "topic.ask", {"title": 0, "until": until}, ["Where do the bikes go?"])
-    named = format_operation_id(ask)
+    question_id = format_operation_id(ask)
     shed, cellar = (
-        hall.node.say(ADA, council, "topic.idea", {"ask": ask, "title": 0}, [title], needs=[named])
+        hall.node.say(ADA, council, "topic.idea", {"ask": ask, "title": 0}, [title], needs=[question_id])
         for title in ("A shed", "The cellar")
     )
     ben = watched(phones)
@@ -109,19 +107,21 @@ def test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw(ph
     ben.context.set_offline(True)
     card.get_by_role("button", name="Done").click()
     expect(card.locator(".unsent .said")).to_have_text("All of them are OK for you.")
-    says(card, "A shed", "Yes")
-    says(card, "The cellar", "No")
+    mark_idea(card, "A shed", "Yes")
+    mark_idea(card, "The cellar", "No")
     card.get_by_role("button", name="Done").click()
     expect(card.locator(".unsent")).to_contain_text("Yes: A shed")
     # Meanwhile, Ada rewords an idea. Ben has not seen the new text, so his answer is not shown beside it.
     body = {"ask": ask, "title": 0, "from": [shed]}
-    hall.node.say(ADA, council, "topic.idea", body, ["A shed in your garden"], needs=[named, format_operation_id(shed)])
+    hall.node.say(
+        ADA, council, "topic.idea", body, ["A shed in your garden"], needs=[question_id, format_operation_id(shed)]
+    )
     ben.context.set_offline(False)
-    ben.goto(f"{hall.path}/ideas/{named}")
+    ben.goto(f"{hall.path}/ideas/{question_id}")
     expect(ben.locator(f"[id='{format_operation_id(cellar)}']")).to_contain_text("1 yes · 0 OK · 1 no")
     new = ben.locator(".standing > li", has_text="A shed in your garden")
     expect(new).to_contain_text("1 yes · 0 OK · 0 no")
     expect(new).to_have_count(1)
     ben.get_by_text("1 new idea", exact=True).click()
-    expect(row(ben, "A shed in your garden").locator(":checked")).to_have_count(0)
-    hall.node.say(ADA, council, "topic.end", {"ask": ask, "back": True}, needs=[named])
+    expect(find_row(ben, "A shed in your garden").locator(":checked")).to_have_count(0)
+    hall.node.say(ADA, council, "topic.end", {"ask": ask, "back": True}, needs=[question_id])

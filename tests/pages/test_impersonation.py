@@ -1,6 +1,4 @@
-"""Tests: the council's web server refuses requests that act in someone else's name. No browser: our own pages would
-never send them.
-"""
+"""Tests that the web server refuses requests in someone else's name. No page sends these, so no browser is used."""
 
 from typing import Any
 
@@ -18,51 +16,52 @@ from tests.small_councils import Person
 MAL = Person("Mal")
 
 
-def phone(
+def build_phone_request(
     hall: Street, who: Person, by: Person, lost: bytes | None = None, ended_by: Person | None = None
 ) -> dict[str, Any]:
-    """Return the data with which a new phone is added for `who`, signed with the recovery words of `by`.
+    """Return the request that adds a new phone for `who`, signed with the recovery words of `by`.
 
-    lost: a device to remove in the same request. ended_by: the person whose recovery words sign that.
+    lost: a device to remove in the same request.
+    ended_by: the person whose recovery words sign the removal.
     """
-    whose, device = membership(hall.world, who), MAL.device()
-    message = enrolment_message(whose, who.key, device)
+    membership_id, device = membership(hall.world, who), MAL.device()
+    message = enrolment_message(membership_id, who.key, device)
     proofs = {
-        "membership": format_operation_id(whose),
+        "membership": format_operation_id(membership_id),
         "device": format_did_key(device),
         "grant": sign(by.seed, ENROLMENT_DOMAIN, message).hex(),
         "possession": sign(MAL.device_seed(), POSSESSION_DOMAIN, message).hex(),
     }
     if lost is None or ended_by is None:
         return proofs
-    end = sign(ended_by.seed, REVOCATION_DOMAIN, revocation_message(hall.world.council.id, whose, lost)).hex()
+    end = sign(ended_by.seed, REVOCATION_DOMAIN, revocation_message(hall.world.council.id, membership_id, lost)).hex()
     return {**proofs, "lost": [{"device": format_did_key(lost), "grant": end}]}
 
 
 def test_phone_cannot_be_added_or_removed_without_the_recovery_words(hall: Street) -> None:
     refused = [
-        phone(hall, BEN, MAL),
-        phone(hall, BEN, BEN, CLEO.device(), MAL),
-        {**phone(hall, BEN, BEN), "membership": format_operation_id(membership(hall.world, CLEO))},
+        build_phone_request(hall, BEN, MAL),
+        build_phone_request(hall, BEN, BEN, CLEO.device(), MAL),
+        {**build_phone_request(hall, BEN, BEN), "membership": format_operation_id(membership(hall.world, CLEO))},
     ]
     assert [posted(hall, "/phones", proofs).status for proofs in refused] == [403] * 3
 
 
 def test_new_keys_need_the_invitation_for_that_member(hall: Street) -> None:
-    whose = membership(hall.world, BEN)
-    message = enrolment_message(whose, MAL.key, MAL.device())
+    membership_id = membership(hall.world, BEN)
+    message = enrolment_message(membership_id, MAL.key, MAL.device())
     proofs = {
-        "membership": format_operation_id(whose),
+        "membership": format_operation_id(membership_id),
         "person": format_did_key(MAL.key),
         "device": format_did_key(MAL.device()),
         "grant": sign(MAL.seed, ENROLMENT_DOMAIN, message).hex(),
         "possession": sign(MAL.device_seed(), POSSESSION_DOMAIN, message).hex(),
     }
-    place = f"{hall.path.removeprefix(hall.url)}/letters/again"
+    path = f"{hall.path.removeprefix(hall.url)}/letters/again"
     assert posted(hall, "/keys", proofs).status == 403
-    assert posted(hall, place, {"membership": proofs["membership"]}).status == 403, "a visitor writes none"
+    assert posted(hall, path, {"membership": proofs["membership"]}).status == 403, "a visitor writes none"
     for_cleo = posted(
-        hall, place, {"membership": format_operation_id(membership(hall.world, CLEO))}, **signed_in(hall, ADA)
+        hall, path, {"membership": format_operation_id(membership(hall.world, CLEO))}, **signed_in(hall, ADA)
     )
     opened = posted(hall, "/open", {"text": for_cleo.json["digits"]})
     letter = opened.headers["set-cookie"].partition(";")[0]
@@ -72,13 +71,11 @@ def test_new_keys_need_the_invitation_for_that_member(hall: Street) -> None:
 
 
 def test_new_keys_are_submitted_once_despite_a_lost_answer(hall: Street) -> None:
-    """A member gets new keys with an invitation. The first request has used it, but its response was lost, so the
-    person presses again.
-    """
+    """The first request uses up the invitation, but its response is lost, so the member presses again."""
     oak = hall.others["Oak Yard"]
     eve, new = format_operation_id(membership(oak, EVE)), Person("Eve", 1)
-    place = f"{hall.place(oak).removeprefix(hall.url)}/letters/again"
-    written = posted(hall, place, {"membership": eve}, **signed_in(hall, EVE))
+    path = f"{hall.place(oak).removeprefix(hall.url)}/letters/again"
+    written = posted(hall, path, {"membership": eve}, **signed_in(hall, EVE))
     opened = posted(hall, "/open", {"text": written.json["digits"]})
     letter = opened.headers["set-cookie"].partition(";")[0]
     proofs = new.enrolment(membership(oak, EVE))
@@ -94,6 +91,6 @@ def test_new_keys_are_submitted_once_despite_a_lost_answer(hall: Street) -> None
 def test_members_can_announce_only_their_own_return(hall: Street) -> None:
     council = hall.world.council.id
     for kind, author in (("member.return", BEN), ("member.absent", ADA)):
-        said = Draft(council, author.device(), 1, (council,), 0, kind, {}).signed(author.device_seed()).encode()
+        envelope = Draft(council, author.device(), 1, (council,), 0, kind, {}).signed(author.device_seed()).encode()
         headers = {**signed_in(hall, ADA), "content_type": "application/cbor"}
-        assert ask(hall, "POST", f"{hall.path.removeprefix(hall.url)}/returning", said, **headers).status == 403
+        assert ask(hall, "POST", f"{hall.path.removeprefix(hall.url)}/returning", envelope, **headers).status == 403

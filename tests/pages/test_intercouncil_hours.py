@@ -12,7 +12,7 @@ from tests.pages.test_parent_council import KEEP
 pytestmark = pytest.mark.long
 
 
-def test_delegate_records_hours_from_another_commune_above(phones: Phones, hall: Street) -> None:
+def test_delegate_records_help_from_another_commune_in_the_federation(phones: Phones, hall: Street) -> None:
     valley = format_operation_id(hall.others["The Valley"].council.id)
     fay, gus = phones.of(FAY, council="Mill Row"), phones.of(GUS, council="Mill Row")
     fay.goto(f"{hall.place(hall.others['Mill Row'])}/hours")

@@ -1,6 +1,4 @@
-"""Test: the administrator of the council's computer moves away, and the computer stays. The handover needs only the
-pages.
-"""
+"""Test: the administrator leaves, and another member takes over the council's computer using only the pages."""
 
 from pathlib import Path
 

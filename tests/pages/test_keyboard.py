@@ -1,6 +1,6 @@
 """Test of a whole visit to the council's pages by keyboard alone: vote, propose, attach a file, comment, agree.
 
-`test_browser_engines.py` signs in.
+Signing in by keyboard is tested in `test_browser_engines.py`.
 """
 
 import pytest
@@ -8,7 +8,7 @@ from playwright.sync_api import Keyboard, Page
 
 from tests.pages.halls import ADA, CLEO, Phones, Street, awake, expect
 
-_SEEN = """async () => {
+_IS_FOCUS_VISIBLE = """async () => {
   const at = document.activeElement;
   const isInView = ({ top, bottom }) => top < innerHeight && bottom > 0;
   for (let frame = 0; frame < 600 && !isInView(at.getBoundingClientRect()); frame++) await new Promise(requestAnimationFrame);
@@ -16,22 +16,20 @@ _SEEN = """async () => {
   return at !== document.body && outlineStyle !== 'none' && parseFloat(outlineWidth) > 0 && isInView(at.getBoundingClientRect());
 }"""
 """A script that checks whether the focused element is outlined, and visible once the page has scrolled to it."""
-_HEARD = """() => {
+_FOCUSED_LABEL = """() => {
   const at = document.activeElement;
   return at === document.body ? '' : (at.ariaLabel ?? at.labels?.[0]?.textContent ?? at.textContent).trim();
 }"""
 
 
 def to(phone: Page, name: str) -> Keyboard:
-    """Press Tab until the element `name` of the page has the focus, and check that the focus is visible. Return the
-    keyboard.
-    """
+    """Press Tab until the element `name` has the focus, check that the focus is visible, and return the keyboard."""
     passed = []
-    while not (heard := phone.evaluate(_HEARD)).startswith(name):
-        passed.append(heard)
+    while not (label := phone.evaluate(_FOCUSED_LABEL)).startswith(name):
+        passed.append(label)
         assert len(passed) < 80, f"{name} is not among {passed}"
         phone.keyboard.press("Tab")
-    assert phone.evaluate(_SEEN), name
+    assert phone.evaluate(_IS_FOCUS_VISIBLE), name
     return phone.keyboard
 
 
@@ -68,7 +66,7 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: Street) -> None:
     to(phone, "Your comment").type("Who has a rope?")
     to(phone, "Send").press("Enter")
     expect(phone.locator("#talk")).to_contain_text("Who has a rope?")
-    phone.wait_for_function(_SEEN)  # the author's focus is still visible
+    phone.wait_for_function(_IS_FOCUS_VISIBLE)  # the author's focus is still visible
 
     # Ada answers and agrees; after each press the focus is on the next item.
     ada.goto(phone.url)
@@ -77,7 +75,7 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: Street) -> None:
     to(ada, "Your reply to Cleo").type("I do.")
     to(ada, "Send").press("Enter")
     expect(ada.locator("#talk")).to_contain_text("I do.")
-    ada.wait_for_function(_SEEN)
+    ada.wait_for_function(_IS_FOCUS_VISIBLE)
     ada.reload()
     awake(ada)
     to(ada, "Yes, I agree").press("Space")

@@ -1,6 +1,4 @@
-"""Tests: everyone reads the council's pages in their own language. The browser's preference applies until a person
-chooses another one.
-"""
+"""Tests of the language of the pages: the browser's preference applies until a person chooses another one."""
 
 import pytest
 from playwright.sync_api import expect
@@ -28,7 +26,7 @@ def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: Street) 
 
 
 @pytest.mark.long
-def test_a_visitor_chooses_at_the_door(phones: Phones, hall: Street) -> None:
+def test_visitor_chooses_a_language_on_the_sign_in_page(phones: Phones, hall: Street) -> None:
     phone = phones.new()
     phone.goto(f"{hall.url}/open")
     phone.get_by_role("link", name="Français").click()
@@ -39,8 +37,6 @@ def test_a_visitor_chooses_at_the_door(phones: Phones, hall: Street) -> None:
 
 
 def test_a_language_chosen_in_an_earlier_version_still_applies(hall: Street) -> None:
-    """At localhost, the cookie with which the earlier version stored the language had a prefix that Safari does not
-    accept there.
-    """
+    """Earlier versions stored the language in a cookie with the prefix `__Host-`, even on localhost."""
     before = f"__Host-language{hall.url.rpartition(':')[2]}=de"
     assert b'<html lang="de"' in ask(hall, "GET", "/open", cookie=before, accept="text/html").said

@@ -1,6 +1,4 @@
-"""Test of a whole meeting: 24 people on two computers, a connection that fails, a chair who leaves, a node that
-restarts.
-"""
+"""Tests of a whole meeting: 24 people on two computers, a failing connection, a chair who leaves, a restart."""
 
 import os
 import signal
@@ -49,22 +47,22 @@ NAMES = [
 OTHERS = [Person(name) for name in NAMES]
 
 
-def all_of_them(world: World) -> None:
-    here = [ADA, BEN, CLEO]
+def admit_everyone(world: World) -> None:
+    members = [ADA, BEN, CLEO]
     for who in OTHERS:
-        admitted(world, who, here[: len(here) // 2 + 1])
-        here.append(who)
+        admitted(world, who, members[: len(members) // 2 + 1])
+        members.append(who)
 
 
 @pytest.fixture
 def hall(tmp_path: Path) -> Iterator[Street]:
-    with street(tmp_path / "hall", past=all_of_them) as made:
+    with street(tmp_path / "hall", past=admit_everyone) as made:
         yield made
 
 
-def minutes(home: Path, day: str) -> str:
+def read_minutes(home: Path, day: str) -> str:
     """Return the output of `moot minutes` for a day, on the computer with this data folder."""
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-m", "cli", "minutes", day],
         cwd=ROOT,
         env={**os.environ, "MOOT_HOME": str(home)},
@@ -72,12 +70,12 @@ def minutes(home: Path, day: str) -> str:
         text=True,
         check=False,
     )
-    return done.stdout or done.stderr
+    return result.stdout or result.stderr
 
 
-def come(phone: Page, address: str, place: str = "Yes") -> None:
+def join_meeting(phone: Page, address: str, answer: str = "Yes") -> None:
     phone.goto(address)
-    phone.get_by_role("button", name=place, exact=True).click()
+    phone.get_by_role("button", name=answer, exact=True).click()
     expect(phone.get_by_role("heading", name="Are you in the room?")).to_have_count(0)
 
 
@@ -93,33 +91,32 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
     meeting = format_operation_id(
         hall.node.say(BEN, hall.world.council.id, "meet.call", {"at": now, "title": 0}, ["In the hall"])
     )
-    place = f"{hall.path}/meet/{meeting}"
+    url = f"{hall.path}/meet/{meeting}"
     with (
         Phones(browser, hall.url) as phones,
         at_adas(tmp_path / "ada", hall) as home,
-        Phones(browser, home.url) as hers,
+        Phones(browser, home.url) as adas_phones,
     ):
         wall, ben, cleo = phones.of(CLEO, device=0), phones.of(BEN), phones.of(OTHERS[0], service_workers="allow")
         wall.set_viewport_size({"width": 1280, "height": 720})
-        wall.goto(f"{place}/wall")
-        ben.goto(place)
+        wall.goto(f"{url}/wall")
+        ben.goto(url)
         ben.get_by_role("button", name="Start the meeting").click()
         expect(ben.get_by_text("You are chairing.")).to_be_visible()
-        come(ben, place)
+        join_meeting(ben, url)
         ben.get_by_role("button", name="A bench in the square").click()
-        # Browsers for all 24 people would take this computer minutes, so eight people only send what their phones would
-        # send.
+        # Browsers for all 24 people would take minutes, so eight of them send their requests without one.
         room = [phones.of(who) for who in OTHERS[1:13]]
         for phone in (cleo, *room):
-            come(phone, place)
-        said = f"{place.removeprefix(hall.url)}/live"
+            join_meeting(phone, url)
+        live_path = f"{url.removeprefix(hall.url)}/live"
         rest = [signed_in(hall, who) for who in OTHERS[13:]]
         for phone in rest:
-            assert posted(hall, said, {"does": "come", "what": "room"}, **phone).status == 200
+            assert posted(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
         expect(wall.get_by_text("1 of us agrees. It is decided once 13 agree.")).to_be_visible()
         # Ada reads her own computer's pages at home. Her raised hand and her words appear on the hall's wall.
-        ada = hers.of(ADA)
-        come(ada, f"{home.path}/meet/{meeting}", "No, I’m joining from elsewhere")
+        ada = adas_phones.of(ADA)
+        join_meeting(ada, f"{home.path}/meet/{meeting}", "No, I’m joining from elsewhere")
         ada.get_by_label("What do you want to say?").fill("Oak lasts longer.")
         ada.locator("#from").get_by_role("button", name="Raise my hand").click()
         expect(wall.locator("#speakers li")).to_contain_text("from home")
@@ -127,7 +124,7 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
         for phone in room:
             phone.get_by_role("button", name="Raise my hand").click()
         for phone in rest:
-            assert posted(hall, said, {"does": "hand"}, **phone).status == 200
+            assert posted(hall, live_path, {"does": "hand"}, **phone).status == 200
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")
         ben.locator("#hand").get_by_role("button").click()
         expect(wall.locator("#speakers .said")).to_have_text("Oak lasts longer.")
@@ -159,7 +156,7 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
         expect(cleo.get_by_text("You are chairing.")).to_be_visible()
         assert not [one for one in cleo.evaluate(KEPT) if "/meet/" in one], "no phone keeps a meeting that is on"
         for phone in room[5:12]:  # they need not confirm again that they are here
-            phone.goto(place)
+            phone.goto(url)
             agree(phone)
         expect(wall.get_by_text("Decided.")).to_be_visible()
         cleo.get_by_text("We’ve finished").click()
@@ -169,16 +166,16 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
         expect(wall.get_by_role("heading", name="Thank you. The meeting is over.")).to_be_visible()
     # A computer that was offline all evening writes exactly the same minutes.
     day = today(now).isoformat()
-    written = minutes(hall.node.home, day)
+    written = read_minutes(hall.node.home, day)
     assert "In the room: 22 of 24. From elsewhere: 1. Counted by Dov." in written
     assert "A bench in the square\n    Decided on" in written
     with at_adas(tmp_path / "away", hall) as home:
-        found = ""
+        copy = ""
         for _ in range(100):
-            found = minutes(home.node.home, day)
-            if found == written:
+            copy = read_minutes(home.node.home, day)
+            if copy == written:
                 break
-        assert found == written
+        assert copy == written
 
 
 def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Browser, tmp_path: Path) -> None:
@@ -189,26 +186,25 @@ def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Br
         ben, ada = phones.of(BEN, fresh=True, hasty=False), signed_in(hall, ADA)
         ben.clock.install(time=time.time() + 366 * 86_400)
         ben.goto(f"{hall.path}/meet")
-        # Ben's operation arrives, but its answer is lost: the page then finds that meeting, and the next press starts
-        # it.
+        # Ben's operation arrives, but the response is lost. The page then lists the meeting, and he starts it there.
         next_time(ben, "**/operations", unanswered)
         ben.get_by_role("button", name="Start now").click()
         ben.locator("#next a").click()
         ben.get_by_role("button", name="Start the meeting").click()
         expect(ben.get_by_text("We are meeting now. You are chairing.")).to_be_visible()
         council = format_operation_id(hall.world.council.id)
-        (met,) = hall.node.ask("GET", f"/v1/councils/{council}/meetings")
-        assert met["stage"] == "on", "by the hall's hour"
-        there = f"{ben.url.removeprefix(hall.url)}/live"
+        (meeting,) = hall.node.ask("GET", f"/v1/councils/{council}/meetings")
+        assert meeting["stage"] == "on", "by the hall's hour"
+        live_path = f"{ben.url.removeprefix(hall.url)}/live"
         ben.get_by_role("button", name="Yes", exact=True).click()
 
-        def taps(name: str) -> None:
+        def tap_again(name: str) -> None:
             """Tap the same spot again at once."""
             button = ben.get_by_role("button", name=name)
             expect(button).to_be_visible()
-            while (at := button.bounding_box()) is None:
+            while (box := button.bounding_box()) is None:
                 pass  # the page is replaced once more at that moment
-            ben.mouse.click(at["x"] + 9, at["y"] + 9)
+            ben.mouse.click(box["x"] + 9, box["y"] + 9)
             ben.clock.resume()
             expect(button).to_be_enabled()
 
@@ -219,14 +215,14 @@ def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Br
         ben.get_by_role("button", name="Raise my hand").click(trial=True)
         stop_clock()
         ben.get_by_role("button", name="Raise my hand").click()
-        assert posted(hall, there, {"does": "lead"}, **ada).status == 200
-        taps("Lower my hand")
+        assert posted(hall, live_path, {"does": "lead"}, **ada).status == 200
+        tap_again("Lower my hand")
         expect(ben.get_by_text("Your hand is up. You are next.")).to_be_visible()
         stop_clock()
         # The meeting moves on to another item just before he says yes.
-        for what, title in ((stove, "A stove"), (lamp, "A lamp")):
-            assert posted(hall, there, {"does": "point", "what": what}, **ada).status == 200
+        for proposal, title in ((stove, "A stove"), (lamp, "A lamp")):
+            assert posted(hall, live_path, {"does": "point", "what": proposal}, **ada).status == 200
             expect(ben.get_by_role("heading", name=f"Do you agree: {title}?")).to_be_visible()
-        taps("Yes, I agree")
+        tap_again("Yes, I agree")
         expect(ben.get_by_role("heading", name="Do you agree: A lamp?")).to_be_visible()
         expect(ben.get_by_text("You agree.")).to_have_count(0)

@@ -1,6 +1,4 @@
-"""Tests of the shopping list on phones: one line adds something, one press ticks it off, and both work without a
-connection.
-"""
+"""Browser tests of the shopping list: adding items and ticking them off, with and without a connection."""
 
 import signal
 from pathlib import Path
@@ -13,7 +11,7 @@ from tests.pages.test_offline import back, keeps, watched
 
 
 @pytest.mark.long
-def test_a_house_shops_from_one_list(phones: Phones, hall: Street) -> None:
+def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: Street) -> None:
     cleo, ben = phones.of(CLEO), phones.of(BEN)
     cleo.goto(f"{hall.path}/us")
     cleo.get_by_role("link", name="New", exact=True).click()

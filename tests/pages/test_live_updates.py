@@ -1,6 +1,4 @@
-"""Tests: an open page of the council replaces the parts that change. Messages stay readable, and people keep their
-place.
-"""
+"""Tests of live updates: an open page replaces the parts that change, and keeps messages, focus and input."""
 
 import re
 
@@ -14,7 +12,7 @@ from tests.pages.reviewing_councils import QUIN, RAE
 pytestmark = pytest.mark.long
 
 
-def test_error_and_focus_stay_at_the_button(phones: Phones, hall: Street) -> None:
+def test_error_and_focus_survive_a_live_update(phones: Phones, hall: Street) -> None:
     lane = hall.others["Reed Lane"]
     request = [one.operation.id for one in lane.said if one.operation.kind == "council.request"][-1]
     rae = phones.of(RAE, council="Reed Lane")
@@ -38,10 +36,10 @@ def test_error_and_focus_stay_at_the_button(phones: Phones, hall: Street) -> Non
 def test_error_is_shown_on_the_next_page(phones: Phones, hall: Street) -> None:
     address = hall.asks("Do we mend the fence?")
     cleo = phones.of(CLEO)
-    place = re.compile(r"/c/[^/]+/draft$")
-    with cleo.expect_response(place):  # the vote is prepared first, and asks for its place too
+    draft_url = re.compile(r"/c/[^/]+/draft$")
+    with cleo.expect_response(draft_url):  # the page first prepares the vote, which requests a draft too
         cleo.goto(address)
-    next_time(cleo, place, lambda one: one.abort())
+    next_time(cleo, draft_url, lambda one: one.abort())
     cleo.get_by_text("Does this strongly affect you?").click()
     cleo.get_by_role("button", name="This strongly affects me").click()
     expect(cleo.get_by_text(BROKEN)).to_be_visible()
@@ -56,33 +54,33 @@ def test_comment_is_posted_once_despite_a_lost_answer(phones: Phones, hall: Stre
     cleo = phones.of(CLEO)
     bell = hall.proposes(CLEO, "A bell", "For the door.")
     cleo.goto(bell)
-    word, say = cleo.get_by_label("Your comment", exact=True), cleo.get_by_role("button", name="Send").last
-    expect(say).to_be_enabled()  # by then the page saves what is typed
-    word.fill("It rings")
+    field, send = cleo.get_by_label("Your comment", exact=True), cleo.get_by_role("button", name="Send").last
+    expect(send).to_be_enabled()  # by then the page saves what is typed
+    field.fill("It rings")
     cleo.goto(hall.path)  # she opens another page, and finds her draft again
     cleo.goto(bell)
-    expect(word).to_have_value("It rings")
-    word.fill("It rings twice.")
+    expect(field).to_have_value("It rings")
+    field.fill("It rings twice.")
     next_time(cleo, "**/operations", unanswered)
-    say.click()
-    said = cleo.locator("#talk > li").filter(has_text="It rings twice.")
-    expect(said).to_have_count(1)  # it arrived
+    send.click()
+    comment = cleo.locator("#talk > li").filter(has_text="It rings twice.")
+    expect(comment).to_have_count(1)  # it arrived
     expect(cleo.locator(".unsent")).to_have_count(0)  # the same request was sent again
-    expect(word).to_have_value("")
-    word.fill("It rings once.")
+    expect(field).to_have_value("")
+    field.fill("It rings once.")
     cleo.evaluate("() => { IDBFactory.prototype.open = () => { throw new Error('lost') } }")  # as happens on iPhones
-    say.click()
+    send.click()
     expect(cleo.locator("#talk > li")).to_have_count(2)
-    expect(said).to_have_count(1)
+    expect(comment).to_have_count(1)
     cleo.reload()
-    expect(word).to_have_value("")
+    expect(field).to_have_value("")
     # A typo is corrected by deleting the comment and writing it again.
-    said.get_by_role("link", name="More options for what").click()
+    comment.get_by_role("link", name="More options for what").click()
     cleo.get_by_role("button", name="Delete and rewrite").click()
     cleo.wait_for_url(f"{bell}#word")
-    expect(word).to_have_value("It rings twice.")
-    expect(said).to_have_count(0)
-    word.fill("")
+    expect(field).to_have_value("It rings twice.")
+    expect(comment).to_have_count(0)
+    field.fill("")
 
 
 def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: Phones, hall: Street) -> None:
@@ -95,9 +93,9 @@ def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: 
     expect(ben.get_by_text("Your answer on this phone: No")).to_be_visible()
     touched = {"on": parse_operation_id(ballot), "touched": True}
     hall.node.say(CLEO, hall.world.council.id, "talk.touch", touched, needs=[ballot])
-    stands = ben.get_by_role("button", name="Keep my vote")
-    expect(stands).to_be_enabled()
-    stands.press("Enter")
+    keep = ben.get_by_role("button", name="Keep my vote")
+    expect(keep).to_be_enabled()
+    keep.press("Enter")
     done(ben, "Keep my vote")
     expect(ben.get_by_text("Your answer on this phone: No")).to_be_visible()
     # If the latest vote came from another phone, the choice that this one remembers no longer applies.
@@ -118,22 +116,22 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Street)
     ben.clock.install()
     ben.goto(address)
     ben.get_by_text("Does this strongly affect you?").click()
-    mine = ben.get_by_role("button", name="This strongly affects me")
-    expect(mine).to_be_enabled()
+    button = ben.get_by_role("button", name="This strongly affects me")
+    expect(button).to_be_enabled()
     ben.clock.pause_at(ben.evaluate("Date.now() + 60_000") / 1000)
     touched = {"on": parse_operation_id(version), "touched": True, "text": 0}
     hall.node.say(ADA, hall.world.council.id, "talk.touch", touched, ["I sleep below it."], [version])
     expect(ben.get_by_text("I sleep below it.")).to_be_visible()
-    expect(mine).to_be_disabled()
-    mine.evaluate("(button) => button.scrollIntoView({ block: 'center' })")
-    while (at := mine.bounding_box()) is None:
+    expect(button).to_be_disabled()
+    button.evaluate("(button) => button.scrollIntoView({ block: 'center' })")
+    while (box := button.bounding_box()) is None:
         pass  # the page is replaced once more at that moment
-    ben.mouse.click(at["x"] + 9, at["y"] + 9)
+    ben.mouse.click(box["x"] + 9, box["y"] + 9)
     assert ben.locator("form[aria-busy=true]").count() == 0
     ben.clock.run_for(999)
-    expect(mine).to_be_disabled()
+    expect(button).to_be_disabled()
     ben.clock.run_for(1)
-    mine.click()
+    button.click()
     expect(ben.get_by_role("button", name="It no longer does")).to_be_visible()
 
 
@@ -142,9 +140,9 @@ def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: Street
     version = address.rpartition("/")[2]
     ben = phones.of(BEN)
     ben.goto(address)
-    back = ben.get_by_role("button", name="Withdraw my agreement")
-    expect(back).to_be_enabled()
-    back.hover()
+    withdraw = ben.get_by_role("button", name="Withdraw my agreement")
+    expect(withdraw).to_be_enabled()
+    withdraw.hover()
     with ben.expect_response(lambda one: one.request.resource_type == "xhr" and one.url == address):
         ben.mouse.down()
         touched = {"on": parse_operation_id(version), "touched": True}
@@ -156,7 +154,7 @@ def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: Street
     expect(ben.get_by_role("heading", name="This strongly affects Cleo.")).to_be_visible()
 
 
-def test_thanks_are_shown_first_on_a_slow_connection(phones: Phones, hall: Street) -> None:
+def test_vote_confirmation_is_in_view_on_a_slow_connection(phones: Phones, hall: Street) -> None:
     address = hall.asks("Do we sand the steps?")
     ben = phones.of(BEN, fresh=True)
     ben.goto(address)
@@ -177,14 +175,14 @@ def test_page_left_open_overnight_shows_the_new_date(phones: Phones, hall: Stree
     address = hall.asks("Do we sweep the lane?")
     ben = phones.of(BEN, fresh=True)
 
-    def yesterdays(route: Route) -> None:
+    def serve_stale_page(route: Route) -> None:
         answer = route.fetch()
         route.fulfill(
             response=answer,
             body=re.sub(r"You can change your vote [^<]*", "You can change your vote until tomorrow.", answer.text()),
         )
 
-    next_time(ben, address, yesterdays)
+    next_time(ben, address, serve_stale_page)
     ben.goto(address)
     expect(ben.get_by_text("You can change your vote until tomorrow.")).to_be_visible()
     ben.get_by_role("radio", name="Yes", exact=True).check()

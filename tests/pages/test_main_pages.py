@@ -48,9 +48,9 @@ def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: Street)
     expect(ben.locator("del")).to_be_hidden()
     ben.get_by_label("Show changes").check()
     ben.get_by_role("radio", name="Yes, I agree").check()
-    ben.locator("a.me").evaluate("(me) => { me.textContent = 'Ben (z6Mk…)' }")  # as long as there was another Ben
-    # Someone changes the text just before he presses: his yes applies to the version that he read, and then he is asked
-    # about the new one.
+    ben.locator("a.me").evaluate("(me) => { me.textContent = 'Ben (z6Mk…)' }")  # as if there were two Bens
+    # Cleo changes the text just before Ben presses. His agreement applies to the version that he read, and he is then
+    # asked about the new one.
     council, proposal = hall.world.council.id, address.rpartition("/")[2]
     larch = ben.locator("form[data-act=answer]").get_attribute("data-version") or ""
     body = {"proposal": parse_operation_id(proposal), "replaces": parse_operation_id(larch), "text": 0}
@@ -67,7 +67,7 @@ def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: Street)
 
 
 @pytest.mark.long
-def test_a_question_without_an_answer_comes_first(phones: Phones, hall: Street) -> None:
+def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, hall: Street) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
     cleo.goto(ben.url)
@@ -86,7 +86,7 @@ def test_a_question_without_an_answer_comes_first(phones: Phones, hall: Street) 
     cleo.get_by_role("radio", name="I have a question first").check()
     cleo.get_by_label("Your reason").fill(" ")
     cleo.get_by_role("button", name="Send").first.click()
-    expect(cleo.get_by_label("Your reason")).to_be_focused()  # without text it would say nothing
+    expect(cleo.get_by_label("Your reason")).to_be_focused()  # a question needs a text
     cleo.get_by_label("Your reason").fill("Who pays for it?")
     cleo.get_by_role("button", name="Send").first.click()
     expect(cleo.get_by_role("heading", name="Ben has received your question.")).to_be_in_viewport()
@@ -101,7 +101,7 @@ def test_a_question_without_an_answer_comes_first(phones: Phones, hall: Street) 
     expect(answered).to_contain_text("I do.")
     expect(answered.get_by_text("agrees")).to_be_visible()
     expect(ben.locator("#talk")).to_contain_text("I do.")
-    expect(ben.get_by_text("agrees", exact=True)).to_have_count(0)  # no one reads "You agrees"
+    expect(ben.get_by_text("agrees", exact=True)).to_have_count(0)  # the page must not say "You agrees"
     expect(cleo.get_by_text("Waiting for a reply")).to_have_count(0)
     expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_visible()
 
@@ -159,7 +159,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
 
 
 @pytest.mark.long
-def test_pages_us_and_me_show_the_members_and_the_reader(phones: Phones) -> None:
+def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -> None:
     phone = phones.of(CLEO)
     place(phone, "Us")
     expect(phone.locator(".people li", has_text="Cleo")).to_contain_text("you")
@@ -173,11 +173,11 @@ def test_pages_us_and_me_show_the_members_and_the_reader(phones: Phones) -> None
     phone.get_by_role("link", name="Cleo", exact=True).click()
     expect(phone.get_by_role("heading", name="Cleo, this is your page.")).to_be_visible()
     assert barriers(phone) == []
-    bell, write = phone.get_by_label("Phone number, address or doorbell"), phone.get_by_role("button", name="Save")
-    for words in ("The second bell", ""):
-        bell.fill(words)
-        write.click()
-        expect(phone.locator("#reach textarea")).to_have_text(words)  # the displayed text, and not the typed one
+    contact, save = phone.get_by_label("Phone number, address or doorbell"), phone.get_by_role("button", name="Save")
+    for text in ("The second bell", ""):
+        contact.fill(text)
+        save.click()
+        expect(phone.locator("#reach textarea")).to_have_text(text)  # the displayed text, and not the typed one
     go_away(phone)
     assert barriers(phone) == []
     phone.get_by_role("button", name="I’m back").click()
@@ -186,16 +186,16 @@ def test_pages_us_and_me_show_the_members_and_the_reader(phones: Phones) -> None
     phone.locator("#call").evaluate(
         "(field) => { field.value = 'Ring'; field.dispatchEvent(new Event('input', { bubbles: true })) }"
     )
-    kept = "async (half) => (await (await import(STATIC + '/browser_storage.js')).names()).some((name) => name.startsWith(half))"
-    phone.wait_for_function(kept, arg="draft ")
+    has_stored_key = "async (half) => (await (await import(STATIC + '/browser_storage.js')).names()).some((name) => name.startsWith(half))"
+    phone.wait_for_function(has_stored_key, arg="draft ")
     phone.get_by_role("button", name="Sign out").click()
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
     phone.reload()
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
-    assert not phone.evaluate(kept, "draft "), "what somebody has half written is nobody else's"
+    assert not phone.evaluate(has_stored_key, "draft "), "what somebody has half written is nobody else's"
 
 
-def test_members_text_is_never_markup(phones: Phones) -> None:
+def test_member_text_is_never_rendered_as_markup(phones: Phones) -> None:
     phone = phones.of(ADA)
     propose(phone, HOSTILE[:190], f"{HOSTILE}!")
     address = phone.url
@@ -211,13 +211,13 @@ def test_members_text_is_never_markup(phones: Phones) -> None:
     reader = phones.of(BEN)
     for page in ("", "/proposals", "/decided?q=%3Cscript%3E%22", "/us"):
         reader.goto(reader.url.partition("/c/")[0] + re.sub(r"/p/.*", page, address[address.index("/c/") :]))
-        _only_text(reader)
+        _assert_no_markup(reader)
     reader.goto(address)
     expect(reader.locator("#text")).to_contain_text("{{ 7 * 7 }}")
-    _only_text(reader)
+    _assert_no_markup(reader)
 
 
-def _only_text(page: Page) -> None:
+def _assert_no_markup(page: Page) -> None:
     assert "taken" not in page.title().partition("<script>")[0]
     assert (
         page.locator("main script, main img, main iframe, main b:text-is('bold'), main a[href^='javascript']").count()
@@ -227,7 +227,7 @@ def _only_text(page: Page) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.long
-def test_every_place_from_the_smallest_phone_to_a_desk_light_and_dark(phones: Phones, hall: Street) -> None:
+def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phones, hall: Street) -> None:
     phone = phones.of(BEN)
     long = "Donaudampfschifffahrtsgesellschaftskapitän"
     proposal = hall.proposes(ADA, f"{long}{long}", f"هل نزرع شجرة؟\n\n{long}, yes\n\nAnd a tree.")
@@ -261,7 +261,7 @@ def test_every_place_from_the_smallest_phone_to_a_desk_light_and_dark(phones: Ph
 
 
 @pytest.mark.long
-def test_a_proposal_is_made_and_agreed_with_by_keyboard_alone(phones: Phones) -> None:
+def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     ada = phones.of(ADA)
     place(ada, "New")
     ada.get_by_role("link", name="Propose something").press("Enter")
@@ -270,7 +270,7 @@ def test_a_proposal_is_made_and_agreed_with_by_keyboard_alone(phones: Phones) ->
     for words in ("A swing", "The walnut tree has a strong branch."):
         ada.keyboard.type(words)
         ada.keyboard.press("Tab")
-    ada.keyboard.press("Tab")  # after the files
+    ada.keyboard.press("Tab")  # skip the file field
     ada.keyboard.press("Enter")
     expect(ada.get_by_role("heading", name="A swing")).to_be_visible()
     expect(ada.get_by_text("proposes a rule")).to_be_visible()

@@ -10,7 +10,7 @@ from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers
 
 
 @pytest.mark.long
-def test_a_supper_and_a_receipt(hall: Street, phones: Phones, tmp_path: Path) -> None:
+def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: Street, phones: Phones, tmp_path: Path) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(f"{hall.path}/money")
     bill = ben.locator("form[data-act=paid]")

@@ -22,35 +22,37 @@ SMALL = {"width": 360, "height": 640}
 SIX = PEOPLE[:6]
 
 
-def small(farm: Commune, who: Person) -> Page:
+def open_small_phone(farm: Commune, who: Person) -> Page:
     phone = farm.of(who)
     phone.set_viewport_size(SMALL)
     return phone
 
 
-def plan(farm: Commune) -> MonthPlanAnswer:
+def get_plan(farm: Commune) -> MonthPlanAnswer:
     """Return the plan for the month's cooking, as the API of the council's node describes it."""
     client = farm.hall.client
-    place = f"/v1/councils/{client.get('/v1/councils', list[CouncilLine])[0].council}"
-    somebody = client.get(f"{place}/roll", list[MemberAnswer])[0].membership
-    return client.get(f"{place}/month/{somebody}", MonthPlanAnswer)
+    path = f"/v1/councils/{client.get('/v1/councils', list[CouncilLine])[0].council}"
+    member = client.get(f"{path}/roll", list[MemberAnswer])[0].membership
+    return client.get(f"{path}/month/{member}", MonthPlanAnswer)
 
 
-def gives(phone: Page, *hours: int) -> None:
-    """Open the question how many hours people can work on a phone, and answer it with these hours."""
+def pledge_hours(phone: Page, *hours: int) -> None:
+    """Open the question about how many hours each member can give, and answer it with these hours."""
     phone.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
-    for place, amount in enumerate(hours):
-        phone.locator(".amounts input").nth(place).fill(str(amount))
+    for index, amount in enumerate(hours):
+        phone.locator(".amounts input").nth(index).fill(str(amount))
     assert barriers(phone) == []
     presses(phone, "Vote")
     expect(phone.get_by_text("You have voted.")).to_be_visible()
 
 
 @pytest.mark.exhaustive
-def test_a_month_in_the_kitchen(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
+def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
+    browser: Browser, tmp_path: Path, warm_moot: Warm
+) -> None:
     moot = warm_moot
     with moving(moot.clock), commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:
-        roy = small(farm, ROY)
+        roy = open_small_phone(farm, ROY)
         goes(roy, "Us", "Rota", "See what needs doing")
         roy.get_by_label("What needs doing?").fill("Cooking")
         for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
@@ -68,11 +70,11 @@ def test_a_month_in_the_kitchen(browser: Browser, tmp_path: Path, warm_moot: War
         # Ted gives twice as much as the others; together they reach the required amount.
         part = -(-needed // 7)
         for who in SIX:
-            gives(small(farm, who), 2 * part if who is TED else part)
+            pledge_hours(open_small_phone(farm, who), 2 * part if who is TED else part)
         over(farm, moot, roy)
         expect(roy.get_by_role("heading", level=1)).to_have_text(re.compile("^There is enough: "))
         assert barriers(roy) == []
-        roy = small(farm, ROY)
+        roy = open_small_phone(farm, ROY)
         expect(roy.locator("#turns")).to_contain_text("One press creates the rota.")
         looks(roy, "One press creates the rota.")
         assert barriers(roy) == []
@@ -81,7 +83,7 @@ def test_a_month_in_the_kitchen(browser: Browser, tmp_path: Path, warm_moot: War
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
 
         for who in SIX[1:4]:
-            phone = small(farm, who)
+            phone = open_small_phone(farm, who)
             goes(phone, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
             expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
             assert barriers(phone) == []
@@ -90,18 +92,18 @@ def test_a_month_in_the_kitchen(browser: Browser, tmp_path: Path, warm_moot: War
             phone.get_by_role("form", name="Do you agree with this text?").get_by_role("button").click()
             expect(phone.get_by_role("radio", name="Yes, I agree")).to_have_count(0)
 
-        moot.clock.reach(day_start(plan(farm).last) + 36 * 3_600_000)  # noon of the next day
-        ted = small(farm, TED)
+        moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
+        ted = open_small_phone(farm, TED)
         goes(ted, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
         expect(ted.get_by_role("heading", name="What you did")).to_be_visible()
         assert barriers(ted) == []
         drafts = ted.get_by_role("button", name="Record it: Cooking")
-        first, there = drafts.first.get_attribute("aria-label") or "", drafts.count()
+        first, count = drafts.first.get_attribute("aria-label") or "", drafts.count()
         drafts.first.click()
         expect(ted.get_by_role("button", name=first, exact=True)).to_have_count(0)
-        expect(drafts).to_have_count(there - 1)
+        expect(drafts).to_have_count(count - 1)
 
-        sue = small(farm, SUE)
+        sue = open_small_phone(farm, SUE)
         goes(sue, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
         expect(sue.get_by_text("Ted did this for all of us: 2 hours.")).to_be_visible()
         assert barriers(sue) == []

@@ -1,6 +1,4 @@
-"""Tests in which members decide about each other and their rules, and announce absences: each page explains the effects
-beforehand.
-"""
+"""Browser tests of motions about members and rules, and of absences. Each page explains the effect beforehand."""
 
 from datetime import datetime, timedelta
 
@@ -11,7 +9,7 @@ from node.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, awake, barriers, go_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
 
-WAITS = """async () => {
+ADMISSION_STATUS = """async () => {
   const [{ kept }, { wait }] = await Promise.all(["browser_storage", "admission_pending"].map((name) => import(`${STATIC}/${name}.js`)));
   const said = document.createElement("p");
   await wait(await kept("device"), said, "Your neighbours have been asked.");
@@ -38,13 +36,13 @@ def rules(phone: Page) -> None:
     phone.get_by_role("link", name="All voting rules").click()
 
 
-def tasks(phone: Page) -> None:
+def open_tasks(phone: Page) -> None:
     rules(phone)
     phone.get_by_role("link", name="Who does what").click()
 
 
-def agreed(phone: Page, address: str, question: str) -> None:
-    """Open the page of a motion, check its question, and agree; this must decide it. address: that of the page."""
+def pass_motion(phone: Page, address: str, question: str) -> None:
+    """Open the motion at `address`, check its question, agree, and check that this decides it."""
     phone.goto(address)
     expect(phone.get_by_role("heading", level=1)).to_have_text(question)
     phone.get_by_role("button", name="Yes", exact=True).click()
@@ -52,9 +50,9 @@ def agreed(phone: Page, address: str, question: str) -> None:
 
 
 @pytest.mark.long
-def test_a_council_decides_about_its_people_and_rules(phones: Phones) -> None:
+def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> None:
     ida, jon, kim = (phones.of(who, council="Ash Lane") for who in (IDA, JON, KIM))
-    tasks(ida)
+    open_tasks(ida)
     expect(ida.get_by_text("Once 2 of 3 agree, the people you ticked will do it")).to_be_visible()
     assert barriers(ida) == []
     ida.get_by_label("What needs doing?").fill("Looks after our money")  # the name that earlier pages used
@@ -63,16 +61,16 @@ def test_a_council_decides_about_its_people_and_rules(phones: Phones) -> None:
     ida.get_by_role("checkbox", name="Jon").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
-    agreed(jon, ida.url, "Should Jon be our treasurer?")
+    pass_motion(jon, ida.url, "Should Jon be our treasurer?")
 
-    tasks(ida)
+    open_tasks(ida)
     expect(ida.get_by_role("listitem").filter(has_text="Jon")).to_contain_text("treasurer")
-    # A name that is almost that of an existing task causes an error, so that no one gets half of a task by mistake.
+    # A name that almost matches an existing task is refused, so that the task is not duplicated by mistake.
     ida.get_by_label("What needs doing?").fill("Our treasurer!")
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("There is already a task called “treasurer”.")).to_be_visible()
-    tasks(ida)
+    open_tasks(ida)
     ida.get_by_role("link", name="treasurer: Choose someone else").click()
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
@@ -100,7 +98,7 @@ def test_a_council_decides_about_its_people_and_rules(phones: Phones) -> None:
     expect(kim.get_by_role("heading", name="You said no. Now it is up to the others.")).to_be_visible()
     expect(ida.locator("#answer")).to_contain_text("Not as it stands: Kim")
     assert barriers(kim) == []
-    agreed(jon, ida.url, "Should we approve these rules?")
+    pass_motion(jon, ida.url, "Should we approve these rules?")
     # The adopted rules can be read afterwards, without the previous ones.
     expect(jon.get_by_text("Needed to let someone in: all of us (currently 3).", exact=True)).to_be_visible()
 
@@ -119,16 +117,16 @@ def test_a_council_decides_about_its_people_and_rules(phones: Phones) -> None:
     kim.get_by_role("button", name="Send").click()
     expect(ida.locator("#talk")).to_contain_text("I play the flute.")
     assert barriers(kim) == []
-    agreed(jon, ida.url, "Should we ask Kim to leave?")
+    pass_motion(jon, ida.url, "Should we ask Kim to leave?")
     kim.reload()
     expect(kim.get_by_role("heading", name="This page is for members.")).to_be_visible()
     # No one was asked to admit her again, and the page does not claim so.
-    assert kim.evaluate(WAITS) == ""
+    assert kim.evaluate(ADMISSION_STATUS) == ""
 
     # Jon is also in another council of this hall. A page that he has open here stops requesting data once he has left.
     other = jon.context.new_page()
     other.goto(ida.url)
-    refused: list[str] = []  # the hall's answers
+    refused: list[str] = []  # the URLs that the hall refused
     other.on("response", lambda answer: refused.append(answer.url) if answer.status == 403 else None)
     jon.get_by_role("link", name="Jon", exact=True).click()
     jon.get_by_role("link", name="Leave Ash Lane").click()
@@ -152,7 +150,7 @@ def test_a_council_decides_about_its_people_and_rules(phones: Phones) -> None:
 
 
 @pytest.mark.long
-def test_member_can_be_away_until_a_day(phones: Phones) -> None:
+def test_member_can_be_away_until_a_future_date(phones: Phones) -> None:
     ida = phones.of(IDA, council="Ash Lane")
     go_away(ida, "2020-01-01")
     expect(ida.get_by_text("That date has passed.")).to_be_visible()
@@ -160,7 +158,7 @@ def test_member_can_be_away_until_a_day(phones: Phones) -> None:
 
 
 @pytest.mark.long
-def test_a_task_is_given_and_a_vote_on_paper_begun_by_keyboard_alone(phones: Phones) -> None:
+def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea = phones.of(LEA, council="Fir Lane")
     lea.get_by_role("link", name="Us", exact=True).press("Enter")
     lea.get_by_role("link", name="All voting rules").press("Enter")

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.long
 NARROW = {"width": 360, "height": 740}
 
 
-def open_step(phone: Page, url: str) -> None:
+def open_move_page(phone: Page, url: str) -> None:
     """Open the page for moving the council to another computer, by following links from the first page."""
     phone.goto(url)
     phone.get_by_role("link", name="Us", exact=True).click()
@@ -32,14 +32,18 @@ def open_step(phone: Page, url: str) -> None:
 
 
 def join_group(phone: Page, url: str, group: str) -> None:
-    """Accept the question whether to join a group. url: that of the first page. group: that of the group's pages."""
+    """Accept an invitation to a group.
+
+    url: the address of the council's home page.
+    group: the address of the group's pages.
+    """
     phone.goto(url)
     phone.get_by_role("button", name="Yes, I’ll join").click()
     phone.wait_for_url(group)
 
 
 def answer_for_group(phone: Page, url: str, name: str, button: str) -> None:
-    """Press a button in the question whether a group moves along. url: that of the first page."""
+    """On the home page at `url`, press a button in the question whether the group `name` should move along."""
     phone.goto(url)
     card = phone.locator(".turn", has_text=f"Should the group “{name}” move along")
     card.evaluate("(card) => { card.open = true; }")
@@ -50,13 +54,15 @@ def answer_for_group(phone: Page, url: str, name: str, button: str) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_group_moves_its_council(browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_hosted_council_moves_to_its_own_computer(
+    browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     admitted(world, BEN, [ADA])
     admitted(world, CLEO, [ADA, BEN])
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as it:
-        it.start()
-        url = f"https://{MILL}.{DOMAIN}:{it.host.port}"
+    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as move:
+        move.start()
+        url = f"https://{MILL}.{DOMAIN}:{move.host.port}"
         with Phones(browser, url) as phones:
             ada, ben, cleo = (phones.of(one, viewport=NARROW) for one in (ADA, BEN, CLEO))
             garden = start_group(ben, "Garden", "Cleo")
@@ -65,50 +71,50 @@ def test_a_group_moves_its_council(browser: Browser, tmp_path: Path, monkeypatch
             quarrel = start_group(ben, "Quarrel", "Cleo")
             join_group(cleo, url, quarrel)
             group = parse_operation_id(garden.rpartition("/")[2])
-            beans = it.phone(BEN).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Beans", "Sow in May"))
-            open_step(ada, url)
+            beans = move.phone(BEN).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Beans", "Sow in May"))
+            open_move_page(ada, url)
             expect(ada.get_by_text("So ask them first.")).to_be_visible()
-            assert it.host.moot("gate", "move", MILL).code == 0
-            open_step(ada, url)
+            assert move.host.moot("gate", "move", MILL).code == 0
+            open_move_page(ada, url)
             link = ada.get_by_role("link", name="Move to this computer")
-            link.evaluate("(link, port) => { link.href = link.href.replace('4749', port); }", str(it.browser.port))
+            link.evaluate("(link, port) => { link.href = link.href.replace('4749', port); }", str(move.browser.port))
             link.click()
             expect(ada.get_by_role("heading", name="Should Mill Lane move to this computer?")).to_be_visible()
             assert barriers(ada) == []
             ada.get_by_role("button", name="Yes").click()
-            other = Teller("elsewhere").keys(it.council)
+            other = Teller("elsewhere").keys(move.council)
             unasked = {"kind": "tellers", "profile": "1", "tellers": [other], "replaces": bytes(32)}
             with pytest.raises(AssertionError, match="group-unasked"):
-                it.phone(ADA).say(it.council, "motion.move", {"effect": unasked})
+                move.phone(ADA).say(move.council, "motion.move", {"effect": unasked})
             ada.get_by_role("button", name="Let it copy everything").click()
             expect(ada.get_by_text("The computer is copying").or_(ada.get_by_text("We can move once"))).to_be_visible()
 
             # The move waits for the groups. Ada is in neither, and does not learn their names.
-            it.until(lambda: "asked whether it should move along. We can move once" in it.see(ADA))
-            assert not any(name in it.see(ADA, path) for name in ("Garden", "Quarrel") for path in ("", "/move"))
-            it.until(lambda: it.phone(ADA).ask(f"{it.page}/move", {})[0] == 200)
+            move.until(lambda: "asked whether it should move along. We can move once" in move.see(ADA))
+            assert not any(name in move.see(ADA, path) for name in ("Garden", "Quarrel") for path in ("", "/move"))
+            move.until(lambda: move.phone(ADA).ask(f"{move.page}/move", {})[0] == 200)
             with pytest.raises(AssertionError, match="group-moving"):
-                it.ask_everyone()
+                move.ask_everyone()
             answer_for_group(ben, url, "Garden", "Take it along")
             for phone in (ben, cleo):
-                assert "The computer has a copy of everything" not in it.see(ADA)
+                assert "The computer has a copy of everything" not in move.see(ADA)
                 answer_for_group(phone, url, "Quarrel", "Leave it behind")
-            it.until(lambda: "The computer has a copy of everything" in it.see(ADA))
-            open_step(ada, url)
+            move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
+            open_move_page(ada, url)
             ada.get_by_role("button", name="Ask the others").click()
             expect(ada.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
-            late = it.phone(CLEO).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
+            late = move.phone(CLEO).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
             ben.goto(url)
             looks(ben, "do the counting for us")
             ben.get_by_role("button", name="Yes", exact=True).click()
-            # Everyone's phone goes on at the same address.
-            it.until(lambda: "Hosted by" not in it.see(CLEO, "/computers"))
+            # All phones keep working at the same address.
+            move.until(lambda: "Hosted by" not in move.see(CLEO, "/computers"))
             ada.goto(url)
             expect(ada.get_by_role("navigation", name="Mill Lane")).to_be_visible()
             expect(ada.get_by_text("Hosted by")).to_have_count(0)
 
-            # One group is there with all that was said in it, and decides again without waiting for the server.
-            assert {one["name"] for one in it.home.ask("GET", "/v1/councils")} == {"Mill Lane", "Garden"}
+            # The group that moved along has all its content, and can decide again without waiting for the server.
+            assert {one["name"] for one in move.home.ask("GET", "/v1/councils")} == {"Mill Lane", "Garden"}
             for proposal, text in ((beans, "Sow in May"), (late, "Sow in June")):
                 cleo.goto(f"{garden}/p/{proposal}")
                 expect(cleo.get_by_text(text)).to_be_visible()

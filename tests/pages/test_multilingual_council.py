@@ -1,6 +1,4 @@
-"""Test of an evening of six people in one house, each with pages in their own language. The council's computer is off
-for a while.
-"""
+"""Test of an evening with six people, each with pages in their own language, while the computer is off at times."""
 
 import re
 import signal
@@ -16,13 +14,13 @@ from tests.pages.test_first_council import begins
 from tests.pages.test_offline import keeps, nothing_waits
 
 PEOPLE = {"Clara": "de", "Diego": "es", "عمر": "ar", "Finn": "fr", "Gül": "tr"}
-LATER = """
+ADVANCE_CLOCK = """
 import time
 time.time, time.time_ns = (lambda real=time.time: real() + 660), (lambda real=time.time_ns: real() + 660 * 10**9)
 """
 
 
-def comes(phones: Phones, digits: str, name: str) -> Page:
+def ask_to_join(phones: Phones, digits: str, name: str) -> Page:
     """Ask to join with an invitation code, on a new phone; return its page."""
     phone = phones.new(service_workers="allow", locale=PEOPLE[name], color_scheme="dark" if name == "Finn" else "light")
     phone.goto(f"{phones.url}/open#{digits}")
@@ -32,14 +30,14 @@ def comes(phones: Phones, digits: str, name: str) -> Page:
     return phone
 
 
-def votes(phone: Page, vote: str) -> None:
-    """Vote yes on a phone. vote: the address of the vote's page."""
+def vote_yes(phone: Page, vote: str) -> None:
+    """Vote yes on the page at the address `vote`."""
     phone.goto(vote)
     phone.locator("input[value=yes]").check()
     phone.locator("form[data-act=vote] .send button").click()
 
 
-def again(node: NodeProcess) -> None:
+def restart_node(node: NodeProcess) -> None:
     """Start the node that serves the council's pages again."""
     node.begin()
     node.ready()
@@ -58,14 +56,14 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         ana.get_by_label("For how many people?").fill("5")
         ana.get_by_role("button", name="Create an invitation").click()
         digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
-        others = {name: comes(phones, digits, name) for name in PEOPLE}
+        others = {name: ask_to_join(phones, digits, name) for name in PEOPLE}
         clara, diego, omar, finn, gul = others.values()
         ana.get_by_role("link", name="Us").click()
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(6)
         home = ana.url.removesuffix("/us")
 
-        # One question needs one press, and nothing moves under a thumb while others answer.
+        # A quick question takes one press to answer, and its buttons do not move while others answer.
         clara.goto(f"{home}/quick")
         clara.locator("#ask").fill("Pizza oder Suppe?")
         expect(clara.locator("#answers")).to_have_value("Pizza\nSuppe")
@@ -73,12 +71,12 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         clara.wait_for_url("**/quick/*")
         diego.goto(home)
         soup = diego.locator("#turns").get_by_role("button", name="Suppe")
-        stood = soup.bounding_box()
+        position = soup.bounding_box()
         for phone in (omar, finn, gul):
             phone.goto(home)
             phone.locator("#turns").get_by_role("button", name="Suppe").click()
             expect(phone.locator("#turns")).to_contain_text("Suppe")
-        assert soup.bounding_box() == stood
+        assert soup.bounding_box() == position
         assert barriers(omar) == []
         soup.click()
         expect(diego.locator("#turns [data-answered]")).to_contain_text("Suppe")
@@ -90,7 +88,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         expect(ana.get_by_text("it ends ten minutes after the last vote")).to_be_visible()
         vote = ana.url
         for phone in (ana, clara, diego, omar, finn):
-            votes(phone, vote)
+            vote_yes(phone, vote)
             expect(phone.locator("[data-stage='open voted']")).to_be_visible()
         gul.goto(vote)
         expect(gul.locator("form[data-act=vote] .send button")).to_be_enabled()
@@ -100,9 +98,9 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         node.end(signal.SIGTERM)
         gul.goto(home)
         expect(gul.locator("#off")).to_be_visible()
-        votes(gul, vote)
+        vote_yes(gul, vote)
         expect(gul.locator("#kept")).to_be_visible()
-        again(node)
+        restart_node(node)
         gul.reload()
         nothing_waits(gul)
         ana.goto(vote)
@@ -110,9 +108,9 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
 
         # Ten minutes later the vote is decided, days before its deadline.
         node.end(signal.SIGTERM)
-        (tmp_path / "sitecustomize.py").write_text(LATER)
+        (tmp_path / "sitecustomize.py").write_text(ADVANCE_CLOCK)
         node.program = f"{tmp_path}:{ROOT}"
-        again(node)
+        restart_node(node)
         ana.goto(vote)
         expect(ana.locator("#main")).to_contain_text("Approved, 6 to 0.")
         for name, phone in (("عمر", omar), ("Gül", gul)):

@@ -1,6 +1,4 @@
-"""Tests of the button "New" on the pages: it opens a dialog with a question for everyone, and all else that members can
-begin.
-"""
+"""Test of the button "New", whose dialog has a quick question and everything else that members can start."""
 
 import pytest
 from playwright.sync_api import expect

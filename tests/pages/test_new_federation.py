@@ -41,7 +41,7 @@ class Commune(NamedTuple):
     phones: Phones
 
     def of(self, who: Person, council: str = "") -> Page:
-        """Open the first page of a council on someone's phone. council: its name, if it is not the commune itself."""
+        """Open the home page of the commune, or of the council named `council`, on a member's phone."""
         phone = self.phones.of(who, council=self.name)
         if council:
             phone.locator("summary.home").click()
@@ -50,27 +50,28 @@ class Commune(NamedTuple):
         return phone
 
     def asked(self, council: str) -> list[EndorsementAnswer]:
-        """Return the texts of a federation that wait until its communes, such as this one, endorse them. council: the
-        federation's name.
-        """
+        """Return the texts of the federation named `council` that wait for its communes to endorse them."""
         client = self.hall.client
-        (found,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == council)
-        return client.get(f"/v1/councils/{found}/endorsements", EndorsementsAnswer).waits
+        (council_id,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == council)
+        return client.get(f"/v1/councils/{council_id}/endorsements", EndorsementsAnswer).waits
 
-    def until(self, look: Callable[[], bool]) -> None:
-        """Wait until `look` returns True, which depends on what the commune's node receives."""
-        self.hall.client.wait(None, lambda: look() or None, 100)
+    def until(self, condition: Callable[[], bool]) -> None:
+        """Wait until `condition` returns True, which depends on what the commune's node receives."""
+        self.hall.client.wait(None, lambda: condition() or None, 100)
 
-    def keeps(self, there: int) -> None:
+    def keeps(self, count: int) -> None:
         """Wait until the commune's node holds at least this many councils."""
-        self.until(lambda: len(self.hall.client.get("/v1/councils", list[CouncilLine])) >= there)
+        self.until(lambda: len(self.hall.client.get("/v1/councils", list[CouncilLine])) >= count)
 
 
 @contextlib.contextmanager
 def commune(
     folder: Path, moot: Warm, browser: Browser, name: str, *people: Person, **charter: Any
 ) -> Iterator[Commune]:
-    """Run a node with a council of these people. charter: changes to the usual charter."""
+    """Run a node with a council of these people.
+
+    charter: changes to the usual charter.
+    """
     teller = Teller(name)
     world = World(
         people[0],
@@ -79,8 +80,8 @@ def commune(
         time.time_ns() // 1_000_000 - DAY * 1000,
         named=True,
     )
-    for place, who in enumerate(people[1:], 1):
-        admitted(world, who, list(people[:place]))
+    for index, who in enumerate(people[1:], 1):
+        admitted(world, who, list(people[:index]))
     hall = Computer(folder / name, NodeKeys(seed("node", name), teller.seed), warm=moot)
     (hall.home / "settings.toml").write_text(SETTINGS)
     hall.hold([wire(one) for one in world.said])
@@ -109,12 +110,15 @@ def offers(phone: Page, who: Person) -> None:
     expect(phone.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
 
 
-def says_yes(place: Commune, who: Person, *, seen: bool = False) -> None:
-    """Open the first question that waits on the phone of `who`, and agree. seen: as in `says_yes_here`."""
-    says_yes_here(place.of(who), seen=seen)
+def says_yes(group: Commune, who: Person, *, seen: bool = False) -> None:
+    """Open the first pending item on the phone of `who`, and agree.
+
+    seen: as in `agree_on_phone`.
+    """
+    agree_on_phone(group.of(who), seen=seen)
 
 
-def says_yes_here(phone: Page, *, seen: bool = False) -> None:
+def agree_on_phone(phone: Page, *, seen: bool = False) -> None:
     """Agree on the open page, after checking its accessibility.
 
     seen: whether the same page has been checked in another commune already.
@@ -127,7 +131,7 @@ def says_yes_here(phone: Page, *, seen: bool = False) -> None:
 
 def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
     """Let the first commune found a federation, Long Valley, and make all three communes its members."""
-    # Lea founds a council above, and first asks the people of her own.
+    # Lea founds the federation, and first asks her own commune to join.
     lea = hill.of(LEA)
     goes(lea, "Us", "All voting rules", "Decide with other communes")
     assert barriers(lea) == []
@@ -144,26 +148,26 @@ def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
     offers(lea, LEA)
     says_yes(hill, MAX)
     # In Dock and in Elder, people only have phones.
-    for place, who, other in ((dock, OTTO, TOM), (elder, KIM, JON)):
-        phone = place.of(who)
+    for group, who, other in ((dock, OTTO, TOM), (elder, KIM, JON)):
+        phone = group.of(who)
         goes(phone, "Us", "All voting rules", "Decide with other communes")
         phone.get_by_role("textbox", name=re.compile("^The invitation")).fill(letter)
         presses(phone, "Read it")
         expect(phone.get_by_text("What the river and the road bring us all.")).to_be_visible()
         offers(phone, who)
-        if place is dock:
+        if group is dock:
             nia = dock.of(NIA)
             looks(nia)
             nia.get_by_text("I’d stand in if Otto cannot").click()
             nia.get_by_label("Your 24 recovery words").fill(seed_to_words(NIA.seed))
             presses(nia, "Ask the others")
             expect(nia.get_by_text("Otto would represent us, or Nia if Otto cannot.")).to_be_visible()
-        says_yes(place, other, seen=True)
+        says_yes(group, other, seen=True)
     # Their halls' computers have submitted the applications, and one press admits each of them.
     phone = hill.of(LEA, "Long Valley")
     looks(phone)
     phone.get_by_role("button", name="Yes, Hill may decide with us").click()
-    # One commune is in, and Lea leaves the council to them: from now on she acts there for Hill.
+    # Once one commune has joined, Lea hands the federation over. From now on she acts there as Hill's delegate.
     expect(phone.get_by_role("heading", name="You have set this up. Hand over to the communes now?")).to_be_visible()
     presses(phone, "Hand over to them")
     expect(phone.locator("#turns [data-item]")).to_have_count(2)
@@ -176,10 +180,12 @@ def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
     # Both communes are asked about Elder. The delegates find that question among those of their own commune.
     dock.keeps(2)
     otto = dock.of(OTTO)
-    says_yes_here(otto)
+    agree_on_phone(otto)
 
 
-def test_three_communes_decide_something_together(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
+def test_three_communes_found_a_federation_and_adopt_a_proposal(
+    browser: Browser, tmp_path: Path, warm_moot: Warm
+) -> None:
     moot = warm_moot
     with moving(moot.clock), contextlib.ExitStack() as stack:
         hill, dock, elder = (
@@ -189,13 +195,13 @@ def test_three_communes_decide_something_together(browser: Browser, tmp_path: Pa
         begin_together(hill, dock, elder)
         elder.keeps(2)
         # Each commune lets the federation decide on meadows.
-        for place, who, other in ((hill, MAX, UMA), (dock, NIA, TOM), (elder, JON, EVA)):
-            phone = place.of(who)
+        for group, who, other in ((hill, MAX, UMA), (dock, NIA, TOM), (elder, JON, EVA)):
+            phone = group.of(who)
             goes(phone, "Us", "Who decides what")
             phone.get_by_label("Which subject?").fill("meadows")
             presses(phone, "Ask the others")
             expect(phone.get_by_role("heading", name="Should we let Long Valley decide on “meadows”")).to_be_visible()
-            says_yes(place, other, seen=True)
+            says_yes(group, other, seen=True)
         # The first proposal: Otto writes it on his phone, and Lea agrees.
         otto = dock.of(OTTO, "Long Valley")
         goes(otto, "Who decides what")
@@ -213,9 +219,9 @@ def test_three_communes_decide_something_together(browser: Browser, tmp_path: Pa
         lea.get_by_role("radio", name="Yes, I agree").check()
         presses(lea, "Send")
         # No person has to ask the communes: the counting computer does so.
-        for place, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
+        for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
             for who in people:
-                phone = place.of(who)
+                phone = group.of(who)
                 looks(phone, "A mower for all")
                 expect(phone.get_by_text("Subject: “meadows”.")).to_be_visible()
                 phone.get_by_role("radio", name="Yes", exact=True).check()

@@ -1,6 +1,4 @@
-"""Tests of the ways to learn that something is waiting: a calendar, a feed, email through our own server, a notice on a
-page.
-"""
+"""Tests of the ways to learn about pending items: a calendar, a feed, email, and a notice on an open page."""
 
 import re
 import socketserver
@@ -25,20 +23,20 @@ from tests.pages.raw_requests import ask, posted, signed_in
 HOSTILE = "Bins\r\nBcc: all@evil.example? <script> https://evil.example/x,y;z\\ BEGIN:VEVENT"
 
 
-class _Mail(socketserver.StreamRequestHandler):
+class _SmtpHandler(socketserver.StreamRequestHandler):
     """A mail server's side of SMTP, as far as sending an email needs it."""
 
     def handle(self) -> None:
         self.wfile.write(b"220 here\r\n")
         for line in self.rfile:
-            word = line[:4].upper()
-            if word == b"DATA":
+            command = line[:4].upper()
+            if command == b"DATA":
                 self.wfile.write(b"354 go on\r\n")
                 lines = iter(self.rfile.readline, b".\r\n")
-                data = b"".join(one.removeprefix(b".") if one.startswith(b"..") else one for one in lines)
+                data = b"".join(part.removeprefix(b".") if part.startswith(b"..") else part for part in lines)
                 self.server.came.put(message_from_bytes(data, policy=default))
-            self.wfile.write({b"QUIT": b"221 bye\r\n", b"MAIL": self.server.takes}.get(word, b"250 well\r\n"))
-            if word == b"QUIT":
+            self.wfile.write({b"QUIT": b"221 bye\r\n", b"MAIL": self.server.takes}.get(command, b"250 well\r\n"))
+            if command == b"QUIT":
                 return
 
 
@@ -48,7 +46,7 @@ class Letterbox(socketserver.ThreadingTCPServer):
     daemon_threads = True
 
     def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), _Mail)
+        super().__init__(("127.0.0.1", 0), _SmtpHandler)
         self.came: Queue[EmailMessage] = Queue()
         self.takes = b"250 well\r\n"
 
@@ -108,32 +106,32 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         awake(ben)
         ben.get_by_role("button", name="Email me").press("Enter")
         expect(ben.get_by_text("The hall cannot send email at the moment.")).to_be_visible()
-    (trouble,) = (one for one in examine_home(writing.node.home) if one.check == "mail")
-    assert "530 5.7.0 Authentication required." in trouble.message
-    assert "Gmail only accepts an app password" in (trouble.advice or "")
-    assert [line.words for line in build_doctor_messages([trouble], load_language("en"))] == [
+    (finding,) = (one for one in examine_home(writing.node.home) if one.check == "mail")
+    assert "530 5.7.0 Authentication required." in finding.message
+    assert "Gmail only accepts an app password" in (finding.advice or "")
+    assert [line.words for line in build_doctor_messages([finding], load_language("en"))] == [
         "Emails from the hall are not being sent."
     ]
-    words = digest.get_content().replace("\r\n", "\n")
+    body = digest.get_content().replace("\r\n", "\n")
     assert digest["to"] == "ben@home.example"
     assert digest["bcc"] is None
     assert "are waiting for you" in digest["subject"]
-    assert "Bins Bcc" in words
-    assert f"{writing.path}\n" in words
-    assert re.search(r" \(until (?:[\d:]+ [ap]m|midnight) on \d+ [A-Z][a-z]+[ )]", words), (
+    assert "Bins Bcc" in body
+    assert f"{writing.path}\n" in body
+    assert re.search(r" \(until (?:[\d:]+ [ap]m|midnight) on \d+ [A-Z][a-z]+[ )]", body), (
         "who reads it tomorrow has the same day"
     )
     # Members' texts never become links in the email, and the texts of proposals are not included.
-    assert "evil.example" not in words
-    assert "Buy a stove" not in words
+    assert "evil.example" not in body
+    assert "Buy a stove" not in body
     assert letterbox.came.empty()
 
 
-def test_a_calendar_has_titles_and_dates_and_ends_with_one_press(hall: Street) -> None:
+def test_calendar_lists_open_votes_and_can_be_turned_off(hall: Street) -> None:
     vote = hall.asks(HOSTILE)
-    cleo, place = signed_in(hall, CLEO), hall.path.removeprefix(hall.url)
-    posted(hall, f"{place}/calendar", {"open": True}, **cleo)
-    page = ask(hall, "GET", f"{place}/me", cookie=cleo["cookie"]).said.decode()
+    cleo, path = signed_in(hall, CLEO), hall.path.removeprefix(hall.url)
+    posted(hall, f"{path}/calendar", {"open": True}, **cleo)
+    page = ask(hall, "GET", f"{path}/me", cookie=cleo["cookie"]).said.decode()
     calendar, feed = (
         re.search(rf"/{name}/[\w-]+\.{end}", page) for name, end in (("calendar", "ics"), ("feed", "xml"))
     )
@@ -161,7 +159,7 @@ def test_a_calendar_has_titles_and_dates_and_ends_with_one_press(hall: Street) -
         needs=[ballot],
     )
     assert b"Bins" not in ask(hall, "GET", calendar[0]).said
-    posted(hall, f"{place}/calendar", {"open": False}, **cleo)
+    posted(hall, f"{path}/calendar", {"open": False}, **cleo)
     assert ask(hall, "GET", calendar[0]).status == 403
     assert ask(hall, "GET", feed[0]).status == 403
 

@@ -1,6 +1,4 @@
-"""Tests with the council's computer off: a phone shows its last copy, stores answers, and shows no one another person's
-pages.
-"""
+"""Tests without a connection to the hall: a phone shows stored pages, only to their owner, and queues answers."""
 
 import contextlib
 import os
@@ -26,7 +24,7 @@ KEPT = """async () => {
 NOTHING_KEPT = f"async () => !(await ({KEPT})()).length"
 
 
-OLDER = r"""async (address) => {
+STORE_OLDER_PAGE = r"""async (address) => {
   const [name] = await caches.keys(), cache = await caches.open(name), page = await cache.match(address), text = await page.text();
   const [script] = text.match(/\/static\/[0-9a-f]{12}\/page\.js/), older = script.replace(/[0-9a-f]{12}/, "0".repeat(12));
   await cache.put(older, await cache.match(script));
@@ -71,12 +69,14 @@ def watched(phones: Phones, who: Person = BEN) -> Page:
     return phone
 
 
-def eventually(phone: Page, what: str) -> None:
+def eventually(phone: Page, expression: str) -> None:
     """Wait until a JavaScript expression, which may be a promise, is true.
 
     Playwright's own method treats any promise as true.
     """
-    phone.evaluate(f"async () => {{ while (!(await {what})) await new Promise((done) => setTimeout(done, 20)); }}")
+    phone.evaluate(
+        f"async () => {{ while (!(await {expression})) await new Promise((done) => setTimeout(done, 20)); }}"
+    )
 
 
 def keeps(phone: Page, address: str) -> None:
@@ -95,8 +95,9 @@ def silent(hall: Street) -> Iterator[None]:
 
 
 def back(hall: Street, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
-    """Start the node of a council again, with its pages at the same address. listen: the multiaddr at which other nodes
-    reach it.
+    """Start the council's node again, with its pages at the same address.
+
+    listen: the multiaddr at which other nodes reach it.
     """
     port = hall.url.rpartition(":")[2]
     settings = SETTINGS.replace("hall_port = 0", f"hall_port = {port}").replace("/ip4/127.0.0.1/tcp/0", listen)
@@ -150,7 +151,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ben.get_by_role("heading", name="The hall cannot be reached.")).to_be_visible()
         ben.get_by_role("link", name="Show saved pages").click()
         expect(ben.locator("[aria-pressed=true]")).to_have_text("Soup")
-        ben.evaluate(OLDER, cakes)
+        ben.evaluate(STORE_OLDER_PAGE, cakes)
         ben.goto(cakes)
         expect(ben.get_by_text("The hall cannot be reached, so this app is closed.")).to_be_visible()
         expect(ben.locator("#app")).to_be_hidden()
@@ -215,10 +216,8 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
         ben.goto(f"{hall.path}/decided")
 
 
-def test_kept_places_are_renewed_after_a_decision(phones: Phones, hall: Street) -> None:
-    """After a decision, the phone renews the pages that it keeps for offline use. Otherwise it would show a stored page
-    that mentions the decision, and an older list of decisions without it.
-    """
+def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: Street) -> None:
+    """Otherwise one stored page would mention the decision, and the stored list of decisions would lack it."""
     text, ben = hall.proposes(ADA, "Lanterns", "Along the path."), watched(phones)
     for place in ("decided", "rota"):
         keeps(ben, f"{hall.path}/{place}")
@@ -232,11 +231,8 @@ def test_kept_places_are_renewed_after_a_decision(phones: Phones, hall: Street) 
     eventually(ben, kept % f"{hall.path}/decided")
 
 
-def test_quick_question_is_written_without_a_line_and_asked_later(phones: Phones, hall: Street) -> None:
-    """Someone writes a quick question while the phone is offline. It is for today, so the phone does not send it later.
-
-    The page says so, and keeps the text.
-    """
+def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall: Street) -> None:
+    """A quick question is urgent, so the phone does not queue it. The page says so, and keeps the text."""
     ben = watched(phones)
     keeps(ben, f"{hall.path}/begin")
     ben.context.set_offline(True)
@@ -289,7 +285,7 @@ def test_text_that_the_hall_rejects_later_returns_to_its_field(phones: Phones, h
     expect(ben.get_by_label("Your comment")).to_have_value("In the shade, please")
 
 
-FULL = """import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep("room", new Uint8Array(1 << 21)).then(() => false, () => true))"""
+IS_STORAGE_FULL = """import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep("room", new Uint8Array(1 << 21)).then(() => false, () => true))"""
 """A script that returns whether a phone's storage is full.
 
 The browser relies on its last measurement of the free space for half a minute, unless a write needs more than that.
@@ -300,12 +296,12 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: Street, qu
     vote = hall.asks("Do we heat with wood?")
     ask = question()
     ben = phones.new()
-    line = ben.context.new_cdp_session(ben)
-    line.send("Storage.overrideQuotaForOrigin", {"origin": hall.url, "quotaSize": 1 << 20})
+    devtools = ben.context.new_cdp_session(ben)
+    devtools.send("Storage.overrideQuotaForOrigin", {"origin": hall.url, "quotaSize": 1 << 20})
     phones.aside(ben)
     ben.evaluate(SIGN_IN, list(BEN.device_seed()))
-    line.send("Storage.overrideQuotaForOrigin", {"origin": hall.url, "quotaSize": 1000})
-    assert ben.evaluate(FULL)
+    devtools.send("Storage.overrideQuotaForOrigin", {"origin": hall.url, "quotaSize": 1000})
+    assert ben.evaluate(IS_STORAGE_FULL)
     ben.goto(f"{hall.path}/quick/{ask}")
     ben.get_by_role("button", name="Yes", exact=True).click()
     expect(ben.locator("[aria-pressed=true]")).to_have_text("Yes")
@@ -332,7 +328,7 @@ def nothing_waits(phone: Page) -> None:
     )
 
 
-def test_waiting_answer_yields_to_a_newer_one_and_ends_with_its_question(
+def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(
     phones: Phones, hall: Street, question: Ask
 ) -> None:
     council = hall.world.council.id
@@ -439,9 +435,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: Street) ->
     expect(ben.get_by_role("heading", name="You have voted")).to_have_count(0)
 
 
-def test_a_kept_page_says_of_what_day_it_is_and_offers_nothing_that_has_ended(
-    phones: Phones, hall: Street, question: Ask
-) -> None:
+def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall: Street, question: Ask) -> None:
     card = f"#i{question(hours=2)[-16:]}"
     vote = hall.asks("Do we heat with wood?")
     ben = watched(phones)
@@ -451,10 +445,10 @@ def test_a_kept_page_says_of_what_day_it_is_and_offers_nothing_that_has_ended(
     expect(ben.locator(f"{card} .pick")).to_have_count(2)
     keeps(ben, hall.path)
     ben.context.set_offline(True)
-    for days, says in ((1, "yesterday"), (4, "This is how things were on ")):
+    for days, text in ((1, "yesterday"), (4, "This is how things were on ")):
         ben.clock.set_fixed_time(datetime.now(UTC) + timedelta(days=days))
         ben.goto(hall.path)
-        expect(ben.locator("#off")).to_contain_text(says)
+        expect(ben.locator("#off")).to_contain_text(text)
         expect(ben.locator(card)).to_have_count(0)
         day = datetime.now().astimezone() + timedelta(days=days)
         expect(ben.get_by_role("heading", level=1)).to_have_text(f"{day:%A}")

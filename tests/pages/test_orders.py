@@ -7,12 +7,12 @@ from tests.pages.halls import Phones, Street, barriers
 from tests.pages.other_councils import BEA, TIM, YAN
 
 
-def presses(phone: Page, name: str) -> None:
+def press_button(phone: Page, name: str) -> None:
     phone.get_by_role("button", name=name, exact=True).click()
 
 
 @pytest.mark.long
-def test_flour_is_ordered_in_a_whole_sack(phones: Phones, hall: Street) -> None:
+def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, hall: Street) -> None:
     # No other test uses this council: prices without a currency are in the one that a council uses most.
     bea = phones.of(BEA, council="Birch Lane")
     bea.goto(f"{hall.place(hall.others['Birch Lane'])}/orders")
@@ -27,49 +27,49 @@ def test_flour_is_ordered_in_a_whole_sack(phones: Phones, hall: Street) -> None:
         bea.get_by_label(field).first.fill(typed)
     bea.get_by_text("Import a list from a spreadsheet").click()
     bea.get_by_label("Paste them here").fill("\n".join(f"Éclair {number}\t{number}.50" for number in range(1, 40)))
-    presses(bea, "Add to the form")
+    press_button(bea, "Add to the form")
     expect(bea.get_by_text("Items now in the form: 40")).to_be_visible()
     # If a list does not say what its prices refer to, the page asks, and shows the first packs in both ways.
     bea.get_by_label("Paste them here").fill("What\tUnit\tPrice\tUnits per case\nTea\t100 g\t2.50\t4")
-    presses(bea, "Add to the form")
+    press_button(bea, "Add to the form")
     bea.get_by_label("Tea: 1 pack = 4 x 100 g, €10.00").check()
     assert barriers(bea) == []
-    presses(bea, "Add to the form")
+    press_button(bea, "Add to the form")
     expect(bea.get_by_text("Items now in the form: 41")).to_be_visible()
     expect(bea.get_by_text("Tea: 1 pack = 4 x 100 g, 10.00")).to_be_visible()
-    presses(bea, "Tell the others")
+    press_button(bea, "Tell the others")
     expect(bea.get_by_role("heading", name="Flour for the winter")).to_be_visible()
     assert barriers(bea) == []
-    for who, wants, most in ((TIM, "10", "15"), (YAN, "8", "12")):
+    for who, amount, maximum in ((TIM, "10", "15"), (YAN, "8", "12")):
         phone = phones.of(who, council="Birch Lane")
         phone.goto(bea.url)
         phone.get_by_label("Search").fill("flour")
         expect(phone.locator("fieldset:visible")).to_have_count(1)
-        want = phone.get_by_label("I want").first
-        want.fill("2,5")
-        assert want.evaluate("(field) => field.validity.patternMismatch"), "nobody gets 25 of it"
-        want.fill(wants)
-        phone.get_by_label("Or up to").first.fill(most)
-        presses(phone, "Save")
+        amount_field = phone.get_by_label("I want").first
+        amount_field.fill("2,5")
+        assert amount_field.evaluate("(field) => field.validity.patternMismatch"), "nobody gets 25 of it"
+        amount_field.fill(amount)
+        phone.get_by_label("Or up to").first.fill(maximum)
+        press_button(phone, "Save")
         expect(phone.locator("#table")).to_contain_text(f"{who.name}")
     expect(bea.get_by_text("18 wanted, 25 ordered")).to_be_visible()
     bea.get_by_label("What does the delivery cost?").fill("4.90")
     expect(bea.locator("#goods")).to_contain_text("1 pack: Flour, 25 kg")
-    presses(bea, "Yes, I’ve ordered")
+    press_button(bea, "Yes, I’ve ordered")
     expect(bea.locator("#table")).to_contain_text("Total: €32.39")
     expect(bea.get_by_text("You have placed the order.")).to_be_visible()
     bea.get_by_text("Something is missing, or a price has changed").click()
     bea.get_by_label("What do they cost in total?").fill("28,00")
-    presses(bea, "Split the bill")
+    press_button(bea, "Split the bill")
     expect(bea.get_by_text("Press “Save the changes” first")).to_be_visible()
-    presses(bea, "Save the changes")
+    press_button(bea, "Save the changes")
     expect(bea.locator("#table")).to_contain_text("Total: €32.90")
     assert barriers(bea) == []
-    presses(bea, "Split the bill")
+    press_button(bea, "Split the bill")
     expect(bea.locator("#bill")).to_contain_text("Tim and Yan still have to confirm this.")
     tim = phones.of(TIM, council="Birch Lane")
     tim.goto(bea.url)
     expect(tim.locator("#bill")).to_contain_text("paid €32.90. Your share is")
     assert barriers(tim) == []
-    presses(tim, "Yes")
+    press_button(tim, "Yes")
     expect(bea.locator("#bill")).to_contain_text("Yan still has to confirm this.")

@@ -1,6 +1,4 @@
-"""Tests of the order of the parts on the pages of votes and texts: the question, its answers, and the next step. No
-browser needed.
-"""
+"""Tests of the layout of vote and proposal pages: the question, then its answers, then the next step."""
 
 import re
 
@@ -24,15 +22,15 @@ def reads(hall: Street, who: Person, address: str, language: str = "en") -> str:
     return answer.said.decode().partition('<main id="main"')[2]
 
 
-def in_order(page: str, *parts: str) -> None:
+def assert_in_order(page: str, *parts: str) -> None:
     """Assert that each of these parts appears on the page exactly once, in this order."""
     assert [page.count(part) for part in parts] == [1] * len(parts)
     assert sorted(parts, key=page.index) == list(parts)
 
 
-def touches(hall: Street, who: Person, on: str, words: str) -> None:
+def mark_affected(hall: Street, who: Person, on: str, text: str) -> None:
     body = {"on": parse_operation_id(on), "touched": True, "text": 0}
-    hall.node.say(who, hall.world.council.id, "talk.touch", body, [words], [on])
+    hall.node.say(who, hall.world.council.id, "talk.touch", body, [text], [on])
 
 
 def test_question_about_being_affected_is_one_line_below_the_answers(hall: Street) -> None:
@@ -40,14 +38,16 @@ def test_question_about_being_affected_is_one_line_below_the_answers(hall: Stree
     question = "<details><summary>Does this strongly affect you?</summary>"
     for address, answers in ((vote, 'data-act="vote"'), (text, 'data-act="answer"')):
         page = reads(hall, BEN, address)
-        in_order(page, "<h1", answers, question)
+        assert_in_order(page, "<h1", answers, question)
         assert "strongly" not in page[: page.index(question)]
     # Other people's statements come before the answers; one's own statement comes below them.
     on = vote.rpartition("/")[2]
-    touches(hall, CLEO, on, "My knee hurts on wet stone.")
-    in_order(reads(hall, BEN, vote), "<h1", "This strongly affects Cleo.", "My knee hurts", 'data-act="vote"', question)
+    mark_affected(hall, CLEO, on, "My knee hurts on wet stone.")
+    assert_in_order(
+        reads(hall, BEN, vote), "<h1", "This strongly affects Cleo.", "My knee hurts", 'data-act="vote"', question
+    )
     mine = reads(hall, CLEO, vote)
-    in_order(mine, "<h1", 'data-act="vote"', "This strongly affects you.", "My knee hurts", 'data-act="untouch"')
+    assert_in_order(mine, "<h1", 'data-act="vote"', "This strongly affects you.", "My knee hurts", 'data-act="untouch"')
     assert not re.search("<summary>Does this strongly affect", mine)
 
 
@@ -60,7 +60,7 @@ def test_next_item_follows_right_after_an_answer(hall: Street) -> None:
     ballot = vote.rpartition("/")[2]
     cast = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
     hall.node.say(BEN, hall.world.council.id, "ballot.cast", cast, needs=[ballot])
-    in_order(
+    assert_in_order(
         reads(hall, BEN, vote),
         "You have voted.",
         "You said: Yes.",
@@ -69,7 +69,7 @@ def test_next_item_follows_right_after_an_answer(hall: Street) -> None:
         "have voted.</b>",
         'id="way"',
     )
-    in_order(
+    assert_in_order(
         reads(hall, BEN, text), "You agree. Now it is up to the others.", "Next:", "Withdraw my agreement", "Discussion"
     )
     # Only the author is informed that the question has been published.

@@ -1,6 +1,4 @@
-"""Tests of votes on paper, for people without a phone: a helper enters the vote together with them, and everyone can
-see that.
-"""
+"""Tests of votes on paper: a helper enters the vote of a member without a phone, and everyone can see that."""
 
 import pytest
 from playwright.sync_api import Route, expect
@@ -12,7 +10,7 @@ from tests.pages.test_voting import cast_of
 
 
 @pytest.mark.long
-def test_a_vote_on_paper_is_typed_in_with_its_voter(phones: Phones, hall: Street) -> None:
+def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Street) -> None:
     address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
     tray = hall.proposes(ADA, "A tray for the cups", "Of beech.")
     cleo = phones.of(CLEO)  # Ben has no phone; Cleo helps him
@@ -36,8 +34,8 @@ def test_a_vote_on_paper_is_typed_in_with_its_voter(phones: Phones, hall: Street
     cleo.emulate_media(media="screen")
     # The vote also waits on the helper's phone, and on no other.
     cleo.goto(hall.path)
-    waits = cleo.get_by_role("region", name="Paper votes to type in")
-    expect(waits.get_by_role("link")).to_contain_text("Enter Ben’s vote")
+    pending = cleo.get_by_role("region", name="Paper votes to type in")
+    expect(pending.get_by_role("link")).to_contain_text("Enter Ben’s vote")
     assert barriers(cleo) == []
     cleo.go_back()
     cleo.get_by_role("link", name="Which soup on Friday?").click()
@@ -54,10 +52,10 @@ def test_a_vote_on_paper_is_typed_in_with_its_voter(phones: Phones, hall: Street
     cleo.get_by_role("button", name="Vote", exact=True).click()
     soup = cleo.get_by_role("link", name="Which soup on Friday?")
     expect(soup).to_contain_text("Ben has voted, and can still change it.")
-    said = cast_of(hall, address, "Ben")
-    assert (said["choice"], said["paper"]["name"]) == ([1], "Cleo")
-    place = f"/v1/councils/{hall.path.rpartition('/')[2]}/ballots/{address.rpartition('/')[2]}"
-    assert hall.node.ask("GET", place)["equivocations"] == [], "the first press had arrived, and nobody lied"
+    cast = cast_of(hall, address, "Ben")
+    assert (cast["choice"], cast["paper"]["name"]) == ([1], "Cleo")
+    path = f"/v1/councils/{hall.path.rpartition('/')[2]}/ballots/{address.rpartition('/')[2]}"
+    assert hall.node.ask("GET", path)["equivocations"] == [], "the first press had arrived, and nobody lied"
     # An agreement is entered in the same way.
     yes = cleo.locator("#yeses details").filter(has_text="A tray for the cups")
     yes.locator("summary").click()
@@ -103,11 +101,11 @@ def test_person_without_a_phone_requests_to_join(phones: Phones, hall: Street) -
     ada.get_by_label("A 4-digit PIN that only they know").last.fill("1618")
     sent: list[Route] = []
 
-    def second(route: Route) -> None:
+    def lose_second_response(route: Route) -> None:
         sent.append(route)
         (unanswered if len(sent) == 2 else Route.continue_)(route)
 
-    ada.route("**/operations", second)  # the letter, then the request that uses it
+    ada.route("**/operations", lose_second_response)  # the invitation, then the request that uses it
     ada.get_by_role("button", name="Ask to let them join").click()
     expect(ada.get_by_text(BROKEN)).to_be_visible()
     ada.get_by_role("button", name="Ask to let them join").click()
@@ -118,7 +116,7 @@ def test_person_without_a_phone_requests_to_join(phones: Phones, hall: Street) -
     # Until she is admitted, each change triggers a failing request for her votes; that must not start a new session.
     ada.goto(hall.path)
     sent.clear()
-    ada.route("**/session", second)
+    ada.route("**/session", lose_second_response)
     ada.evaluate(REMIND, hall.path.removeprefix(hall.url))
     assert sent == []
     ben = phones.of(BEN)

@@ -1,6 +1,4 @@
-"""Tests on the pages of a commune in a federation: the federation's questions, the commune's decisions how its delegate
-votes, and a new delegate.
-"""
+"""Browser tests of a commune in a federation: the federation's questions, instructions, and new delegates."""
 
 import re
 
@@ -34,7 +32,7 @@ def above(phones: Phones, who: Person) -> Page:
     return phone
 
 
-def test_several_councils_are_one_press_apart(phones: Phones, hall: Street) -> None:
+def test_member_switches_between_councils(phones: Phones, hall: Street) -> None:
     gus = phones.of(GUS, council="Mill Row")
     gus.locator("summary.home").click()
     assert barriers(gus) == []
@@ -84,14 +82,14 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     assert barriers(gus) == []
 
 
-def test_commune_decides_whether_a_text_from_above_applies(phones: Phones) -> None:
+def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones) -> None:
     hal = phones.of(HAL, council="Mill Row")
     hal.get_by_role("link", name="Decided", exact=True).click()
     hal.get_by_role("link", name="All decisions by date").click()
     expect(hal.locator("#rows")).to_contain_text("For: Elm End and Quay. Against: Mill Row (“It is loud.”).")
     hal.get_by_role("link", name="A mower", exact=True).click()
     expect(hal.locator("#head")).to_contain_text(", here too.")
-    # People can trace a decision of the council above, step by step, from their own answer.
+    # People can trace a decision of the parent council, step by step, from their own answer.
     fay = above(phones, FAY)
     fay.locator("#done ~ ul").get_by_role("link", name="Shall we share tools?").click()
     expect(fay.get_by_role("link", name="We answered: Yes.")).to_be_visible()
@@ -150,16 +148,16 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Street
     fay.locator("#after").fill(seed_to_words(FAY.seed))
     fay.locator("form[data-after]").get_by_role("button", name="Ask the others").click()
     expect(fay.get_by_role("heading", name="stand in if Gus cannot represent us in The Valley")).to_be_visible()
-    row, above_it = (hall.others[name].council for name in ("Mill Row", "The Valley"))
-    place = f"/v1/councils/{format_operation_id(row.id)}/motions/{fay.url.rpartition('/')[2]}"
-    moved = hall.node.ask("GET", place)["effect"]
-    runs, gus = row.head.mandates[above_it.id], delegate(GUS, row.id, above_it.id)
-    assert (moved["since"], moved["until"]) == (runs.since, runs.until)
-    assert moved["delegates"][0] == {name: getattr(gus, name).hex() for name in gus.__struct_fields__}
-    assert [one["person"] for one in moved["delegates"]] == [GUS.key.hex(), FAY.key.hex()]
+    row, parent = (hall.others[name].council for name in ("Mill Row", "The Valley"))
+    path = f"/v1/councils/{format_operation_id(row.id)}/motions/{fay.url.rpartition('/')[2]}"
+    effect = hall.node.ask("GET", path)["effect"]
+    mandate, gus = row.head.mandates[parent.id], delegate(GUS, row.id, parent.id)
+    assert (effect["since"], effect["until"]) == (mandate.since, mandate.until)
+    assert effect["delegates"][0] == {name: getattr(gus, name).hex() for name in gus.__struct_fields__}
+    assert [one["person"] for one in effect["delegates"]] == [GUS.key.hex(), FAY.key.hex()]
 
 
-def test_a_committee_has_its_page(phones: Phones) -> None:
+def test_committee_page_shows_its_remit(phones: Phones) -> None:
     fay = phones.of(FAY, council="Mill Row")
     fay.get_by_role("link", name="Us", exact=True).click()
     assert barriers(fay) == []
@@ -168,27 +166,27 @@ def test_a_committee_has_its_page(phones: Phones) -> None:
     assert barriers(fay) == []
 
 
-def test_council_above_is_visible_only_to_its_own_communes(hall: Street) -> None:
+def test_parent_council_is_visible_only_to_its_own_communes(hall: Street) -> None:
     row, valley = (hall.others[name] for name in ("Mill Row", "The Valley"))
     ballot, *_ = valley.council.box.ballots
-    place = f"/c/{format_operation_id(row.council.id)}"
+    path = f"/c/{format_operation_id(row.council.id)}"
     ben, fay = (signed_in(hall, who) for who in (BEN, FAY))
     for page in (f"/above/{format_operation_id(valley.council.id)}", f"/asked/{format_operation_id(ballot)}"):
-        assert ask(hall, "GET", place + page, cookie=ben["cookie"]).status == 403
-        assert ask(hall, "GET", place + page, cookie=fay["cookie"]).status == 200
+        assert ask(hall, "GET", path + page, cookie=ben["cookie"]).status == 403
+        assert ask(hall, "GET", path + page, cookie=fay["cookie"]).status == 200
         assert ask(hall, "GET", f"{hall.path.removeprefix(hall.url)}{page}", cookie=ben["cookie"]).status == 403
-    said = posted(hall, f"{place}/asked/{format_operation_id(ballot)}", {"choice": "perhaps"}, **fay)
-    assert said.status == 400, "that is not asked"
+    response = posted(hall, f"{path}/asked/{format_operation_id(ballot)}", {"choice": "perhaps"}, **fay)
+    assert response.status == 400, "that is not asked"
 
 
-def test_member_cannot_found_a_council_above_for_someone_else(hall: Street) -> None:
-    place, fay = f"/c/{format_operation_id(hall.others['Mill Row'].council.id)}", signed_in(hall, FAY)
-    drafted = posted(hall, f"{place}/above/draft", {"name": " Long\nValley ", "purpose": ""}, **fay).json
+def test_member_cannot_found_a_parent_council_for_someone_else(hall: Street) -> None:
+    path, fay = f"/c/{format_operation_id(hall.others['Mill Row'].council.id)}", signed_in(hall, FAY)
+    drafted = posted(hall, f"{path}/above/draft", {"name": " Long\nValley ", "purpose": ""}, **fay).json
     charter = parse_charter(decode(bytes.fromhex(drafted["body"]), MAX_ENVELOPE)["charter"])
     assert (charter.name, charter.template, charter.size.min) == ("Long Valley", "federation", 2)
     assert charter.endorsement is not None
     assert charter.endorsement.notice == 7 * 86_400
-    assert posted(hall, f"{place}/above/draft", {"name": " "}, **fay).status == 400
+    assert posted(hall, f"{path}/above/draft", {"name": " "}, **fay).status == 400
     for founding in (founding_of(GUS, drafted), wire(World(FAY).said[0])):
-        sent = {"origin": hall.url, "content_type": "application/cbor", **fay}
-        assert ask(hall, "POST", f"{place}/above/found", founding, **sent).status == 403
+        headers = {"origin": hall.url, "content_type": "application/cbor", **fay}
+        assert ask(hall, "POST", f"{path}/above/found", founding, **headers).status == 403

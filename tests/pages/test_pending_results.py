@@ -8,7 +8,7 @@ from tests.pages.halls import Phones, Street, barriers
 from tests.pages.other_councils import EVE
 from tests.pages.test_page_order import reads
 
-SAYS = {
+STATUS_BY_TITLE = {
     "Do we buy a ladder?": "Voting is over, but the counting computer is off.",
     "Who sweeps this week?": "The lots have not been drawn yet: the counting computer is off.",
     "Who sweeps next week?": "Then lots are drawn; no one has to vote.",
@@ -17,7 +17,7 @@ SAYS = {
 
 def test_a_vote_without_a_result_says_what_it_waits_for(hall: Street) -> None:
     oak = hall.others["Oak Yard"]
-    for ballot, (title, says) in zip(oak.council.box.ballots, SAYS.items(), strict=True):
+    for ballot, (title, says) in zip(oak.council.box.ballots, STATUS_BY_TITLE.items(), strict=True):
         page = reads(hall, EVE, f"{hall.place(oak)}/b/{format_operation_id(ballot)}")
         assert title in page
         assert says in page
@@ -27,7 +27,7 @@ def test_a_vote_without_a_result_says_what_it_waits_for(hall: Street) -> None:
 @pytest.mark.long
 def test_vote_without_a_result_is_listed_and_readable(phones: Phones) -> None:
     eve = phones.of(EVE, council="Oak Yard")
-    for title, says in SAYS.items():
+    for title, says in STATUS_BY_TITLE.items():
         eve.get_by_role("link", name="Proposals").click()
         eve.get_by_role("link", name=title).click()
         expect(eve.get_by_role("heading", level=1, name=title)).to_be_visible()

@@ -1,6 +1,4 @@
-"""Tests of a question on a phone about how much everyone can give: the council's server never learns the three amounts
-of an answer.
-"""
+"""Browser test of a secret pledge: each member offers up to three amounts, which are encrypted on the phone."""
 
 import pytest
 from playwright.sync_api import expect
@@ -30,20 +28,20 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: Street) -> None
     expect(uma.get_by_role("group", name="We need 225. If each of us gives 75, that is enough.")).to_be_visible()
 
     council, _, ballot = uma.url.rpartition("/c/")[2].split("/")
-    asked = hall.node.ask("GET", f"/v1/councils/{council}/ballots/{ballot}")
-    assert 590_000 < asked["deadline"] - asked["time"] <= 610_000
+    details = hall.node.ask("GET", f"/v1/councils/{council}/ballots/{ballot}")
+    assert 590_000 < details["deadline"] - details["time"] <= 610_000
 
     vic = small(phones.of(VIC, council="Birch Close"))
     vic.goto(uma.url)
     awake(vic)
-    says, vote = vic.locator("#says"), vic.get_by_role("button", name="Vote", exact=True)
-    first, second, most = (vic.locator(".amounts input").nth(place) for place in range(3))
+    summary, vote = vic.locator("#says"), vic.get_by_role("button", name="Vote", exact=True)
+    first, second, third = (vic.locator(".amounts input").nth(index) for index in range(3))
     second.fill("80")
-    expect(says).to_have_text("none yet")  # the first amount is required
+    expect(summary).to_have_text("none yet")  # the first amount is required
     for typed in filter(str.strip, UNCLEAR):
         first.fill(typed)
         assert first.evaluate("(field) => field.validationMessage").startswith("Type a whole number"), typed
-    expect(says).to_have_text("none yet")
+    expect(summary).to_have_text("none yet")
     for typed, why in (
         ("90", ""),
         ("62", "Amounts here go up in steps of 5"),
@@ -54,8 +52,8 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: Street) -> None
     first.fill("90")
     assert second.evaluate("(field) => field.validationMessage").startswith("Put the lowest amount first.")
     first.fill("٧٠")
-    expect(says).to_have_text("70, then 80")
-    most.fill("100")
+    expect(summary).to_have_text("70, then 80")
+    third.fill("100")
     fits(vic)
     press(vic, "Vote")
     expect(vic.get_by_text("You have voted.")).to_be_visible()

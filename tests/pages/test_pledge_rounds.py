@@ -25,41 +25,37 @@ QUICK = {"notice": 0, "discussion": 0, "grace": 1}
 
 
 def says(phone: Page, *amounts: int) -> None:
-    """Open the question how much people can give on a phone, and answer it with these amounts."""
+    """Open the question about how much each member can give, and answer it with these amounts."""
     phone.set_viewport_size({"width": 360, "height": 640})
     phone.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
-    for place, amount in enumerate(amounts):
-        phone.locator(".amounts input").nth(place).fill(str(amount))
+    for index, amount in enumerate(amounts):
+        phone.locator(".amounts input").nth(index).fill(str(amount))
     assert barriers(phone) == []
     presses(phone, "Vote")
     expect(phone.get_by_text("You have voted.")).to_be_visible()
 
 
-def at_the_terminal(farm: Commune, moot: Warm, who: Person, said: str) -> None:
-    """Answer the question how much people can give with `moot` as `who`, and check that the typed answer disappears
-    from the terminal.
-
-    said: the answer.
-    """
-    typed = Terminal(farm.hall.home, {who.name: f"what {who.name} knows"}, warm=moot)
-    shown = typed.run(Step(f'moot --as {who.name} ballot cast "The farm"', [f"Your vote: {said}"]))
-    assert said not in shown
-    assert "You voted in 'The farm in 2027, each month'." in shown
+def pledge_at_terminal(farm: Commune, moot: Warm, who: Person, answer: str) -> None:
+    """Pledge with `moot` as `who`, and check that the typed answer does not stay on the terminal."""
+    terminal = Terminal(farm.hall.home, {who.name: f"what {who.name} knows"}, warm=moot)
+    output = terminal.run(Step(f'moot --as {who.name} ballot cast "The farm"', [f"Your vote: {answer}"]))
+    assert answer not in output
+    assert "You voted in 'The farm in 2027, each month'." in output
 
 
 def over(farm: Commune, moot: Warm, phone: Page) -> BallotAnswer:
-    """Let time pass until the secret votes are counted, and return the ballot. phone: one that shows its page."""
-    place = "/v1/councils/{}/ballots/{}".format(*re.findall(r"bafyrei\w+", phone.url))
+    """Let time pass until the secret ballot that `phone` shows is counted, and return it."""
+    path = "/v1/councils/{}/ballots/{}".format(*re.findall(r"bafyrei\w+", phone.url))
 
-    def look() -> BallotAnswer:
-        return farm.hall.client.get(place, BallotAnswer)
+    def get_ballot() -> BallotAnswer:
+        return farm.hall.client.get(path, BallotAnswer)
 
-    moot.clock.reach(look().deadline)
-    farm.until(lambda: look().state != "open")
-    moot.clock.pass_by(3600)  # during this time it asks whether another computer has counted, and there is none
+    moot.clock.reach(get_ballot().deadline)
+    farm.until(lambda: get_ballot().state != "open")
+    moot.clock.pass_by(3600)  # the teller first waits for a count from another computer
     with moot.clock.hurrying():
-        farm.until(lambda: look().state == "certified")
-    return look()
+        farm.until(lambda: get_ballot().state == "certified")
+    return get_ballot()
 
 
 @pytest.mark.exhaustive
@@ -82,10 +78,10 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
         expect(roy.get_by_text("If each of us gives 100, that is enough.").first).to_be_visible()
         for who in PEOPLE[:6]:
             says(farm.of(who), 50, 60, 70)
-        at_the_terminal(farm, moot, ZOE, "50")
-        came = over(farm, moot, roy)
-        assert came.brief is not None
-        assert [one.sums for one in came.brief.given] == [[350, 410, 470]]
+        pledge_at_terminal(farm, moot, ZOE, "50")
+        ballot = over(farm, moot, roy)
+        assert ballot.brief is not None
+        assert [one.sums for one in ballot.brief.given] == [[350, 410, 470]]
 
         # The page reloads by itself, so people who wait there see the result.
         expect(roy.get_by_role("heading", level=1)).to_have_text("We are still 230 short of 700.")
@@ -99,12 +95,12 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
             PEOPLE[:6], [(60, 80), (80, 90), (90, 100), (100,), (100, 120), (110, 150, 200)], strict=True
         ):
             says(farm.of(who), *amounts)
-        at_the_terminal(farm, moot, ZOE, "60, 70")
-        came = over(farm, moot, roy)
-        assert came.brief is not None
-        assert [(one.sums, one.enough) for one in came.brief.given] == [([600, 710, 760], 1)]
-        assert came.result is not None
-        assert sorted(sum(vote) for vote in came.result.votes or ()) == [14, 16, 18, 20, 20, 24, 40], (
+        pledge_at_terminal(farm, moot, ZOE, "60, 70")
+        ballot = over(farm, moot, roy)
+        assert ballot.brief is not None
+        assert [(one.sums, one.enough) for one in ballot.brief.given] == [([600, 710, 760], 1)]
+        assert ballot.result is not None
+        assert sorted(sum(vote) for vote in ballot.result.votes or ()) == [14, 16, 18, 20, 20, 24, 40], (
             "nobody’s name is beside it"
         )
 

@@ -9,7 +9,7 @@ from tests.pages.test_main_pages import place
 
 
 @pytest.mark.long
-def test_something_decided_is_found_by_its_title(phones: Phones) -> None:
+def test_decision_is_found_by_its_title(phones: Phones) -> None:
     phone = phones.of(BEN)
     place(phone, "Decided")
     phone.get_by_role("link", name="All decisions by date").click()

@@ -34,7 +34,7 @@ def presses(phone: Page, name: str) -> None:
     phone.get_by_role("button", name=name, exact=True).click()
 
 
-def test_pizza_or_soup(phones: Phones, hall: Street) -> None:
+def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Street) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     asks(ada, hall, "Pizza or soup?")
     expect(ada.get_by_label("What can people answer? One answer per line.")).to_have_value("Pizza\nSoup")
@@ -94,7 +94,7 @@ def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Ph
     expect(ben.locator("#main")).not_to_contain_text("moves out")
 
 
-def test_one_thing_at_a_time_is_yellow(phones: Phones, hall: Street) -> None:
+def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: Street) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     for question in ("Does Cleo cook?", "Is Ben in tonight?", "Tea or coffee?"):
         asks(ada, hall, question)
@@ -106,8 +106,8 @@ def test_one_thing_at_a_time_is_yellow(phones: Phones, hall: Street) -> None:
         expect(ben.locator(".turn[open]")).to_have_count(1)
         expect(ben.locator(".turn[open]")).to_contain_text(question)
     assert barriers(ben) == []
-    # A vote can be answered there, too, and the phone of someone who cannot reach the hall says that it waits.
-    # It ends before what other tests ask in this council, so it stands above that: the last items only have a link.
+    # A vote can be answered on the home page too, and an offline phone says that it has stored the vote.
+    # Its early deadline lists it above the votes of other tests, because the last items only have a link.
     vote = hall.asks("Does the bench stay?", deadline=time.time_ns() // 1_000_000 + 2 * 86_400_000)
     ben.goto(hall.path)
     card = opened(ben, "Does the bench stay?")
@@ -121,7 +121,7 @@ def test_one_thing_at_a_time_is_yellow(phones: Phones, hall: Street) -> None:
     expect(ben.locator("#turns")).not_to_contain_text("Does the bench stay?")
 
 
-def test_only_single_words_are_taken_for_answers(phones: Phones, hall: Street) -> None:
+def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: Street) -> None:
     ada = phones.of(ADA)
     asks(ada, hall, "Should Ben or Clara go?")
     expect(ada.locator("[name=answers]")).to_have_value("")
@@ -153,13 +153,15 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
     title.fill("Which daylight lamp?")
     expect(plain).to_be_checked()
     for code in ("de", "es", "fr", "tr", "ar"):
-        say = load_language(code).gettext
+        translate = load_language(code).gettext
         ada.locator("form[data-act=quick]").evaluate(
-            "(form, [or, day]) => Object.assign(form.dataset, { or, day })", [say(" or "), say(DAYS)]
+            "(form, [or, day]) => Object.assign(form.dataset, { or, day })", [translate(" or "), translate(DAYS)]
         )
         title.fill("")
         expect(plain).to_be_checked()
-        title.fill(say("Pizza or soup? Who is in tonight? Which evening suits most of us?"))  # the example in the form
+        title.fill(
+            translate("Pizza or soup? Who is in tonight? Which evening suits most of us?")
+        )  # the example in the form
         expect(days).to_be_checked()
     ada.get_by_text("Yes or no", exact=True).click()
     title.fill("أي يوم؟")

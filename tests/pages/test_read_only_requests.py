@@ -1,6 +1,4 @@
-"""Tests: GET requests to the port of the council's pages return these pages, but no data that only the administrator
-may see.
-"""
+"""Tests of GET requests to the council's web server: they write nothing, and reveal no administrator's data."""
 
 import json
 import re
@@ -13,17 +11,17 @@ from tests.pages.raw_requests import ask, posted, signed_in
 
 def test_reading_pages_writes_no_operations(hall: Street) -> None:
     # The computer that counts for Oak Yard is off, so that no other operations are written there meanwhile.
-    place, eve = hall.place(hall.others["Oak Yard"]).removeprefix(hall.url), signed_in(hall, EVE)
-    before = posted(hall, f"{place}/draft", {"needs": []}, **eve).json
-    seen, found = set[str](), [place]
-    while found and len(seen) < 20:
-        seen.add(page := found.pop())
+    path, eve = hall.place(hall.others["Oak Yard"]).removeprefix(hall.url), signed_in(hall, EVE)
+    before = posted(hall, f"{path}/draft", {"needs": []}, **eve).json
+    seen, to_visit = set[str](), [path]
+    while to_visit and len(seen) < 20:
+        seen.add(page := to_visit.pop())
         answer = ask(hall, "GET", page, cookie=eve["cookie"])
         assert answer.status == 200, page
         links = re.findall(r'href="([^"#?]+)"', answer.said.decode(errors="replace"))
-        found += [one for one in links if one.startswith(place) and one not in seen and one not in found]
+        to_visit += [link for link in links if link.startswith(path) and link not in seen and link not in to_visit]
     assert len(seen) == 20
-    after = posted(hall, f"{place}/draft", {"needs": []}, **eve).json
+    after = posted(hall, f"{path}/draft", {"needs": []}, **eve).json
     assert (before["deps"], before["depth"]) == (after["deps"], after["depth"])
 
 
@@ -41,7 +39,7 @@ def test_administrators_data_is_not_served(hall: Street) -> None:
     assert "Grumbler" not in us
 
 
-def test_scripts_are_kept_for_ever_under_a_name_that_changes_with_them(hall: Street) -> None:
+def test_scripts_are_cached_as_immutable_under_a_content_hash(hall: Street) -> None:
     page = ask(hall, "GET", "/open").said.decode()
     script = re.search(r"/static/[0-9a-f]{12}/[\w-]+\.js", page)
     assert script is not None

@@ -1,6 +1,4 @@
-"""Tests: a vote that reached no one can be repeated with one press, and no vote starts while the list of voters is
-changing.
-"""
+"""Tests of repeating a vote that was not opened, or a withdrawn proposal, without typing it again."""
 
 import time
 from typing import Any
@@ -15,24 +13,22 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, Phones, Street, barriers
 
 
-def opened(hall: Street, title: str, text: str, end: int) -> str:
-    """Open a vote as Ada that ends in `end` ms, and wait until the council's teller has agreed or refused to count it;
-    return its id.
-    """
+def open_vote(hall: Street, title: str, text: str, end: int) -> str:
+    """Open a vote as Ada that ends in `end` ms, wait until the teller accepts or refuses it, and return its id."""
     council, client = hall.world.council.id, Client(load_config(hall.node.home))
-    place = f"/v1/councils/{format_operation_id(council)}"
-    epoch = bytes.fromhex(hall.node.ask("POST", f"{place}/draft", b"{}")["epoch_digest"])
+    path = f"/v1/councils/{format_operation_id(council)}"
+    epoch = bytes.fromhex(hall.node.ask("POST", f"{path}/draft", b"{}")["epoch_digest"])
     question = {"rule": "approval/1", "options": ["Red", "Green"]}
     body: dict[str, Any] = {"epoch": epoch, "question": question, "title": 0, "text": 1}
     body["deadline"] = time.time_ns() // 1_000_000 + end
     ballot = format_operation_id(hall.node.say(ADA, council, "ballot.open", body, [title, text]))
-    client.wait(None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).state != "waiting" or None, 60)
-    assert client.get(f"{place}/settled", SettledAnswer).settled
+    client.wait(None, lambda: client.get(f"{path}/ballots/{ballot}", BallotAnswer).state != "waiting" or None, 60)
+    assert client.get(f"{path}/settled", SettledAnswer).settled
     return ballot
 
 
 def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones, hall: Street) -> None:
-    ballot = opened(hall, "Which colour for the door?", "We paint on Saturday.", 600_000)
+    ballot = open_vote(hall, "Which colour for the door?", "We paint on Saturday.", 600_000)
     phone = phones.of(BEN)
     phone.goto(f"{hall.path}/b/{ballot}")
     expect(phone.get_by_text("This vote was not opened: it would have ended too soon.")).to_be_visible()
@@ -44,7 +40,7 @@ def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones
 
 
 @pytest.mark.long
-def test_last_years_proposal_is_made_again(phones: Phones, hall: Street) -> None:
+def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hall: Street) -> None:
     phone = phones.of(ADA)
     phone.goto(f"{hall.path}/new?what=proposal")
     phone.get_by_label("What should happen?").fill("A summer camp")

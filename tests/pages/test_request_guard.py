@@ -1,6 +1,4 @@
-"""Tests: which requests a council's web server answers, and what its pages may do. No browser: our own pages never send
-these requests.
-"""
+"""Tests of which requests a council's web server refuses, and of the security headers that it sends."""
 
 import json
 
@@ -31,7 +29,7 @@ def test_page_of_another_site_cannot_submit_operations(hall: Street, origin: dic
     assert ask(hall, "POST", "/challenge", "{}", origin=hall.url).status == 200
 
 
-def test_every_answer_says_what_a_page_may_do(hall: Street) -> None:
+def test_every_response_has_security_headers(hall: Street) -> None:
     for path, status in (("/open", 200), ("/", 403), ("/nothing", 404)):
         answer = ask(hall, "GET", path)
         assert answer.status == status
@@ -42,7 +40,7 @@ def test_every_answer_says_what_a_page_may_do(hall: Street) -> None:
         assert answer.headers["x-content-type-options"] == "nosniff"
 
 
-def test_missing_page_looks_like_a_closed_one(hall: Street) -> None:
+def test_missing_page_looks_like_a_members_only_page(hall: Street) -> None:
     pages = [ask(hall, "GET", path, accept="text/html") for path in ("/nothing", "/c/nothing", "/c/nothing/b/x")]
     assert {b"This page is for members." in page.said for page in pages} == {True}
 
@@ -59,7 +57,7 @@ def test_revoked_phone_is_signed_out(phones: Phones, hall: Street) -> None:
     grant = sign(CLEO.seed, REVOCATION_DOMAIN, revocation_message(council.id, cleo, CLEO.device(1)))
     hall.node.say(CLEO, council.id, "device.revoke", {"membership": cleo, "device": CLEO.device(1), "grant": grant})
     # The session is still valid, but the hall checks the roll each time.
-    while phone.goto(hall.path).status != 403:  # type: ignore[union-attr]  # the teller signs the epoch in a moment
+    while phone.goto(hall.path).status != 403:  # type: ignore[union-attr]  # the teller signs the epoch shortly
         pass
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
     # 'moot hall' signs in with a new key, and the removed phone stays removed.
@@ -71,7 +69,7 @@ def test_revoked_phone_is_signed_out(phones: Phones, hall: Street) -> None:
     assert knocked.device not in (None, format_did_key(CLEO.device(1)))
 
 
-def test_a_form_past_its_limit_is_refused(hall: Street) -> None:
+def test_oversized_form_is_refused(hall: Street) -> None:
     text = json.dumps({"text": "1" * 70_000})
     headers = {"origin": hall.url, "content-type": "application/json"}
     assert ask(hall, "POST", "/open", text, **headers).status == 413

@@ -20,7 +20,7 @@ ANA = Person("Ana")
 
 
 def letter(ana: Page, url: str, uses: int) -> str:
-    """Create an invitation as Ana; return its code. uses: how many people can use it."""
+    """Create an invitation for `uses` people as Ana, and return its code."""
     ana.goto(url)
     ana.get_by_role("link", name="Us", exact=True).click()
     ana.get_by_role("link", name="Invite someone").click()
@@ -41,7 +41,7 @@ def joins(phones: Phones, digits: str, name: str) -> tuple[Page, str]:
 
 
 def lets_in(url: str, ana: Page) -> None:
-    """Let Ana, who is the council's only member, admit everyone who has asked to join. url: the address of the pages."""
+    """Let Ana, the council's only member, admit everyone who has asked to join on the pages at `url`."""
     ana.goto(url)
     ana.get_by_role("button", name="Let them in").click()
     done(ana, "Let them in")
@@ -61,12 +61,12 @@ def agree_to(name: str, url: str, *phones: Page) -> None:
 def take(ana: Page, url: str, file: Path) -> None:
     """Download a backup on Ana's phone, and save it as `file`."""
     ana.goto(f"{url}/keeper")
-    with ana.expect_download() as coming:
+    with ana.expect_download() as download:
         ana.get_by_role("button", name="Make a backup").click()
-    coming.value.save_as(file)
+    download.value.save_as(file)
 
 
-def bring(phones: Phones, file: Path) -> Page:
+def restore_backup(phones: Phones, file: Path) -> Page:
     """Restore the backup `file` on a new computer, and return the page in that computer's browser."""
     new = phones.new()
     new.goto(phones.url)
@@ -76,7 +76,7 @@ def bring(phones: Phones, file: Path) -> Page:
     return new
 
 
-def new_phone(phones: Phones, words: str) -> Page:
+def replace_phone(phones: Phones, words: str) -> Page:
     """Replace someone's lost phone by a new one, with the 24 recovery words; return its page."""
     phone = phones.new()
     phone.goto(f"{phones.url}/phone")
@@ -87,24 +87,24 @@ def new_phone(phones: Phones, words: str) -> Page:
     return phone
 
 
-def leaves(phone: Page, words: str, place: str = "Mill Street") -> None:
-    """Leave a council on a phone. words: the owner's 24 recovery words. place: the council's name."""
+def leaves(phone: Page, words: str, council: str = "Mill Street") -> None:
+    """Leave a council on a phone, whose owner has the 24 recovery words `words`."""
     phone.locator("a.me").click()
-    phone.get_by_role("link", name=f"Leave {place}").click()
-    press = phone.get_by_role("button", name=f"Leave {place}")
-    expect(press).to_be_enabled()
-    # If a phone has stored the words, it asks no one for them once the page has checked.
-    keeps = phone.evaluate(
+    phone.get_by_role("link", name=f"Leave {council}").click()
+    button = phone.get_by_role("button", name=f"Leave {council}")
+    expect(button).to_be_enabled()
+    # A phone that still stores the recovery words hides the field for them.
+    has_words = phone.evaluate(
         "() => import(STATIC + '/browser_storage.js').then(({ kept }) => kept('words')).then(Boolean)"
     )
-    expect(phone.get_by_label("Your 24 recovery words")).to_be_visible(visible=not keeps)
-    if not keeps:
+    expect(phone.get_by_label("Your 24 recovery words")).to_be_visible(visible=not has_words)
+    if not has_words:
         phone.get_by_label("Your 24 recovery words").fill(words)
-    press.click()
-    expect(phone.get_by_role("heading", name=f"You have left {place}.")).to_be_visible()
+    button.click()
+    expect(phone.get_by_role("heading", name=f"You have left {council}.")).to_be_visible()
 
 
-def outside(phone: Page) -> None:
+def expect_signed_out(phone: Page) -> None:
     """Check that the phone shows the page for people who are not members."""
     expect(phone.get_by_role("heading", name="Do you have an invitation?")).to_be_visible()
 
@@ -126,7 +126,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
 
             # Changes that the backup does not include: Ben's phone was lost, and Dan has left.
             cleo.goto(url)
-            bens_new = new_phone(phones, bens)
+            bens_new = replace_phone(phones, bens)
             cleo.get_by_role("button", name="Yes, confirm it").click()
             expect(bens_new.get_by_role("navigation", name="Mill Street")).to_be_visible()
             dan.goto(url)
@@ -136,7 +136,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             expect(ben.get_by_role("heading", name="This page is for members.")).to_be_visible()
 
         with computer(tmp_path / "new", port):
-            new = bring(phones, copy)
+            new = restore_backup(phones, copy)
             expect(new.get_by_role("heading", name="What you decided together has been restored.")).to_be_visible()
             expect(new.get_by_role("heading", name="Mill Street has been restored.")).to_be_visible()
             expect(new.get_by_text("It has 4 members.")).to_be_visible()
@@ -149,23 +149,23 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
 
             # Cleo's phone has confirmed again that Ben's old one is lost.
             ben.goto(url)
-            outside(ben)
+            expect_signed_out(ben)
             cleo.goto(url)
             cleo.get_by_role("link", name="This hall was restored from a backup").click()
             expect(cleo.get_by_text("A member’s phone shows that Dan has left since then.")).to_be_visible()
             assert barriers(cleo) == []
             # Dan's own phone knows that he has left.
             dan.goto(url)
-            outside(dan)
+            expect_signed_out(dan)
             cleo.reload()
             expect(cleo.get_by_role("heading", name="This hall was restored")).to_be_visible()
             expect(cleo.get_by_text("A member’s phone shows that Dan")).to_have_count(0)
 
 
-def reach(home: Path, other: Path) -> None:
+def connect_nodes(home: Path, other: Path) -> None:
     """Tell the node in `home` the address of the one in `other`, whose port changes with each start in tests."""
-    there = Client(load_config(other)).get("/v1/node", NodeAnswer)
-    address = f"{there.addresses[0].partition('/p2p/')[0]}/p2p/{there.peer}"
+    node = Client(load_config(other)).get("/v1/node", NodeAnswer)
+    address = f"{node.addresses[0].partition('/p2p/')[0]}/p2p/{node.peer}"
     Client(load_config(home)).post("/v1/peers", AddPeer(address=address), Accepted)
 
 
@@ -201,9 +201,9 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
         mill.end(signal.SIGTERM)  # switched off for the night
 
         with computer(tmp_path / "new", port):
-            back = bring(phones, copy)
-            back.get_by_role("button", name="No: start counting").click()
-            done(back, "No: start counting")
+            restored = restore_backup(phones, copy)
+            restored.get_by_role("button", name="No: start counting").click()
+            done(restored, "No: start counting")
             # An operation that only this side has.
             joins(phones, letter(ana, url, 1), "Dan")
             agree_to("Dan", url, ana, cleo)
@@ -212,28 +212,28 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
 
             mill.begin()
             mill.ready()
-            reach(tmp_path / "mill", tmp_path / "new")
+            connect_nodes(tmp_path / "mill", tmp_path / "new")
             client = Client(load_config(tmp_path / "new"))
             council = client.get("/v1/councils", list[CouncilLine])[0].council
             client.wait(None, lambda: client.get(f"/v1/councils/{council}", CouncilAnswer).rivals or None, 100)
-            back.goto(f"{url}/keeper")
+            restored.goto(f"{url}/keeper")
             expect(
-                back.get_by_role("heading", name="Another computer has more recent records of Mill Street.")
+                restored.get_by_role("heading", name="Another computer has more recent records of Mill Street.")
             ).to_be_visible()
-            assert barriers(back) == []
-            back.get_by_role("button", name="Use the other computer’s records").click()
-            expect(back.get_by_role("heading", name="Another computer has more recent records")).to_have_count(0)
+            assert barriers(restored) == []
+            restored.get_by_role("button", name="Use the other computer’s records").click()
+            expect(restored.get_by_role("heading", name="Another computer has more recent records")).to_have_count(0)
             ana.goto(url)
             ana.get_by_role("link", name="Us", exact=True).click()
             # Ben is a member there, and so is Dan again, since the decision that all had agreed to is valid there too.
             expect(ana.locator(".people li")).to_have_count(4)
-            # The computer also counts again, once it has heard from the other one.
+            # The restored computer acts as the teller again once it has synced with the other one.
             go_away(ana)
             expect(ana.get_by_role("heading", name="You are away.")).to_be_visible()
 
 
 @pytest.mark.exhaustive
-def test_phones_hand_in_again_what_was_recorded_after_the_backup(browser: Browser, tmp_path: Path) -> None:
+def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_path: Path) -> None:
     """Since the backup, the computer that counts the votes had signed a change of the council, which no phone has."""
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
@@ -264,7 +264,7 @@ def test_phones_hand_in_again_what_was_recorded_after_the_backup(browser: Browse
             expect(ana.get_by_text("You owe Ben €10.00.")).to_be_visible()
 
         with computer(tmp_path / "new", port):
-            new = bring(phones, copy)
+            new = restore_backup(phones, copy)
             new.get_by_role("button", name="No: start counting").click()
             done(new, "No: start counting")
             ana.goto(money)  # she confirmed an entry that is not here yet

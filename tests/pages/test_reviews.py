@@ -1,6 +1,4 @@
-"""Tests on the pages of questions about another council's decisions: the reviewing council asks, and the deciding
-council answers.
-"""
+"""Browser test of a review: one council asks about another's decision, and that council answers."""
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -14,9 +12,7 @@ MINE = "You agree. Now it is up to the others."
 
 
 def agrees(hall: Street, council: str, who: Person, phone: Page) -> None:
-    """Let `who` agree at a terminal to the motion that is open on a phone, whose page must then show the decision by
-    itself.
-    """
+    """Agree as `who`, without a browser, to the motion that `phone` shows, and wait until it shows the decision."""
     motion = phone.url.rpartition("/")[2]
     world = hall.others[council]
     hall.node.say(who, world.council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
@@ -24,7 +20,7 @@ def agrees(hall: Street, council: str, who: Person, phone: Page) -> None:
 
 
 @pytest.mark.long
-def test_neighbours_ask_and_the_council_answers(phones: Phones, hall: Street) -> None:
+def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones, hall: Street) -> None:
     sam = phones.of(SAM, council="Civic Row")
     sam.get_by_role("link", name="Us", exact=True).click()
     sam.get_by_role("link", name="Questions about our decisions").click()

@@ -1,6 +1,4 @@
-"""Tests of the rota on two phones: open tasks, a list that everyone decides on, and a shift that another person takes
-over.
-"""
+"""Browser test of the rota: adding tasks, adopting a rota, and handing a shift over to another member."""
 
 import re
 
@@ -11,11 +9,11 @@ from tests.pages.halls import ADA, BEN, Phones, Street, barriers
 
 
 @pytest.mark.long
-def test_a_list_that_both_decide_and_a_shift_that_the_other_takes(phones: Phones, hall: Street) -> None:
+def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Street) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(f"{hall.path}/rota")
     ben.get_by_role("link", name="See what needs doing").click()
-    add(ben, "Cooking")
+    add_task(ben, "Cooking")
     expect(ben.get_by_role("group", name="Cooking")).to_be_visible()
     assert barriers(ben) == []
     ben.get_by_label("What is it like?").select_option("heavy")
@@ -79,7 +77,7 @@ def test_a_list_that_both_decide_and_a_shift_that_the_other_takes(phones: Phones
     expect(ada.locator("#day")).not_to_contain_text("Ben until ")
 
 
-def add(phone: Page, task: str) -> None:
+def add_task(phone: Page, task: str) -> None:
     phone.get_by_label("What needs doing?").fill(task)
     for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
         phone.get_by_role("group", name="Which days?").get_by_role("checkbox", name=day).check()

@@ -13,7 +13,7 @@ from tests.pages.test_hidden_comments import write
 from tests.pages.test_main_pages import HOSTILE, place
 
 
-def picture(width: int, height: int) -> bytes:
+def build_png(width: int, height: int) -> bytes:
     """Return a black PNG image of this size."""
 
     def chunk(name: bytes, data: bytes) -> bytes:
@@ -57,9 +57,9 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Street)
     ada.get_by_role("link", name="Propose something").click()
     ada.get_by_label("What should happen?").fill("A pond")
     ada.get_by_label("Why, and how?").fill("As in the picture.")
-    files = [("the pond.png", "image/png", picture(3200, 400)), ("../Größe.txt", "text/plain", b"four by two")]
+    files = [("the pond.png", "image/png", build_png(3200, 400)), ("../Größe.txt", "text/plain", b"four by two")]
     ada.get_by_label("Pictures or other files").set_input_files(
-        [{"name": name, "mimeType": sort, "buffer": data} for name, sort, data in files]
+        [{"name": name, "mimeType": mime_type, "buffer": data} for name, mime_type, data in files]
     )
     ada.get_by_role("button", name="Propose something to do").click()
     image = ada.locator(".files img")
@@ -81,9 +81,8 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Street)
     ada.get_by_label("Größe.txt").uncheck()
     ada.get_by_label("The text").fill("As in the picture, with frogs.")
     assert barriers(ada) == []
-    ada.evaluate(
-        "import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))"
-    )  # the session has expired by then
+    # The session expires while she edits.
+    ada.evaluate("import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))")
     ada.get_by_role("button", name="Propose this version").click()
     expect(ada.get_by_role("heading", name="A pond")).to_be_visible()
     expect(image).to_have_js_property("naturalWidth", 1600)

@@ -1,6 +1,4 @@
-"""Tests of secret votes on a phone: members allow them, ask a question, encrypt their votes on their phones, and see
-the result.
-"""
+"""Browser tests of secret votes: allowing them, asking a question, encrypting on the phone, and the result."""
 
 import json
 from collections.abc import Callable
@@ -34,7 +32,7 @@ It leaves out the phone's key, and the server's data about votes in which nothin
 """
 
 
-_HERE = """() => {
+_FOCUSED_LABEL = """() => {
   const { ariaLabel, labels, textContent } = document.activeElement;
   return (ariaLabel ?? labels?.[0]?.textContent ?? textContent).trim();
 }"""
@@ -57,8 +55,8 @@ def press(phone: Page, name: str, key: str = "Enter") -> None:
     """Move to an element with the Tab key, as people without a mouse do, and press a key there."""
     awake(phone)
     for _ in range(60):
-        at = phone.evaluate(_HERE)
-        if at.startswith(name):
+        label = phone.evaluate(_FOCUSED_LABEL)
+        if label.startswith(name):
             return phone.keyboard.press(key)
         phone.keyboard.press("Tab")
     raise AssertionError(f"{name} cannot be reached")
@@ -66,20 +64,20 @@ def press(phone: Page, name: str, key: str = "Enter") -> None:
 
 def sealed_by(hall: Street, world: World, who: Person, ballot: str) -> dict[str, Any]:
     """Return someone's encrypted vote from the log, after verifying its proofs."""
-    place, voter = f"/v1/councils/{format_operation_id(world.council.id)}", format_operation_id(membership(world, who))
+    path, voter = f"/v1/councils/{format_operation_id(world.council.id)}", format_operation_id(membership(world, who))
     client = Client(load_config(hall.node.home))
-    votes = hall.node.ask("GET", f"{place}/ballots/{ballot}")["votes"]
+    votes = hall.node.ask("GET", f"{path}/ballots/{ballot}")["votes"]
     cast: dict[str, Any] = next(one["cast"] for one in votes if one["voter"]["membership"] == voter)
-    asked = hall.node.ask("POST", f"{place}/ballots/{ballot}/draft", json.dumps({"membership": voter}).encode())[
+    secret = hall.node.ask("POST", f"{path}/ballots/{ballot}/draft", json.dumps({"membership": voter}).encode())[
         "secret"
     ]
-    envelope = decode_envelope(b"".join(client.read(f"{place}/operations/{cast['cast']}/envelope")))
+    envelope = decode_envelope(b"".join(client.read(f"{path}/operations/{cast['cast']}/envelope")))
     (part,) = (content.data for content in envelope.contents if content is not None)
     verify_sealed_vote(
         part,
-        [bytes.fromhex(key) for key in asked["keys"]],
-        count_points(asked["options"]),
-        bytes.fromhex(asked["context"]),
+        [bytes.fromhex(key) for key in secret["keys"]],
+        count_points(secret["options"]),
+        bytes.fromhex(secret["context"]),
     )
     return cast
 
@@ -137,9 +135,8 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: Street) -> N
     expect(mia.get_by_text("run by three people, no one could find out alone")).to_be_visible()
     fits(mia)
     mia.get_by_text("Does this strongly affect you?").click()
-    mia.get_by_label("How, and what would help?").fill(
-        "I would say yes."
-    )  # the phone does not store the draft of a secret vote either
+    # On the page of a secret vote, the phone must not store drafts either.
+    mia.get_by_label("How, and what would help?").fill("I would say yes.")
     press(mia, "Yes", "Space")
     press(mia, "Vote")
     expect(mia.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
@@ -178,27 +175,29 @@ def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: Str
 
 
 def test_hall_refuses_invalid_secret_votes(hall: Street) -> None:
-    """The council's server refuses to open a secret vote that cannot be secret, and a choice that an outdated page
-    sends without encryption.
-    """
-    no = posted(hall, f"{hall.path.removeprefix(hall.url)}/secrecy", {}, **signed_in(hall, BEN))
-    assert (no.status, no.json["rule"]) == (400, "secret-rules")
-    assert no.json["message"].startswith("Your rules do not allow secret votes yet.")
+    """The rules must allow a secret vote, and an outdated page must not send a choice without encryption."""
+    response = posted(hall, f"{hall.path.removeprefix(hall.url)}/secrecy", {}, **signed_in(hall, BEN))
+    assert (response.status, response.json["rule"]) == (400, "secret-rules")
+    assert response.json["message"].startswith("Your rules do not allow secret votes yet.")
 
     world = hall.others["Birch Close"]
-    place, _, ballot = hall.asks("Who leaves?", world=world, secret=True).removeprefix(hall.url).partition("/b/")
-    phone = signed_in(hall, UMA)
-    at = posted(hall, f"{place}/draft", {"needs": [ballot]}, **phone).json
-    deps = tuple(sorted(parse_operation_id(dep) for dep in at["deps"]))
+    path, _, ballot = hall.asks("Who leaves?", world=world, secret=True).removeprefix(hall.url).partition("/b/")
+    headers = signed_in(hall, UMA)
+    position = posted(hall, f"{path}/draft", {"needs": [ballot]}, **headers).json
+    deps = tuple(sorted(parse_operation_id(dep) for dep in position["deps"]))
     body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
-    said = Draft(world.council.id, UMA.device(), at["depth"], deps, at["now"], "ballot.cast", body).signed(
-        UMA.device_seed()
+    envelope = Draft(
+        world.council.id, UMA.device(), position["depth"], deps, position["now"], "ballot.cast", body
+    ).signed(UMA.device_seed())
+    response = ask(
+        hall,
+        "POST",
+        "/operations",
+        envelope.encode(),
+        **{"origin": hall.url, "content_type": "application/cbor", **headers},
     )
-    no = ask(
-        hall, "POST", "/operations", said.encode(), **{"origin": hall.url, "content_type": "application/cbor", **phone}
-    )
-    assert no.json["rule"] == "cast-secret"
-    assert "nothing was sent" in no.json["message"]
+    assert response.json["rule"] == "cast-secret"
+    assert "nothing was sent" in response.json["message"]
     votes = hall.node.ask("GET", f"/v1/councils/{format_operation_id(world.council.id)}/ballots/{ballot}")["votes"]
     assert [one["cast"] for one in votes] == [None] * 3
 

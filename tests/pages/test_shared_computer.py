@@ -1,6 +1,4 @@
-"""Tests with several people who use one computer: each signs in with a four-digit PIN, and no one can act for the
-previous person.
-"""
+"""Tests of a shared computer: each person signs in with a PIN, and no one can act for the previous person."""
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -12,8 +10,8 @@ from tests.small_councils import Person
 pytestmark = pytest.mark.long
 
 
-def comes(phones: Phones, hall: Street, computer: Page, who: Person, figures: str) -> None:
-    """Sign another person in on the shared computer. figures: the PIN that she chooses."""
+def add_person(phones: Phones, hall: Street, computer: Page, who: Person, pin: str) -> None:
+    """Add `who` to the shared computer with a PIN, and sign her in."""
     computer.goto(f"{hall.url}/phone")
     computer.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
     computer.get_by_text("Other people use this computer too").click()
@@ -21,7 +19,7 @@ def comes(phones: Phones, hall: Street, computer: Page, who: Person, figures: st
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text("Type a 4-digit PIN.")).to_be_visible()
     assert barriers(computer) == []
-    computer.get_by_label("Choose a 4-digit PIN").fill(figures)
+    computer.get_by_label("Choose a 4-digit PIN").fill(pin)
     next_time(computer, "**/phones", unanswered)
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text(BROKEN)).to_be_visible()
@@ -35,9 +33,9 @@ def comes(phones: Phones, hall: Street, computer: Page, who: Person, figures: st
 def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall: Street) -> None:
     computer = phones.of(BEN, fresh=True)
     computer.goto(hall.proposes(BEN, "A kettle", "For the hall."))
-    word = computer.get_by_label("Your comment")
-    word.fill("I bring one.")
-    awake(computer)  # it knows that it is Ben's
+    field = computer.get_by_label("Your comment")
+    field.fill("I bring one.")
+    awake(computer)  # the script has loaded, and knows that the page is Ben's
     computer.evaluate(SIGN_IN, list(CLEO.device_seed()))  # in another window
     computer.get_by_role("button", name="Send").last.click()
     expect(computer.get_by_role("link", name="Cleo", exact=True)).to_be_visible()
@@ -47,8 +45,8 @@ def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall
 def test_each_person_signs_in_with_a_pin(phones: Phones, hall: Street) -> None:
     computer = phones.new()
     computer.clock.install()
-    for who, figures in ((BEN, "2718"), (CLEO, "٣١٤١")):
-        comes(phones, hall, computer, who, figures)
+    for who, pin in ((BEN, "2718"), (CLEO, "٣١٤١")):
+        add_person(phones, hall, computer, who, pin)
         computer.locator("a.me").click()
         computer.get_by_role("button", name="Sign out").click()
         expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
@@ -59,19 +57,19 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: Street) -> None:
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text("That PIN is wrong.")).to_be_visible()
 
-    def cleo_comes() -> None:
+    def sign_in_cleo() -> None:
         computer.get_by_label("Your 4-digit PIN").fill("3141")
         computer.get_by_role("button", name="It’s me").click()
         expect(computer.get_by_role("link", name="Cleo", exact=True)).to_be_visible()
 
-    cleo_comes()
+    sign_in_cleo()
     # Cleo goes home, and another person opens the page that she has closed.
     phones.aside(computer)
     computer.clock.fast_forward("11:00")
     computer.goto(hall.path)
     expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
     computer.get_by_label("Your name").select_option("Cleo")
-    cleo_comes()
+    sign_in_cleo()
     # The next day she leaves it open.
     computer.clock.fast_forward("11:00")
     expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
@@ -79,5 +77,5 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: Street) -> None:
     computer.evaluate(
         "import(STATIC + '/browser_storage.js').then(({ change }) => change('device', (device) => ({ ...device, until: Infinity })))"
     )
-    kept = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.filter((name) => !/^(shut|end) /.test(name)))"
-    assert computer.evaluate(kept) == []
+    list_keys = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.filter((name) => !/^(shut|end) /.test(name)))"
+    assert computer.evaluate(list_keys) == []

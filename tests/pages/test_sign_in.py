@@ -1,6 +1,4 @@
-"""Tests of the ways to sign in to the pages: with `moot hall` on the node's computer, with an invitation, or with the
-24 recovery words.
-"""
+"""Tests of signing in: with `moot hall` on the node's computer, with an invitation, or with recovery words."""
 
 import json
 import os
@@ -63,28 +61,31 @@ def test_address_of_the_pages_is_printed_without_a_question(hall: Street) -> Non
     assert done.stderr == ""
 
 
-def words_here(phone: Page) -> list[int]:
+def read_stored_seed(phone: Page) -> list[int]:
     """Return the seed of the recovery words that a phone still stores, or an empty list if it stores none."""
-    found: list[int] = phone.evaluate(
+    seed: list[int] = phone.evaluate(
         "import(STATIC + '/browser_storage.js').then(({ kept }) => kept('words')).then((seed) => [...(seed ?? [])])"
     )
-    return found
+    return seed
 
 
 def letter(hall: Street, key: Person, uses: int = 1) -> tuple[OperationId, str]:
     """Invite someone to the council Oak Yard as Eve; return the id of the invitation, and its code.
 
-    key: the keys of the invitation. uses: how many people can use it. No one is admitted there during the tests.
+    No one is admitted to that council during the tests.
+
+    key: the keys of the invitation.
+    uses: how many people can use it.
     """
     oak = hall.others["Oak Yard"]
     invitation = hall.node.say(EVE, oak.council.id, "council.invite", {"key": key.key, "uses": uses, "expires": None})
     written = {"invitation": format_operation_id(invitation), "seed": key.seed.hex()}
-    place = hall.place(oak).removeprefix(hall.url)
-    return invitation, posted(hall, f"{place}/letters", written, **signed_in(hall, EVE)).json["digits"]
+    path = hall.place(oak).removeprefix(hall.url)
+    return invitation, posted(hall, f"{path}/letters", written, **signed_in(hall, EVE)).json["digits"]
 
 
 @pytest.mark.long
-def test_new_member_joins_with_a_letter(phones: Phones, hall: Street) -> None:
+def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> None:
     finn = phones.of(FINN, council="Kiln Lane")
     finn.get_by_role("link", name="Us", exact=True).click()
     finn.get_by_role("link", name="Invite someone").click()
@@ -95,15 +96,15 @@ def test_new_member_joins_with_a_letter(phones: Phones, hall: Street) -> None:
     finn.get_by_role("link", name="Create another one").click()
     finn.get_by_role("button", name="Withdraw").click()
     expect(finn.locator("#written")).to_contain_text("Withdrawn")
-    finn.clock.set_fixed_time("2020-01-01")  # the letter still expires by the hall's clock
+    finn.clock.set_fixed_time("2020-01-01")  # the invitation still expires by the hall's clock
     moments = [datetime.now().astimezone()]
     finn.get_by_role("button", name="Create an invitation").click()
     digits = finn.locator("#digits").inner_text()
     moments.append(datetime.now().astimezone())
     until = re.search(r"until (\d+ [A-Z][a-z]+)", finn.locator("main").inner_text())
     assert until is not None
-    whole = [one + timedelta(days=13) for one in moments]  # it expires at the same hour of the next day
-    assert until[1] in [f"{day.day} {day:%B}" for day in whole]
+    last_days = [one + timedelta(days=13) for one in moments]  # it expires at the same hour of the next day
+    assert until[1] in [f"{day.day} {day:%B}" for day in last_days]
     assert barriers(finn) == []
     code = f"{hall.url}/open#{digits.replace(' ', '')}"
     finn.goto(code)  # he tries it himself
@@ -117,13 +118,13 @@ def test_new_member_joins_with_a_letter(phones: Phones, hall: Street) -> None:
     new.get_by_label("The nine-digit code").fill(digits)
     next_time(new, "**/open", lambda one: one.abort())
     new.get_by_role("button", name="Continue").click()
-    expect(new.get_by_text(BROKEN)).to_be_visible()  # the letter is still valid
+    expect(new.get_by_text(BROKEN)).to_be_visible()  # the invitation is still valid
     new.get_by_role("button", name="Continue").click()
     expect(new.get_by_role("heading", name="The people of Kiln Lane invite you")).to_be_visible()
     assert barriers(new) == []
     new.get_by_label("Your name").fill("  ")
     new.get_by_role("button", name="Ask to join").click()
-    expect(new.get_by_label("Your name")).to_be_focused()  # the browser requests it
+    expect(new.get_by_label("Your name")).to_be_focused()  # the name is required
     new.get_by_label("Your name").fill("Kofi")
     new.get_by_text("Other people use this computer too").click()
     new.get_by_label("Choose a 4-digit PIN").fill("1618")
@@ -142,10 +143,10 @@ def test_new_member_joins_with_a_letter(phones: Phones, hall: Street) -> None:
     expect(new.get_by_text("Your neighbours have been asked.")).to_be_visible()
     expect(new.get_by_text("Any member can invite you.")).to_be_hidden()
     assert barriers(new) == []
-    new.goto(code)  # the paper is still there too
+    new.goto(code)  # he opens the printed link again
     expect(new.get_by_text("Your neighbours have been asked.")).to_be_visible()
-    # Another person uses the same computer with a letter, and gets their own keys and words.
-    mine = words_here(new)
+    # Another person uses the same computer with an invitation, and gets their own keys and words.
+    kofis_seed = read_stored_seed(new)
     new.goto(f"{hall.url}/open#{letter(hall, Person('another letter'))[1]}")
     expect(new.get_by_role("heading", name="The people of Oak Yard invite you")).to_be_visible()
     new.get_by_label("Your name").fill("Jon")
@@ -158,31 +159,30 @@ def test_new_member_joins_with_a_letter(phones: Phones, hall: Street) -> None:
     new.get_by_label("Choose a 4-digit PIN").fill("1414")
     new.get_by_role("button", name="Ask to join").click()
     expect(words).to_have_count(24)
-    assert words_here(new) != mine
+    assert read_stored_seed(new) != kofis_seed
     oak = format_operation_id(hall.others["Oak Yard"].council.id)
     assert "Jon from flat 4" in [one["name"] for one in hall.node.ask("GET", f"/v1/councils/{oak}/requests")]
     new.goto(f"{hall.url}/phone")
     new.get_by_text("My key is on a computer").click()
     new.get_by_role("button", name="Show what to type").click()
     expect(new.locator("#digits")).not_to_be_empty()
-    assert words_here(new) == [], "a third person has a key of their own"
-    new.evaluate(
-        "import(STATIC + '/browser_storage.js').then(({ clear }) => clear())"
-    )  # and leaves without having typed anything
+    assert read_stored_seed(new) == [], "a third person has a key of their own"
+    # The third person leaves without typing anything.
+    new.evaluate("import(STATIC + '/browser_storage.js').then(({ clear }) => clear())")
     new.goto(hall.url)
     new.get_by_label("Your name").select_option("Kofi")
     new.get_by_label("Your 4-digit PIN").fill("1618")
     new.get_by_role("button", name="It’s me").click()
     expect(new.locator("#shared").get_by_text("Your neighbours have been asked.")).to_be_visible()
-    assert words_here(new) == mine
+    assert read_stored_seed(new) == kofis_seed
     for who in (FINN, GUL):
         phone = phones.of(who, council="Kiln Lane")
         looks(phone, "Kofi wants to join")
         expect(phone.get_by_role("heading", name="Kofi wants to join us.")).to_be_visible()
         assert barriers(phone) == []
         phone.get_by_role("button", name="Yes").click()
-        said = phone.get_by_text("You agree. Now it is up to the others.", exact=True)
-        expect(said.or_(phone.get_by_text("We decided this"))).to_be_visible()
+        agreed = phone.get_by_text("You agree. Now it is up to the others.", exact=True)
+        expect(agreed.or_(phone.get_by_text("We decided this"))).to_be_visible()
     expect(new.get_by_role("heading", name="Welcome, Kofi.")).to_be_visible()
     for paper in (code, f"{hall.url}/open#000000000"):  # after it has expired, no one can find its code
         new.goto(paper)
@@ -203,26 +203,24 @@ def test_new_member_joins_with_a_letter(phones: Phones, hall: Street) -> None:
 
 @pytest.mark.parametrize(("uses", "rule"), [(1, "ticket-used"), (2, "ticket-crowded")])
 def test_an_invitation_accepts_as_many_requests_as_it_has_uses(hall: Street, uses: int, rule: str) -> None:
-    """Others have used the invitation already. One request too many is refused at once, since no one would inform that
-    person later.
-    """
+    """A request beyond the limit is refused at once, since no one would inform that person later."""
     oak, key = hall.others["Oak Yard"].council.id, Person("letter", uses)
     invitation, digits = letter(hall, key, uses)
     depth = hall.node.ask(
         "GET", f"/v1/councils/{format_operation_id(oak)}/operations/{format_operation_id(invitation)}"
     )["depth"]
 
-    def asks(name: str) -> Answer:
-        who, name_said = Person(name, uses), (attachment(name),)
+    def request_to_join(name: str) -> Answer:
+        who, contents = Person(name, uses), (attachment(name),)
         body = {**who.enrolment(invitation), "name": 0}
-        draft = Draft(oak, key.key, depth + 1, (invitation,), 0, "council.request", body, name_said)
-        sent = {"origin": hall.url, "content_type": "application/cbor"}
-        return ask(hall, "POST", "/operations", draft.signed(key.seed).encode(), **sent)
+        draft = Draft(oak, key.key, depth + 1, (invitation,), 0, "council.request", body, contents)
+        headers = {"origin": hall.url, "content_type": "application/cbor"}
+        return ask(hall, "POST", "/operations", draft.signed(key.seed).encode(), **headers)
 
     for name in ("Pia", "Pit")[:uses]:
         assert posted(hall, "/open", {"text": digits}).status == 200
-        assert asks(name).json["state"] == "accepted"
-    assert asks("Pam").json["rule"] == rule
+        assert request_to_join(name).json["state"] == "accepted"
+    assert request_to_join("Pam").json["rule"] == rule
     again = posted(hall, "/open", {"text": digits})
     assert (again.status, again.json) == (403, {"rule": rule, "message": REFUSAL_MESSAGES[rule]})
 
@@ -247,14 +245,14 @@ def test_second_phone_signs_in_with_the_recovery_words(phones: Phones, hall: Str
 
 
 @pytest.mark.long
-def test_no_address_takes_a_key_away(phones: Phones, hall: Street) -> None:
-    key = "import(STATIC + '/browser_storage.js').then(({ kept }) => kept('device')).then((key) => key && [...key.publicKey])"
+def test_opening_sign_in_pages_leaves_the_device_key_unchanged(phones: Phones, hall: Street) -> None:
+    read_key = "import(STATIC + '/browser_storage.js').then(({ kept }) => kept('device')).then((key) => key && [...key.publicKey])"
     ben, new = phones.of(BEN), phones.new()
-    for phone, has in ((ben, list(BEN.device())), (new, None)):
+    for phone, expected in ((ben, list(BEN.device())), (new, None)):
         for address in ("/open#123456789", "/phone", "/open#moot1", "/hello", "/words"):
             phone.goto(f"{hall.url}{address}")
             phone.wait_for_load_state("networkidle")
             if (phone, address) == (ben, "/phone"):
                 expect(phone.get_by_text("Someone is already signed in on this phone.")).to_be_visible()
         phone.goto(f"{hall.url}/nothing")
-        assert phone.evaluate(key) == has
+        assert phone.evaluate(read_key) == expected

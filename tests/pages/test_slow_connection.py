@@ -7,7 +7,7 @@ from playwright.sync_api import Route, expect
 from tests.pages.halls import BEN, Phones, Street
 
 
-def test_a_member_who_opens_the_pages_again_is_not_turned_away(phones: Phones, hall: Street) -> None:
+def test_member_sees_a_waiting_message_while_the_session_is_renewed(phones: Phones, hall: Street) -> None:
     ben = phones.of(BEN, fresh=True)
     ben.context.clear_cookies()  # the session has ended
     held: list[Route] = []

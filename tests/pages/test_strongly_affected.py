@@ -1,7 +1,7 @@
-"""Tests of votes that strongly affect someone: their comments come first, above the answers, and are shown again to
-those who have voted.
+"""Tests of votes that strongly affect someone: that person's statement is shown above the answers.
 
-The question whether someone is affected takes up a single line below the answers.
+Members who have already voted are shown the statement too. The question whether someone is affected takes up a single
+line below the answers.
 """
 
 import pytest

@@ -1,6 +1,4 @@
-"""Test of sharing a surplus on phones: rating how hard each task is, reading the text that divides the money, and
-paying it out.
-"""
+"""Browser test of sharing a surplus: rating how hard each task is, adopting the split, and paying it out."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,9 +16,7 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture
 def hall(tmp_path: Path) -> Iterator[Street]:
-    """A separate council on a node of its own, since work for the whole community would change everyone's hours in
-    other tests.
-    """
+    """A separate council and node, since this test would change everyone's hours in the shared one."""
     with street(tmp_path / "home") as made:
         yield made
 
@@ -33,7 +29,7 @@ def phones(browser: Browser, hall: Street) -> Iterator[Phones]:
 
 
 @pytest.mark.exhaustive
-def test_a_surplus_is_shared_out_by_hours_and_how_heavy_they_were(phones: Phones, hall: Street) -> None:
+def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: Street) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     for phone, task in ((ada, "stove"), (ben, "roof")):
         phone.goto(f"{hall.path}/hours")

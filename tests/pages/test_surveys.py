@@ -23,19 +23,17 @@ STATEMENTS = ("Bicycles ride free", "The last bus waits for the train")
 DAY = 86_400_000  # ms
 
 
-def federation() -> tuple[World, World]:
-    """Found Mill Row, whose five members' votes this node counts, and the federation Valley, where Gus is Mill Row's
-    delegate.
-    """
+def found_federation() -> tuple[World, World]:
+    """Found Mill Row, with five members, and its federation, the Valley, where Gus is its delegate."""
     row = World(FAY, small_charter("Mill Row"), clock=time.time_ns() // 1_000_000 - 10 * DAY)
-    for place, who in enumerate(PEOPLE[1:], 1):
-        admitted(row, who, PEOPLE[:place])
-    above = parent_of(name="The Valley")
-    above.clock = row.clock
-    parent = Assembly(above, VALLEY, [Assembly(row, PEOPLE)])
-    decide(row, PEOPLE, mandate(row, above, GUS))
+    for index, who in enumerate(PEOPLE[1:], 1):
+        admitted(row, who, PEOPLE[:index])
+    valley = parent_of(name="The Valley")
+    valley.clock = row.clock
+    parent = Assembly(valley, VALLEY, [Assembly(row, PEOPLE)])
+    decide(row, PEOPLE, mandate(row, valley, GUS))
     parent.bring(0)
-    return row, above
+    return row, valley
 
 
 @pytest.mark.long
@@ -43,7 +41,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
     with (
         warm(tmp_path) as moot,
         moving(moot.clock),
-        street(tmp_path / "hall", others=federation(), warm=moot) as hall,
+        street(tmp_path / "hall", others=found_federation(), warm=moot) as hall,
         Phones(browser, hall.url) as phones,
     ):
         row, above = (hall.others[name] for name in ("Mill Row", "The Valley"))

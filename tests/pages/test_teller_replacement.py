@@ -1,6 +1,4 @@
-"""Test: the computer that counts a federation's votes belongs to a commune that leaves, and is replaced on the pages
-alone.
-"""
+"""Test: a commune leaves a federation, and its computer, the federation's teller, is replaced on the pages."""
 
 import contextlib
 from pathlib import Path
@@ -34,18 +32,16 @@ from tests.warm_moot import Warm
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
-def epoch(place: Commune) -> tuple[int, str]:
+def get_epoch(group: Commune) -> tuple[int, str]:
     """Return the number and digest of the federation's latest signed state, according to a commune's node."""
-    client = place.hall.client
-    (found,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == "Long Valley")
-    answer = client.get(f"/v1/councils/{found}", CouncilAnswer)
+    client = group.hall.client
+    (council_id,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == "Long Valley")
+    answer = client.get(f"/v1/councils/{council_id}", CouncilAnswer)
     return answer.epoch, answer.epoch_digest
 
 
 @pytest.mark.exhaustive
-def test_a_commune_leaves_and_switches_off_the_computer_that_counts(
-    browser: Browser, tmp_path: Path, warm_moot: Warm
-) -> None:
+def test_teller_is_replaced_after_its_commune_leaves(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
     moot = warm_moot
     with moving(moot.clock), contextlib.ExitStack() as stack:
         hill, dock, elder = (
@@ -53,7 +49,7 @@ def test_a_commune_leaves_and_switches_off_the_computer_that_counts(
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
         begin_together(hill, dock, elder)
-        # Hill would rather leave, and the page explains what that means for the others.
+        # Hill wants to leave, and the page explains what that means for the others.
         lea = hill.of(LEA)
         goes(lea, "Us")
         lea.get_by_text("We want to leave").click()
@@ -63,7 +59,7 @@ def test_a_commune_leaves_and_switches_off_the_computer_that_counts(
         expect(lea.get_by_text("The hall’s computer counts for Long Valley.")).to_be_visible()
         says_yes(hill, MAX, seen=True)
         for place in (dock, elder):
-            place.until(lambda place=place: _sits(place) == 2)
+            place.until(lambda place=place: _count_members(place) == 2)
         hill.hall.off()
         moot.clock.pass_by(2 * WEEK)
 
@@ -98,14 +94,14 @@ def test_a_commune_leaves_and_switches_off_the_computer_that_counts(
         expect(kim.get_by_text("We decided this").or_(kim.get_by_text("is not in force yet")).first).to_be_visible()
 
         # Hill's computer returns, and no longer has any effect.
-        before = epoch(dock)
+        before = get_epoch(dock)
         hill.hall.on()
         hill.keeps(2)
-        dock.until(lambda: epoch(dock) == epoch(elder))
-        assert epoch(dock)[0] >= before[0]
+        dock.until(lambda: get_epoch(dock) == get_epoch(elder))
+        assert get_epoch(dock)[0] >= before[0]
 
 
-def _sits(place: Commune) -> int:
-    client = place.hall.client
-    (found,) = (one for one in client.get("/v1/councils", list[CouncilLine]) if one.name == "Long Valley")
-    return found.members
+def _count_members(group: Commune) -> int:
+    client = group.hall.client
+    (valley,) = (one for one in client.get("/v1/councils", list[CouncilLine]) if one.name == "Long Valley")
+    return valley.members

@@ -1,6 +1,4 @@
-"""Tests of times and dates on the pages: a phone in another time zone, a page open over midnight, a proposal that
-arrives days late.
-"""
+"""Tests of times and dates: a phone in another time zone, a page open past midnight, and a late proposal."""
 
 import time
 
@@ -14,17 +12,17 @@ from tests.pages.raw_requests import ask, signed_in
 from tests.pages.test_motions import away_and_back
 from tests.small_councils import attachment
 
-FAR = "Etc/GMT-14" if time.localtime().tm_gmtoff < 7 * 3600 else "Etc/GMT+12"
+FAR_ZONE = "Etc/GMT-14" if time.localtime().tm_gmtoff < 7 * 3600 else "Etc/GMT+12"
 """A time zone far from that of this computer: when it is 6 a.m. here, it is another date there."""
 
 
 @pytest.mark.long
-def test_hours_and_days_are_those_of_the_hall_and_tomorrow_is_another(phones: Phones, hall: Street) -> None:
+def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phones, hall: Street) -> None:
     home = phones.of(BEN)
     with home.expect_response("**/events"):
         home.reload()
     expect(home.locator("#hours")).to_be_hidden()
-    away = phones.of(BEN, fresh=True, timezone_id=FAR)
+    away = phones.of(BEN, fresh=True, timezone_id=FAR_ZONE)
     expect(away.get_by_text("Times here are the hall’s local time.")).to_be_visible()
     assert barriers(away) == []
     away.locator("a.me").click()
@@ -39,12 +37,14 @@ def test_hours_and_days_are_those_of_the_hall_and_tomorrow_is_another(phones: Ph
 
 def test_discussion_of_an_offline_proposal_starts_when_it_arrives(hall: Street) -> None:
     council = hall.world.council.id
-    place = hall.node.ask("POST", f"/v1/councils/{format_operation_id(council)}/draft", b"{}")
+    position = hall.node.ask("POST", f"/v1/councils/{format_operation_id(council)}/draft", b"{}")
     earlier = time.time_ns() // 1_000_000 - 10 * 86_400_000
     texts = (attachment("A ladder"), attachment("For the apples."))
-    deps = tuple(sorted(map(parse_operation_id, place["deps"])))
-    said = Draft(council, BEN.device(), place["depth"], deps, earlier, "proposal.open", {"title": 0, "text": 1}, texts)
-    signed = said.signed(BEN.device_seed())
+    deps = tuple(sorted(map(parse_operation_id, position["deps"])))
+    draft = Draft(
+        council, BEN.device(), position["depth"], deps, earlier, "proposal.open", {"title": 0, "text": 1}, texts
+    )
+    signed = draft.signed(BEN.device_seed())
     assert hall.node.ask("POST", "/v1/operations", signed.encode(), "application/cbor")["state"] == "accepted"
-    asks = f"{hall.path.removeprefix(hall.url)}/new?about={format_operation_id(signed.operation.id)}"
-    assert b"We discuss it first, until " in ask(hall, "GET", asks, cookie=signed_in(hall, BEN)["cookie"]).said
+    path = f"{hall.path.removeprefix(hall.url)}/new?about={format_operation_id(signed.operation.id)}"
+    assert b"We discuss it first, until " in ask(hall, "GET", path, cookie=signed_in(hall, BEN)["cookie"]).said

@@ -37,30 +37,30 @@ def test_the_halls_own_computer_has_the_same_pages_at_localhost(named: Street) -
     place = named.node.ask("GET", "/v1/hall")
     assert place["url"] == named.url
     assert place["here"].startswith("http://localhost:")
-    here = replace(named, url=place["here"])
-    ada = signed_in(here, ADA)
+    local = replace(named, url=place["here"])
+    ada = signed_in(local, ADA)
     # A session at one address is not valid at the other, which has its own cookies.
-    assert ask(here, "GET", here.path.removeprefix(here.url), cookie=ada["cookie"]).status == 200
-    assert ask(named, "GET", here.path.removeprefix(here.url), cookie=ada["cookie"]).status == 403
+    assert ask(local, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 200
+    assert ask(named, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 403
     # The address that is printed or shown there is the one for phones.
-    told = ask(here, "GET", f"{here.path.removeprefix(here.url)}/me", cookie=ada["cookie"]).said.decode()
-    assert f"Open {named.url} on it" in told
-    seed, place = Person("letter").seed, here.path.removeprefix(here.url)
+    html = ask(local, "GET", f"{local.path.removeprefix(local.url)}/me", cookie=ada["cookie"]).said.decode()
+    assert f"Open {named.url} on it" in html
+    seed, place = Person("letter").seed, local.path.removeprefix(local.url)
     invites = {"key": derive_public_key(seed), "uses": 2, "expires": None}
     letter = {"invitation": format_operation_id(named.node.say(ADA, named.world.council.id, "council.invite", invites))}
-    digits = posted(here, f"{place}/letters", {**letter, "seed": seed.hex()}, **ada).json["digits"]
-    told = ask(here, "GET", f"{place}/letters/{digits}", cookie=ada["cookie"]).said.decode()
-    assert "Print it 2 times, and put it through 2 doors. 2 people can ask to join with it" in told
-    assert f"Open <b>{named.url}</b> and type" in told
+    digits = posted(local, f"{place}/letters", {**letter, "seed": seed.hex()}, **ada).json["digits"]
+    html = ask(local, "GET", f"{place}/letters/{digits}", cookie=ada["cookie"]).said.decode()
+    assert "Print it 2 times, and put it through 2 doors. 2 people can ask to join with it" in html
+    assert f"Open <b>{named.url}</b> and type" in html
 
 
 def test_plain_http_request_gets_an_explanation_and_the_address(named: Street) -> None:
     port = int(named.url.rpartition(":")[2])
-    with closing(socket.create_connection(("127.0.0.1", port), timeout=60)) as line:
-        line.sendall(b"GET /c/x HTTP/1.1\r\nHost: hall.test\r\nAccept-Language: en\r\n\r\n")
+    with closing(socket.create_connection(("127.0.0.1", port), timeout=60)) as connection:
+        connection.sendall(b"GET /c/x HTTP/1.1\r\nHost: hall.test\r\nAccept-Language: en\r\n\r\n")
         answer = b""
-        while more := line.recv(4096):
-            answer += more
+        while chunk := connection.recv(4096):
+            answer += chunk
     head, _, page = answer.decode().partition("\r\n\r\n")
     assert head.startswith("HTTP/1.1 403 ")
     assert "anyone on the same network could change it" in page

@@ -1,5 +1,4 @@
-"""Test of a treasurer's year on a phone: at the end of each month, the bank and the council's accounts show the same
-balance.
+"""Test of a treasurer's year on a phone: after each month, the bank and the accounts show the same balance.
 
 It includes rents and bills from the bank's files, a deposit, a payment that was assigned to the wrong household, and a
 member who leaves.
@@ -30,7 +29,10 @@ Line = tuple[int, str, str, int]
 
 
 class Bank:
-    """The simulated bank account of the council. there: its balance in cents."""
+    """The simulated bank account of the council.
+
+    there: its balance in cents.
+    """
 
     def __init__(self, there: int) -> None:
         self.there = there
@@ -38,13 +40,15 @@ class Bank:
     def file(self, month: date, *lines: Line) -> str:
         """Return the text of the bank's file with these payments of a month, the newest first."""
         rows = []
-        for day, who, what, cents in sorted(lines):
+        for day, who, purpose, cents in sorted(lines):
             self.there += cents
-            rows.append(f"{month.replace(day=day):%d.%m.%Y};{who};{what};{_euros(cents)};EUR;{_euros(self.there)}\n")
+            rows.append(
+                f"{month.replace(day=day):%d.%m.%Y};{who};{purpose};{_format_euros(cents)};EUR;{_format_euros(self.there)}\n"
+            )
         return HEAD + "".join(reversed(rows))
 
 
-def _euros(cents: int) -> str:
+def _format_euros(cents: int) -> str:
     return f"{cents / 100:,.2f}".translate(str.maketrans(",.", ".,"))
 
 
@@ -62,8 +66,8 @@ class Year:
     def today(self) -> date:
         return datetime.fromtimestamp(self.moot.clock.wall() / 1e9, UTC).date()
 
-    def goes(self, where: str) -> Page:
-        self.phone.goto(f"{self.place.hall.url}{self.path}{where}")
+    def goes(self, path: str) -> Page:
+        self.phone.goto(f"{self.place.hall.url}{self.path}{path}")
         return self.phone
 
     def passes(self) -> None:
@@ -78,9 +82,7 @@ class Year:
         expect(page.get_by_role("heading", name="This month’s contributions")).to_have_count(0)
 
     def reads(self, *lines: Line) -> Page:
-        """Import the bank's file for the previous month, with the usual rents and the payments `lines`; return the
-        page.
-        """
+        """Preview the bank's file for the previous month, with the usual rents and `lines`; return the page."""
         before = (self.month - timedelta(days=1)).replace(day=1)
         rents = [(3, who, f"{home} rent", cents) for home, (who, cents) in RENTS.items()]
         self.last = {
@@ -206,12 +208,12 @@ def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
     house.agrees()
 
     page = house.goes("/year")
-    there = f"€{(house.bank.there + 450) / 100:,.2f}"
-    expect(page.get_by_text(f"There is {there} now.")).to_be_visible()
+    balance = f"€{(house.bank.there + 450) / 100:,.2f}"
+    expect(page.get_by_text(f"There is {balance} now.")).to_be_visible()
     expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
     assert barriers(page) == []
     page.get_by_role("link", name="A summary of each month, to print").click()
     house.goes("/year")
     presses(page, "Ask for approval")
-    expect(page.get_by_text(f"There is {there} now.")).to_be_visible()
+    expect(page.get_by_text(f"There is {balance} now.")).to_be_visible()

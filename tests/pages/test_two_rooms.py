@@ -19,12 +19,10 @@ ROOMS = {"abcdefghjk": "Mill Lane", "mnpqrstuvw": "Ash Street"}
 
 
 @pytest.mark.parametrize("engine", ["chromium", "firefox"])
-def test_each_request_reaches_its_own_room(
+def test_each_request_reaches_the_right_hosted_council(
     playwright: Playwright, browser: Browser, tmp_path: Path, warm_moot: Warm, engine: str
 ) -> None:
-    """Both hosted councils have the same TLS certificate. With HTTP/2, browsers would send requests for one over a
-    connection to the other.
-    """
+    """The councils share a TLS certificate, so with HTTP/2 a browser would reuse one connection for both."""
     host = HostHome(tmp_path / "host")
     names = [f"{label}.{DOMAIN}" for label in ROOMS]
     if engine == "firefox":

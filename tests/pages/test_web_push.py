@@ -14,7 +14,7 @@ from node.web.notifications.web_push import encrypt_message
 from tests.pages.halls import BEN, Phones, Street, barriers, firefox
 from tests.pages.push_service import PushService
 
-HEARS = """
+RECORD_SUBSCRIPTIONS = """
   const sends = self.fetch;  // the hall in these tests calls nobody: what it would be told is looked at here
   self.said = [];
   self.fetch = (path, how) => {
@@ -23,7 +23,7 @@ HEARS = """
     return Promise.resolve(new Response("{}"));
   };
 """
-SUBSCRIBES = """
+FAKE_SUBSCRIBE = """
   const made = { endpoint: "https://fcm.googleapis.com/fcm/send/ben", keys: { p256dh: "point", auth: "secret" } };
   self.asked = [];
   Notification.requestPermission = async () => "granted";
@@ -33,17 +33,17 @@ SUBSCRIBES = """
     return { toJSON: () => made };
   };
 """
-SHOWS = """() => {
+RECORD_NOTIFICATION = """() => {
   self.shown = new Promise((done) => {
     registration.showNotification = async (...how) => done(how);
   });
 }"""
 """A script that records notifications, since a headless Chromium does not show them."""
-SAYS = """async () => {
+WAIT_FOR_ADDRESS = """async () => {
   while (!said.length) await new Promise((done) => setTimeout(done, 20));
   return said[0].address;
 }"""
-SHOWN = """async () => {
+WAIT_FOR_NOTIFICATIONS = """async () => {
   const worker = await navigator.serviceWorker.ready;
   for (;;) {
     const found = await worker.getNotifications();
@@ -51,7 +51,7 @@ SHOWN = """async () => {
     await new Promise((done) => setTimeout(done, 20));
   }
 }"""
-OPENS = """(data) => {
+CLICK_NOTIFICATION = """(data) => {
   const pressed = Object.assign(new Event("notificationclick"), { notification: { data, close() {} }, waitUntil() {} });
   const opened = new Promise((done) => (clients.openWindow = done));
   dispatchEvent(pressed);
@@ -59,7 +59,7 @@ OPENS = """(data) => {
 }"""
 
 
-def test_safari_on_an_iphone_is_sent_to_the_home_screen(phones: Phones, hall: Street) -> None:
+def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phones, hall: Street) -> None:
     """On an iPhone, Safari supports notifications only for pages on the home screen, so no setting would help."""
     ben = phones.of(BEN, fresh=True)
     ben.add_init_script("delete self.Notification; delete self.PushManager;")
@@ -89,7 +89,7 @@ def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones
 def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, hall: Street) -> None:
     with Phones(browser, hall.url) as phones:
         ben = phones.of(BEN, fresh=True, service_workers="allow")
-        ben.add_init_script(HEARS + SUBSCRIBES)
+        ben.add_init_script(RECORD_SUBSCRIPTIONS + FAKE_SUBSCRIBE)
         ben.goto(f"{hall.path}/me")
         ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
         ben.get_by_text("On this phone, even when the page is closed").click()
@@ -102,25 +102,25 @@ def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, ha
         ]
         # The browser passes each decrypted message to the worker, whether or not a page is open.
         known: list[dict[str, str]] = []
-        line, (worker,) = ben.context.new_cdp_session(ben), ben.context.service_workers
-        line.on("ServiceWorker.workerRegistrationUpdated", lambda told: known.extend(told["registrations"]))
-        line.send("ServiceWorker.enable")
-        worker.evaluate(SHOWS)
-        (own,) = {one["registrationId"] for one in known if one["scopeURL"] == f"{hall.url}/"}
+        devtools, (worker,) = ben.context.new_cdp_session(ben), ben.context.service_workers
+        devtools.on("ServiceWorker.workerRegistrationUpdated", lambda event: known.extend(event["registrations"]))
+        devtools.send("ServiceWorker.enable")
+        worker.evaluate(RECORD_NOTIFICATION)
+        (registration_id,) = {one["registrationId"] for one in known if one["scopeURL"] == f"{hall.url}/"}
         path = hall.path.removeprefix(hall.url)
-        said = {"title": "Ada asks, until 8 this evening.", "body": "", "path": path, "icon": "/icon.png"}
-        line.send(
-            "ServiceWorker.deliverPushMessage", {"origin": hall.url, "registrationId": own, "data": json.dumps(said)}
+        message = {"title": "Ada asks, until 8 this evening.", "body": "", "path": path, "icon": "/icon.png"}
+        devtools.send(
+            "ServiceWorker.deliverPushMessage",
+            {"origin": hall.url, "registrationId": registration_id, "data": json.dumps(message)},
         )
-        title, how = worker.evaluate("() => shown")
-        assert (title, how["body"], how["data"]) == (said["title"], "", path)
-        assert worker.evaluate(OPENS, how["data"]) == hall.path
+        title, options = worker.evaluate("() => shown")
+        assert (title, options["body"], options["data"]) == (message["title"], "", path)
+        assert worker.evaluate(CLICK_NOTIFICATION, options["data"]) == hall.path
         # The browser switches to another address while no page is open.
-        worker.evaluate(f"() => {{ {HEARS} {SUBSCRIBES} }}")
+        worker.evaluate(f"() => {{ {RECORD_SUBSCRIPTIONS} {FAKE_SUBSCRIBE} }}")
         worker.evaluate("() => void dispatchEvent(new ExtendableEvent('pushsubscriptionchange'))")
-        assert worker.evaluate(SAYS) == "https://fcm.googleapis.com/fcm/send/ben"
-        # Days later the hall was restored from a backup without this phone's subscription: the phone sends it again by
-        # itself.
+        assert worker.evaluate(WAIT_FOR_ADDRESS) == "https://fcm.googleapis.com/fcm/send/ben"
+        # Days later the phone sends its subscription again, in case the hall was restored from an older backup.
         ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep('bell', { at: 0 }))")
         ben.goto(hall.path)
         ben.wait_for_function("() => said.length")
@@ -130,22 +130,26 @@ def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, ha
 @pytest.mark.long
 @pytest.mark.skipif(not shutil.which("firefox-esr"), reason="Firefox is not installed")
 def test_browser_decrypts_the_halls_push_message(playwright: Playwright, hall: Street) -> None:
-    with PushService() as service, firefox(playwright, **service.preferences) as own, Phones(own, hall.url) as phones:
+    with (
+        PushService() as service,
+        firefox(playwright, **service.preferences) as browser,
+        Phones(browser, hall.url) as phones,
+    ):
         ben = phones.of(BEN, fresh=True, service_workers="allow")
-        ben.add_init_script(HEARS)
+        ben.add_init_script(RECORD_SUBSCRIPTIONS)
         ben.goto(f"{hall.path}/me")
         ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
         ben.get_by_text("On this phone, even when the page is closed").click()
         ben.get_by_role("button", name="Turn on notifications").click()
         ben.wait_for_function("() => said.length")
-        (told,) = ben.evaluate("said")
-        point, secret = (urlsafe_b64decode(f"{told[name]}==") for name in ("point", "secret"))
-        said = {"title": "Ada fragt, bis 8 Uhr.", "body": "", "path": "/c/1", "icon": "/icon.png"}
-        service.send(encrypt_message(json.dumps(said).encode(), point, secret, length=1024))
-        taken = service.came.get(timeout=60)
-        assert (taken["messageType"], taken.get("updates", [taken])[0]["code"]) == ("ack", 100), taken
-        found = ben.evaluate(SHOWN)
-        assert found == [[said["title"], said["path"]]]
+        (subscription,) = ben.evaluate("said")
+        point, secret = (urlsafe_b64decode(f"{subscription[name]}==") for name in ("point", "secret"))
+        message = {"title": "Ada fragt, bis 8 Uhr.", "body": "", "path": "/c/1", "icon": "/icon.png"}
+        service.send(encrypt_message(json.dumps(message).encode(), point, secret, length=1024))
+        ack = service.came.get(timeout=60)
+        assert (ack["messageType"], ack.get("updates", [ack])[0]["code"]) == ("ack", 100), ack
+        shown = ben.evaluate(WAIT_FOR_NOTIFICATIONS)
+        assert shown == [[message["title"], message["path"]]]
         # Ben signs out while the hall is off: the next person at this phone must not read notifications for him.
         ben.goto(f"{hall.url}/off")
         ben.get_by_role("button", name="Sign out").click()

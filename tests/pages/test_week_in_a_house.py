@@ -1,4 +1,4 @@
-"""Test of a week in a house of eight: what they do every day on the pages takes as few presses as `PRESSES` says."""
+"""Test that everyday actions in a house of eight people take exactly the number of presses in `PRESSES`."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -32,7 +32,7 @@ PRESSES: Final = {
 
 
 class Thumb:
-    """Someone's phone in a test that counts presses, and their number since the first page was opened."""
+    """A member's phone that counts the presses since the home page was opened."""
 
     def __init__(self, phone: Page, home: str) -> None:
         self.phone, self.home, self.presses = phone, home, 0
@@ -43,11 +43,11 @@ class Thumb:
         awake(self.phone)
         self.presses = 0
 
-    def press(self, *some: Locator) -> None:
+    def press(self, *elements: Locator) -> None:
         """Press these elements of the page one after the other, and count the presses."""
-        for one in some:
+        for element in elements:
             settled(self.phone)
-            one.click()
+            element.click()
             self.presses += 1
 
     def type(self, label: str, text: str) -> None:
@@ -79,10 +79,8 @@ class Thumb:
         return card
 
 
-def live_together(world: World) -> None:
-    """Write the history of a council, a house in which eight people share the cooking, and Ben has paid for Cleo's
-    bread.
-    """
+def write_history(world: World) -> None:
+    """Write the history of a house in which eight people share the cooking, and Ben has paid for Cleo's bread."""
     people = [ADA, BEN, CLEO]
     for who in OTHERS:
         admitted(world, who, people[: len(people) // 2 + 1])
@@ -103,25 +101,25 @@ def live_together(world: World) -> None:
 
 @pytest.fixture
 def house(tmp_path: Path) -> Iterator[Street]:
-    with street(tmp_path / "house", past=live_together) as made:
+    with street(tmp_path / "house", past=write_history) as made:
         yield made
 
 
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> None:
-    found = dict[str, int]()
+    presses = dict[str, int]()
     with Phones(browser, house.url) as phones:
         ada, ben, cleo, finn = (Thumb(phones.of(who), house.path) for who in (ADA, BEN, CLEO, FINN))
 
         ada.starts()
         expect(ada.phone.locator("#day")).to_contain_text("Cooking")
-        found["see who cooks today"] = ada.presses
+        presses["see who cooks today"] = ada.presses
         ada.new()
         ada.type("Ask a quick question", "Pizza or soup?")
         ada.press(ada.button("Ask"))
         expect(ada.phone.get_by_role("heading", name="Pizza or soup?")).to_be_visible()
-        found["ask for pizza or soup"] = ada.presses
+        presses["ask for pizza or soup"] = ada.presses
         ada.starts()
         ada.new()
         ada.type("Ask a quick question", "Which evening suits most of us?")
@@ -130,7 +128,7 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
         ada.type("What time?", "19:00")
         ada.press(ada.button("Ask"))
         expect(ada.phone.get_by_role("heading", name="Which evening suits most of us?")).to_be_visible()
-        found["ask which of three evenings"] = ada.presses
+        presses["ask which of three evenings"] = ada.presses
         house.asks("Do we buy a chest freezer?")
 
         ben.starts()
@@ -138,14 +136,14 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
         ben.type("What should happen?", "Quiet from ten")
         ben.press(ben.button("Propose a rule"))
         expect(ben.phone.get_by_role("heading", name="Quiet from ten")).to_be_visible()
-        found["propose something"] = ben.presses
+        presses["propose something"] = ben.presses
         ben.starts()
         ben.new("I paid for something")
         ben.type("How much?", "48.60")
         ben.type("What was it?", "Groceries")
         ben.press(ben.phone.locator("form[data-act=paid]").get_by_role("button", name="Record it"))
         expect(ben.phone.get_by_text("You paid €48.60.")).to_be_visible()
-        found["write down who paid"] = ben.presses
+        presses["write down who paid"] = ben.presses
 
         # Cleo answers everything on the first page. After each answer, the next card is open.
         cleo.starts()
@@ -160,11 +158,11 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
             for number, answer in enumerate(answers):
                 cleo.press(card.get_by_role("button", name=answer, exact=True).nth(number))
             expect(cleo.phone.locator("[data-answered]", has_text=title)).to_be_visible()
-            found[action] = cleo.presses
+            presses[action] = cleo.presses
         cleo.starts()
         cleo.new("I paid Ben back")
         expect(cleo.phone.get_by_text("You paid back")).to_be_visible()
-        found["pay back"] = cleo.presses
+        presses["pay back"] = cleo.presses
 
         # They meet on Sunday. Finn goes away, and the others are asked to cook for him.
         ada.starts()
@@ -184,4 +182,4 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
         ada.phone.goto(f"{house.path}/proposals")
         expect(ada.phone.get_by_role("link", name="Quiet from ten")).to_be_visible()
         assert barriers(ada.phone) == []
-    assert found == PRESSES
+    assert presses == PRESSES

@@ -1,6 +1,4 @@
-"""Tests of withdrawing and ending things on the pages: a proposal, a vote, a task, a request to hide a comment, a
-calendar address.
-"""
+"""Browser test of withdrawing a proposal, a vote, a task, a request to hide a comment, and a calendar address."""
 
 from datetime import datetime, timedelta
 
@@ -16,7 +14,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: Street) -> None:
     ben, council = phones.of(BEN), hall.world.council.id
     ben.goto(hall.proposes(BEN, "A kite", "For the meadow, in October."))
     proposal = ben.url.rpartition("/")[2]
-    said = hall.node.say(
+    comment = hall.node.say(
         CLEO,
         council,
         "comment.write",
@@ -24,9 +22,11 @@ def test_every_action_can_be_undone(phones: Phones, hall: Street) -> None:
         ["Kites are for fools."],
         [proposal],
     )
-    words = format_operation_id(said)
-    hall.node.say(ADA, council, "talk.hide", {"on": said, "hidden": True, "reason": 0}, ["It calls names."], [words])
-    hall.node.say(CLEO, council, "talk.hide", {"on": said, "hidden": False}, needs=[words])
+    comment_id = format_operation_id(comment)
+    hall.node.say(
+        ADA, council, "talk.hide", {"on": comment, "hidden": True, "reason": 0}, ["It calls names."], [comment_id]
+    )
+    hall.node.say(CLEO, council, "talk.hide", {"on": comment, "hidden": False}, needs=[comment_id])
     ben.locator("#talk").get_by_role("link", name="More options for what").click()
     expect(ben.get_by_role("heading", name="Cleo asks for this to be shown again.")).to_be_visible()
     ben.get_by_label("Why?").fill("It does.")

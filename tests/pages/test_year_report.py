@@ -1,6 +1,4 @@
-"""Tests of the yearly accounts on the pages: the treasurer charges all households with one press, and asks everyone to
-approve the report.
-"""
+"""Browser test of the yearly accounts: the treasurer charges households, and asks for approval of the report."""
 
 import pytest
 from playwright.sync_api import expect
@@ -9,24 +7,24 @@ from tests.pages.halls import ADA, BEN, Phones, Street, barriers
 
 
 @pytest.mark.long
-def test_the_treasurer_asks_all_homes_and_closes_the_year(phones: Phones, hall: Street) -> None:
-    def writes(day: str, *lines: tuple[str, str, int], **more: str) -> None:
+def test_treasurer_charges_households_and_submits_the_yearly_report(phones: Phones, hall: Street) -> None:
+    def record(day: str, *lines: tuple[str, str, int], **fields: str) -> None:
         body = {
             "day": day,
             "unit": "CHF",  # others on this street have paid in euros
-            "lines": sorted([sort, name.encode(), amount] for sort, name, amount in lines),
-            **more,
+            "lines": sorted([kind, name.encode(), amount] for kind, name, amount in lines),
+            **fields,
         }
         hall.node.say(ADA, hall.world.council.id, "book.entry", body)
 
-    writes(
+    record(
         "2026-01-02",
         ("home", "flat 07", -5000),
         ("home", "flat 08", -6050),
         ("ours", "", 11050),
         heading="contributions",
     )
-    writes("2026-01-03", ("place", "bank", -5000), ("home", "flat 07", 5000))
+    record("2026-01-03", ("place", "bank", -5000), ("home", "flat 07", 5000))
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(f"{hall.path}/us")
     ben.get_by_role("link", name="Money").click()

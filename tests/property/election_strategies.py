@@ -1,6 +1,4 @@
-"""Hypothesis strategies for elections, and functions that change an election without changing its result. Tests use
-them.
-"""
+"""Hypothesis strategies for elections, and functions that change an election without changing its result."""
 
 from __future__ import annotations
 
@@ -40,14 +38,12 @@ def rankings(size: int, *, ties: bool) -> st.SearchStrategy[Ranking]:
     Each ranking is decoded from a single number, since drawing each candidate separately would make tests slow.
     """
     if ties:
-        return st.integers(0, (size + 1) ** size - 1).map(lambda number: _by_places(number, size))
-    return st.integers(0, factorial(size) * (size + 1) - 1).map(lambda number: _in_order(number, size))
+        return st.integers(0, (size + 1) ** size - 1).map(lambda number: _decode_tied_ranking(number, size))
+    return st.integers(0, factorial(size) * (size + 1) - 1).map(lambda number: _decode_strict_ranking(number, size))
 
 
-def _by_places(number: int, size: int) -> Ranking:
-    """Decode a number into a ranking: its digits in base `size` + 1 are the candidates' places, with 0 for unranked
-    ones.
-    """
+def _decode_tied_ranking(number: int, size: int) -> Ranking:
+    """Decode a ranking from a number whose digits in base `size` + 1 are the candidates' places (0: unranked)."""
     tiers: dict[int, list[int]] = {}
     for candidate in range(size):
         number, place = divmod(number, size + 1)
@@ -56,14 +52,12 @@ def _by_places(number: int, size: int) -> Ranking:
     return tuple(tuple(tiers[place]) for place in sorted(tiers))
 
 
-def _in_order(number: int, size: int) -> Ranking:
-    """Decode a number into a ranking without equal places. The number encodes how many candidates it has, and their
-    order.
-    """
-    number, named = divmod(number, size + 1)
+def _decode_strict_ranking(number: int, size: int) -> Ranking:
+    """Decode a ranking without ties from a number that encodes how many candidates it has, and their order."""
+    number, length = divmod(number, size + 1)
     left = list(range(size))
     order: list[tuple[int, ...]] = []
-    for remaining in range(size, size - named, -1):
+    for remaining in range(size, size - length, -1):
         number, digit = divmod(number, remaining)
         order.append((left.pop(digit),))
     return tuple(order)
@@ -73,9 +67,7 @@ def _in_order(number: int, size: int) -> Ranking:
 def ranked_elections(
     draw: st.DrawFn, *, weight: st.SearchStrategy[Weight] = weights, ties: bool = True, one_seat: bool = False
 ) -> RankedElection:
-    """Generate ranked elections with up to six candidates, of whom some may have withdrawn, and up to nine weighted
-    rankings.
-    """
+    """Generate elections with up to six candidates, some possibly withdrawn, and up to nine weighted rankings."""
     size = draw(st.integers(1, 6))
     ballots = draw(st.lists(st.tuples(weight, rankings(size, ties=ties)), max_size=9))
     withdrawn = draw(st.frozensets(st.integers(0, size - 1), max_size=size - 1))

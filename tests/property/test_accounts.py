@@ -1,5 +1,4 @@
-"""Property tests: in any order, and with any duplicates, the same operations lead to the same accounts of a council on
-every node.
+"""Property tests: the same operations give the same accounts on every node, in any order and with duplicates.
 
 This includes the balances and the closed periods.
 """
@@ -49,9 +48,7 @@ acts = st.lists(st.tuples(st.sampled_from(_ACTS), _number, _number, _number), mi
 
 
 class House:
-    """Four people of a council who exchange hours and share a common fund. Some write without knowing the latest
-    operations.
-    """
+    """Four members who exchange hours and share a common fund. Some write without knowing the latest operations."""
 
     def __init__(self, rules: str) -> None:
         durations = {"discussion": 0, "notice": 0}
@@ -61,29 +58,29 @@ class House:
         self.heads = [tuple(self.world.council.heads())]
         self.entries: list[bytes] = []
 
-    def act(self, what: str, who: int, which: int, seen: int) -> None:
-        getattr(self, f"_{what}")(self.people[who % 4], which, seen)
+    def act(self, action: str, who: int, which: int, lag: int) -> None:
+        getattr(self, f"_{action}")(self.people[who % 4], which, lag)
         self.heads.append(tuple(self.world.council.heads()))
 
     def _say(
-        self, person: Person, kind: str, body: dict[str, Any], seen: int, *needs: bytes, texts: tuple[str, ...] = ()
+        self, person: Person, kind: str, body: dict[str, Any], lag: int, *needs: bytes, texts: tuple[str, ...] = ()
     ) -> bytes | None:
-        """Write an operation as someone who has not received the latest ones; return its id, or None if she was no
-        member then.
+        """Write an operation that ignores the latest ones; return its id, or None if its author was no member then.
 
-        seen: how many actions ago she last received anything. Someone whose device has been revoked since can still
-        write.
+        An author whose device has been revoked since can still write.
+
+        lag: how many actions ago the author last received anything.
         """
         dag = self.world.council.dag
-        known = self.heads[-1 - seen % min(5, len(self.heads))]
+        known = self.heads[-1 - lag % min(5, len(self.heads))]
         deps = tuple(sorted({*known, *needs}))
         standings, epoch = self.world.council.standings, max(dag.epoch[dag.rows[dep]] for dep in deps)
         if standings.at(person.device(), epoch) is None:
             return None
         return self.world.say(person, kind, body, deps=deps, texts=texts)
 
-    def _give(self, person: Person, which: int, seen: int) -> None:
-        a, b = self.ids[which % 4], self.ids[(which + 1 + seen % 3) % 4]
+    def _give(self, person: Person, which: int, lag: int) -> None:
+        a, b = self.ids[which % 4], self.ids[(which + 1 + lag % 3) % 4]
         amount = 1 + which
         accounts = [
             (MINUTES, {(MEMBER_ACCOUNT, a): amount, (MEMBER_ACCOUNT, b): -amount}),
@@ -97,43 +94,42 @@ class House:
             ("EUR", {(HOUSEHOLD_ACCOUNT, b"flat 07"): amount, (COMMON_ACCOUNT, b""): -amount}),
             ("share", {(MEMBER_ACCOUNT, a): amount, (MEMBER_ACCOUNT, b): -amount}),
         ]
-        unit, moved = accounts[(which + seen) % len(accounts)]
-        lines = sorted([sort, name, amount] for (sort, name), amount in moved.items())
+        unit, moved = accounts[(which + lag) % len(accounts)]
+        lines = sorted([kind, name, amount] for (kind, name), amount in moved.items())
         mark = {"mark": bytes(32)} if which % 5 == 0 else {}
         body = {"day": "2027-03-01", "unit": unit, "lines": lines, "text": 0, **mark}
         if which % 3:  # usually written by the recipient, so that it counts at once
             person = self.people[self.ids.index(b)]
-        entry = self._say(person, "book.entry", body, seen // 3, texts=("shelves",))
+        entry = self._say(person, "book.entry", body, lag // 3, texts=("shelves",))
         self.entries += [] if entry is None else [entry]
 
-    def _sign(self, person: Person, which: int, seen: int) -> None:
+    def _sign(self, person: Person, which: int, lag: int) -> None:
         for entry in self.entries[which % 7 :: 7]:
-            self._say(person, "book.sign", {"entries": [entry], "no": seen % 4 == 3}, seen // 4, entry)
+            self._say(person, "book.sign", {"entries": [entry], "no": lag % 4 == 3}, lag // 4, entry)
 
-    def _wait(self, person: Person, which: int, seen: int) -> None:
-        """Let the council's teller state on several days that it has some accounting entries, so that these count
-        without an answer.
+    def _wait(self, person: Person, which: int, lag: int) -> None:
+        """Let the teller state on several days that it has some entries, so that they count without confirmation.
 
-        It may not have received the latest operations. which: chooses the entries. seen: how many actions ago the
-        teller last received anything.
+        which: chooses the entries.
+        lag: how many actions ago the teller last received anything.
         """
         kept = sorted(entry for entry in self.entries[which % 3 :: 3] if entry not in self._limbo())[:40]
-        deps = tuple(sorted({*self._known(seen // 3), *kept}))
+        deps = tuple(sorted({*self._known(lag // 3), *kept}))
         for _ in range(3 + which % 3 if kept else 0):
-            self.day += 86_400_000 * (1 if seen % 5 else -1)
+            self.day += 86_400_000 * (1 if lag % 5 else -1)
             body = {"entries": kept, "at": 10**12 + self.day}
             envelope = self.world.draft(self.world.teller.seed, "teller.entries", body, deps=deps)
             self.world.insert(envelope)
             deps = tuple(sorted({envelope.operation.id, *kept}))
 
-    def _bill(self, person: Person, which: int, seen: int) -> None:
-        self._say(person, "book.bill", {"day": "2027-03-01", "unit": "EUR", "paid": 1 + which, "by": self.ids[0]}, seen)
+    def _bill(self, person: Person, which: int, lag: int) -> None:
+        self._say(person, "book.bill", {"day": "2027-03-01", "unit": "EUR", "paid": 1 + which, "by": self.ids[0]}, lag)
 
-    def _mark(self, person: Person, which: int, seen: int) -> None:
+    def _mark(self, person: Person, which: int, lag: int) -> None:
         for entry in self.entries[which % 7 :: 7]:
-            self._say(person, "book.mark", {"marks": [[entry, bytes(32)]]}, seen, entry)
+            self._say(person, "book.mark", {"marks": [[entry, bytes(32)]]}, lag, entry)
 
-    def _late(self, person: Person, which: int, seen: int) -> None:
+    def _late(self, person: Person, which: int, lag: int) -> None:
         """Let someone comment on an operation that the log no longer keeps, which makes the log keep it again.
 
         which: chooses the operation.
@@ -149,56 +145,54 @@ class House:
     def _speaks(self, person: Person) -> bool:
         return self.world.council.standings.at(person.device(), self.world.council.head.number) is not None
 
-    def _known(self, seen: int) -> tuple[bytes, ...]:
-        """Return the ids of the operations on which a new one builds if its author last received anything `seen`
-        actions ago. If the teller has signed a change of the council since then, return the log's latest operations
-        instead.
+    def _known(self, lag: int) -> tuple[bytes, ...]:
+        """Return the log's heads as an author knew them `lag` actions ago.
+
+        If the teller has signed an epoch since then, return the current heads instead.
         """
-        dag, known = self.world.council.dag, self.heads[-1 - seen % min(6, len(self.heads))]
+        dag, known = self.world.council.dag, self.heads[-1 - lag % min(6, len(self.heads))]
         now = max(dag.epoch[dag.rows[head]] for head in known) == self.world.council.head.number
         return known if now else tuple(self.world.council.heads())
 
-    def _leave(self, person: Person, which: int, seen: int) -> None:
+    def _leave(self, person: Person, which: int, lag: int) -> None:
         if person in self._here() and len(self._here()) > 2 + which % 2:
-            self._take(leave(self.world, person, deps=self._known(seen)))
+            self._take(leave(self.world, person, deps=self._known(lag)))
 
-    def _revoke(self, person: Person, which: int, seen: int) -> None:
+    def _revoke(self, person: Person, which: int, lag: int) -> None:
         if person in self._here() and len(self._here()) > 2 + which % 2:
-            self._take(revoke(self.world, person, deps=self._known(seen)))
+            self._take(revoke(self.world, person, deps=self._known(lag)))
 
     def _take(self, *reasons: bytes) -> None:
-        """Let the council's teller sign a change that builds only on the operations `reasons` and what came before
-        them.
-        """
+        """Let the teller sign an epoch that builds only on the operations `reasons` and their ancestors."""
         record = self.world.council.compose(tuple(sorted(reasons)))
-        if record is not None:  # else too few have a phone to agree with
+        if record is not None:  # None means that too few members still have a device to agree with
             self.world.insert(self.world.teller.seal(self.world.council, record))
 
-    def _agree(self, effect: dict[str, Any], *needs: bytes, seen: int = 0) -> None:
+    def _agree(self, effect: dict[str, Any], *needs: bytes, lag: int = 0) -> None:
         first, *others = self._here()
-        motion = self.world.move(first, effect, deps=tuple(sorted({*self._known(seen), *needs})))
+        motion = self.world.move(first, effect, deps=tuple(sorted({*self._known(lag), *needs})))
         self._take(*(self.world.assent(one, motion, deps=(motion,)) for one in others))
 
-    def _erase(self, person: Person, which: int, seen: int) -> None:
+    def _erase(self, person: Person, which: int, lag: int) -> None:
         kept = [entry for entry in self.entries if entry not in self._limbo()]
         if kept:
             entry = kept[which % len(kept)]
-            self._agree({"kind": "erase", "operation": entry, "attachment": 0}, entry, seen=seen)
+            self._agree({"kind": "erase", "operation": entry, "attachment": 0}, entry, lag=lag)
 
     def _limbo(self) -> list[bytes]:
         return sorted(self.world.council.dag.ids[row] for row in self.world.council.dag.limbo)
 
-    def _office(self, person: Person, which: int, seen: int) -> None:
+    def _office(self, person: Person, which: int, lag: int) -> None:
         here = [membership(self.world, one) for one in self._here()]
-        holders = sorted({here[which % len(here)], here[seen % len(here)]})
+        holders = sorted({here[which % len(here)], here[lag % len(here)]})
         if holders != sorted(self.world.council.head.offices.get("Treasurer", ())):
-            self._agree({"kind": "office", "office": "Treasurer", "members": holders}, seen=seen)
+            self._agree({"kind": "office", "office": "Treasurer", "members": holders}, lag=lag)
 
-    def _report(self, person: Person, which: int, seen: int) -> None:
-        """Propose a report of the council's accounts so far, with some unconfirmed entries, and sometimes with wrong
-        figures.
+    def _report(self, person: Person, which: int, lag: int) -> None:
+        """Propose a report of the accounts so far, with some unconfirmed entries and sometimes wrong figures.
 
-        which: chooses the variant. seen: how many actions ago the person last received anything.
+        which: chooses the variant.
+        lag: decides whether the report is adopted.
         """
         first, book = self._here()[0], self.world.council.book
         text, ruled = self.world.proposal(first), sorted(one.id for one in book.waiting()[: which % 3])
@@ -209,10 +203,10 @@ class House:
             **({"entries": ruled} if ruled else {}),
         }
         close = self.world.say(first, "book.close", body, (text, *ruled))
-        if seen % 4:
+        if lag % 4:
             self._agree({"kind": "adopt", "proposal": text, "version": text}, text, close)
 
-    def _epoch(self, person: Person, which: int, seen: int) -> None:
+    def _epoch(self, person: Person, which: int, lag: int) -> None:
         self.world.epoch()
 
 
@@ -237,20 +231,16 @@ def face(council: Council) -> dict[str, Any]:
 
 
 @cached_by_entry
-def said_of(book: Book, one: SignedEntry[Entry]) -> tuple[Any, ...]:
-    """Return everything that the accounts state about an entry, such as whether it counts, as a value that is cached
-    for each entry.
-    """
-    bill = book.bill_of(one)
-    answers = book.said(one.id), book.said(one.id, no=True), book.receipts(one.id), book.is_gift(one)
-    answers = *answers, book.is_unconfirmed(one.id)
-    return one.id, book.counts(one.id), book.missing(one.id), answers, None if bill is None else bill.id
+def said_of(book: Book, entry: SignedEntry[Entry]) -> tuple[Any, ...]:
+    """Return everything that the accounts state about an entry, such as whether it counts. It is cached per entry."""
+    bill = book.bill_of(entry)
+    answers = book.said(entry.id), book.said(entry.id, no=True), book.receipts(entry.id), book.is_gift(entry)
+    answers = *answers, book.is_unconfirmed(entry.id)
+    return entry.id, book.counts(entry.id), book.missing(entry.id), answers, None if bill is None else bill.id
 
 
 def followed(council: Council) -> None:
-    """Check the cache of the accounts, which recomputes only the entries that changed: it has the same values as a new
-    computation.
-    """
+    """Check that the values cached per entry equal those of a fresh computation."""
     assert said_of(council) == [said_of.__wrapped__(council.book, one) for one in council.book.entries()]
 
 
@@ -271,8 +261,8 @@ def holds(book: Book, members: set[Membership]) -> None:
 def test_any_order_gives_the_same_book(some: list[tuple[str, int, int, int]], order: Random, rules: str) -> None:
     house = House(rules)
     shown = []
-    for one in some:
-        house.act(*one)
+    for action in some:
+        house.act(*action)
         if order.random() < 0.5:  # reading the book in between must not change it later
             shown = house.world.council.book.periods()[:]
             followed(house.world.council)
@@ -281,15 +271,15 @@ def test_any_order_gives_the_same_book(some: list[tuple[str, int, int, int]], or
     expected = face(world.council)
     holds(world.council.book, set(house.ids))
     nodes = [meet(world.said[0]) for _ in range(2)]
-    heard = [list(world.said[1:]), order.sample(world.said[1:], len(world.said) // 2)]
-    for node, told in zip(nodes, heard, strict=True):
-        order.shuffle(told)
-        deliver(node, told[: len(told) // 2])
+    deliveries = [list(world.said[1:]), order.sample(world.said[1:], len(world.said) // 2)]
+    for node, envelopes in zip(nodes, deliveries, strict=True):
+        order.shuffle(envelopes)
+        deliver(node, envelopes[: len(envelopes) // 2])
         followed(node)
-        deliver(node, told)
+        deliver(node, envelopes)
         face(node)
         followed(node)
-    deliver(nodes[1], heard[0])
+    deliver(nodes[1], deliveries[0])
     for node in nodes:
         assert face(node) == expected
         followed(node)

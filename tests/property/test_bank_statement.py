@@ -14,74 +14,72 @@ AMOUNTS = (31000, 31000, 41000, 27550, 5000, 10000, -300, -999, -5000, -8890, -1
 SIGNS = (("D", "K"), ("S", "H"), ("X", "Y"), ("1", "2"), ("out", "in"))
 
 
-def table(dice: Random) -> tuple[str, list[tuple[str, int]]]:
-    """Return a bank statement in a random layout, and the day and amount of each payment in it. dice: the source of
-    randomness.
-    """
-    kind, beside = (
-        dice.choice(["signed", "apart", "word", "card", "behind", "sided"]),
-        dice.choice(["after", "before", "none"]),
+def build_statement(rng: Random) -> tuple[str, list[tuple[str, int]]]:
+    """Return a bank statement in a random layout, and the day and amount of each payment in it."""
+    kind, balance_column = (
+        rng.choice(["signed", "apart", "word", "card", "behind", "sided"]),
+        rng.choice(["after", "before", "none"]),
     )
-    day, balance, rows, meant = (
-        date(2026, dice.randint(1, 12), dice.randint(1, 28)),
-        dice.choice([0, 100000, 123456]),
+    day, balance, rows, expected = (
+        date(2026, rng.randint(1, 12), rng.randint(1, 28)),
+        rng.choice([0, 100000, 123456]),
         [],
         [],
     )
-    form, words, fees = (
-        dice.choice(["%Y-%m-%d", "%d.%m.%Y", "%d/%m/%Y", "%m/%d/%Y"]),
-        dice.choice(SIGNS),
-        dice.random() < 0.2,
+    date_format, signs, fees = (
+        rng.choice(["%Y-%m-%d", "%d.%m.%Y", "%d/%m/%Y", "%m/%d/%Y"]),
+        rng.choice(SIGNS),
+        rng.random() < 0.2,
     )
-    sided, frame = dice.choice(["DR", ""]), dice.random()
-    for _ in range(dice.choice([1, 2, 3, 4, 6, 12])):
-        day += timedelta(dice.choice([0, 0, 1, 2, 9]))
-        amount, fee = dice.choice(AMOUNTS), dice.choice([0, 0, 50]) if fees else 0
-        if kind == "card" and sum(one > 0 for _, one in meant) * 2 >= len(meant):
+    sided, frame = rng.choice(["DR", ""]), rng.random()
+    for _ in range(rng.choice([1, 2, 3, 4, 6, 12])):
+        day += timedelta(rng.choice([0, 0, 1, 2, 9]))
+        amount, fee = rng.choice(AMOUNTS), rng.choice([0, 0, 50]) if fees else 0
+        if kind == "card" and sum(one > 0 for _, one in expected) * 2 >= len(expected):
             amount = -abs(amount)  # cards have more purchases than refunds
         size = f"{abs(amount) / 100:.2f}"
         cells = {
             "signed": [f"{amount / 100:.2f}"],
             "card": [f"{-amount / 100:.2f}"],
             "apart": [size, ""] if amount > 0 else ["", size],
-            "word": [size, words[amount > 0]],
+            "word": [size, signs[amount > 0]],
             "behind": [f"{size}{'' if amount > 0 else '-'}"],
             "sided": [f"{size} {'CR' if amount > 0 else sided}".strip()],
         }[kind]
         before, balance = balance, balance + amount - fee
-        sums = {"after": [balance], "before": [before], "none": []}[beside]
+        sums = {"after": [balance], "before": [before], "none": []}[balance_column]
         rows.append(
             [
-                day.strftime(form),
+                day.strftime(date_format),
                 "Anna",
                 *cells,
                 *([f"{fee / 100:.2f}"] if fees else []),
                 *(f"{one / 100:.2f}" for one in sums),
             ]
         )
-        meant.append((day.isoformat(), amount - fee))
-    if dice.random() < 0.5:
-        rows, meant = rows[::-1], meant[::-1]
+        expected.append((day.isoformat(), amount - fee))
+    if rng.random() < 0.5:
+        rows, expected = rows[::-1], expected[::-1]
     heads = {"apart": ["Money in", "Money out"], "word": ["Amount", "Way"]}.get(kind, ["Amount"])
     names = [
         "Date",
         "Who",
         *heads,
         *(["Fee"] if fees else []),
-        *({"after": ["Balance"], "before": ["Was"], "none": []}[beside]),
+        *({"after": ["Balance"], "before": ["Was"], "none": []}[balance_column]),
     ]
-    known = dice.random()
+    known = rng.random()
     header = [names] if known < 0.6 else [[f"c{one}" for one in range(len(names))]] if known < 0.8 else []
     title = [["Our account", "DE12 3456 7890 1234 5678 90"], []] if frame < 0.3 else []
-    total = [["", "Total", f"{sum(amount for _, amount in meant) / 100:.2f}"]] if 0.2 < frame < 0.5 else []
-    return "\n".join(",".join(row) for row in [*title, *header, *rows, *total]), meant
+    total = [["", "Total", f"{sum(amount for _, amount in expected) / 100:.2f}"]] if 0.2 < frame < 0.5 else []
+    return "\n".join(",".join(row) for row in [*title, *header, *rows, *total]), expected
 
 
 @given(st.integers(0, 2**32))
 def test_a_table_is_read_correctly_or_its_meaning_is_asked_for(seed: int) -> None:
-    text, meant = table(Random(seed))
+    text, expected = build_statement(Random(seed))
     try:
-        found = read_bank_file(text.encode(), "EUR", now=date(2027, 12, 31))
+        statement = read_bank_file(text.encode(), "EUR", now=date(2027, 12, 31))
     except Malformed:
         return
-    assert found.choices or [(one.day, one.amount) for one in found.payments] == meant, text
+    assert statement.choices or [(one.day, one.amount) for one in statement.payments] == expected, text

@@ -34,41 +34,41 @@ def columns(council: Council) -> list[object]:
     ] + [dag.heads(), list(dag.items), sorted(dag.absorbed)]
 
 
-def heard(council: Council, said: list[Envelope], dice: Random) -> list[type]:
+def insert_in_batches(council: Council, envelopes: list[Envelope], rng: Random) -> list[type]:
     """Insert operations into a council, in batches of random length where possible; return the type of each outcome."""
-    out: list[type] = []
-    while len(out) < len(said):
-        begin = len(out)
-        run = [envelope.operation for envelope in said[begin : begin + dice.randrange(1, 9)]]
-        count = insert_simple_operations(council, takewhile(lambda operation: operation.council == council.id, run))
-        assert council.dag.ids[len(council.dag.ids) - count :] == [operation.id for operation in run[:count]]
-        out += [InsertedOperation] * count
-        if count < len(run):
-            out.append(type(council.insert(said[len(out)], verified=True)))
-    return out
+    outcomes: list[type] = []
+    while len(outcomes) < len(envelopes):
+        begin = len(outcomes)
+        batch = [envelope.operation for envelope in envelopes[begin : begin + rng.randrange(1, 9)]]
+        count = insert_simple_operations(council, takewhile(lambda operation: operation.council == council.id, batch))
+        assert council.dag.ids[len(council.dag.ids) - count :] == [operation.id for operation in batch[:count]]
+        outcomes += [InsertedOperation] * count
+        if count < len(batch):
+            outcomes.append(type(council.insert(envelopes[len(outcomes)], verified=True)))
+    return outcomes
 
 
 @given(villages, orders)
 def test_operations_loaded_in_a_batch_give_the_same_council(village: Village, order: Random) -> None:
     pool = list(village.pool.values())
     order.shuffle(pool)
-    council, again = meet(village.founding), meet(village.founding)
+    council, batched = meet(village.founding), meet(village.founding)
     deliver(council, pool)
-    said = [village.pool[id] for id in council.dag.ids[1:]]
-    saved = restore_operations([(envelope.operation.id, envelope.encode()) for envelope in said])
-    assert saved == [replace(envelope.operation, signature=b"") for envelope in said]
-    assert set(heard(again, said, order)) <= {InsertedOperation}
-    assert portrait(again) == portrait(council)
-    assert columns(again) == columns(council)
+    envelopes = [village.pool[id] for id in council.dag.ids[1:]]
+    saved = restore_operations([(envelope.operation.id, envelope.encode()) for envelope in envelopes])
+    assert saved == [replace(envelope.operation, signature=b"") for envelope in envelopes]
+    assert set(insert_in_batches(batched, envelopes, order)) <= {InsertedOperation}
+    assert portrait(batched) == portrait(council)
+    assert columns(batched) == columns(council)
 
 
 @given(villages, orders)
 def test_operations_received_in_a_batch_have_the_same_outcomes(village: Village, order: Random) -> None:
     pool = list(village.pool.values())
     order.shuffle(pool)
-    council, again = meet(village.founding), meet(village.founding)
-    said = [*pool, *village.pool.values()]  # the second time, no operation has to wait for later ones
-    outcomes = [type(council.insert(envelope, verified=True)) for envelope in said]
-    assert heard(again, said, order) == outcomes
-    assert portrait(again) == portrait(council)
-    assert columns(again) == columns(council)
+    council, batched = meet(village.founding), meet(village.founding)
+    envelopes = [*pool, *village.pool.values()]  # the second time, no operation has to wait for later ones
+    outcomes = [type(council.insert(envelope, verified=True)) for envelope in envelopes]
+    assert insert_in_batches(batched, envelopes, order) == outcomes
+    assert portrait(batched) == portrait(council)
+    assert columns(batched) == columns(council)

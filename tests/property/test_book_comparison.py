@@ -1,6 +1,4 @@
-"""Property tests of hours between communes: records that are missing in one of two accounts are found, and debts in a
-circle cancel out.
-"""
+"""Property tests of hours between communes: missing records are found, and circular debts cancel out."""
 
 from collections import defaultdict
 from datetime import date, timedelta
@@ -32,8 +30,8 @@ class Books:
     def write(self, gave: str, had: str, minutes: int, day: str, book: str, of: bytes | None = None) -> None:
         """Record that the commune `gave` helped the commune `had`.
 
-        book: where this is recorded, either `above` for the federation or the name of a commune. of: the id of the
-        record in another book that this one repeats, if any.
+        book: where this is recorded, either `above` for the federation or the name of a commune.
+        of: the id of the record in another book that this one repeats, if any.
         """
         id = next(self._ids).to_bytes(32)
         if book == "above":
@@ -50,19 +48,17 @@ class Books:
             if {gave, had} == {us, them}
         ]
 
-    def settle(self, us: str, them: str, chance: Random) -> None:
-        """Let the commune `us` compare its records of help from and for `them` with the federation's, and add what is
-        missing on either side.
-        """
-        here, there = list(self.own[us, them]), self.there(us, them)
-        found = list_unmatched(here, there)
-        chance.shuffle(here)
-        chance.shuffle(there)
-        assert list_unmatched(here, there) == found, "whatever came first"
-        for book, missing in zip(("above", us), found, strict=True):
-            for one in missing:
-                gave, had = (them, us) if one.minutes > 0 else (us, them)
-                self.write(gave, had, abs(one.minutes), one.day, book, one.id)
+    def settle(self, us: str, them: str, rng: Random) -> None:
+        """Compare the records of `us` about `them` with the federation's, and add what either side lacks."""
+        local, remote = list(self.own[us, them]), self.there(us, them)
+        unmatched = list_unmatched(local, remote)
+        rng.shuffle(local)
+        rng.shuffle(remote)
+        assert list_unmatched(local, remote) == unmatched, "whatever came first"
+        for book, missing in zip(("above", us), unmatched, strict=True):
+            for record in missing:
+                gave, had = (them, us) if record.minutes > 0 else (us, them)
+                self.write(gave, had, abs(record.minutes), record.day, book, record.id)
 
     def stands(self) -> dict[str, int]:
         """Return how many more minutes each commune gave than it received, according to the federation's records."""
@@ -72,7 +68,7 @@ class Books:
 
 
 @given(st.lists(_help, max_size=20), st.randoms(use_true_random=False))
-def test_in_either_order_each_help_is_once_in_each_book(
+def test_each_help_is_recorded_once_per_book_after_settling_in_any_order(
     helps: list[tuple[tuple[str, str], int, str]], chance: Random
 ) -> None:
     books, true = Books(), dict.fromkeys(NAMES, 0)

@@ -24,25 +24,25 @@ def test_encoded_values_are_decoded_unchanged(value: Any) -> None:
 
 
 @given(values, values)
-def test_two_values_are_two_encodings(one: Any, other: Any) -> None:
-    assert (encode(one) == encode(other)) == (repr(_sorted(one)) == repr(_sorted(other)))
+def test_different_values_have_different_encodings(one: Any, other: Any) -> None:
+    assert (encode(one) == encode(other)) == (repr(_sort_maps(one)) == repr(_sort_maps(other)))
 
 
-def _sorted(value: Any) -> Any:
+def _sort_maps(value: Any) -> Any:
     """Return the value with sorted maps, so that equal values have the same `repr`, and True differs from 1."""
     if isinstance(value, dict):
-        return {key: _sorted(item) for key, item in sorted(value.items())}
-    return [_sorted(item) for item in value] if isinstance(value, list) else value
+        return {key: _sort_maps(item) for key, item in sorted(value.items())}
+    return [_sort_maps(item) for item in value] if isinstance(value, list) else value
 
 
 @given(values)
-def test_another_library_reads_and_writes_the_same(value: Any) -> None:
+def test_encoding_matches_cbor2(value: Any) -> None:
     assert cbor2.loads(encode(value)) == value
     assert cbor2.dumps(value, canonical=True) == encode(value)
 
 
 @given(st.binary(max_size=200))
-def test_bytes_are_one_value_or_malformed(data: bytes) -> None:
+def test_any_bytes_are_canonical_or_malformed(data: bytes) -> None:
     try:
         value = decode(data, LIMIT)
     except Malformed:
@@ -51,12 +51,12 @@ def test_bytes_are_one_value_or_malformed(data: bytes) -> None:
 
 
 @given(values, st.data())
-def test_changed_bytes_are_one_value_or_malformed(value: Any, data: st.DataObject) -> None:
+def test_mutated_encoding_is_canonical_or_malformed(value: Any, data: st.DataObject) -> None:
     raw = bytearray(encode([value, {"a": value}]))
     for _ in range(data.draw(st.integers(1, 3))):
         place = data.draw(st.integers(0, len(raw) - 1))
         raw[place : place + data.draw(st.integers(0, 2))] = data.draw(st.binary(max_size=3))
-    test_bytes_are_one_value_or_malformed.hypothesis.inner_test(bytes(raw))  # type: ignore[attr-defined]  # see hypothesis
+    test_any_bytes_are_canonical_or_malformed.hypothesis.inner_test(bytes(raw))  # type: ignore[attr-defined]  # see hypothesis
 
 
 ENVELOPES = [envelope.encode() for envelope in (Village().founding, *Village().pool.values())]
@@ -76,7 +76,7 @@ def test_a_changed_envelope_is_another_operation_or_malformed(raw: bytes, data: 
 
 
 @given(st.binary(max_size=300) | values.map(encode))
-def test_whatever_is_no_operation_is_malformed(data: bytes) -> None:
+def test_arbitrary_data_is_not_decoded_as_an_operation(data: bytes) -> None:
     for read in (decode_envelope, lambda raw: decode_header(raw, bytes(64))):
         try:
             read(data)
@@ -86,7 +86,7 @@ def test_whatever_is_no_operation_is_malformed(data: bytes) -> None:
 
 
 @given(st.sampled_from(ENVELOPES), st.integers(0, 8), values)
-def test_a_header_with_another_field_holds_it_or_is_malformed(raw: bytes, place: int, value: Any) -> None:
+def test_header_with_a_replaced_field_round_trips_or_is_malformed(raw: bytes, place: int, value: Any) -> None:
     fields = decode(decode_envelope(raw).operation.header, LIMIT)
     fields[place] = value
     header = encode(fields)

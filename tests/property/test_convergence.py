@@ -13,22 +13,21 @@ from tests.random_councils import Village
 from tests.strategies import orders, villages
 
 
-def verdicts(village: Village, outcomes: dict[bytes, InsertOutcome]) -> dict[bytes, str]:
-    """Return the outcome of each operation as a word, which is the same for all refused epochs (signed states of the
-    council).
+def label_outcomes(village: Village, outcomes: dict[bytes, InsertOutcome]) -> dict[bytes, str]:
+    """Return a label for the outcome of each operation. All refused epochs get the same label.
 
-    An invalid one that the tellers signed is refused for its effects if it arrives before the valid one, and otherwise
-    because it is a rival of that.
+    An invalid epoch that the tellers signed is refused for its effects if it arrives before the valid one, and
+    otherwise as its rival.
     """
-    said = {}
+    labels = {}
     for id, outcome in outcomes.items():
         if isinstance(outcome, RefusedOperation | RivalEpoch) and village.pool[id].operation.kind == "council.epoch":
-            said[id] = "out"
+            labels[id] = "out"
         elif isinstance(outcome, RefusedOperation):
-            said[id] = outcome.refusal.rule
+            labels[id] = outcome.refusal.rule
         else:
-            said[id] = type(outcome).__name__
-    return said
+            labels[id] = type(outcome).__name__
+    return labels
 
 
 @given(villages, orders)
@@ -41,35 +40,35 @@ def test_order_and_duplicates_do_not_matter(village: Village, order: Random) -> 
         shuffled = pool + order.sample(pool, len(pool) // 3)
         order.shuffle(shuffled)
         other = meet(village.founding)
-        assert verdicts(village, deliver(other, shuffled)) == verdicts(village, outcomes)
+        assert label_outcomes(village, deliver(other, shuffled)) == label_outcomes(village, outcomes)
         assert portrait(other) == expected
 
 
 @given(villages, orders)
-def test_split_over_nodes_and_exchanged_in_any_pattern(village: Village, order: Random) -> None:
+def test_nodes_converge_after_exchanging_operations_in_any_pattern(village: Village, order: Random) -> None:
     pool = list(village.pool.values())
     expected = portrait(meet(village.founding, pool))
     nodes = [meet(village.founding) for _ in range(2)] + village.sites[1:]
-    heard: list[dict[bytes, Envelope]] = [{} for _ in nodes]
+    received: list[dict[bytes, Envelope]] = [{} for _ in nodes]
     for envelope in pool:
-        for place in order.sample(range(len(nodes)), order.choice((1, 1, 2))):
-            heard[place][envelope.operation.id] = envelope
-    for place, node in enumerate(nodes):
-        deliver(node, heard[place].values())
+        for index in order.sample(range(len(nodes)), order.choice((1, 1, 2))):
+            received[index][envelope.operation.id] = envelope
+    for index, node in enumerate(nodes):
+        deliver(node, received[index].values())
     # Random pairs exchange what they have received, and then everyone does so in a ring.
     meetings = [order.sample(range(len(nodes)), 2) for _ in range(4)]
-    ring = [[place, (place + 1) % len(nodes)] for place in range(len(nodes))] * 2
-    for giver, taker in meetings + ring:
-        heard[taker] |= heard[giver]
-        told = list(heard[taker].values())
-        order.shuffle(told)
-        deliver(nodes[taker], told)
+    ring = [[index, (index + 1) % len(nodes)] for index in range(len(nodes))] * 2
+    for sender, receiver in meetings + ring:
+        received[receiver] |= received[sender]
+        envelopes = list(received[receiver].values())
+        order.shuffle(envelopes)
+        deliver(nodes[receiver], envelopes)
     for node in nodes:
         assert portrait(node) == expected
 
 
 @given(villages)
-def test_a_council_read_again_from_what_it_kept_is_the_same(village: Village) -> None:
+def test_council_rebuilt_from_its_kept_operations_is_equal(village: Village) -> None:
     council = meet(village.founding, village.pool.values())
     kept = [
         envelope for id, envelope in village.pool.items() if id in council and council.dag.is_kept(council.dag.rows[id])
@@ -85,9 +84,7 @@ WANTED |= {"absent", "return", "enrol-device", "revoke-device", "enrol-node", "r
 
 @pytest.mark.long
 def test_random_villages_produce_every_kind_of_effect() -> None:
-    """Random councils make every kind of change that a decision can make. Otherwise the tests with them would not try
-    them all.
-    """
+    """Otherwise the tests that use random councils would not cover every kind of effect."""
     seen: set[str] = set()
     order = Random(1)
     for _ in range(200):

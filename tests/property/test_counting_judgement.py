@@ -9,7 +9,7 @@ from protocol.counting.majority_judgement import majority_judgement
 from .election_strategies import score_elections
 
 
-def medians(election: ScoreElection, candidate: int) -> tuple[int, ...]:
+def list_medians(election: ScoreElection, candidate: int) -> tuple[int, ...]:
     """Return a candidate's grades in the order in which majority judgement removes them, one median after another."""
     left = sorted(int(grades[candidate] or 0) for weight, grades in election.ballots for _ in range(int(weight)))
     taken: list[int] = []
@@ -19,8 +19,8 @@ def medians(election: ScoreElection, candidate: int) -> tuple[int, ...]:
 
 
 @given(election=score_elections(weight=st.integers(0, 4)))
-def test_the_ranking_is_by_medians_taken_off_one_by_one(election: ScoreElection) -> None:
-    keys = [medians(election, candidate) for candidate in range(len(election.candidates))]
+def test_ranking_matches_repeated_removal_of_medians(election: ScoreElection) -> None:
+    keys = [list_medians(election, candidate) for candidate in range(len(election.candidates))]
     expected = [[c for c, own in enumerate(keys) if own == key] for key in sorted(set(keys), reverse=True)]
     result = majority_judgement(election)
     assert [list(tier) for tier in result.ranking] == expected

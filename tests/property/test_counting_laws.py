@@ -1,6 +1,4 @@
-"""Property tests of every counting rule: the order of ballots, the names of candidates, and the unit of weights do not
-matter.
-"""
+"""Property tests of counting rules: ballot order, candidate names and the scale of weights do not matter."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -60,24 +58,26 @@ def test_the_order_of_ballots_does_not_matter(rule: RankedRule, election: Ranked
 
 @pytest.mark.parametrize("rule", RANKED)
 @given(election=elections, data=st.data())
-def test_no_name_is_better_than_another(rule: RankedRule, election: RankedElection, data: st.DataObject) -> None:
+def test_renaming_candidates_does_not_change_the_outcomes(
+    rule: RankedRule, election: RankedElection, data: st.DataObject
+) -> None:
     names = data.draw(st.permutations(range(len(election.candidates))))
-    here = rule(election, all_ties=True)
-    there = rule(relabelled(election, names), all_ties=True)
-    assert outcomes(there) == renamed(outcomes(here), names)
+    original = rule(election, all_ties=True)
+    changed = rule(relabelled(election, names), all_ties=True)
+    assert outcomes(changed) == renamed(outcomes(original), names)
 
 
 @pytest.mark.parametrize("rule", RANKED)
 @given(election=strict_elections(one_seat=True))
-def test_a_weight_of_n_is_n_ballots(rule: RankedRule, election: RankedElection) -> None:
+def test_a_weight_of_n_equals_n_ballots(rule: RankedRule, election: RankedElection) -> None:
     assert rule(copies(election), all_ties=True) == rule(election, all_ties=True)
 
 
 @pytest.mark.parametrize("rule", RANKED[:3])
 @given(election=elections, factor=st.fractions(min_value=Fraction(1, 9), max_value=9, max_denominator=9))
 def test_the_scale_of_weights_does_not_matter(rule: RankedRule, election: RankedElection, factor: Fraction) -> None:
-    here, there = rule(election, all_ties=True), rule(scaled(election, factor), all_ties=True)
-    assert (there.elected, there.ranking, there.ties) == (here.elected, here.ranking, here.ties)
+    original, changed = rule(election, all_ties=True), rule(scaled(election, factor), all_ties=True)
+    assert (changed.elected, changed.ranking, changed.ties) == (original.elected, original.ranking, original.ties)
 
 
 @pytest.mark.parametrize("rule", RANKED)
@@ -92,7 +92,9 @@ def test_a_lot_selects_one_of_the_listed_outcomes(rule: RankedRule, election: Ra
 
 @pytest.mark.parametrize("rule", RANKED)
 @given(election=elections)
-def test_everyone_standing_is_ranked_once_and_nothing_is_a_float(rule: RankedRule, election: RankedElection) -> None:
+def test_every_candidate_is_ranked_once_and_the_result_has_no_floats(
+    rule: RankedRule, election: RankedElection
+) -> None:
     result = rule(election)
     assert sorted(c for tier in result.ranking for c in tier) == list(election.standing)
     assert result.elected[0] in result.ranking[0]
@@ -126,7 +128,9 @@ def test_approval_winners_have_the_highest_sums_in_any_order(election: ApprovalE
 
 
 @given(election=score_elections(), data=st.data())
-def test_scores_of_one_grade_are_approvals(election: ScoreElection, data: st.DataObject) -> None:
+def test_score_rules_ignore_ballot_order_and_match_approval_with_two_grades(
+    election: ScoreElection, data: st.DataObject
+) -> None:
     shuffled = replace(election, ballots=tuple(data.draw(st.permutations(election.ballots))))
     for rule in (score, majority_judgement):
         assert rule(shuffled, all_ties=True) == rule(election, all_ties=True)

@@ -20,27 +20,29 @@ def prefers(ranking: tuple[tuple[int, ...], ...], a: int, b: int) -> bool:
     return a in place and b in place and place[a] < place[b]
 
 
-def strength(wins: Matrix, a: int, b: int, *, margins: bool) -> Weight:
+def compute_strength(wins: Matrix, a: int, b: int, *, margins: bool) -> Weight:
     if wins[a][b] <= wins[b][a]:
         return 0
     return wins[a][b] - wins[b][a] if margins else wins[a][b]
 
 
-def widest(wins: Matrix, standing: tuple[int, ...], a: int, b: int, *, margins: bool) -> Weight:
+def find_strongest_path(wins: Matrix, standing: tuple[int, ...], a: int, b: int, *, margins: bool) -> Weight:
     """Return the strength of the strongest path between the candidates `a` and `b`, found by trying every path.
 
-    wins: how many votes prefer each candidate to each other one. standing: the candidates. margins: whether a victory
-    counts by its margin, and not by the winner's votes.
+    wins: how many votes prefer each candidate to each other one.
+    standing: the candidates.
+    margins: whether a victory counts by its margin, and not by the winner's votes.
     """
     others = [c for c in standing if c not in (a, b)]
     chains = ((a, *middle, b) for length in range(len(others) + 1) for middle in permutations(others, length))
     return max(
-        min(strength(wins, chain[i], chain[i + 1], margins=margins) for i in range(len(chain) - 1)) for chain in chains
+        min(compute_strength(wins, chain[i], chain[i + 1], margins=margins) for i in range(len(chain) - 1))
+        for chain in chains
     )
 
 
 @given(election=elections)
-def test_pairs_and_paths_by_definition(election: RankedElection) -> None:
+def test_pairwise_matrix_and_paths_match_the_definition(election: RankedElection) -> None:
     size, standing = len(election.candidates), election.standing
     wins = tuple(
         tuple(
@@ -59,7 +61,7 @@ def test_pairs_and_paths_by_definition(election: RankedElection) -> None:
         for a in standing:
             for b in standing:
                 if a != b:
-                    assert paths[a][b] == widest(wins, standing, a, b, margins=margins)
+                    assert paths[a][b] == find_strongest_path(wins, standing, a, b, margins=margins)
                     if paths[a][b] > paths[b][a]:
                         assert place[a] < place[b]
 
@@ -94,13 +96,13 @@ def test_winners_are_in_the_smallest_set_that_beats_all_others(election: RankedE
 
 
 @given(election=elections)
-def test_turning_every_ballot_round_unseats_a_sole_winner(election: RankedElection) -> None:
+def test_reversing_every_ballot_unseats_a_sole_winner(election: RankedElection) -> None:
     complete = election.unranked_last()
     reversed_ballots = tuple((weight, ranking[::-1]) for weight, ranking in complete.ballots)
     for rule in (schulze_winning, schulze_margins):
-        here, there = rule(complete).ranking, rule(replace(complete, ballots=reversed_ballots)).ranking
-        if len(here[0]) == 1 and len(election.standing) > 1:
-            assert there[0] != here[0]
+        original, reverse = rule(complete).ranking, rule(replace(complete, ballots=reversed_ballots)).ranking
+        if len(original[0]) == 1 and len(election.standing) > 1:
+            assert reverse[0] != original[0]
 
 
 @given(election=elections, data=st.data())

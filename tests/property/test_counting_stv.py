@@ -1,6 +1,4 @@
-"""Property tests of the Scottish count (STV): no vote is lost, solid groups get their seats, and an election of one is
-a run-off.
-"""
+"""Property tests of Scottish STV: votes are accounted for, solid groups get seats, and one seat equals IRV."""
 
 from itertools import pairwise
 
@@ -32,21 +30,21 @@ def test_every_vote_is_accounted_for_at_every_stage(election: RankedElection) ->
 
 
 @given(election=strict_elections())
-def test_whole_papers_lose_little_and_only_at_a_surplus(election: RankedElection) -> None:
+def test_rounding_loss_is_bounded_and_occurs_only_in_surplus_transfers(election: RankedElection) -> None:
     papers = sum(weight for weight, _ in election.ballots)
     for before, after in pairwise(stv_scottish(election).rounds):
         passed = sum(votes for _, votes in after.transfers)
         taken = before.votes[after.candidate or 0] - after.votes[after.candidate or 0]
         assert passed + after.exhausted - before.exhausted + after.lost - before.lost == taken
-        most = papers if after.action == "surplus" else 0
-        assert 0 <= after.lost - before.lost <= most
+        max_loss = papers if after.action == "surplus" else 0
+        assert 0 <= after.lost - before.lost <= max_loss
 
 
 @given(election=strict_elections(one_seat=True))
-def test_one_seat_is_an_instant_run_off(election: RankedElection) -> None:
-    here, there = stv_scottish(election, all_ties=True), instant_run_off(election, all_ties=True)
-    one = here.ties.outcomes if here.ties else (here.elected,)
-    other = there.ties.outcomes if there.ties else (there.elected,)
+def test_one_seat_gives_the_same_outcomes_as_instant_run_off(election: RankedElection) -> None:
+    stv, irv = stv_scottish(election, all_ties=True), instant_run_off(election, all_ties=True)
+    one = stv.ties.outcomes if stv.ties else (stv.elected,)
+    other = irv.ties.outcomes if irv.ties else (irv.elected,)
     assert one == other
 
 

@@ -15,7 +15,7 @@ from tests.strategies import letters
 from .election_strategies import ranked_elections
 
 
-class Answers:
+class NumberedDecider:
     """Resolves the ties of a count in a way that is encoded in a number, so that all numbers together try every way."""
 
     def __init__(self, number: int) -> None:
@@ -27,17 +27,17 @@ class Answers:
 
 
 @given(election=ranked_elections(weight=st.integers(0, 2)))
-def test_nothing_is_left_out_and_nothing_is_made_up(election: RankedElection) -> None:
+def test_listed_outcomes_equal_those_of_all_tie_resolutions(election: RankedElection) -> None:
     """The listed outcomes of ties are exactly those that are reached if the ties are resolved in every possible way."""
     for rule in (stv_scottish, instant_run_off):
         if rule is instant_run_off and election.seats > 1:
             continue
         result = rule(election, all_ties=True)
         listed = result.ties.outcomes if result.ties else (tuple(sorted(result.elected)),)
-        # A candidate once picked is never asked about again, so n candidates can leave in n! ways
-        # at most, and each number below that answers the questions in a way of its own.
+        # A candidate who was picked is in no later tie, so there are at most n! ways to resolve the ties of n
+        # candidates. Each number below n! encodes one of them.
         ways = range(factorial(len(election.standing)))
-        found = {tuple(sorted(rule(election, decider=Answers(number)).elected)) for number in ways}
+        found = {tuple(sorted(rule(election, decider=NumberedDecider(number)).elected)) for number in ways}
         assert set(listed) == found
 
 
@@ -49,15 +49,15 @@ def test_a_draw_is_repeatable_whatever_the_order_of_the_list(
 ) -> None:
     seats = data.draw(st.integers(1, len(people)))
     shuffled = data.draw(st.permutations(people))
-    here = sortition(Pool(tuple(people), seats), seed=seed)
-    there = sortition(Pool(tuple(shuffled), seats), seed=seed)
-    assert [people[i] for i in here.elected] == [shuffled[i] for i in there.elected]
-    assert len(set(here.elected)) == seats
-    assert sorted(here.rounds[0].order) == list(range(len(people)))
+    first = sortition(Pool(tuple(people), seats), seed=seed)
+    second = sortition(Pool(tuple(shuffled), seats), seed=seed)
+    assert [people[i] for i in first.elected] == [shuffled[i] for i in second.elected]
+    assert len(set(first.elected)) == seats
+    assert sorted(first.rounds[0].order) == list(range(len(people)))
 
 
 @given(seed=st.binary(), label=st.binary(), sizes=st.lists(st.integers(1, 2**70), max_size=20))
-def test_numbers_stay_below_their_bound(seed: bytes, label: bytes, sizes: list[int]) -> None:
+def test_random_numbers_are_repeatable_and_below_their_bound(seed: bytes, label: bytes, sizes: list[int]) -> None:
     one, other = RandomStream(seed, label), RandomStream(seed, label)
     for size in sizes:
         number = one.below(size)

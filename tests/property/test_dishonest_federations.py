@@ -1,5 +1,4 @@
-"""Property tests of dishonest councils: every other council in the federation votes as it decided, and only through its
-delegates.
+"""Property tests with dishonest councils: honest ones vote as they decided, and only through their delegates.
 
 This holds whatever a lying commune or federation signs.
 """
@@ -24,10 +23,12 @@ quarrels = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _
 
 
 @dataclass
-class Word:
+class Stance:
     """What a commune has decided about its vote in a ballot of the federation.
 
-    device: that of its delegate. until: the end of her mandate in ms. told: how the commune wants to vote.
+    device: the device of its delegate.
+    until: the end of the delegate's mandate, in ms.
+    told: the instruction on how to vote.
     """
 
     device: bytes | None = None
@@ -35,25 +36,25 @@ class Word:
     told: dict[str, Any] | None = None
 
 
-def word(q: Quarrel, place: int, ballot: bytes, number: int) -> Word:
-    """Return what a commune had decided about its vote in a ballot of the federation.
-
-    place: the number of the commune. number: that of its signed state (its epoch) to look at.
-    """
-    said, delegates = Word(), []
-    for link in q.top.below[place].world.council.branch.links[: number + 1]:
+def read_stance(q: Quarrel, index: int, ballot: bytes, epoch: int) -> Stance:
+    """Return what the commune number `index` had decided, by its epoch `epoch`, about its vote in a ballot."""
+    stance, delegates = Stance(), []
+    for link in q.top.below[index].world.council.branch.links[: epoch + 1]:
         for effect in link.effects:
             if effect["kind"] == "mandate":
-                delegates, said.until = [(one["person"], one["device"]) for one in effect["delegates"]], effect["until"]
+                delegates, stance.until = (
+                    [(one["person"], one["device"]) for one in effect["delegates"]],
+                    effect["until"],
+                )
             elif effect["kind"] == "recall":
                 delegates = [one for one in delegates if one[0] != effect["person"]]
             elif effect["kind"] == "instruct" and effect["ballot"] == ballot:
-                said.told = effect
-    said.device = delegates[0][1] if delegates else None
-    return said
+                stance.told = effect
+    stance.device = delegates[0][1] if delegates else None
+    return stance
 
 
-def counted(q: Quarrel, ballot: bytes) -> dict[Membership, CastVote]:
+def get_counted_votes(q: Quarrel, ballot: bytes) -> dict[Membership, CastVote]:
     """Return the vote of each voter that counted in a ballot of the federation."""
     found = q.top.world.council.box.ballots[ballot]
     (certified,) = found.certified.values()
@@ -68,10 +69,10 @@ def counted(q: Quarrel, ballot: bytes) -> dict[Membership, CastVote]:
 @given(quarrels)
 def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: Quarrel) -> None:
     for ballot, known in q.known.items():
-        votes, asked = counted(q, ballot), q.top.world.council.box.ballots[ballot]
-        for place, seat in enumerate(q.top.seats[:WEIR]):
-            said, vote = word(q, place, ballot, known[seat]), votes.get(Membership(seat))
-            split: list[Any] = [] if said.told is None else said.told.get("split", [])
+        votes, asked = get_counted_votes(q, ballot), q.top.world.council.box.ballots[ballot]
+        for index, seat in enumerate(q.top.seats[:WEIR]):
+            stance, vote = read_stance(q, index, ballot, known[seat]), votes.get(Membership(seat))
+            split: list[Any] = [] if stance.told is None else stance.told.get("split", [])
             whole = split[0][2] if len(split) == 1 else None
             if asked.endorsing:
                 assert (None if vote is None else vote.choice) == whole
@@ -80,9 +81,9 @@ def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: Qu
                 assert vote.device == b""
                 assert whole is None or vote.choice == whole
             elif vote is not None:
-                assert vote.device == said.device
-                assert said.until >= asked.body.deadline
-                assert said.told is None or vote.choice in said.told["allowed"]
+                assert vote.device == stance.device
+                assert stance.until >= asked.body.deadline
+                assert stance.told is None or vote.choice in stance.told["allowed"]
         # A commune that lies has one vote, under its own name.
         liar = votes.get(Membership(q.top.seats[WEIR]))
         own = {one.device(n) for one in q.top.below[WEIR].people for n in (5, 6, 7)}
@@ -93,13 +94,13 @@ def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: Qu
 @at_most(15)
 @given(quarrels, orders)
 def test_in_any_order_nodes_agree_on_seats_votes_and_texts_in_force(q: Quarrel, order: Random) -> None:
-    council, said = q.top.world.council, q.top.world.said
-    for place, seat in enumerate(q.top.seats[:WEIR]):
+    council, envelopes = q.top.world.council, q.top.world.said
+    for index, seat in enumerate(q.top.seats[:WEIR]):
         link = council.head.seats[seat]
-        assert link.digest == q.top.below[place].world.council.branch.links[link.number].digest
-    shuffled = said[1:] + order.sample(said, len(said) // 3)
+        assert link.digest == q.top.below[index].world.council.branch.links[link.number].digest
+    shuffled = envelopes[1:] + order.sample(envelopes, len(envelopes) // 3)
     order.shuffle(shuffled)
-    other = meet(said[0])
+    other = meet(envelopes[0])
     deliver(other, shuffled)
     assert portrait(other) == portrait(council)
     for ballot in q.known:
@@ -116,7 +117,7 @@ def test_only_texts_endorsed_by_most_councils_and_most_people_are_in_force(q: Qu
         for effect in link.effects:
             if effect["kind"] != "in-force":
                 continue
-            votes, roll = counted(q, effect["ballot"]), council.box.ballots[effect["ballot"]].roll
+            votes, roll = get_counted_votes(q, effect["ballot"]), council.box.ballots[effect["ballot"]].roll
             yes = {voter for voter, cast in votes.items() if cast.choice == "yes"}
             people = {voter: member.seat.people or 1 for voter, member in roll.items() if member.seat is not None}
             assert len(yes) * 2 > len(people)

@@ -1,6 +1,4 @@
-"""Property tests: whatever an election file contains, it is read as an election that can be counted, or refused in one
-sentence.
-"""
+"""Property tests: any election file is either read and countable, or refused with a one-line message."""
 
 from collections.abc import Callable
 from functools import partial
@@ -86,24 +84,24 @@ def damaged(draw: st.DrawFn, text: str) -> str:
     return text
 
 
-def refusals(reader: Reader, lines: list[str]) -> list[str]:
+def collect_refusals(reader: Reader, lines: list[str]) -> list[str]:
     """Read an election file with this reader, and count it by every rule that fits; return the error messages."""
     try:
         file = reader(lines)
     except Malformed as fault:
         return [fault.message]
-    said: list[str] = []
+    messages: list[str] = []
     for election in file.elections:
         for rule in RULES[type(election)]:
             try:
                 count_file(file, find_rule(rule), seats=None if isinstance(election, BudgetElection) else 1)
             except Refused as refused:
-                said.append(refused.message)
-    return said
+                messages.append(refused.message)
+    return messages
 
 
 def read_and_count(reader: Reader, lines: list[str]) -> None:
-    for message in refusals(reader, lines):
+    for message in collect_refusals(reader, lines):
         assert message.endswith(".")
         assert "\n" not in message
 
@@ -115,9 +113,9 @@ def test_damaged_file_is_read_or_refused(name: str, data: st.DataObject) -> None
     read_and_count(reader, data.draw(damaged(sample)).split("\n"))
 
 
-def test_points_without_end_are_no_grades() -> None:
+def test_huge_points_are_refused_as_grades() -> None:
     lines = PABULIB.replace("2,1\n", "29999999992,1\n").split("\n")
-    assert "Majority judgement takes grades from 0 to 100 at most" in " ".join(refusals(read_pabulib, lines))
+    assert "Majority judgement takes grades from 0 to 100 at most" in " ".join(collect_refusals(read_pabulib, lines))
 
 
 @holds_for("name", SAMPLES)
@@ -171,13 +169,10 @@ def test_a_ranking_is_the_same_in_every_layout(rankings: list[list[str]], skip: 
     numbers=st.lists(st.integers(11, 400), min_size=8, max_size=8, unique=True),
     where=st.integers(0, 3),
 )
-def test_a_column_about_the_voter_changes_no_count(
+def test_column_about_the_voter_does_not_change_the_election(
     grades: list[tuple[int, ...]], heading: str, numbers: list[int], where: int
 ) -> None:
-    """A column with a house number or an id is ignored, or the file is refused with a message that names the column.
-
-    grades: each ballot. heading, numbers, where: the heading, the content and the place of the column.
-    """
+    """A column with a house number or an id is ignored, or the file is refused with a message that names it."""
     rows = [["Ann", "Bo", "Cyd"], *([str(grade) for grade in given] for given in grades)]
     beside = [[*row[:where], str(one), *row[where:]] for row, one in zip(rows, [heading, *numbers], strict=False)]
     alone, both = (read_or_refused([",".join(row) for row in table]) for table in (rows, beside))

@@ -1,7 +1,6 @@
-"""Property tests of version 4 of the council's rules: only members who joined before a vote began, and have not left,
-can vote.
+"""Property tests of rules version 4: only members who joined before a vote began, and have not left, can vote.
 
-Nothing that someone writes after leaving gives her that right back.
+Nothing that a member writes after leaving restores that right.
 """
 
 from typing import Any
@@ -28,7 +27,7 @@ def test_ballots_ask_the_right_people_while_members_join_and_leave(seed: int) ->
     evening(seed)
 
 
-# Tricks of Ben and his friend Dov after all others have chosen Cyd: kind of operation, author, and places of deps.
+# What Ben and Dov try after the others have chosen Cyd: the kind of operation, its author, and positions of its deps.
 TRICKS = st.lists(
     st.tuples(
         st.sampled_from(["word", "yes", "remark", "back"]),
@@ -40,15 +39,16 @@ TRICKS = st.lists(
 )
 
 
-def treasurer(who: bytes) -> dict[str, Any]:
+def build_treasurer_effect(who: bytes) -> dict[str, Any]:
     return {"kind": "office", "office": "treasurer", "members": [who]}
 
 
 def deceive(world: World, tricks: list[tuple[str, Person, list[int]]], motion: bytes | None, old: int) -> None:
-    """Write operations that build on random ones, to make an earlier state of the council count again.
+    """Write operations that build on random ones, in an attempt to make an earlier state of the council count again.
 
-    tricks: the type of each operation, its author, and the places in the log on which it builds, in percent. motion:
-    the one to agree to. old: the position in the log after which these places begin.
+    tricks: the type of each operation, its author, and the positions in the log on which it builds, in percent.
+    motion: the motion to agree to.
+    old: the index in the log from which these positions are counted.
     """
     for kind, who, places in tricks:
         since = [one.operation.id for one in world.said[old:]]
@@ -66,20 +66,20 @@ def deceive(world: World, tricks: list[tuple[str, Person, list[int]]], motion: b
 
 @at_most(60)
 @given(TRICKS, st.booleans(), st.integers(0, 2))
-def test_two_friends_empty_no_till_once_another_treasurer_was_chosen(
+def test_replaced_treasurer_and_an_accomplice_cannot_empty_the_fund(
     tricks: list[tuple[str, Person, list[int]]], by_vote: bool, epochs: int
 ) -> None:
     street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", **RULES)
     world, ids = street.world, street.ids
-    decide(world, PEOPLE, treasurer(ids["Ben"]))
+    decide(world, PEOPLE, build_treasurer_effect(ids["Ben"]))
     street.sleep()
     old, motion = len(world.said) - 1, None
     if by_vote:
-        ballot = street.vote(treasurer(ids["Cyd"]))
+        ballot = street.vote(build_treasurer_effect(ids["Cyd"]))
         street.say(ballot, "yes", "no", "yes", "no", "yes", "yes")
         tell(world, street.duty, 900, "teller.certify")
     else:
-        motion = decide(world, [ADA, CYD, EVE, FAY], treasurer(ids["Cyd"]))
+        motion = decide(world, [ADA, CYD, EVE, FAY], build_treasurer_effect(ids["Cyd"]))
     deceive(world, tricks, motion, old)
     for _ in range(epochs):
         world.epoch()
@@ -94,20 +94,18 @@ def test_two_friends_empty_no_till_once_another_treasurer_was_chosen(
 @at_most(40)
 @given(st.integers(3, 9), st.data())
 def test_no_one_is_removed_with_too_few_assents(people: int, data: st.DataObject) -> None:
-    """A group of members tries to remove all others, and needs two thirds of all members for that, including those whom
-    it would remove.
-    """
+    """A group that tries to remove all others needs two thirds of all members, including those it would remove."""
     names = ("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", "Hal", "Ida")[: people - 1]
-    world, all_ = founded(*names, **RULES)
-    many = data.draw(st.integers(1, people - 1))
+    world, members = founded(*names, **RULES)
+    supporters = data.draw(st.integers(1, people - 1))
     needed = min(-(-2 * people // 3), people - 1)
-    for who in all_[many:]:
-        motion = world.move(all_[0], {"kind": "remove", "membership": membership(world, who)})
-        for other in all_[1:many]:
+    for who in members[supporters:]:
+        motion = world.move(members[0], {"kind": "remove", "membership": membership(world, who)})
+        for other in members[1:supporters]:
             world.assent(other, motion)
         if data.draw(st.booleans()):
             world.epoch()
     while world.epoch():
         pass
     left = len(world.council.head.members)
-    assert (left < people) is (many >= needed)
+    assert (left < people) is (supporters >= needed)

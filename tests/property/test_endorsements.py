@@ -1,5 +1,4 @@
-"""Property tests of endorsements, with which communes agree to a federation's texts: enough of them have agreed to each
-text in force.
+"""Property tests of endorsements: enough communes have agreed to each text of a federation that is in force.
 
 The same operations in any order put the same texts in force.
 """
@@ -26,8 +25,9 @@ LOW = {"admission": ["at_least", 1, 2], "adoption": ["at_least", 1, 2], "charter
 
 
 class Land:
-    """A federation of three communes with 3, 3 and 8 people, and its decisions. The numbers that each method takes
-    select a variant.
+    """A federation of three communes with 3, 3 and 8 people.
+
+    Each method is one random action. Its arguments `who`, `what` and `how` are numbers that select a variant.
     """
 
     def __init__(self) -> None:
@@ -37,21 +37,14 @@ class Land:
         self.ballots: list[bytes] = []
 
     def adopt(self, who: int, what: int, how: int) -> None:
-        """Let the federation adopt a new text, the next version of one, or a text about a subject that communes have
-        handed up to it.
-
-        who, what, how: random numbers that select the variant.
-        """
+        """Adopt a new text, the next version of one, or a text about a subject that communes have handed up."""
         about = {"matter": "Roads"} if how % 4 == 0 else {}
         proposal, version = self.top.adopt(pick(self.texts, what) if self.texts and how % 3 else None, **about)
         self.texts.append(proposal)
         self.subjects.append(version)
 
     def amend(self, who: int, what: int, how: int) -> None:
-        """Change the federation's charter, sometimes so that texts need no endorsement by the communes.
-
-        who, what, how: random numbers that select the variant.
-        """
+        """Change the federation's charter, sometimes so that texts need no endorsement by the communes."""
         council = self.top.world.council
         data = {**council.charter.data(), "purpose": f"to test {what % 3}"}
         if how % 2:
@@ -66,33 +59,30 @@ class Land:
     def answer(self, who: int, what: int, how: int) -> None:
         """Let a commune decide its answer to a ballot of the federation, more often yes than no.
 
-        Some answers do not reach the federation, or too late. who, what, how: random numbers that select the variant.
+        Some answers never reach the federation, or arrive too late.
         """
-        place = who % 3
+        index = who % 3
         ballot = pick(self.ballots or [bytes(32)], what)
         answer = [[1, 1, "no" if how % 5 == 0 else "yes"]]
-        self.top.below[place].decide({"kind": "instruct", "parent": self.top.id, "ballot": ballot, "split": answer})
-        if how % 7 and self.top.seats[place] in self.top.world.council.head.seats:
-            self.top.bring(place)
-            if self.ballots and self.top.seats[place] in self.top.world.council.head.seats:
-                self.top.tells(place, ballot)
+        self.top.below[index].decide({"kind": "instruct", "parent": self.top.id, "ballot": ballot, "split": answer})
+        if how % 7 and self.top.seats[index] in self.top.world.council.head.seats:
+            self.top.bring(index)
+            if self.ballots and self.top.seats[index] in self.top.world.council.head.seats:
+                self.top.tells(index, ballot)
 
     def change(self, who: int, what: int, how: int) -> None:
-        """Let a commune hand up a subject to the federation, leave it, or be suspended.
-
-        who, what, how: random numbers that select the variant.
-        """
-        place = who % 3
+        """Let a commune hand up a subject to the federation, leave it, or be suspended."""
+        index = who % 3
         effects: list[dict[str, Any]] = [
             {"kind": "hand-up", "parent": self.top.id, "matter": "Roads", "handed": bool(what % 3)},
             {"kind": "part", "parent": self.top.id},
         ]
         if how % 4 == 3:
-            self.top.decide({"kind": "suspend", "seat": self.top.seats[place], "suspended": bool(what % 2)})
+            self.top.decide({"kind": "suspend", "seat": self.top.seats[index], "suspended": bool(what % 2)})
             return
-        self.top.below[place].decide(effects[how % 4 == 2])
-        if self.top.seats[place] in self.top.world.council.head.seats:
-            self.top.bring(place)
+        self.top.below[index].decide(effects[how % 4 == 2])
+        if self.top.seats[index] in self.top.world.council.head.seats:
+            self.top.bring(index)
 
     def count(self, who: int, what: int, how: int) -> None:
         running = [ballot for ballot in self.ballots if ballot in self.top.world.council.box.running]
@@ -112,7 +102,7 @@ ACTS: tuple[Callable[[Land, int, int, int], None], ...] = (
 )
 
 
-def happen(acts: list[Act]) -> Land:
+def play_actions(acts: list[Act]) -> Land:
     land = Land()
     for act, *numbers in acts:
         ACTS[act % len(ACTS)](land, *numbers)
@@ -122,14 +112,14 @@ def happen(acts: list[Act]) -> Land:
 _number = st.integers(0, 255)
 _acts = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _number), max_size=10)
 lands = _acts.map(
-    lambda some: happen([(0, 0, 0, 1), (1, 0, 0, 0), (2, 0, 0, 1), (2, 2, 0, 1), *some, (5, 0, 0, 0), (5, 0, 0, 0)])
+    lambda some: play_actions(
+        [(0, 0, 0, 1), (1, 0, 0, 0), (2, 0, 0, 1), (2, 2, 0, 1), *some, (5, 0, 0, 0), (5, 0, 0, 0)]
+    )
 )
 
 
-def said_yes(land: Land, ballot: bytes) -> set[bytes]:
-    """Return the communes that decided to endorse a text in this ballot, according to their own logs, as the ids of
-    their seats.
-    """
+def find_endorsers(land: Land, ballot: bytes) -> set[bytes]:
+    """Return the seats of the communes that endorsed the text in this ballot, according to their own logs."""
     return {
         seat
         for seat, child in zip(land.top.seats, land.top.below, strict=True)
@@ -174,7 +164,7 @@ def test_nothing_is_in_force_without_its_endorsements(land: Land) -> None:
                 people: dict[bytes, int] = {
                     seat: member.seat.people or 1 for seat, member in ballot.roll.items() if member.seat
                 }
-                yes = said_yes(land, ballot.id) & people.keys()
+                yes = find_endorsers(land, ballot.id) & people.keys()
                 assert len(yes) * 2 > len(people)
                 assert sum(people[seat] for seat in yes) * 2 > sum(people.values())
             if effect["kind"] == "in-force":

@@ -1,6 +1,4 @@
-"""Property tests of versions 3 and 4 of the council's rules: the result is the same, whether the tellers sign changes
-often or rarely.
-"""
+"""Property tests of rules versions 3 and 4: the result does not depend on how often the tellers sign epochs."""
 
 from collections.abc import Callable
 from typing import Any, Final
@@ -21,7 +19,7 @@ from tests.vectors.council_histories import cast_in, decide, tell
 PARENT = bytes([7]) * 32
 ROADS = {"committee": "Roads"}
 EFFECTS = 13
-_COMING = {("move", 9), *(("away", what) for what in range(1, EFFECTS, 2))}
+_ARRIVALS = {("move", 9), *(("away", what) for what in range(1, EFFECTS, 2))}
 """Actions by which someone joins the council or returns from an absence."""
 _REMOVABLE = (4, 5)
 """The numbers of the people whom motions can remove.
@@ -80,10 +78,13 @@ class Lane:
     def do(self, act: str, who: int, what: int) -> None:
         """Carry out an action, unless the person can no longer do so.
 
-        act: its type. who: the person's number. what: a number that selects a variant. Someone who was removed can
-        still act until the tellers sign her removal, but without effect.
+        A removed member can still act until the tellers sign the removal, but without effect.
+
+        act: the type of the action.
+        who: the person's number.
+        what: a number that selects a variant.
         """
-        if self.nobody_comes and (act, what) in _COMING:
+        if self.nobody_comes and (act, what) in _ARRIVALS:
             return
         world, person = self.world, self.people[who]
         member = world.council.head.members.get(self.ids[person.name])
@@ -131,9 +132,11 @@ NIGHTS = st.lists(
 RULES = pytest.mark.parametrize("rules", ["folkmoot/3", "folkmoot/4"])
 
 
-def council_after(rules: str, night: list[tuple[str, int, int, bool]], awake: Callable[[bool], bool]) -> dict[str, Any]:
+def compute_final_state(
+    rules: str, actions: list[tuple[str, int, int, bool]], awake: Callable[[bool], bool]
+) -> dict[str, Any]:
     lane = Lane(rules)
-    for act, who, what, cut in night:
+    for act, who, what, cut in actions:
         lane.do(act, who, what)
         if awake(cut):
             while lane.world.epoch():
@@ -155,9 +158,9 @@ REMOVED: Final = [
 @example(night=REMOVED)
 @given(night=NIGHTS)
 def test_one_epoch_or_many_lead_to_the_same_state(rules: str, night: list[tuple[str, int, int, bool]]) -> None:
-    asleep = council_after(rules, night, lambda cut: False)
-    assert council_after(rules, night, lambda cut: True) == asleep
-    assert council_after(rules, night, lambda cut: cut) == asleep
+    asleep = compute_final_state(rules, night, lambda cut: False)
+    assert compute_final_state(rules, night, lambda cut: True) == asleep
+    assert compute_final_state(rules, night, lambda cut: cut) == asleep
 
 
 @pytest.mark.long
@@ -167,10 +170,10 @@ def test_one_epoch_or_many_lead_to_the_same_state(rules: str, night: list[tuple[
 def test_epochs_on_parts_of_the_operations_lead_to_the_same_state(
     rules: str, night: list[tuple[str, int, int, bool]], cuts: list[int]
 ) -> None:
-    """A slow teller signs several changes, each based on a part of the operations, and catches up in the end.
+    """A slow teller signs several epochs, each based on a part of the operations, and catches up in the end.
 
-    rules: the version of the council's rules. night: what people do. cuts: up to which operation, in percent, the
-    teller has received the log each time.
+    night: what people do.
+    cuts: how much of the log, in percent, the teller has received each time.
     """
     lane = Lane(rules)
     begin = len(lane.world.said)
@@ -179,18 +182,16 @@ def test_epochs_on_parts_of_the_operations_lead_to_the_same_state(
     slow = again(lane.world)
     said = [envelope.operation.id for envelope in lane.world.said[begin:]]
     for cut in sorted(cuts):
-        take(lane, slow, (said[cut * len(said) // 100],) if said else ())
-    while take(lane, slow, tuple(slow.heads())):
+        sign_epoch(lane, slow, (said[cut * len(said) // 100],) if said else ())
+    while sign_epoch(lane, slow, tuple(slow.heads())):
         pass
     while lane.world.epoch():
         pass
     assert lane.state(slow) == lane.state()
 
 
-def take(lane: Lane, council: Council, basis: tuple[bytes, ...]) -> bool:
-    """Let the teller sign a state of the council that builds on the operations `basis`, if there is any change; return
-    whether there was one.
-    """
+def sign_epoch(lane: Lane, council: Council, basis: tuple[bytes, ...]) -> bool:
+    """Let the teller sign an epoch on the operations `basis` if anything changed; return whether it did."""
     rows = [council.dag.rows[one] for one in basis]
     if not rows or max(council.dag.epoch[row] for row in rows) < council.head.number:
         basis = (*basis, council.branch.links[-1].operation)
@@ -202,14 +203,14 @@ def take(lane: Lane, council: Council, basis: tuple[bytes, ...]) -> bool:
     return True
 
 
-SAID = st.sampled_from([*["move"] * 3, *["assent"] * 8, *["open"] * 2, *["cast"] * 8, "withdraw", "end"])
-VOTES = st.lists(st.tuples(SAID, st.integers(0, 4), st.integers(0, 6), st.booleans()), min_size=20, max_size=60)
+VOTE_ACTS = st.sampled_from([*["move"] * 3, *["assent"] * 8, *["open"] * 2, *["cast"] * 8, "withdraw", "end"])
+VOTES = st.lists(st.tuples(VOTE_ACTS, st.integers(0, 4), st.integers(0, 6), st.booleans()), min_size=20, max_size=60)
 
 
-def voted(rules: str, night: list[tuple[str, int, int, bool]], *, awake: bool) -> tuple[Any, ...]:
+def play_votes(rules: str, actions: list[tuple[str, int, int, bool]], *, awake: bool) -> tuple[Any, ...]:
     """Let people decide about the same few subjects with motions and votes; return the council's decisions.
 
-    night: what people do. awake: whether the teller signs the changes after each action, and not only when a vote ends.
+    awake: whether the teller signs the changes after each action, and not only when a vote ends.
     """
     street = Street(rules=[rules])
     world, people = street.world, street.people
@@ -224,7 +225,7 @@ def voted(rules: str, night: list[tuple[str, int, int, bool]], *, awake: bool) -
     ]
     motions: list[bytes] = []
     ballots: dict[bytes, set[int]] = {}
-    for act, who, what, yes in night:
+    for act, who, what, yes in actions:
         effect, needs = effects[what]
         if act == "move":
             motions.append(world.move(people[who], effect, needs))
@@ -260,13 +261,13 @@ def voted(rules: str, night: list[tuple[str, int, int, bool]], *, awake: bool) -
 def test_one_epoch_or_many_lead_to_the_same_result_of_votes(
     rules: str, night: list[tuple[str, int, int, bool]]
 ) -> None:
-    assert voted(rules, night, awake=True) == voted(rules, night, awake=False)
+    assert play_votes(rules, night, awake=True) == play_votes(rules, night, awake=False)
 
 
-SAYS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 4), st.booleans()), min_size=10, max_size=60)
+ASSENTS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 4), st.booleans()), min_size=10, max_size=60)
 
 
-@given(SAYS)
+@given(ASSENTS)
 def test_the_latest_majority_decision_applies(night: list[tuple[int, int, bool]]) -> None:
     """There are four motions about one office. Agreement to one of them no longer counts once another has been decided."""
     street = Street()

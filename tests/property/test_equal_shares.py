@@ -1,6 +1,4 @@
-"""Property tests of the Method of Equal Shares, which divides a budget, and a comparison with a simple count with a
-purse for each voter.
-"""
+"""Property tests of the Method of Equal Shares, which divides a budget, against a naive count per voter."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -47,15 +45,13 @@ tests slow.
 def budgets(draw: st.DrawFn, weighed: bool = True) -> BudgetElection:
     costs = draw(st.lists(money, min_size=1, max_size=4))
     projects = tuple(Project(f"p{number}", cost) for number, cost in enumerate(costs))
-    supports = st.integers(0, 4 ** len(costs) - 1).map(lambda number: _support(number, len(costs)))
+    supports = st.integers(0, 4 ** len(costs) - 1).map(lambda number: _decode_support(number, len(costs)))
     voters = st.tuples(weights if weighed else st.just(1), supports)
     return BudgetElection(projects, draw(money), tuple(draw(st.lists(voters, max_size=6))))
 
 
-def _support(number: int, count: int) -> Support:
-    """Decode a number into a voter's points for each project in a budget election, from 0 to 3. Some projects with 0
-    points are left out.
-    """
+def _decode_support(number: int, count: int) -> Support:
+    """Decode a number into a voter's points (0 to 3) for each project. Some projects with 0 points are left out."""
     digits = [(project, number // 4**project % 4) for project in range(count)]
     return tuple((project, points) for project, points in digits if points or project % 2)
 
@@ -67,14 +63,12 @@ def worth(rule: EqualShares, election: BudgetElection, project: int, points: Wei
     return Fraction(value) if points > 0 else Fraction(0)
 
 
-def by_hand(rule: EqualShares, election: BudgetElection) -> set[frozenset[int]]:
-    """Return every possible outcome, found with a separate purse for each voter, and by trying every order of tied
-    projects.
-    """
+def count_naively(rule: EqualShares, election: BudgetElection) -> set[frozenset[int]]:
+    """Return every possible outcome, by keeping a purse per voter and trying every order of tied projects."""
     total = sum(weight for weight, _ in election.voters)
     voters = [(Fraction(weight), dict(support)) for weight, support in election.voters if weight > 0]
     purses = tuple(Fraction(election.budget) * weight / Fraction(total) for weight, _ in voters)
-    found: set[frozenset[int]] = set()
+    outcomes: set[frozenset[int]] = set()
     waiting: list[tuple[frozenset[int], tuple[Fraction, ...]]] = [(frozenset(), purses)]
     seen = set(waiting)
     while waiting:
@@ -83,11 +77,11 @@ def by_hand(rule: EqualShares, election: BudgetElection) -> set[frozenset[int]]:
         for project in range(len(election.projects)):
             if project not in bought:
                 gains = [w * worth(rule, election, project, points.get(project, 0)) for w, points in voters]
-                rho = price(Fraction(election.projects[project].cost), gains, purses)
+                rho = compute_price(Fraction(election.projects[project].cost), gains, purses)
                 if rho is not None:
                     offers[project] = rho
         if not offers:
-            found.add(bought)
+            outcomes.add(bought)
             continue
         for project, rho in offers.items():
             if rho == min(offers.values()):
@@ -97,10 +91,10 @@ def by_hand(rule: EqualShares, election: BudgetElection) -> set[frozenset[int]]:
                 if state not in seen:
                     seen.add(state)
                     waiting.append(state)
-    return found
+    return outcomes
 
 
-def price(cost: Fraction, gains: list[Fraction], purses: tuple[Fraction, ...]) -> Fraction | None:
+def compute_price(cost: Fraction, gains: list[Fraction], purses: tuple[Fraction, ...]) -> Fraction | None:
     """Return the lowest `rho` at which the supporters can pay for a project together; None if they cannot.
 
     Each pays `rho` times her gain, or her whole purse if that is less.
@@ -120,10 +114,10 @@ def price(cost: Fraction, gains: list[Fraction], purses: tuple[Fraction, ...]) -
 
 @pytest.mark.parametrize("rule", RULES)
 @given(election=budgets())
-def test_every_outcome_is_that_of_the_count_by_hand(rule: EqualShares, election: BudgetElection) -> None:
+def test_outcomes_match_the_naive_count(rule: EqualShares, election: BudgetElection) -> None:
     result = rule(election, all_ties=True)
     found = result.ties.outcomes if result.ties else (tuple(sorted(result.elected)),)
-    assert {frozenset(outcome) for outcome in found} == by_hand(rule, election)
+    assert {frozenset(outcome) for outcome in found} == count_naively(rule, election)
     assert tuple(sorted(result.elected)) in found
 
 
@@ -161,7 +155,7 @@ def test_order_weights_and_the_unit_of_money_change_nothing(
 
 @pytest.mark.parametrize("rule", RULES)
 @given(election=budgets(weighed=False))
-def test_a_weight_is_as_many_voters(rule: EqualShares, election: BudgetElection) -> None:
+def test_a_weight_of_n_equals_n_voters(rule: EqualShares, election: BudgetElection) -> None:
     ones: list[tuple[Weight, Support]] = []
     doubled: list[tuple[Weight, Support]] = []
     for place, (_, support) in enumerate(election.voters):
@@ -185,7 +179,7 @@ def test_a_group_that_agrees_gets_its_share(rule: EqualShares, election: BudgetE
 
 @pytest.mark.parametrize("rule", [equal_shares_cost_utilitarian, equal_shares_cost_add1_utilitarian])
 @given(election=budgets(weighed=False))
-def test_after_a_utilitarian_completion_nothing_that_is_wanted_fits(
+def test_no_supported_project_is_affordable_after_utilitarian_completion(
     rule: EqualShares, election: BudgetElection
 ) -> None:
     result = rule(election, all_ties=True)
@@ -211,22 +205,24 @@ def test_raising_shares_stays_within_the_budget(election: BudgetElection) -> Non
     ("rule", "worth"), [(equal_shares_cost_add1, value_by_cost), (equal_shares_cardinality_add1, value_by_number)]
 )
 @given(election=budgets(), finer=st.sampled_from((1, 7, 60)))
-def test_raises_that_are_passed_over_would_have_changed_nothing(
+def test_skipping_raises_gives_the_same_result_as_trying_each(
     rule: CompletedRule, worth: Callable[[BudgetElection], VoterBudgets], election: BudgetElection, finer: int
 ) -> None:
     projects = tuple(replace(project, cost=project.cost * finer) for project in election.projects)
     election = replace(election, projects=projects, budget=election.budget * finer)
     purses = worth(election)
     wanted = {project for project, groups in enumerate(purses.supporters) if groups}
-    stands, raised = [purchase.project for purchase in buy_projects(BudgetSpending(purses), Draws(LISTED_ORDER))], 0
+    elected, raised = [purchase.project for purchase in buy_projects(BudgetSpending(purses), Draws(LISTED_ORDER))], 0
     while True:
-        rest = election.budget - sum(election.projects[project].cost for project in stands)
-        if all(election.projects[project].cost > rest for project in wanted.difference(stands)):
+        rest = election.budget - sum(election.projects[project].cost for project in elected)
+        if all(election.projects[project].cost > rest for project in wanted.difference(elected)):
             break
-        above = [purchase.project for purchase in buy_projects(BudgetSpending(purses, raised + 1), Draws(LISTED_ORDER))]
-        if sum(election.projects[project].cost for project in above) > election.budget:
+        next_elected = [
+            purchase.project for purchase in buy_projects(BudgetSpending(purses, raised + 1), Draws(LISTED_ORDER))
+        ]
+        if sum(election.projects[project].cost for project in next_elected) > election.budget:
             break
-        stands, raised = above, raised + 1
+        elected, raised = next_elected, raised + 1
     result = rule(election)
-    assert result.elected == tuple(stands)
+    assert result.elected == tuple(elected)
     assert [round.by for round in result.rounds if isinstance(round, RaisedShares)] == [raised] * (raised > 0)

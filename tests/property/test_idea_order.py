@@ -18,40 +18,38 @@ WORDS = ("yes", "if need be", "no")
 PEOPLE = [Membership(bytes([who])) for who in range(40)]
 
 
-def group(rows: list[list[int]]) -> Marks:
+def build_marks(rows: list[list[int]]) -> Marks:
     """Return the answers of a group to an idea question: idea -> member -> mark.
 
     rows: for each idea, the answer of each person as a number; 3 is no answer.
     """
     return {
-        bytes([idea]): {who: WORDS[says] for who, says in zip(PEOPLE, row, strict=False) if says < 3}
+        bytes([idea]): {who: WORDS[choice] for who, choice in zip(PEOPLE, row, strict=False) if choice < 3}
         for idea, row in enumerate(rows)
     }
 
 
-def voices(marks: Marks) -> set[Membership]:
-    return {who for said in marks.values() for who in said}
+def get_respondents(marks: Marks) -> set[Membership]:
+    return {who for answers in marks.values() for who in answers}
 
 
-def largest_left_out(marks: Marks) -> int:
-    """Return the size of the largest group of people who like the same idea, but none of those shown. marks: all
-    answers.
-    """
-    shown = order_ideas(marks, voices(marks)).shown
+def measure_unserved_group(marks: Marks) -> int:
+    """Return the size of the largest group of people who like the same idea, but none of those shown first."""
+    shown = order_ideas(marks, get_respondents(marks)).shown
     served = {who for idea in shown for who, mark in marks[idea].items() if mark == "yes"}
-    return max(sum(mark == "yes" and who not in served for who, mark in said.items()) for said in marks.values())
+    return max(sum(mark == "yes" and who not in served for who, mark in answers.items()) for answers in marks.values())
 
 
 @given(st.integers(1, 26).flatmap(lambda people: st.lists(st.lists(st.integers(0, 3), min_size=people, max_size=people), min_size=1, max_size=14)), orders)  # fmt: skip
 def test_the_order_depends_only_on_the_marks(rows: list[list[int]], order: Random) -> None:
-    marks = group(rows)
-    shown, more = order_ideas(marks, voices(marks))
+    marks = build_marks(rows)
+    shown, more = order_ideas(marks, get_respondents(marks))
     shuffled = order.sample(sorted(marks), len(marks))
     again = {idea: dict(order.sample(sorted(marks[idea].items()), len(marks[idea]))) for idea in shuffled}
-    assert order_ideas(again, voices(marks)) == (shown, more)
+    assert order_ideas(again, get_respondents(marks)) == (shown, more)
     assert sorted([*shown, *more]) == sorted(marks)
     assert len(shown) == (len(marks) if len(marks) <= 7 else 5)
-    count, objections = len(voices(marks)), weigh_objections(marks)
+    count, objections = len(get_respondents(marks)), weigh_objections(marks)
     for ids in (shown, more):
         rank = [
             (3 * len(marks[idea]) < count, compute_resistance(marks[idea], count, objections), idea) for idea in ids
@@ -69,8 +67,7 @@ def test_the_order_depends_only_on_the_marks(rows: list[list[int]], order: Rando
 
 @given(orders)
 def test_more_than_a_fifth_who_like_the_same_idea_like_one_of_those_shown(order: Random) -> None:
-    """In a random group, the test changes one answer after another, and keeps each change unless it makes the largest
-    unserved group smaller.
+    """Search for a counterexample by changing one answer at a time, unless that shrinks the largest unserved group.
 
     An unserved group consists of people who like the same idea, but none of those that the page shows first.
     """
@@ -80,7 +77,7 @@ def test_more_than_a_fifth_who_like_the_same_idea_like_one_of_those_shown(order:
     for _ in range(100):
         row, who = order.choice(rows), order.randrange(people)
         before, row[who] = row[who], order.randrange(3)
-        left_out = largest_left_out(group(rows))
+        left_out = measure_unserved_group(build_marks(rows))
         assert left_out < 2 or 5 * left_out <= people
         if Fraction(left_out, people) < largest:
             row[who] = before
@@ -96,14 +93,14 @@ def test_exactly_a_fifth_can_be_left_out() -> None:
     """
     camps = [[0 if who // 2 == camp else 2 for who in range(10)] for camp in range(5)]
     unloved = [[2] * 10, [2] * 10]
-    assert largest_left_out(group([[1] * 10, *camps, *unloved])) == 2
+    assert measure_unserved_group(build_marks([[1] * 10, *camps, *unloved])) == 2
 
 
 @given(st.integers(0, 1 << 20))
-def test_one_friend_more_never_moves_an_idea_down(seed: int) -> None:
+def test_one_more_like_never_increases_resistance(seed: int) -> None:
     order = Random(seed)
     marks = answer(12, 9, order)
-    idea, count = order.choice(sorted(marks)), len(voices(marks))
+    idea, count = order.choice(sorted(marks)), len(get_respondents(marks))
     liked = {**marks[idea], Membership(b"friend"): "yes"}
     assert compute_resistance(liked, count) <= compute_resistance(marks[idea], count)
 
@@ -118,7 +115,7 @@ def test_few_friends_never_put_an_idea_first_that_no_one_else_has_seen(seed: int
         said |= dict.fromkeys(friends, "no")
     new = bytes([255]) * 32
     marks[new] = dict.fromkeys(friends, "yes")
-    assert order_ideas(marks, voices(marks)).shown[0] != new
+    assert order_ideas(marks, get_respondents(marks)).shown[0] != new
 
 
 def test_rejecting_everything_else_rarely_puts_a_known_idea_first() -> None:
@@ -126,10 +123,10 @@ def test_rejecting_everything_else_rarely_puts_a_known_idea_first() -> None:
     pushed = []
     for seed in range(40):
         marks = {idea: dict(said) for idea, said in answer(40, 12, Random(seed)).items()}
-        ranked = [idea for ids in order_ideas(marks, voices(marks)) for idea in ids]
-        ranked.sort(key=lambda idea: compute_resistance(marks[idea], len(voices(marks))))
+        ranked = [idea for ids in order_ideas(marks, get_respondents(marks)) for idea in ids]
+        ranked.sort(key=lambda idea: compute_resistance(marks[idea], len(get_respondents(marks))))
         friends = Random(seed).sample(PEOPLE, 8)
         for idea, said in marks.items():
             said |= dict.fromkeys(friends, "yes" if idea == ranked[6] else "no")
-        pushed.append(order_ideas(marks, voices(marks)).shown[0] == ranked[6])
+        pushed.append(order_ideas(marks, get_respondents(marks)).shown[0] == ranked[6])
     assert sum(pushed) <= 16, sum(pushed)

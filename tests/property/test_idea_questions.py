@@ -1,6 +1,4 @@
-"""Property tests of idea questions: all nodes show the same page, and no one's answer counts for a text that she has
-not seen.
-"""
+"""Property test of idea questions: all nodes show the same page, and no answer counts for an unseen text."""
 
 from random import Random
 from types import SimpleNamespace
@@ -36,46 +34,46 @@ class House:
         self.said: set[tuple[bytes, bytes, str]] = set()
         """Every mark that was ever signed: member, idea and what they said."""
 
-    def act(self, what: str, who: int, which: int, seen: int) -> None:
+    def act(self, action: str, who: int, which: int, lag: int) -> None:
         person, world, ask = self.people[who % 4], self.world, self.asked[which % len(self.asked)]
         if person.key not in world.council.head.persons():
             return
-        ideas, known = self.ideas[ask], self.heads[-1 - seen % min(3, len(self.heads))]
+        ideas, known = self.ideas[ask], self.heads[-1 - lag % min(3, len(self.heads))]
 
         def say(kind: str, body: dict[str, object], *needs: bytes, text: str = "") -> bytes:
             deps = tuple(sorted({*known, *needs}))
             return world.say(person, kind, body, deps=deps, texts=(text,) if text else ())
 
-        if what == "ask":
-            self.asked.append(say("topic.ask", {"title": 0, "until": 10**13 - seen}, text=f"And {seen}?"))
+        if action == "ask":
+            self.asked.append(say("topic.ask", {"title": 0, "until": 10**13 - lag}, text=f"And {lag}?"))
             self.ideas[self.asked[-1]] = []
-        elif what == "idea" or not ideas:
-            ideas.append(say("topic.idea", {"ask": ask, "title": 0}, ask, text=f"Idea {seen}"))
-        elif what == "merge":
-            sources = sorted({ideas[which % len(ideas)], ideas[seen % len(ideas)]})
+        elif action == "idea" or not ideas:
+            ideas.append(say("topic.idea", {"ask": ask, "title": 0}, ask, text=f"Idea {lag}"))
+        elif action == "merge":
+            sources = sorted({ideas[which % len(ideas)], ideas[lag % len(ideas)]})
             ideas.append(say("topic.idea", {"ask": ask, "title": 0, "from": sources}, ask, *sources, text="Both"))
-        elif what == "mark":
+        elif action == "mark":
             marks = {
-                ideas[(which + place) % len(ideas)]: ("yes", "if need be", "no")[(seen + place) % 3]
-                for place in range(3)
+                ideas[(which + offset) % len(ideas)]: ("yes", "if need be", "no")[(lag + offset) % 3]
+                for offset in range(3)
             }
             self.said |= {(self.ids[who % 4], idea, mark) for idea, mark in marks.items()}
             say("topic.mark", {"ask": ask, "marks": [list(one) for one in sorted(marks.items())]}, ask, *marks)
-        elif what == "erase":
-            idea = ideas[seen % len(ideas)]
+        elif action == "erase":
+            idea = ideas[lag % len(ideas)]
             say("talk.erase", {"operation": idea, "attachments": [0]}, idea)
-        elif what == "hide":
-            idea = ideas[seen % len(ideas)]
+        elif action == "hide":
+            idea = ideas[lag % len(ideas)]
             say("topic.hide", {"on": idea, "hidden": True, "reason": 0}, idea, text="Rude")
-        elif what == "end":
-            say("topic.end", {"ask": ask, **({"back": True} if seen % 5 == 0 else {})}, ask)
+        elif action == "end":
+            say("topic.end", {"ask": ask, **({"back": True} if lag % 5 == 0 else {})}, ask)
         else:
             leave(world, person)
             world.epoch()
         self.heads.append(tuple(world.council.heads()))
 
 
-def pages(council: Council, world: World) -> list[IdeaQuestionAnswer]:
+def list_shown_questions(council: Council, world: World) -> list[IdeaQuestionAnswer]:
     """Return the idea questions as a node with this council shows them to one of its members."""
     shelf = Shelf(SimpleNamespace(council=council, said=world.said, clock=world.clock))
     reader = min(council.head.members, default=council.id)
@@ -89,12 +87,12 @@ def test_any_order_of_arrival_gives_the_same_page(some: list[tuple[str, int, int
     for act in some:
         house.act(*act)
     world = house.world
-    node, told = meet(world.said[0]), list(world.said[1:])
-    order.shuffle(told)
-    deliver(node, told)
-    shown = pages(world.council, world)
+    node, envelopes = meet(world.said[0]), list(world.said[1:])
+    order.shuffle(envelopes)
+    deliver(node, envelopes)
+    shown = list_shown_questions(world.council, world)
     assert portrait(node) == portrait(world.council)
-    assert msgspec.json.encode(pages(node, world)) == msgspec.json.encode(shown)
+    assert msgspec.json.encode(list_shown_questions(node, world)) == msgspec.json.encode(shown)
     for question in shown:
         for idea in question.ideas:
             copies = [one for one in question.others if one.state == "copy" and one.title == idea.title]

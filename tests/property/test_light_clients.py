@@ -1,5 +1,4 @@
-"""Property tests: a light client, which has no log, accepts the signed states that follow from a council's founding,
-and nothing else.
+"""Property tests: a light client, which has no log, accepts only the epochs that follow from a council's founding.
 
 This holds in any order of delivery.
 """
@@ -16,7 +15,7 @@ from tests.random_councils import Village
 from tests.strategies import orders, villages
 
 
-def carried(village: Village) -> list[Parts]:
+def list_all_epochs(village: Village) -> list[Parts]:
     """Return every epoch (signed state) ever written in a random council, including false ones and copies."""
     return [
         (parts[0], parts[1])
@@ -27,10 +26,8 @@ def carried(village: Village) -> list[Parts]:
     ]
 
 
-def bring(chain: EpochChain, village: Village, parts: list[Parts], order: Random) -> None:
-    """Deliver epochs (signed states of a council) in random orders to a light client, which has no log, until it
-    accepts no more of them. parts: the epochs.
-    """
+def deliver_epochs(chain: EpochChain, village: Village, parts: list[Parts], order: Random) -> None:
+    """Deliver the epochs `parts` to a light client in random orders, until it accepts no more of them."""
     rolls = [roll_shown(village.sites[0], number) for number in range(len(village.sites[0].branch.links))]
     moving = True
     while moving:
@@ -44,7 +41,7 @@ def bring(chain: EpochChain, village: Village, parts: list[Parts], order: Random
         moving = len(chain.links) > before
 
 
-def tampered(parts: Parts, order: Random) -> Parts:
+def flip_bit(parts: Parts, order: Random) -> Parts:
     """Return the same signed state of a council with one bit of the record or the signatures changed."""
     place = order.randrange(2)
     data = bytearray(parts[place])
@@ -53,12 +50,12 @@ def tampered(parts: Parts, order: Random) -> Parts:
 
 
 @given(villages, orders)
-def test_no_order_and_no_forgery_leads_elsewhere(village: Village, order: Random) -> None:
+def test_client_follows_the_true_chain_despite_reordering_and_forgeries(village: Village, order: Random) -> None:
     council = village.sites[0]
     true = epochs_of(council, village.pool.values())
     chain = begun(village.founding)
-    forged = [tampered(one, order) for one in true]
-    bring(chain, village, [*true, *forged], order)
+    forged = [flip_bit(one, order) for one in true]
+    deliver_epochs(chain, village, [*true, *forged], order)
     assert [(link.number, link.digest) for link in chain.links] == [
         (link.number, link.digest) for link in council.branch.links
     ]
@@ -72,9 +69,9 @@ def test_no_order_and_no_forgery_leads_elsewhere(village: Village, order: Random
 def test_later_rival_epochs_are_shown_and_change_nothing(village: Village, order: Random) -> None:
     council = village.sites[0]
     chain = begun(village.founding)
-    bring(chain, village, epochs_of(council, village.pool.values()), order)
+    deliver_epochs(chain, village, epochs_of(council, village.pool.values()), order)
     links = list(chain.links)
-    for record, signatures in carried(village):
+    for record, signatures in list_all_epochs(village):
         for number in range(len(links)):
             answer = chain.take(record, signatures, roll_shown(council, number), decided=True)
             if isinstance(answer, EpochLink):

@@ -32,9 +32,7 @@ WEEKDAYS = {"en": "next {} 8pm", "de": "nächsten {} um 20 Uhr", "fr": "{} proch
 
 
 @given(NOWS, st.dates(date(2000, 1, 1), date(2099, 12, 31)), HOURS, st.sampled_from(LANGUAGES))
-def test_a_day_of_any_language_is_read_whatever_the_time_is(
-    now: datetime, day: date, hour: tuple[int, int], language: str
-) -> None:
+def test_full_date_is_parsed_in_every_language(now: datetime, day: date, hour: tuple[int, int], language: str) -> None:
     meant = datetime(day.year, day.month, day.day, *hour)
     month = Locale.parse(language).months["format"]["wide"][day.month]
     assert parse_time(DAYS[language].format(day.day, day.year, *hour, month=month), now) == meant
@@ -58,14 +56,14 @@ def test_the_next_weekday_is_within_a_week_and_never_today(now: datetime, weekda
 
 
 @given(NOWS, HOURS)
-def test_an_hour_alone_is_the_next_one(now: datetime, hour: tuple[int, int]) -> None:
+def test_time_without_a_date_means_its_next_occurrence(now: datetime, hour: tuple[int, int]) -> None:
     then = parse_time(f"{hour[0]}:{hour[1]:02}", now)
     assert (then.hour, then.minute) == hour
     assert timedelta(0) < then - now <= timedelta(days=1)
 
 
 @given(NOWS, st.integers(1, 12), st.integers(1, 12))
-def test_a_day_that_could_be_two_is_asked_back(now: datetime, one: int, other: int) -> None:
+def test_ambiguous_date_is_refused_with_both_readings(now: datetime, one: int, other: int) -> None:
     text = f"{one:02}/{other:02}/2027 20:00"
     if one == other:
         assert parse_time(text, now) == datetime(2027, one, one, 20)
@@ -78,7 +76,7 @@ WORDS = "friday|next|8|pm|24|12|.|/|:|-|2027|noon|morgen|uhr|gün|saat|السا�
 
 
 @given(NOWS, st.text(letters, max_size=40) | st.lists(st.sampled_from(WORDS.split("|")), max_size=8).map(" ".join))
-def test_any_text_is_a_time_or_refused_in_a_sentence(now: datetime, text: str) -> None:
+def test_any_text_is_parsed_or_refused(now: datetime, text: str) -> None:
     with suppress(Refused):
         assert parse_time(text, now).tzinfo is None
 

@@ -56,43 +56,52 @@ def drafts(draw: st.DrawFn) -> Draft:
     )
 
 
-def by_the_rules(header: bytes) -> dict[str, Any]:
+def decode_naively(header: bytes) -> dict[str, Any]:
     """Decode the header of an operation in the simplest way, as a comparison; raise `Malformed` if it breaks a rule."""
     fields = decode(header, MAX_HEADER)
     names = ("version", "council", "author", "depth", "deps", "time", "kind", "body", "contents")
     if type(fields) is not list or len(fields) != len(names):
         raise Malformed("header", "fields")
-    said = dict(zip(names, fields, strict=True))
+    values = dict(zip(names, fields, strict=True))
 
-    def good(rule: str, holds: bool) -> None:
+    def require(rule: str, holds: bool) -> None:
         if not holds:
             raise Malformed(rule, "no")
 
-    def number(value: Any, low: int, high: int) -> bool:
+    def is_in_range(value: Any, low: int, high: int) -> bool:
         return type(value) is int and low <= value < high
 
-    def id(value: Any) -> bool:
+    def is_id(value: Any) -> bool:
         return type(value) is bytes and len(value) == 32
 
-    good("version", number(said["version"], VERSION, VERSION + 1))
-    good("header", id(said["author"]) and number(said["depth"], 0, 1 << 64) and number(said["time"], 0, 1 << 63))
-    deps = said["deps"]
-    good("deps", type(deps) is list and len(deps) <= MAX_DEPS and all(map(id, deps)) and sorted(set(deps)) == deps)
+    require("version", is_in_range(values["version"], VERSION, VERSION + 1))
+    require(
+        "header",
+        is_id(values["author"])
+        and is_in_range(values["depth"], 0, 1 << 64)
+        and is_in_range(values["time"], 0, 1 << 63),
+    )
+    deps = values["deps"]
+    require(
+        "deps", type(deps) is list and len(deps) <= MAX_DEPS and all(map(is_id, deps)) and sorted(set(deps)) == deps
+    )
     if deps:
-        good("council", id(said["council"]) and said["depth"] > 0)
+        require("council", is_id(values["council"]) and values["depth"] > 0)
     else:
-        good("deps", said["council"] == b"" and said["depth"] == 0)
-    kind = said["kind"]
+        require("deps", values["council"] == b"" and values["depth"] == 0)
+    kind = values["kind"]
     letters = set("abcdefghijklmnopqrstuvwxyz0123456789.-")
-    good("kind", type(kind) is str and 1 <= len(kind) <= 64 and letters.issuperset(kind))
-    good("body", type(said["body"]) is dict)
-    contents = said["contents"]
-    good("contents", type(contents) is list and len(contents) <= MAX_CONTENTS)
+    require("kind", type(kind) is str and 1 <= len(kind) <= 64 and letters.issuperset(kind))
+    require("body", type(values["body"]) is dict)
+    contents = values["contents"]
+    require("contents", type(contents) is list and len(contents) <= MAX_CONTENTS)
     for content in contents:
-        good("contents", type(content) is list and len(content) == 3 and number(content[0], ATTACHMENT, PART + 1))
-        good("contents", id(content[1]) and number(content[2], 0, 16 * 1024 * 1024 + 1))
-    good("parts", sum(content[2] for content in contents if content[0] == PART) <= 128 * 1024)
-    return said
+        require(
+            "contents", type(content) is list and len(content) == 3 and is_in_range(content[0], ATTACHMENT, PART + 1)
+        )
+        require("contents", is_id(content[1]) and is_in_range(content[2], 0, 16 * 1024 * 1024 + 1))
+    require("parts", sum(content[2] for content in contents if content[0] == PART) <= 128 * 1024)
+    return values
 
 
 @st.composite
@@ -116,23 +125,23 @@ def damaged(draw: st.DrawFn, data: bytes) -> bytes:
 
 
 @given(st.data(), drafts())
-def test_a_header_is_read_as_a_decoder_of_the_whole_would(data: st.DataObject, draft: Draft) -> None:
+def test_header_decoder_matches_the_naive_decoder(data: st.DataObject, draft: Draft) -> None:
     header = draft.header()
     if data.draw(st.booleans()):
         header = data.draw(damaged(header))
     try:
-        said = by_the_rules(header)
+        expected = decode_naively(header)
     except Malformed:
-        said = {}
+        expected = {}
     try:
         operation = decode_header(header, b"")
     except Malformed:
-        assert not said
+        assert not expected
         return
-    assert said
+    assert expected
     assert operation.id == sha256(header).digest()
     assert operation.header == header
-    assert said == {
+    assert expected == {
         "version": VERSION,
         "council": operation.council,
         "author": operation.author,
@@ -146,20 +155,20 @@ def test_a_header_is_read_as_a_decoder_of_the_whole_would(data: st.DataObject, d
 
 
 @given(st.data(), drafts())
-def test_an_envelope_has_one_form(data: st.DataObject, draft: Draft) -> None:
-    given = data.draw(damaged(draft.signed(SEED).encode()))
+def test_accepted_envelope_is_canonical(data: st.DataObject, draft: Draft) -> None:
+    raw = data.draw(damaged(draft.signed(SEED).encode()))
     try:
-        envelope = decode_envelope(given)
+        envelope = decode_envelope(raw)
     except Malformed:
         return
     # An accepted envelope is canonical to the byte, as a whole and in its header.
-    assert envelope.encode() == given
-    header, signature, _ = decode(given, MAX_ENVELOPE)
+    assert envelope.encode() == raw
+    header, signature, _ = decode(raw, MAX_ENVELOPE)
     assert (envelope.operation.header, envelope.operation.signature) == (header, signature)
     assert encode(decode(header, MAX_HEADER)) == header
 
 
-def one_by_one(many: list[bytes]) -> list[Envelope | tuple[str, str]]:
+def decode_singly(many: list[bytes]) -> list[Envelope | tuple[str, str]]:
     """Decode each operation with its attachments by itself; return it, or the rule that it breaks and the message."""
     out: list[Envelope | tuple[str, str]] = []
     for data in many:
@@ -170,13 +179,13 @@ def one_by_one(many: list[bytes]) -> list[Envelope | tuple[str, str]]:
     return out
 
 
-def together(many: list[bytes]) -> list[Envelope | tuple[str, str]]:
-    """Decode all operations in one call, and return the same as `one_by_one`."""
+def decode_batch(many: list[bytes]) -> list[Envelope | tuple[str, str]]:
+    """Decode all operations in one call, and return the same as `decode_singly`."""
     return [(item.rule, item.message) if isinstance(item, Malformed) else item for item in decode_envelopes(many)]
 
 
 @given(st.data(), st.lists(drafts(), max_size=4))
-def test_envelopes_are_read_together_as_one_by_one(data: st.DataObject, written: list[Draft]) -> None:
+def test_batch_decoding_matches_single_decoding(data: st.DataObject, written: list[Draft]) -> None:
     many = [draft.signed(SEED).encode() for draft in written]
     assert decode_envelopes(many) == list(map(decode_envelope, many))
     ids = [sha256(decode(raw, MAX_ENVELOPE)[0]).digest() for raw in many]
@@ -185,10 +194,10 @@ def test_envelopes_are_read_together_as_one_by_one(data: st.DataObject, written:
     for place in data.draw(st.sets(st.integers(0, 3))):
         if place < len(many):
             many[place] = data.draw(damaged(many[place]))
-    assert together(many) == one_by_one(many)
+    assert decode_batch(many) == decode_singly(many)
 
 
-def longer_heads(data: bytes) -> list[bytes]:
+def list_overlong_encodings(data: bytes) -> list[bytes]:
     """Return copies of encoded CBOR, each with one length or number that uses a byte more than necessary."""
     out = []
     for at, byte in enumerate(data):
@@ -200,19 +209,17 @@ def longer_heads(data: bytes) -> list[bytes]:
 
 
 @given(st.data(), st.lists(drafts(), min_size=2, max_size=3))
-def test_no_operation_borrows_from_the_next(data: st.DataObject, written: list[Draft]) -> None:
-    """Operations are decoded together. If one is cut off, the decoder must not complete it with the first bytes of the
-    next one.
-    """
+def test_truncated_operation_is_not_completed_from_the_next_one(data: st.DataObject, written: list[Draft]) -> None:
+    """In a batch, the decoder must not complete a truncated operation with the first bytes of the next one."""
     headers = [draft.header() for draft in written]
-    place = data.draw(st.integers(0, len(headers) - 2))
+    index = data.draw(st.integers(0, len(headers) - 2))
     if data.draw(st.booleans()):
-        headers[place] = data.draw(st.sampled_from(longer_heads(headers[place])))
+        headers[index] = data.draw(st.sampled_from(list_overlong_encodings(headers[index])))
     borrowed = data.draw(st.integers(1, 3))
-    headers[place], headers[place + 1] = (headers[place][:-borrowed], headers[place][-borrowed:] + headers[place + 1])
+    headers[index], headers[index + 1] = (headers[index][:-borrowed], headers[index][-borrowed:] + headers[index + 1])
     empty = [[None] * len(draft.contents) for draft in written]
-    many = [encode([header, bytes(64), given]) for header, given in zip(headers, empty, strict=True)]
-    assert together(many) == one_by_one(many)
+    many = [encode([header, bytes(64), contents]) for header, contents in zip(headers, empty, strict=True)]
+    assert decode_batch(many) == decode_singly(many)
     whole = [draft.signed(SEED).encode() for draft in written]
-    whole[place], whole[place + 1] = whole[place][:-borrowed], whole[place][-borrowed:] + whole[place + 1]
-    assert together(whole) == one_by_one(whole)
+    whole[index], whole[index + 1] = whole[index][:-borrowed], whole[index][-borrowed:] + whole[index + 1]
+    assert decode_batch(whole) == decode_singly(whole)

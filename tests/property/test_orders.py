@@ -24,52 +24,48 @@ acts = st.lists(
 )
 
 
-def lived(some: list[tuple[str, int, int, int]]) -> World:
-    """Return a council in which Ada, Ben and Cyd order together, while some of them have not received the latest
-    operations.
-
-    some: numbers that choose the actions.
-    """
+def play_actions(actions: list[tuple[str, int, int, int]]) -> World:
+    """Return a council in which Ada, Ben and Cyd have carried out these actions, some on an outdated log."""
     world, people = founded("Ben", "Cyd")
-    opened = [world.say(people[0], "order.open", _terms(0), texts=("Flour",))]
-    heads, says = [tuple(world.council.heads())], list[bytes]()
-    for what, who, which, seen in some:
+    opened = [world.say(people[0], "order.open", _build_terms(0), texts=("Flour",))]
+    heads, requests = [tuple(world.council.heads())], list[bytes]()
+    for action, who, which, lag in actions:
         person, order = people[who % 3], opened[which % len(opened)]
-        known = heads[-1 - seen % min(3, len(heads))]
-        counted = says[-(seen % 4) :]
+        known = heads[-1 - lag % min(3, len(heads))]
+        counted = requests[-(lag % 4) :]
         body = {
-            "open": _terms(seen),
-            "say": {"order": order, "wants": [[which % 2, seen, seen + which]]},
-            "longer": {"order": order, "until": seen},
+            "open": _build_terms(lag),
+            "say": {"order": order, "wants": [[which % 2, lag, lag + which]]},
+            "longer": {"order": order, "until": lag},
             "sent": {"order": order, "says": counted},
-            "came": {"order": order, "came": [[which % 2, seen, 100 * which]]},
-        }[what]
-        needs = {*known, *([] if what == "open" else [order]), *(counted if what == "sent" else [])}
-        said = world.say(person, f"order.{what}", body, deps=tuple(sorted(needs)), texts=("Oil",) * (what == "open"))
-        if what == "open":
-            opened.append(said)
-        if what == "say":
-            says.append(said)
+            "came": {"order": order, "came": [[which % 2, lag, 100 * which]]},
+        }[action]
+        needs = {*known, *([] if action == "open" else [order]), *(counted if action == "sent" else [])}
+        operation = world.say(
+            person, f"order.{action}", body, deps=tuple(sorted(needs)), texts=("Oil",) * (action == "open")
+        )
+        if action == "open":
+            opened.append(operation)
+        if action == "say":
+            requests.append(operation)
         heads.append(tuple(world.council.heads()))
     return world
 
 
-def _terms(until: int) -> dict[str, object]:
+def _build_terms(until: int) -> dict[str, object]:
     return {"title": 0, "until": until, "money": "EUR", "articles": ARTICLES}
 
 
-def face(council: Council) -> list[tuple[Order, OrderShares]]:
+def snapshot_orders(council: Council) -> list[tuple[Order, OrderShares]]:
     """Return everything about group orders that must be equal on all nodes: the orders, and each person's share."""
     return [(order, order.parts()) for order in council.orders.all()]
 
 
 @at_most(40)
 @given(acts, orders)
-def test_no_order_of_arrival_makes_two_nodes_disagree_on_who_gets_what(
-    some: list[tuple[str, int, int, int]], order: Random
-) -> None:
-    world = lived(some)
-    expected, node, told = face(world.council), meet(world.said[0]), list(world.said[1:])
+def test_nodes_agree_on_shares_in_any_order_of_arrival(some: list[tuple[str, int, int, int]], order: Random) -> None:
+    world = play_actions(some)
+    expected, node, told = snapshot_orders(world.council), meet(world.said[0]), list(world.said[1:])
     order.shuffle(told)
     deliver(node, told)
-    assert face(node) == expected
+    assert snapshot_orders(node) == expected

@@ -1,6 +1,4 @@
-"""Property tests of the comparison of two logs: it finds exactly the operations that one of the nodes lacks, however
-they were added.
-"""
+"""Property tests of comparing two logs: it finds exactly what each node lacks, however the items were added."""
 
 from bisect import bisect_left
 from hashlib import sha256
@@ -21,11 +19,7 @@ limits = st.one_of(st.just(0), st.just(MIN_FRAME), st.integers(MIN_FRAME, 4 * MI
 
 @st.composite
 def pools(draw: st.DrawFn, most: int = 1500) -> list[Pair]:
-    """Generate sorted items of a log, each with its timestamp and id. Many can have the same timestamp, or ids that
-    begin alike.
-
-    most: the largest number of items.
-    """
+    """Generate up to `most` sorted (timestamp, id) pairs. Many can share a timestamp or an id prefix."""
     seed = draw(st.binary(max_size=4))
     spread = draw(st.sampled_from((1, 2, 50, 5_000, 2**40, INFINITY)))
     alike = bytes(draw(st.sampled_from((0, 0, 1, 29))))
@@ -62,12 +56,12 @@ def exchange(initiator: Reconciliation, responder: Reconciliation) -> tuple[list
         reply = responder.receive(message).reply
         assert reply is not None
         messages += message, reply
-        # The law includes that an exchange ends.
+        # An exchange must terminate.
         assert len(messages) < 1000
-        found = initiator.receive(reply)
-        have.update(found.have)
-        need.update(found.need)
-        message = found.reply
+        result = initiator.receive(reply)
+        have.update(result.have)
+        need.update(result.need)
+        message = result.reply
     return messages, have, need
 
 
@@ -86,7 +80,7 @@ def test_an_exchange_finds_exactly_the_difference(
 
 
 @given(held=sides())
-def test_without_limits_nothing_is_found_twice_and_equal_sides_part_at_once(
+def test_unlimited_exchange_finds_each_item_once_and_equal_logs_need_one_round(
     held: tuple[list[Pair], list[Pair]],
 ) -> None:
     initiator, responder = Reconciliation(SortedItems(held[0]), True), Reconciliation(SortedItems(held[1]), False)
@@ -101,7 +95,7 @@ def test_without_limits_nothing_is_found_twice_and_equal_sides_part_at_once(
         message = step.reply
         rounds += 1
     assert len(found) == len(set(found)) == len(set(held[0]) ^ set(held[1]))
-    # Sixteenths of sixteenths: 1500 items are few after three rounds.
+    # Each round splits a range into 16 parts, so ranges of 1500 items are small after three rounds.
     assert rounds <= (1 if held[0] == held[1] else 4)
 
 
@@ -195,7 +189,7 @@ def test_an_exchange_over_snapshots_is_exact_while_both_sides_grow(
     assert (have, need) == (ours - theirs, theirs - ours)
 
 
-def received(side: Reconciliation, message: bytes) -> RoundResult | Malformed:
+def try_receive(side: Reconciliation, message: bytes) -> RoundResult | Malformed:
     try:
         return side.receive(message)
     except Malformed as refused:
@@ -204,9 +198,7 @@ def received(side: Reconciliation, message: bytes) -> RoundResult | Malformed:
 
 @st.composite
 def altered(draw: st.DrawFn, message: bytes) -> bytes:
-    """Generate changed copies of a message with which nodes compare logs, as a faulty or dishonest peer might send
-    them.
-    """
+    """Generate changed copies of a reconciliation message, as a faulty or dishonest peer might send them."""
     changed = bytearray(message)
     for at, value in draw(
         st.lists(st.tuples(st.integers(0, max(0, len(message) - 1)), st.integers(0, 255)), max_size=6)
@@ -222,23 +214,23 @@ def test_whatever_a_peer_sends_is_answered_within_bounds_or_refused(
     messages, _, _ = exchange(Reconciliation(SortedItems(held[0]), True), Reconciliation(SortedItems(held[1]), False))
     message = data.draw(altered(data.draw(st.sampled_from(messages))) | st.binary(max_size=200).map(b"a".__add__))
     items = SortedItems(held[1])
-    found = received(Reconciliation(items, initiator, limit), message)
-    if isinstance(found, Malformed):
-        assert found.rule.startswith("negentropy-")
-        assert found.message.endswith(".")
+    result = try_receive(Reconciliation(items, initiator, limit), message)
+    if isinstance(result, Malformed):
+        assert result.rule.startswith("negentropy-")
+        assert result.message.endswith(".")
         return
-    assert len(found.need) == len(set(found.need)) <= len(message) // 32
-    assert len(found.have) <= len(items)
-    assert initiator or not (found.have or found.need)
-    if found.reply is None:
+    assert len(result.need) == len(set(result.need)) <= len(message) // 32
+    assert len(result.have) <= len(items)
+    assert initiator or not (result.have or result.need)
+    if result.reply is None:
         assert initiator
     else:
-        # A range takes three bytes at least, and its answer repeats two bounds beside what it says of our items.
-        assert len(found.reply) <= (limit or 100 * (len(message) // 3 + 1) + 40 * len(items))
+        # A range takes at least three bytes, and the reply to it contains two bounds in addition to our items.
+        assert len(result.reply) <= (limit or 100 * (len(message) // 3 + 1) + 40 * len(items))
 
 
 @given(data=st.binary(max_size=300))
 def test_any_bytes_are_answered_or_refused(data: bytes) -> None:
     for initiator in (True, False):
-        found = received(Reconciliation(SortedItems(), initiator), data)
+        found = try_receive(Reconciliation(SortedItems(), initiator), data)
         assert found.rule.startswith("negentropy-") if isinstance(found, Malformed) else found.have == []

@@ -11,7 +11,7 @@ from tests.random_councils import Village
 from tests.strategies import orders, villages
 
 
-def retained(village: Village, envelopes: list[Envelope]) -> tuple[Council, list[Envelope]]:
+def apply_retention(village: Village, envelopes: list[Envelope]) -> tuple[Council, list[Envelope]]:
     """Return the council that results from these operations, and those of them that its log keeps."""
     council = meet(village.founding, envelopes)
     dag = council.dag
@@ -19,7 +19,7 @@ def retained(village: Village, envelopes: list[Envelope]) -> tuple[Council, list
     return council, kept
 
 
-def some(village: Village, order: Random) -> list[Envelope]:
+def pick_subset(village: Village, order: Random) -> list[Envelope]:
     """Return some of the random council's operations and everything that they build on, in random order."""
     pool = list(village.pool.values())
     tips = order.sample(pool, order.randint(1, len(pool)))
@@ -34,9 +34,11 @@ def union(a: list[Envelope], b: list[Envelope]) -> list[Envelope]:
 
 @given(villages, orders)
 def test_merging_kept_logs_keeps_the_same_operations(village: Village, order: Random) -> None:
-    a, b = some(village, order), some(village, order)
-    whole, kept = retained(village, union(a, b))
-    parts, kept_of_kept = retained(village, union(retained(village, a)[1], retained(village, b)[1]))
+    a, b = pick_subset(village, order), pick_subset(village, order)
+    whole, kept = apply_retention(village, union(a, b))
+    parts, kept_of_kept = apply_retention(
+        village, union(apply_retention(village, a)[1], apply_retention(village, b)[1])
+    )
     assert {e.operation.id for e in kept} == {e.operation.id for e in kept_of_kept}
     assert portrait(parts) == portrait(whole)
 
@@ -44,8 +46,8 @@ def test_merging_kept_logs_keeps_the_same_operations(village: Village, order: Ra
 @given(villages, orders)
 def test_an_operation_is_kept_if_an_author_with_standing_refers_to_it(village: Village, order: Random) -> None:
     """The test computes from the finished council, in the simplest way, which operations must be kept."""
-    envelopes = some(village, order)
-    council, kept = retained(village, envelopes)
+    envelopes = pick_subset(village, order)
+    council, kept = apply_retention(village, envelopes)
     dag, standings = council.dag, council.standings.all
     entered = [e for e in envelopes if e.operation.id in council]
     carriers: dict[int, bytes] = {}

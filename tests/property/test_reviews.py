@@ -1,6 +1,4 @@
-"""Property tests: a coalition that reviews a federation's texts can delay each of them only for a limited time,
-whatever it signs.
-"""
+"""Property test: whatever a reviewing coalition signs, it can delay a federation's text only for a limited time."""
 
 from random import Random
 
@@ -12,19 +10,19 @@ from tests.operation_delivery import deliver, meet, portrait
 from tests.reviewed_federations import SPAN, Checked
 from tests.strategies import at_most, orders
 
-Word = tuple[str, int]
+Delay = tuple[str, int]
 """An action with which the reviewing coalition delays a text, and the number of the reason that it gives."""
-_words = st.tuples(st.sampled_from(["ask", "stay", "instruct", "wait"]), st.integers(0, 5))
+_delays = st.tuples(st.sampled_from(["ask", "stay", "instruct", "wait"]), st.integers(0, 5))
 
 
-def _say(valley: Checked, version: bytes, word: Word) -> None:
+def _delay_text(valley: Checked, version: bytes, action: Delay) -> None:
     """Let the reviewing coalition carry out an action that may delay the federation's text `version`."""
-    kind, number = word
+    kind, number = action
     if kind == "instruct":
         running = sorted(valley.top.world.council.box.running)
         for ballot in running[:1]:
-            told = {"parent": valley.top.id, "ballot": ballot, "split": [[1, 1, "no"]]}
-            valley.coalition.decide({"kind": "instruct", **told})
+            instruction = {"parent": valley.top.id, "ballot": ballot, "split": [[1, 1, "no"]]}
+            valley.coalition.decide({"kind": "instruct", **instruction})
             valley.top.bring(2)
             valley.top.tells(2, ballot)
     elif kind != "wait":
@@ -33,16 +31,14 @@ def _say(valley: Checked, version: bytes, word: Word) -> None:
 
 @pytest.mark.long
 @at_most(12)
-@given(st.lists(st.lists(_words, max_size=4), min_size=5, max_size=5), orders)
-def test_it_costs_a_second_reading_and_the_answers_that_the_charter_allows(
-    whims: list[list[Word]], order: Random
-) -> None:
+@given(st.lists(st.lists(_delays, max_size=4), min_size=5, max_size=5), orders)
+def test_text_takes_effect_after_at_most_two_readings_and_two_answers(whims: list[list[Delay]], order: Random) -> None:
     valley = Checked()
     proposal, version = valley.top.adopt()
     moves = {"endorse": 0, "answer": 0}
     for round in whims:
         for word in round:
-            _say(valley, version, word)
+            _delay_text(valley, version, word)
         state = valley.top.world.council.head
         if proposal not in state.referred:
             break

@@ -37,45 +37,48 @@ def crews(draw: st.DrawFn) -> tuple[list[RotaWorker], list[ShiftGroup]]:
     return people, works
 
 
-def cost(people: list[RotaWorker], works: list[ShiftGroup], given: tuple[tuple[int, ...], ...]) -> tuple[Fraction, int]:
+def compute_cost(
+    people: list[RotaWorker], works: list[ShiftGroup], division: tuple[tuple[int, ...], ...]
+) -> tuple[Fraction, int]:
     """Return how unfair a division of shifts is and how many wishes it ignores; lower is better.
 
-    works: the tasks. given: for each task, the people who do its shifts.
+    works: the tasks.
+    division: for each task, the people who do its shifts.
     """
     total, wishes = Fraction(0), 0
-    has = Counter[tuple[int, int]]()
-    for work, some in zip(works, given, strict=True):
-        for who in some:
-            has.update([(who, work.sort), (who, ALL_KINDS_INDEX)])
+    counts = Counter[tuple[int, int]]()
+    for work, workers in zip(works, division, strict=True):
+        for who in workers:
+            counts.update([(who, work.sort), (who, ALL_KINDS_INDEX)])
             wishes += who in work.unwilling
     for who, person in enumerate(people):
         total += sum(
-            Fraction((SHIFT_UNIT * has[who, sort] + person.before[sort]) ** 2, person.part)
-            for sort in range(ALL_KINDS_INDEX + 1)
+            Fraction((SHIFT_UNIT * counts[who, kind] + person.before[kind]) ** 2, person.part)
+            for kind in range(ALL_KINDS_INDEX + 1)
         )
     return total, wishes
 
 
-def ways(work: ShiftGroup) -> list[tuple[int, ...]]:
+def list_assignments(work: ShiftGroup) -> list[tuple[int, ...]]:
     """Return every way to fill as many shifts of a task as possible, each as the sorted numbers of the people."""
-    most = min(work.count, work.each * len(work.able))
-    every = {tuple(sorted(some)) for some in product(work.able, repeat=most)}
-    return sorted(some for some in every if all(count <= work.each for count in Counter(some).values()))
+    fillable = min(work.count, work.each * len(work.able))
+    options = {tuple(sorted(workers)) for workers in product(work.able, repeat=fillable)}
+    return sorted(workers for workers in options if all(count <= work.each for count in Counter(workers).values()))
 
 
 @given(crews())
-def test_no_division_is_better(crew: tuple[list[RotaWorker], list[ShiftGroup]]) -> None:
+def test_division_of_shifts_has_the_lowest_cost(crew: tuple[list[RotaWorker], list[ShiftGroup]]) -> None:
     """The division of shifts has the lowest cost of all possible ones, and anyone can check this."""
     people, works = crew
     found = divide_shifts(people, works).given
     mine = tuple(tuple(sorted(Counter(some).elements())) for some in found)
-    assert all(some in ways(work) for some, work in zip(mine, works, strict=True))
-    every = list(product(*map(ways, works)))
-    best = min(cost(people, works, one) for one in every)
-    assert cost(people, works, mine) == best
+    assert all(some in list_assignments(work) for some, work in zip(mine, works, strict=True))
+    every = list(product(*map(list_assignments, works)))
+    best = min(compute_cost(people, works, one) for one in every)
+    assert compute_cost(people, works, mine) == best
     for one in every[:: 1 + len(every) // 10]:
         is_best = not ShiftDivision(people, works, [dict(Counter(some)) for some in one]).improve()
-        assert is_best == (cost(people, works, one) == best), "whoever has a division can check it"
+        assert is_best == (compute_cost(people, works, one) == best), "whoever has a division can check it"
 
 
 @given(st.integers(1, 8), st.lists(st.integers(0, 3), min_size=1, max_size=30))
@@ -91,9 +94,7 @@ def test_if_everyone_can_do_every_task_shift_numbers_differ_by_at_most_one(peopl
 
 
 @given(st.integers(1, 5), st.lists(st.tuples(st.integers(0, 3), st.sampled_from([10, 45, 120, 180])), min_size=1))
-def test_if_tasks_differ_in_length_no_one_works_longer_by_more_than_one_of_each_sort(
-    people: int, tasks: list[tuple[int, int]]
-) -> None:
+def test_working_times_differ_by_at_most_one_shift_of_each_kind(people: int, tasks: list[tuple[int, int]]) -> None:
     works = [ShiftGroup(sort, 1, 1, tuple(range(people)), long=long) for sort, long in tasks]
     doers = [RotaWorker(1)] * people
     found = divide_shifts(doers, works)

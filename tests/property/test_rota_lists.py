@@ -1,6 +1,4 @@
-"""Property tests: all nodes show the same tasks, rotas and people for each shift, whoever writes what, and in whatever
-order it arrives.
-"""
+"""Property test: all nodes show the same tasks, rotas and shifts, in whatever order the operations arrive."""
 
 from random import Random
 from typing import Any
@@ -26,9 +24,7 @@ acts = st.lists(
 
 
 class House:
-    """Four people of a council with an adopted rota, who write while some of them have not received the latest
-    operations.
-    """
+    """Four members with an adopted rota. Some write without having received the latest operations."""
 
     def __init__(self) -> None:
         self.world, self.people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
@@ -41,7 +37,9 @@ class House:
     def propose(self, who: int, first: int, seen: int) -> None:
         """Propose a rota, and let everyone agree.
 
-        who: the number of the proposer. first: the day on which the rota begins. seen: as in `_say`.
+        who: the number of the proposer.
+        first: selects the day on which the rota begins.
+        seen: selects who gets which shift.
         """
         people, world = sorted(self.ids), self.world
         text = world.proposal(self.people[who])
@@ -60,7 +58,7 @@ class House:
                 world.assent(other, motion)
         world.epoch()
 
-    def act(self, what: str, who: int, which: int, seen: int) -> None:
+    def act(self, action: str, who: int, which: int, seen: int) -> None:
         person, world = self.people[who % 4], self.world
         if person.key not in world.council.head.persons():
             return
@@ -69,27 +67,27 @@ class House:
         def say(kind: str, body: dict[str, Any], *needs: bytes) -> bytes:
             return world.say(person, f"rota.{kind}", body, deps=tuple(sorted({*known, *needs})))
 
-        if what == "say":
+        if action == "say":
             say("say", {"task": ("Cooking", "Bins")[which % 2], "was": ("heavy", "plain")[seen % 2], "can": "no"})
-        elif what == "task":
+        elif action == "task":
             say("task", {"task": ("Cooking", "Bins")[which % 2], "days": [seen % 7]})
-        elif what == "part":
+        elif action == "part":
             say("part", {"quarters": which % 5} if seen % 2 else {"away": [["2027-03-01", f"2027-03-{seen + 1:02}"]]})
-        elif what == "swap":
+        elif action == "swap":
             named = self.lists[which % len(self.lists)]
             self.offers.append(say("swap", {"list": named, "shift": seen % 4}, named))
-        elif what == "take" and self.offers:
+        elif action == "take" and self.offers:
             offer = self.offers[which % len(self.offers)]
             say("take", {"swap": offer}, offer)
-        elif what == "list":
+        elif action == "list":
             self.propose(who % 4, which, seen)
-        elif what == "leave" and len(world.council.head.members) > 2:
+        elif action == "leave" and len(world.council.head.members) > 2:
             leave(world, person)
             world.epoch()
         self.heads.append(tuple(world.council.heads()))
 
 
-def face(council: Council) -> dict[str, Any]:
+def snapshot_rota(council: Council) -> dict[str, Any]:
     """Return everything about a council's rota that must be equal on all nodes."""
     rota = council.rota
     return {
@@ -103,25 +101,25 @@ def face(council: Council) -> dict[str, Any]:
     }
 
 
-def lived(some: list[tuple[str, int, int, int]]) -> World:
+def play_actions(actions: list[tuple[str, int, int, int]]) -> World:
     house = House()
-    for one in some:
-        house.act(*one)
+    for action in actions:
+        house.act(*action)
     return house.world
 
 
 @at_most(40)
 @given(acts, orders)
-def test_no_order_makes_two_nodes_disagree_on_who_cooks(some: list[tuple[str, int, int, int]], order: Random) -> None:
-    world = lived(some)
-    expected = face(world.council)
+def test_nodes_agree_on_the_rota_in_any_order_of_arrival(some: list[tuple[str, int, int, int]], order: Random) -> None:
+    world = play_actions(some)
+    expected = snapshot_rota(world.council)
     assert expected["shifts"]
-    nodes, heard = (
+    nodes, deliveries = (
         [meet(world.said[0]) for _ in range(2)],
         [list(world.said[1:]), order.sample(world.said[1:], len(world.said) // 2)],
     )
-    for node, told in zip(nodes, heard, strict=True):
-        order.shuffle(told)
-        deliver(node, told)
-    deliver(nodes[1], heard[0])
-    assert [face(node) for node in nodes] == [expected, expected]
+    for node, envelopes in zip(nodes, deliveries, strict=True):
+        order.shuffle(envelopes)
+        deliver(node, envelopes)
+    deliver(nodes[1], deliveries[0])
+    assert [snapshot_rota(node) for node in nodes] == [expected, expected]

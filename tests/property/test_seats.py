@@ -24,7 +24,7 @@ valleys = acts.map(lambda some: happen([(0, 0, 0, 0), (0, 1, 0, 0), (2, 0, 1, 0)
 """Random federations of which the commune called mill is a member at the beginning."""
 
 
-def face(council: Council) -> dict[str, object]:
+def snapshot_seats(council: Council) -> dict[str, object]:
     """Return the part of a federation's state, with its member councils, that must be equal on all nodes."""
     book = council.fold.seats
     return {
@@ -41,19 +41,19 @@ def face(council: Council) -> dict[str, object]:
 @given(valleys, orders)
 def test_in_any_order_nodes_agree_on_the_seats(valley: Valley, order: Random) -> None:
     founding, pool = valley.parent.said[0], list(valley.pool.values())
-    expected = face(valley.parent.council)
+    expected = snapshot_seats(valley.parent.council)
     for _ in range(2):
         shuffled = pool + order.sample(pool, len(pool) // 3)
         order.shuffle(shuffled)
         other = meet(founding)
         deliver(other, shuffled)
-        assert face(other) == expected
+        assert snapshot_seats(other) == expected
 
 
 @pytest.mark.long
 @at_most(40)
 @given(valleys)
-def test_everything_believed_about_a_child_is_signed_with_its_keys(valley: Valley) -> None:
+def test_every_seat_has_an_epoch_chain_back_to_its_founding(valley: Valley) -> None:
     """For each member council, the federation's log contains its signed states back to its founding."""
     council = valley.parent.council
     chains: dict[bytes, EpochChain] = {child.council.id: begun(child.said[0]) for child, _ in valley.children}

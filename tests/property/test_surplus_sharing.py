@@ -1,6 +1,4 @@
-"""Property tests of sharing a surplus by hours worked and their effort, and of the text that states each person's
-share.
-"""
+"""Property tests of splitting a surplus by hours and effort, and of the text that states each person's share."""
 
 from datetime import date
 

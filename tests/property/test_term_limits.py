@@ -1,6 +1,4 @@
-"""Property tests: after any sequence of mandates and recalls, delegates serve no longer than the charter allows, and
-all others may serve.
-"""
+"""Property test: delegates serve no more terms in a row than the charter allows, and all others may serve."""
 
 import contextlib
 from dataclasses import replace
@@ -37,22 +35,22 @@ who is recalled.
 @given(steps)
 def test_only_people_within_the_term_limit_represent_a_council(happened: list[list[int] | int]) -> None:
     state = replace(CHILD.council.head, parents=frozenset({PARENT}))
-    spoke: list[set[bytes]] = []  # the people who served in each term
+    terms: list[set[bytes]] = []  # the people who served in each term
 
-    def tired(person: bytes) -> bool:
-        return len(spoke) >= TERMS and all(person in term for term in spoke[-TERMS:])
+    def is_at_limit(person: bytes) -> bool:
+        return len(terms) >= TERMS and all(person in term for term in terms[-TERMS:])
 
-    for what in happened:
-        if isinstance(what, int):
+    for step in happened:
+        if isinstance(step, int):
             with contextlib.suppress(LapsedEffect):  # she has no mandate
-                state, _ = recall_delegate(state, 1, Recall(PARENT, PEOPLE[what].key))
+                state, _ = recall_delegate(state, 1, Recall(PARENT, PEOPLE[step].key))
         else:
-            mandate = Mandated(PARENT, [DELEGATES[n] for n in what], 0, 1000)
-            if any(tired(PEOPLE[n].key) for n in what):
+            mandate = Mandated(PARENT, [DELEGATES[n] for n in step], 0, 1000)
+            if any(is_at_limit(PEOPLE[n].key) for n in step):
                 with pytest.raises(LapsedEffect, match="as many terms in a row"):
                     give_mandate(state, 1, mandate)
                 continue
             state, _ = give_mandate(state, 1, mandate)
-            spoke.append(set())
+            terms.append(set())
         if PARENT in state.mandates:
-            spoke[-1].add(state.mandates[PARENT].delegates[0][0])
+            terms[-1].add(state.mandates[PARENT].delegates[0][0])

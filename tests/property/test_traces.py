@@ -1,6 +1,4 @@
-"""Property tests of traces, which connect a decision with people's votes: one that was changed is refused, or proves
-the same as before.
-"""
+"""Property tests of traces, which link a decision to votes: a changed one is refused or proves the same."""
 
 from functools import cache
 from typing import Any
@@ -14,7 +12,7 @@ from tests.traced_decisions import Floor, Tower
 
 
 @cache
-def trace() -> bytes:
+def build_trace() -> bytes:
     """Return an encoded trace through two councils, one of which has four tellers.
 
     A trace is the chain of votes that connects a decision with one person's vote.
@@ -23,18 +21,18 @@ def trace() -> bytes:
     return tower.trace(tower.decide()[0]).encode()
 
 
-def told(data: bytes) -> Any:
+def summarize_trace(data: bytes) -> Any:
     """Verify a trace, and return what it proves about a decision and the votes below it; None if it is refused.
 
     This leaves out how many tellers signed beyond the necessary number.
     """
     try:
-        found = verify_trace(read_trace(data))
+        result = verify_trace(read_trace(data))
     except Malformed:
         return None
-    if isinstance(found, Refusal):
+    if isinstance(result, Refusal):
         return None
-    assert isinstance(found, VerifiedTrace)
+    assert isinstance(result, VerifiedTrace)
     steps = [
         (
             step.line.council,
@@ -44,20 +42,20 @@ def told(data: bytes) -> Any:
             step.opening and step.opening.contents,
             step.voices,
         )
-        for step in found.steps
+        for step in result.steps
     ]
-    return steps, None if found.own is None else found.own.header
+    return steps, None if result.own is None else result.own.header
 
 
 @given(st.integers(0), st.integers(1, 255))
 def test_a_changed_byte_is_refused_or_changes_nothing(place: int, change: int) -> None:
-    data = bytearray(trace())
+    data = bytearray(build_trace())
     data[place % len(data)] ^= change
-    assert told(bytes(data)) in (None, told(trace()))
+    assert summarize_trace(bytes(data)) in (None, summarize_trace(build_trace()))
 
 
 @given(st.integers(0), st.integers(0), st.binary(max_size=40))
 def test_a_changed_passage_is_refused_or_changes_nothing(begin: int, size: int, fresh: bytes) -> None:
-    data = trace()
+    data = build_trace()
     begin %= len(data)
-    assert told(data[:begin] + fresh + data[begin + size % 200 :]) in (None, told(data))
+    assert summarize_trace(data[:begin] + fresh + data[begin + size % 200 :]) in (None, summarize_trace(data))

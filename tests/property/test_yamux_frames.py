@@ -1,6 +1,4 @@
-"""Property tests of yamux, which carries several streams on one connection: its frames arrive unchanged, however they
-are split.
-"""
+"""Property tests of yamux, which multiplexes streams: frames arrive unchanged, however they are split."""
 
 import struct
 from itertools import pairwise
@@ -16,7 +14,7 @@ from node.transport.libp2p_patches import MAX_WINDOW
 from node.transport.yamux_frames import FrameReader
 
 
-class Line:
+class FakeConnection:
     """A simulated connection from which these messages arrive, and which then ends."""
 
     def __init__(self, messages: list[bytes]) -> None:
@@ -38,17 +36,17 @@ class Streams:
         self.came.append((stream_id, data))
 
 
-def head(kind: int, flags: int, stream_id: int, length: int) -> bytes:
+def build_header(kind: int, flags: int, stream_id: int, length: int) -> bytes:
     return struct.pack(YAMUX_HEADER_FORMAT, 0, kind, flags, stream_id, length)
 
 
 plain = st.tuples(st.integers(1, 5), st.binary(min_size=1, max_size=40))
 other = st.sampled_from(
     [
-        head(TYPE_PING, 1, 0, 7),
-        head(TYPE_WINDOW_UPDATE, 0, 1, 65_536),
-        head(TYPE_DATA, 0, 1, 0),
-        head(TYPE_DATA, FLAG_FIN, 3, 0),
+        build_header(TYPE_PING, 1, 0, 7),
+        build_header(TYPE_WINDOW_UPDATE, 0, 1, 65_536),
+        build_header(TYPE_DATA, 0, 1, 0),
+        build_header(TYPE_DATA, FLAG_FIN, 3, 0),
     ]
 )
 
@@ -56,7 +54,7 @@ other = st.sampled_from(
 @given(st.lists(plain | other, max_size=20), st.lists(st.integers(0, 300), max_size=30))
 def test_everything_arrives_in_order_for_any_messages(frames: list[tuple[int, bytes] | bytes], cuts: list[int]) -> None:
     sent = b"".join(
-        frame if isinstance(frame, bytes) else head(TYPE_DATA, 0, frame[0], len(frame[1])) + frame[1]
+        frame if isinstance(frame, bytes) else build_header(TYPE_DATA, 0, frame[0], len(frame[1])) + frame[1]
         for frame in frames
     )
     places = sorted({0, len(sent), *(cut for cut in cuts if cut < len(sent))})
@@ -64,7 +62,7 @@ def test_everything_arrives_in_order_for_any_messages(frames: list[tuple[int, by
     heads: list[bytes] = []
 
     async def read() -> None:
-        line = Line([sent[begin:end] for begin, end in pairwise(places)])
+        line = FakeConnection([sent[begin:end] for begin, end in pairwise(places)])
         reading = FrameReader(line, streams)
         while True:
             heads.append(await reading.read(12))
@@ -76,19 +74,19 @@ def test_everything_arrives_in_order_for_any_messages(frames: list[tuple[int, by
 
 
 def test_data_frames_with_flags_are_returned_to_the_caller() -> None:
-    last = head(TYPE_DATA, FLAG_FIN, 1, 3)
+    last = build_header(TYPE_DATA, FLAG_FIN, 1, 3)
 
     async def read() -> tuple[bytes, bytes, bytes]:
-        reading = FrameReader(Line([last + b"en", b"d" + head(TYPE_PING, 1, 0, 1)]), Streams())
+        reading = FrameReader(FakeConnection([last + b"en", b"d" + build_header(TYPE_PING, 1, 0, 1)]), Streams())
         return await reading.read(12), await reading.read_body(3), await reading.read(12)
 
-    assert trio.run(read) == (last, b"end", head(TYPE_PING, 1, 0, 1))
+    assert trio.run(read) == (last, b"end", build_header(TYPE_PING, 1, 0, 1))
 
 
 def test_a_frame_beyond_the_window_is_returned_without_waiting() -> None:
-    giant = head(TYPE_DATA, 0, 1, MAX_WINDOW + 1)
+    giant = build_header(TYPE_DATA, 0, 1, MAX_WINDOW + 1)
 
     async def read() -> bytes:
-        return await FrameReader(Line([giant]), Streams()).read(12)
+        return await FrameReader(FakeConnection([giant]), Streams()).read(12)
 
     assert trio.run(read) == giant
