@@ -17,7 +17,7 @@ from typing import Any, Final
 
 from node.demo.mill_street import MillStreet
 from node.demo.people import OperationBatch
-from node.demo.village import Village
+from node.demo.village import DemoNetwork
 from protocol.codec import encode
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import SESSION_DOMAIN, derive_public_key, sign
@@ -40,7 +40,7 @@ def run(quick: bool) -> dict[str, Any]:
     """
     proposals, comments = (20, 200) if quick else (200, 5_000)
     with TemporaryDirectory() as folder:
-        village = Village(Path(folder))
+        village = DemoNetwork(Path(folder))
         try:
             street = MillStreet(village, lambda _: None)
             url = street.play()

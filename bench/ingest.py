@@ -31,7 +31,7 @@ from node.councils.council_service import CouncilService
 from node.councils.signature_pool import SignaturePool
 from node.councils.submission_result import Accepted
 from node.gc_pause import paused_gc
-from node.storage.store import AttachmentPlace, Store, StoreBatch
+from node.storage.store import AttachmentLocation, Store, StoreBatch
 from protocol.log.batch_decoding import decode_envelopes
 from protocol.log.operation import Content, Envelope, decode_envelope, verify_signatures
 
@@ -130,7 +130,7 @@ def _alone(said: list[bytes], rows: Store, laps: Laps) -> None:
         for row, (id, header, signature, contents) in zip(row_numbers, read, strict=True):
             batch.operations.append((row, 1, id, header + signature))
             batch.contents += [
-                (AttachmentPlace(row, index), Content(*content)) for index, content in enumerate(contents)
+                (AttachmentLocation(row, index), Content(*content)) for index, content in enumerate(contents)
             ]
         laps.begin()
         rows.save(batch)

@@ -166,7 +166,7 @@ class Client:
         """Find the running node of a data folder. Raise `Refused` if there is none."""
         self._config = config
         self._idle: deque[tuple[float, http.client.HTTPConnection]] = deque()
-        weakref.finalize(self, _close, self._idle)
+        weakref.finalize(self, _close_connections, self._idle)
         try:
             running = json.loads(config.run_path.read_bytes())
             self.port = int(running["port"])
@@ -258,9 +258,9 @@ class Client:
                 try:
                     line = response.readline()
                 except (http.client.HTTPException, ConnectionError) as error:
-                    raise _stopped() from error
+                    raise _build_stopped_error() from error
                 if not line:
-                    raise _stopped()
+                    raise _build_stopped_error()
                 key, _, value = line.decode().rstrip("\r\n").partition(": ")
                 if key == "event":
                     name = value
@@ -375,7 +375,7 @@ def _is_closed(connection: http.client.HTTPConnection) -> bool:
     return bool(ready.poll(0))
 
 
-def _close(idle: deque[tuple[float, http.client.HTTPConnection]]) -> None:
+def _close_connections(idle: deque[tuple[float, http.client.HTTPConnection]]) -> None:
     for _, connection in idle:
         connection.close()
 
@@ -385,7 +385,7 @@ def _build_cut_off_error(method: str) -> Refused:
     return Refused(_STOPPED_RULE, f"The node stopped before it answered. Start it (moot node start){advice}.")
 
 
-def _stopped() -> Refused:
+def _build_stopped_error() -> Refused:
     return Refused(
         _STOPPED_RULE,
         "The node stopped while this command was waiting for it. Start it (moot node start), and try again.",

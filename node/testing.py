@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from node.api.schemas.hall import HallAnswer
 from node.api.token_auth import read_token
-from node.demo.village import PASSPHRASE, Village
+from node.demo.village import PASSPHRASE, DemoNetwork
 from node.demo.village import Home as Process
 from node.home.config import Config, Settings, load_config
 from node.home.keystore import Keystore, NodeKeys, Secrets
@@ -157,7 +157,7 @@ def hall_at(folder: Path, founder: str, *others: str, name: str = "Mill Street")
     founder, others: the names of the council's members.
     name: the council's name.
     """
-    village = Village(folder)
+    village = DemoNetwork(folder)
     try:
         village.build(["hall"])
         home, people = village["hall"], [founder, *others]

@@ -12,7 +12,7 @@ from PIL import Image
 from playwright.sync_api import Page, sync_playwright
 
 from node.demo.mill_street import MillStreet
-from node.demo.village import Village
+from node.demo.village import DemoNetwork
 
 __all__ = ["main"]
 
@@ -72,7 +72,7 @@ def main() -> None:
         return
     _FOLDER.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="folkmoot-pictures-") as folder:
-        village = Village(Path(folder))
+        village = DemoNetwork(Path(folder))
         try:
             street = MillStreet(village, print)
             street.play()
@@ -88,7 +88,7 @@ def _take_screenshots(street: MillStreet) -> None:
         installed = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         browser = playwright.chromium.launch(executable_path=installed, args=["--no-sandbox"])
         page = browser.new_page(viewport={"width": 390, "height": 780})
-        door = street.doorway()
+        door = street.create_sign_in()
         address = door.address()
         page.goto(address)
         enrolment = threading.Thread(target=lambda: [None for _ in iter(lambda: door.enrol_browser(address), True)])

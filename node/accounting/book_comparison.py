@@ -8,7 +8,7 @@ _MAX_DAYS_APART: Final = 3
 """The greatest difference, in days, between the dates that two people wrote down for the same help."""
 
 
-class HelpRecord(NamedTuple):
+class InterCouncilEntry(NamedTuple):
     """An accounting entry about working time that one of two councils gave the other.
 
     Both councils record such help in their own accounts, which are then compared.
@@ -24,8 +24,8 @@ class HelpRecord(NamedTuple):
 
 
 def list_unmatched(
-    ours: Iterable[HelpRecord], theirs: Iterable[HelpRecord]
-) -> tuple[list[HelpRecord], list[HelpRecord]]:
+    ours: Iterable[InterCouncilEntry], theirs: Iterable[InterCouncilEntry]
+) -> tuple[list[InterCouncilEntry], list[InterCouncilEntry]]:
     """Compare two councils' records of the working time that they gave each other, and return the unmatched ones.
 
     The result is `(only in ours, only in theirs)`, each sorted by day.
@@ -43,14 +43,14 @@ def list_unmatched(
     return only_ours, only_theirs
 
 
-def _is_copy(first: HelpRecord, second: HelpRecord) -> bool:
+def _is_copy(first: InterCouncilEntry, second: InterCouncilEntry) -> bool:
     return first.copied_from == second.id or second.copied_from == first.id
 
 
-def _is_similar(first: HelpRecord, second: HelpRecord) -> bool:
+def _is_similar(first: InterCouncilEntry, second: InterCouncilEntry) -> bool:
     gap = date.fromisoformat(first.day) - date.fromisoformat(second.day)
     return abs(gap.days) <= _MAX_DAYS_APART and (first.minutes > 0) == (second.minutes > 0)
 
 
-def _is_same_length(first: HelpRecord, second: HelpRecord) -> bool:
+def _is_same_length(first: InterCouncilEntry, second: InterCouncilEntry) -> bool:
     return first.minutes == second.minutes and _is_similar(first, second)

@@ -123,7 +123,7 @@ class TellerInterface(Protocol):
         """
 
 
-class CarrierInterface(Protocol):
+class DeliveryInterface(Protocol):
     """Writes the decisions of councils into the logs of their parent councils.
 
     `node.federation.epoch_delivery.EpochCarrier` implements it.
@@ -285,7 +285,7 @@ class HostInterface(Protocol):
         """
 
 
-class GateInterface(Protocol):
+class GatewayInterface(Protocol):
     """A gateway: a public server that lends host names to groups' web servers, and forwards connections to them.
 
     `node.gateway.server.GatewayServer` implements it.
@@ -316,7 +316,7 @@ class GateInterface(Protocol):
         """List the host names that this gateway lends to groups' web servers."""
 
 
-class GateStatus(NamedTuple):
+class HostNameStatus(NamedTuple):
     """The status of the host name that a gateway (a public relay server) lends to this web server.
 
     near: whether this node is connected to the gateway.
@@ -344,7 +344,7 @@ class GateStatus(NamedTuple):
     """The keys of the gateway's node, and of the previous gateway's node for the same name."""
 
 
-class GateClientInterface(Protocol):
+class GatewayClientInterface(Protocol):
     """This node's connection to its gateways, public servers that forward phones' connections to its web pages.
 
     `node.gateway.client.GatewayClient` implements it.
@@ -380,7 +380,7 @@ class GateClientInterface(Protocol):
         `last` is set.
         """
 
-    async def look(self) -> list[GateStatus]:
+    async def look(self) -> list[HostNameStatus]:
         """Check for each of this web server's host names whether phones can reach it from the internet.
 
         Each result says whether the gateway (a public relay server) still lends the name, and which computer answers.
@@ -398,7 +398,7 @@ class NodeContext:
     service: CouncilService
     network: Network
     teller: TellerInterface
-    carrier: CarrierInterface
+    carrier: DeliveryInterface
     keys: NodeKeys
     config: Config
     port: int
@@ -406,8 +406,8 @@ class NodeContext:
     clock: Clock
     arrival_counts: ArrivalCounts
     hall: SignInInterface | None = None
-    gate_client: GateClientInterface | None = None
-    gate: GateInterface | None = None
+    gate_client: GatewayClientInterface | None = None
+    gate: GatewayInterface | None = None
     restart: Callable[[], None] = lambda: None
     """Restarts the node after its data folder was replaced, for example with a backup (`node.home.replace_home`)."""
 

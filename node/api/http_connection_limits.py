@@ -27,7 +27,7 @@ class ConnectionSlot:
             deadline=trio.current_time() + _SURPLUS_TIMEOUT if is_surplus else math.inf
         )
 
-    def know(self) -> bool:
+    def mark_as_member(self) -> bool:
         """Move the connection to a slot that is reserved for members, since the client has proved to be one.
 
         Returns False if no such slot is free.

@@ -14,7 +14,7 @@ import msgspec
 
 from node.councils.stored_council import StoredCouncil
 from node.errors import Refused
-from node.storage.store import AttachmentPlace, SavedOperation, Store, StoreBatch
+from node.storage.store import AttachmentLocation, SavedOperation, Store, StoreBatch
 from protocol.council import operation_outcomes
 from protocol.council.epoch.branch import read_epoch_claim
 from protocol.errors import Malformed
@@ -186,7 +186,7 @@ def move_to_rivals(stored: StoredCouncil, others: Iterable[SavedOperation], stor
     for saved in others:
         envelope = decode_envelope(saved.raw)
         contents = [
-            content or store.find_attachment(AttachmentPlace(saved.row, index))
+            content or store.find_attachment(AttachmentLocation(saved.row, index))
             for index, content in enumerate(envelope.contents)
         ]
         batch.rivals.append(

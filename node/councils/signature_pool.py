@@ -207,7 +207,7 @@ class SignaturePool:
         try:
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(self._read_results, process, in_flight, nursery.cancel_scope)
-                await self._feed(process, in_flight)
+                await self._send_jobs(process, in_flight)
                 nursery.cancel_scope.cancel()
         finally:
             for job in in_flight:
@@ -219,7 +219,7 @@ class SignaturePool:
                 await process.stdout.aclose()
             self.worker_pids.remove(process.pid)
 
-    async def _feed(self, process: trio.Process, unanswered_jobs: deque[SignatureJob]) -> None:
+    async def _send_jobs(self, process: trio.Process, unanswered_jobs: deque[SignatureJob]) -> None:
         """Send queued batches of signatures (jobs) to a worker process for verification, until it is idle or has ended.
 
         unanswered_jobs: the jobs whose results it has not returned yet. Each job that is sent is appended.

@@ -13,7 +13,7 @@ from typing import Final
 
 from node.councils.storage_quota import StorageQuota
 from node.storage.attachment_reader import AttachmentReader
-from node.storage.store import AttachmentPlace, SavedAttachment, Store, StoreBatch
+from node.storage.store import AttachmentLocation, SavedAttachment, Store, StoreBatch
 from protocol.codec import encode_bytes_head
 from protocol.council import operation_outcomes
 from protocol.council.council import Council
@@ -162,13 +162,13 @@ class StoredCouncil:
         place = self._find_place(operation, index)
         return None if place is None else self._store.open_attachment(place)
 
-    def _find_place(self, operation: bytes, index: int) -> AttachmentPlace | None:
+    def _find_place(self, operation: bytes, index: int) -> AttachmentLocation | None:
         """Return where the store keeps an attachment, or None if the operation is missing or the index is out of range.
 
         The index may be any number, since it can come from a request.
         """
         store_row = self._find_row(operation)
-        return None if store_row is None or not 0 <= index < MAX_CONTENTS else AttachmentPlace(store_row, index)
+        return None if store_row is None or not 0 <= index < MAX_CONTENTS else AttachmentLocation(store_row, index)
 
     def list_missing_attachments(self, limit: int) -> list[MissingAttachment]:
         """Return up to `limit` missing attachments that were not erased and fit the quota, the newest first."""
@@ -247,7 +247,7 @@ class StoredCouncil:
                 for index, content in enumerate(contents):
                     if content is None or not content.salt:
                         return False
-                    attached.append((AttachmentPlace(store_row, index), content))
+                    attached.append((AttachmentLocation(store_row, index), content))
                     size += len(content.data)
             sizes.append(size)
             operations.append((store_row, number, envelope.operation.id, data))
@@ -275,11 +275,11 @@ class StoredCouncil:
             if reference.sort != ATTACHMENT:
                 continue
             if content is None or (not is_local and reference.size > room):
-                batch.missing.append((AttachmentPlace(store_row, index), self.number))
+                batch.missing.append((AttachmentLocation(store_row, index), self.number))
                 must_fetch |= reference.size <= room
             else:
                 room -= reference.size
-                batch.contents.append(SavedAttachment(AttachmentPlace(store_row, index), content))
+                batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
         self.quota.add(row, len(stripped) + initial_room - room)
         return must_fetch
 
@@ -294,10 +294,10 @@ class StoredCouncil:
             return frozenset()
         filled = set()
         for index, content in enumerate(envelope.contents):
-            if content is None or not content.salt or self._store.has_attachment(AttachmentPlace(store_row, index)):
+            if content is None or not content.salt or self._store.has_attachment(AttachmentLocation(store_row, index)):
                 continue
             if index not in self.council.erased(operation) and self._has_room(operation, len(content.data)):
-                batch.contents.append(SavedAttachment(AttachmentPlace(store_row, index), content))
+                batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
                 filled.add(index)
         return frozenset(filled)
 
@@ -318,11 +318,11 @@ class StoredCouncil:
             verify_content(content.data, content.salt, references[index])
         except Malformed as error:
             return Refusal(error.rule, error.message)
-        if self._store.has_attachment(AttachmentPlace(store_row, index)):
+        if self._store.has_attachment(AttachmentLocation(store_row, index)):
             return None  # The sender missed the confirmation, and sent the attachment again.
         if not self._has_room(operation, len(content.data)):
             return OVER_QUOTA
-        batch.contents.append(SavedAttachment(AttachmentPlace(store_row, index), content))
+        batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
         return None
 
     def _has_room(self, operation: bytes, size: int) -> bool:
@@ -351,9 +351,11 @@ class StoredCouncil:
             if isinstance(event, operation_outcomes.AttachmentsErased):
                 store_row = self._find_row(event.operation)
                 if store_row is not None:
-                    erased = {AttachmentPlace(store_row, index) for index in event.indices} - batch.erased
+                    erased = {AttachmentLocation(store_row, index) for index in event.indices} - batch.erased
                     sizes = self._store.load_attachment_sizes(store_row) | batch.get_attachment_sizes(store_row)
-                    freed = sum([size for index, size in sizes.items() if AttachmentPlace(store_row, index) in erased])
+                    freed = sum(
+                        [size for index, size in sizes.items() if AttachmentLocation(store_row, index) in erased]
+                    )
                     self.quota.free(self.council.dag.rows[event.operation], freed)
                     batch.erased |= erased
             elif isinstance(event, operation_outcomes.OperationsForgotten):

@@ -12,7 +12,7 @@ from typing import Final
 
 from node.api.schemas import FollowAsked, JoinAnswer, JoinNode, NodeAnswer
 from node.demo.people import BrowserSignIn, Neighbour, OperationBatch, found_council, get_node_proofs
-from node.demo.village import Village
+from node.demo.village import DemoNetwork
 from node.errors import Refused
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.operations.kinds import Admit, EnrolNode, Move
@@ -29,7 +29,7 @@ class AppTrial:
     An app is one HTML file that a member has attached to a proposal. Browsers can sign in as each neighbour.
     """
 
-    village: Village
+    village: DemoNetwork
     people: dict[str, Neighbour] = field(default_factory=lambda: {name: Neighbour(name) for name in _PEOPLE})
     council: bytes = b""
     proposal: bytes = b""

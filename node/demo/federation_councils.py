@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any, Final
 
 from node.demo.narration import Narrator
-from node.demo.village import Home, Village
+from node.demo.village import DemoNetwork, Home
 
 COMMUNES: Final = {"Mill": ("Ana", "Ben", "Cleo"), "Barn": ("Dan", "Eva", "Finn"), "Quay": ("Gil", "Hana", "Ivo")}
 """Each commune of the demonstration, with its people.
@@ -23,10 +23,10 @@ _SHORT_DURATIONS: Final = ("--notice", "0", "--discussion", "0", "--grace", "1s"
 
 
 @dataclass(slots=True)
-class Commonwealth:
+class DemoFederation:
     """The councils of the federation demonstration, with methods that found them and play out their decisions."""
 
-    village: Village
+    village: DemoNetwork
     telling: Narrator
     ids: dict[str, str] = field(default_factory=dict)
     """The name of each council -> its id."""
@@ -41,7 +41,7 @@ class Commonwealth:
         )
         self.village.build([*COMMUNES, COALITION])
         people = {**COMMUNES, COALITION: _WATCHERS}
-        run_in_parallel(people, lambda name: self._begin(name, people[name]))
+        run_in_parallel(people, lambda name: self._found_council(name, people[name]))
         for name, members in COMMUNES.items():
             self.telling.say(f"{', '.join(members[:-1])} and {members[-1]} are the council of {name}.")
         self.telling.say(
@@ -66,7 +66,7 @@ class Commonwealth:
         motion = hall.moot_as(first, *arguments, "-c", name)["motion"]
         return hall.moot_as(second, "assent", motion, "-c", name, "--wait")
 
-    def _begin(self, name: str, people: tuple[str, ...]) -> None:
+    def _found_council(self, name: str, people: tuple[str, ...]) -> None:
         """Found a council of these people, who share one computer."""
         hall = self.hall(name)
         for person in people:

@@ -7,9 +7,9 @@ from typing import Any, Final
 
 from node.api.schemas.reviews import ReviewAnswer
 from node.api.schemas.seats import SeatsAnswer
-from node.demo.federation_councils import COALITION, COMMUNES, VALLEY, Commonwealth, run_in_parallel
+from node.demo.federation_councils import COALITION, COMMUNES, VALLEY, DemoFederation, run_in_parallel
 from node.demo.narration import Narrator
-from node.demo.village import Village
+from node.demo.village import DemoNetwork
 
 TITLE: Final = "A ferry for the valley"
 _TEXT: Final = "One boat, three landings, free for all who live here."
@@ -25,16 +25,16 @@ class FerryStory:
     tell: called with each line of the story.
     """
 
-    village: Village
+    village: DemoNetwork
     tell: Callable[[str], None]
     facts: dict[str, Any] = field(default_factory=dict)
     telling: Narrator = field(init=False)
-    councils: Commonwealth = field(init=False)
+    councils: DemoFederation = field(init=False)
     ballot: str = ""
 
     def __post_init__(self) -> None:
         self.telling = Narrator(self.tell)
-        self.councils = Commonwealth(self.village, self.telling)
+        self.councils = DemoFederation(self.village, self.telling)
 
     def play(self) -> dict[str, Any]:
         """Play the demonstration, from empty data folders to a decision that is in force.

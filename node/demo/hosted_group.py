@@ -20,7 +20,7 @@ from node.demo.browser_proxy import BrowserProxy
 from node.demo.hosted_phone import HostedPhone
 from node.demo.narration import Narrator
 from node.demo.people import HOUR_MS, Neighbour
-from node.demo.village import Home, Village, free_ports
+from node.demo.village import DemoNetwork, Home, free_ports
 from node.errors import Refused
 
 _DOMAIN: Final = "valley.localhost"
@@ -42,7 +42,7 @@ class HostedGroup:
     tell: called with each line of the story.
     """
 
-    village: Village
+    village: DemoNetwork
     tell: Callable[[str], None]
     port: int = field(default_factory=lambda: free_ports(1)[0])
     phones: list[HostedPhone] = field(default_factory=list)

@@ -12,7 +12,7 @@ from node.api.schemas.hall import HallAnswer
 from node.demo.hours import record_demo_hours
 from node.demo.narration import Narrator
 from node.demo.people import HOUR_MS, BrowserSignIn, Neighbour, OperationBatch, found_council
-from node.demo.village import Home, Village
+from node.demo.village import DemoNetwork, Home
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import Admit, Adopt, Elect, Move, Office
@@ -44,7 +44,7 @@ class MillStreet:
     tell: called with each line of the story.
     """
 
-    village: Village
+    village: DemoNetwork
     tell: Callable[[str], None]
     people: dict[str, Neighbour] = field(default_factory=lambda: {name: Neighbour(name) for name in _FOUNDERS})
     council: bytes = b""
@@ -73,7 +73,7 @@ class MillStreet:
         self._add_decisions(batch)
         narrator.say("Kofi joins too. The neighbours decide to buy a stove, and who keeps the keys to the hall.")
         self._add_ballots(batch)
-        self._talk(batch)
+        self._add_discussions(batch)
         narrator.say(
             "They vote on who looks after the money, and discuss a bench. There is a meeting this evening, and Hana has asked to join."
         )
@@ -86,7 +86,7 @@ class MillStreet:
         )
         return self.hall.client().get("/v1/hall", HallAnswer).url
 
-    def doorway(self) -> BrowserSignIn:
+    def create_sign_in(self) -> BrowserSignIn:
         """Return a `BrowserSignIn` that lets the user's browser act as Nina, one of the demonstration's members."""
         return BrowserSignIn(self.hall.client(), self.council, self.people["Nina"])
 
@@ -238,7 +238,7 @@ class MillStreet:
         path = f"/v1/councils/{format_operation_id(self.council)}/ballots/{format_operation_id(ballot)}"
         return self.hall.client().get(path, BallotAnswer)
 
-    def _cast(self, batch: OperationBatch, ballot: bytes, name: str, choice: Any, ago: float) -> None:
+    def _cast_vote(self, batch: OperationBatch, ballot: bytes, name: str, choice: Any, ago: float) -> None:
         body = {"ballot": ballot, "revision": 0, "choice": choice}
         batch.sign_operation(self.people[name], "ballot.cast", body, needs=[ballot], ago=ago)
 
@@ -254,7 +254,7 @@ class MillStreet:
         deadline = time.time_ns() // 1_000_000 + 1000 * seconds
         ballot = self._open_ballot(batch, "Mei", "When do we eat together?", question, deadline)
         for index, name in enumerate(_FOUNDERS[:21]):
-            self._cast(batch, ballot, name, [[1], [0, 1], [1, 2], [2]][index % 4], ago=0)
+            self._cast_vote(batch, ballot, name, [[1], [0, 1], [1, 2], [2]][index % 4], ago=0)
         batch.submit()
         return ballot
 
@@ -278,7 +278,7 @@ class MillStreet:
         for index, name in enumerate(voters):
             order = orders[index % 5]
             rest = sorted(set(range(5)) - {option for tier in order for option in tier})
-            self._cast(batch, money, name, [*order, rest], ago=1 + index / 2)
+            self._cast_vote(batch, money, name, [*order, rest], ago=1 + index / 2)
         batch.submit()
         door = self._open_ballot(
             batch,
@@ -288,12 +288,12 @@ class MillStreet:
             get_next_evening(datetime.now().astimezone(), days=5),
         )
         for index, name in enumerate(("Nina", "Priya", "Ben", "Lena", "Ivo", "Noor", "Jan")):
-            self._cast(batch, door, name, [[0], [0, 1], [2]][index % 3], ago=index + 2)
+            self._cast_vote(batch, door, name, [[0], [0, 1], [2]][index % 3], ago=index + 2)
         batch.submit()
 
     # Discussions
 
-    def _talk(self, batch: OperationBatch) -> None:
+    def _add_discussions(self, batch: OperationBatch) -> None:
         people = self.people
         batch.load_draft()
         bench = batch.sign_operation(

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from node.api.schemas import RequestAnswer
-from node.demo.village import Home, Village
+from node.demo.village import DemoNetwork, Home
 
 HALL = "Hall"
 PEOPLE = ("Ana", "Ben", "Cleo", "Dan")
@@ -25,7 +25,7 @@ class StreetStory:
     `tell` is called with each line of the story; `facts` collects the results.
     """
 
-    village: Village
+    village: DemoNetwork
     tell: Callable[[str], None]
     began: float = field(default_factory=time.monotonic)
     facts: dict[str, Any] = field(default_factory=dict)

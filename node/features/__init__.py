@@ -82,7 +82,7 @@ class SharedItem(NamedTuple):
     is_used: bool = True
 
 
-class DayPart(NamedTuple):
+class DayEntryDetail(NamedTuple):
     """One detail of an event in the overview of a day, such as a person's name or a time.
 
     words: the text to show.
@@ -104,7 +104,7 @@ class DayEntry(NamedTuple):
     day: date
     whose: Literal["mine", "others", "ours"]
     label: str
-    parts: Sequence[DayPart]
+    parts: Sequence[DayEntryDetail]
     is_due: bool = False
 
 

@@ -14,7 +14,7 @@ import trio
 
 from node.councils.submission_result import Accepted
 from node.federation import tracing
-from node.federation.teller_messages import TellerErrands
+from node.federation.teller_messages import TellerTask
 from protocol.council.council import Council
 from protocol.council.federation.trace_legs import build_next_leg
 from protocol.council.operation_outcomes import EpochEntered
@@ -39,7 +39,7 @@ class _Trace(NamedTuple):
     subject: bytes
 
 
-class DecisionCarrier(TellerErrands[_Trace]):
+class DecisionCarrier(TellerTask[_Trace]):
     """Writes traces into the logs of councils in which this node is a teller.
 
     A trace proves how a parent council, or one above it, made a decision.

@@ -15,7 +15,7 @@ from typing import Final, NamedTuple
 import trio
 
 from node.councils.submission_result import Accepted
-from node.federation.teller_messages import TellerErrands
+from node.federation.teller_messages import TellerTask
 from protocol.council.charter import Endorsement
 from protocol.council.council import Council
 from protocol.council.federation.adopted_texts import PendingCharter, PendingText
@@ -104,7 +104,7 @@ def compute_notice(council: Council, subject: bytes, rules: Endorsement) -> int:
     return max(rules.notice, check.stay if check is not None and subject in council.head.stayed else 0)
 
 
-class EndorsementBallots(TellerErrands[_Question]):
+class EndorsementBallots(TellerTask[_Question]):
     """Opens the ballots that ask member councils to endorse texts, in the councils in which this node is a teller."""
 
     triggers = frozenset({EpochEntered, "ballot.open", "teller.accept", "teller.certify"})

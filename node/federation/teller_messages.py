@@ -40,7 +40,7 @@ class _Errand(Protocol):
 E = TypeVar("E", bound=_Errand)
 
 
-class TellerErrands(ABC, Generic[E]):
+class TellerTask(ABC, Generic[E]):
     """The base class for background tasks that write an operation which is needed from just one of a council's tellers.
 
     Examples are the opening of an endorsement ballot and the proof of a parent council's decision. Each subclass writes

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 import msgspec
 import trio
 
-from node.api.context import GateStatus
+from node.api.context import HostNameStatus
 from node.errors import Refused
 from node.gateway.acme_account import AcmeAccount
 from node.gateway.byte_relay import CALL_PREFIX, GATEWAY_PROTOCOL, PHONE_PROTOCOL, enable_keepalive
@@ -179,13 +179,13 @@ class GatewayClient:
         shutil.rmtree(leased.folder, ignore_errors=True)
         return leased.lease.name
 
-    async def look(self) -> list[GateStatus]:
+    async def look(self) -> list[HostNameStatus]:
         """Return the status of each of this web server's host names at the gateway that lends it."""
         if self._saved.is_unreadable:
-            return [GateStatus("", near=False, line=False, state="", answers="", trouble=_DAMAGED_MESSAGE)]
+            return [HostNameStatus("", near=False, line=False, state="", answers="", trouble=_DAMAGED_MESSAGE)]
         return [await self._check_gateway(leased) for leased in self._names.values()]
 
-    async def _check_gateway(self, leased: LeasedName) -> GateStatus:
+    async def _check_gateway(self, leased: LeasedName) -> HostNameStatus:
         lease, connected = leased.lease, self._host.list_connected_peers()
         is_connected, state, responder, problem, points_here = (
             lease.peer in connected,
@@ -201,7 +201,7 @@ class GatewayClient:
             responder = await leased.check_responder(lease.gateway_address.host if points_here else lease.host)
             problem = problem or await leased.describe_expiry()
         gateways = {other.peer for other in self._list_leases()}
-        return GateStatus(
+        return HostNameStatus(
             lease.name,
             near=is_connected,
             line=bool(connected - gateways),

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from node.home.config import Config
 from node.home.hosted_room import HostNotice
 from node.hosting.administration import CERTIFICATE_FOLDER, HostAdministration
-from node.hosting.outgoing_connections import HostEntrance
+from node.hosting.outgoing_connections import LocalHostAddress
 from node.hosting.privileges import Capability, become_user
 from node.hosting.room_certificate import RoomCertificate
 from node.hosting.room_homes import RoomHomes
@@ -62,7 +62,7 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
             launcher,
             RoomRegistry(config.home / "gate" / "rooms.json", node.store),
             config.home,
-            HostEntrance(domain, entrance.host, entrance.port),
+            LocalHostAddress(domain, entrance.host, entrance.port),
             build_start_page,
             notice,
             settings.rooms,

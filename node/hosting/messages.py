@@ -22,7 +22,7 @@ from typing import Final
 import msgspec
 
 from node.home.hosted_room import HostedRoom
-from node.hosting.outgoing_connections import HostEntrance
+from node.hosting.outgoing_connections import LocalHostAddress
 from node.hosting.wake_record import WakeRecord
 
 MAX_MESSAGE_BYTES: Final = 1 << 16
@@ -55,7 +55,7 @@ class StartRoom(Message, frozen=True):
     created: int
     used: int
     is_clock_right: bool = True
-    entrance: HostEntrance | None = None
+    entrance: LocalHostAddress | None = None
 
 
 class CreateRoom(Message, frozen=True):

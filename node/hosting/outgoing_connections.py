@@ -14,7 +14,7 @@ import trio
 from node.peer_addresses import is_public_ip
 
 
-class HostEntrance(msgspec.Struct, frozen=True):
+class LocalHostAddress(msgspec.Struct, frozen=True):
     """The local address through which hosted councils connect to their own server.
 
     domain: connections to this domain and its subdomains go to `ip`.
@@ -37,7 +37,7 @@ class OutgoingConnections:
     entrance: the address of its own server.
     """
 
-    def __init__(self, entrance: HostEntrance) -> None:
+    def __init__(self, entrance: LocalHostAddress) -> None:
         self._entrance: Final = entrance
 
     async def connect(self, host: str, port: int) -> trio.SocketStream:

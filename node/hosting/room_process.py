@@ -77,7 +77,7 @@ If it was killed, it can count votes again without first asking other nodes what
 """
 
 
-class PhoneLine(trio.abc.Listener[PhoneConnection]):
+class HostChannel(trio.abc.Listener[PhoneConnection]):
     """The socket over which the host hands connections of phones and nodes to this process, and sends requests."""
 
     def __init__(self, channel: socket.socket) -> None:
@@ -149,7 +149,7 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
         await trio.lowlevel.checkpoint()
 
 
-class WakeObserver:
+class DeadlineObserver:
     """Saves the next deadline of a hosted council's votes whenever new operations arrive.
 
     With that time, the host can start the council's process before the vote ends. The deadline is on disk before anyone
@@ -237,7 +237,7 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, c
 async def _run(
     config: Config, start: StartRoom, certificate: ssl.SSLContext | None, channel: socket.socket
 ) -> WakeRecord:
-    phones = PhoneLine(channel)
+    phones = HostChannel(channel)
     connect = _refuse_connection if start.entrance is None else OutgoingConnections(start.entrance).connect
     with trio.open_signal_receiver(signal.SIGTERM) as signals:
         async with (
@@ -252,7 +252,7 @@ async def _run(
             exchange = PeerExchange(node)
             pages.hall.ask_to_follow = exchange.ask_to_follow
             duty = CountingDuty(node, exchange)
-            observer = WakeObserver(config.home, tasks, duty)
+            observer = DeadlineObserver(config.home, tasks, duty)
             observer.handle_saved(())
             node.service.observe(observer)
             background = IsolatedNursery(nursery, "hall")
@@ -283,7 +283,7 @@ def _confirm_home(node: Node, start: StartRoom) -> None:
         node.clock.accept_time()
 
 
-async def _end_on_signal(signals: AsyncIterator[int], phones: PhoneLine) -> None:
+async def _end_on_signal(signals: AsyncIterator[int], phones: HostChannel) -> None:
     async for _ in signals:
         phones.end()
 
@@ -292,7 +292,7 @@ async def _refuse_connection(host: str, port: int) -> trio.SocketStream:
     raise OSError(f"this node does not connect to others, such as {host} on port {port}")
 
 
-async def _refuse_phones(phones: PhoneLine) -> None:
+async def _refuse_phones(phones: HostChannel) -> None:
     """Close every browser connection without an answer, while this server no longer counts the council's votes.
 
     The pages keep any unsent input, and retry.
@@ -302,11 +302,11 @@ async def _refuse_phones(phones: PhoneLine) -> None:
 
 
 async def _wait_until_unneeded(
-    phones: PhoneLine,
+    phones: HostChannel,
     pages: RoomPages,
     tasks: RoomTasks,
     exchange: PeerExchange,
-    observer: WakeObserver,
+    observer: DeadlineObserver,
     duty: CountingDuty,
 ) -> bool:
     """Wait until the host ends this process, and ask the host to do so whenever the process is idle.

@@ -41,7 +41,7 @@ from node.hosting.messages import (
     StartRoom,
     create_socket_pair,
 )
-from node.hosting.outgoing_connections import HostEntrance
+from node.hosting.outgoing_connections import LocalHostAddress
 from node.hosting.room_registry import RegisteredRoom, RoomRegistry
 from node.hosting.start_page import StartPage
 from node.hosting.wake_record import WakeRecord
@@ -74,7 +74,7 @@ T = TypeVar("T", bound=LauncherReport)
 
 
 @dataclass(eq=False, slots=True)
-class AwakeRoom:
+class RoomProcessHandle:
     """The host's handle on the running process of a hosted council.
 
     line: the socket to the process.
@@ -125,7 +125,7 @@ class Rooms:
         launcher: socket.socket,
         registry: RoomRegistry,
         home: Path,
-        entrance: HostEntrance,
+        entrance: LocalHostAddress,
         build_start_page: "Callable[[Rooms], StartPage]",
         notice: HostNotice,
         max_rooms: int,
@@ -142,7 +142,7 @@ class Rooms:
         self._domain, self._port = entrance.domain, "" if entrance.port == 443 else f":{entrance.port}"
         self._entrance = entrance
         self._faults = faults
-        self._awake: dict[str, AwakeRoom] = {}
+        self._awake: dict[str, RoomProcessHandle] = {}
         self._schedule = WakeSchedule()
         self._existing_labels: set[str] = set()
         """The labels of the hosted councils whose homes existed when the host started."""
@@ -315,7 +315,7 @@ class Rooms:
             async with self._removing:  # Wait until its data folder is deleted.
                 pass
 
-    async def _wake(self, label: str) -> AwakeRoom:
+    async def _wake(self, label: str) -> RoomProcessHandle:
         """Return the process of a hosted council, after starting it if necessary.
 
         label: the council's subdomain.
@@ -333,16 +333,16 @@ class Rooms:
         record = self.registry.by_label[label]
         ours, theirs = create_socket_pair()
         ours.setblocking(False)
-        room = self._awake[label] = AwakeRoom(ours)
+        room = self._awake[label] = RoomProcessHandle(ours)
         self._schedule.remove_room(label)
         with theirs:
             is_clock_right = self._start_page.administration.is_clock_right()
-            about = self._describe(label, record)
+            about = self._build_hosted_room(label, record)
             start = StartRoom(label, about, record.since, record.used, is_clock_right, self._entrance)
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
 
-    def _describe(self, label: str, record: RegisteredRoom) -> HostedRoom:
+    def _build_hosted_room(self, label: str, record: RegisteredRoom) -> HostedRoom:
         return HostedRoom(self.get_address(label), self._notice, record.closed, record.closed_until, record.move)
 
     async def _free_memory(self) -> None:
@@ -397,7 +397,7 @@ class Rooms:
         finally:
             self._starts.release()
 
-    async def _follow_room(self, label: str, room: AwakeRoom) -> None:
+    async def _follow_room(self, label: str, room: RoomProcessHandle) -> None:
         """Handle the reports and requests of a hosted council's process (`room`) until it has ended.
 
         label: the council's subdomain.

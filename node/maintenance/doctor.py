@@ -41,7 +41,7 @@ from node.maintenance.systemd import find_shared_unit, format_start_command
 from node.peer_addresses import find_local_ip, parse_address
 from node.storage.database import is_blank
 from node.storage.salvage import SalvageReader
-from node.tellers.clock import read_wall_clock, synchronised
+from node.tellers.clock import is_clock_synchronised, read_wall_clock
 
 _MIN_FREE_BYTES: Final = 100_000_000  # With less free space, the node will soon stop.
 _LOW_FREE_BYTES: Final = 1_000_000_000
@@ -154,7 +154,7 @@ def _examine_clock() -> Iterator[Finding]:
         yield build_problem_finding(
             "clock", f"This computer's clock shows {time_text}.", "To correct it: timedatectl set-ntp true"
         )
-    elif synchronised() is False:
+    elif is_clock_synchronised() is False:
         yield build_note_finding(
             "clock",
             f"This computer's clock shows {time_text}, and is not set automatically. The counting computer's clock decides which votes are in time.",

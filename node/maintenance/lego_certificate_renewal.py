@@ -53,7 +53,7 @@ class LegoCertificate:
         """The name of the systemd units for the renewal, without `.service` or `.timer`."""
         return "folkmoot-host" if self.wildcard else "folkmoot-hall"
 
-    def script(self) -> str:
+    def build_script(self) -> str:
         """Return the shell script that the timer runs.
 
         It gets the first certificate or renews it, then copies the certificate and its key to where the node looks for
@@ -88,7 +88,7 @@ class LegoCertificate:
 
     def list_systemd_files(self) -> dict[Path, str]:
         """Return the files with the units and the script for the renewal: path -> contents."""
-        quoted = self.script().replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
+        quoted = self.build_script().replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
         subject = "hosted councils" if self.wildcard else "the hall's pages"
         files = {
             _SYSTEM / f"{self.unit}.service": f"[Unit]\nDescription=Certificate of {subject}\n"

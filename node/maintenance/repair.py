@@ -21,7 +21,14 @@ from node.home.start_record import FILE_FACT, check_database_present, renew_node
 from node.home_lock import lock_home
 from node.storage.metadata import PendingJoin
 from node.storage.salvage import SalvageReader, copy_lone_log
-from node.storage.store import KEYS_PER_OPERATION, AttachmentPlace, SavedAttachment, SavedOperation, Store, StoreBatch
+from node.storage.store import (
+    KEYS_PER_OPERATION,
+    AttachmentLocation,
+    SavedAttachment,
+    SavedOperation,
+    Store,
+    StoreBatch,
+)
 from node.tellers.clock import read_wall_clock
 from protocol.council import operation_outcomes
 from protocol.council.charter import UnknownRules
@@ -290,7 +297,7 @@ class _DatabaseRepair:
         result, present_keys = self._result, set()
         for key, salt, data in self._reader.list_attachments():
             row, index = divmod(key, KEYS_PER_OPERATION)
-            place = AttachmentPlace(row, index)
+            place = AttachmentLocation(row, index)
             known = self._references.get(row)
             if known is None:
                 continue  # The attachment's operation was lost.
@@ -310,7 +317,7 @@ class _DatabaseRepair:
         numbers = self._store.load_council_numbers()
         for row, (council, operation, references) in self._references.items():
             for index, reference in enumerate(references):
-                place = AttachmentPlace(row, index)
+                place = AttachmentLocation(row, index)
                 if (
                     reference.sort == ATTACHMENT
                     and place.key not in present_keys

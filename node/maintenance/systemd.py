@@ -111,7 +111,7 @@ class Unit:
             "[Service]",
             "Type=notify",
             *((f"User={self.user}",) if is_system else ()),
-            _environment(self.home),
+            _format_environment(self.home),
             f"ExecStart={' '.join(_quote_word(word).replace('$', '$$') for word in self.command)}",
             "Restart=on-failure",
             "RestartSec=10",
@@ -134,7 +134,7 @@ class Unit:
             match = re.search(r'^Environment="?MOOT_HOME=(.*?)"?$', self.path.read_text(), re.MULTILINE)
         except OSError:
             return None  # No unit is installed.
-        if match is None or _environment(self.home) == match[0]:
+        if match is None or _format_environment(self.home) == match[0]:
             return None
         return Refused(
             "unit-other",
@@ -216,7 +216,7 @@ def _get_program_name(program: str) -> str:
     return name if path and Path(path).resolve() == Path(program).resolve() else program
 
 
-def _environment(home: Path) -> str:
+def _format_environment(home: Path) -> str:
     return f"Environment={_quote_word(f'MOOT_HOME={home}')}"
 
 
@@ -238,7 +238,7 @@ def find_unit(home: Path) -> Unit | None:
         unit = Unit(home, (), user)
         for path in (unit.path, *([PACKAGED / UNIT_NAME] if user else [])):
             with contextlib.suppress(OSError):
-                if _environment(home) in path.read_text().splitlines():
+                if _format_environment(home) in path.read_text().splitlines():
                     return unit
     return None
 
@@ -249,7 +249,11 @@ def find_packaged_unit(home: Path) -> Path | None:
     Return None if the file is missing, is overridden by another system unit, or names a data folder other than `home`.
     """
     path = PACKAGED / UNIT_NAME
-    if (_SYSTEM / UNIT_NAME).exists() or not path.exists() or _environment(home) not in path.read_text().splitlines():
+    if (
+        (_SYSTEM / UNIT_NAME).exists()
+        or not path.exists()
+        or _format_environment(home) not in path.read_text().splitlines()
+    ):
         return None
     return path
 

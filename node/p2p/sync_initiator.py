@@ -85,7 +85,7 @@ class SyncInitiator(SyncSession):
 
     async def _ask(self) -> None:
         report = self.report
-        peer_hello = await self._greet()
+        peer_hello = await self._exchange_greetings()
         if peer_hello is None:
             return
         self._compare_greetings(peer_hello)
@@ -103,7 +103,7 @@ class SyncInitiator(SyncSession):
             await self._fetch_contents(peer_hello.rest)
         report.complete = report.refused is None and self._fork is None
 
-    async def _greet(self) -> Hello | None:
+    async def _exchange_greetings(self) -> Hello | None:
         """Exchange greetings, and return the other side's, or None if it refuses the sync.
 
         Before its greeting, the other side can ask for newer epochs (numbered, signed states of the council), which

@@ -63,13 +63,13 @@ class SyncResponder(SyncSession):
     async def run(self) -> SyncReport:
         """Answer the peer's requests until it ends the sync. Return what was exchanged."""
         try:
-            await self._answer()
+            await self._run_exchange()
         except Malformed as error:
             await self._send_fault(error)
             raise
         return self.report
 
-    async def _answer(self) -> None:
+    async def _run_exchange(self) -> None:
         if await self._exchange_greetings():
             self._on_greeting(self._council)
             with self._fetch_exclusively():

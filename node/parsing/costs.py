@@ -12,7 +12,7 @@ _MAX_AMOUNT_WORDS: Final = 5
 """The most words that an amount has, including its currency: `CHF 1 250 000 .-`."""
 
 
-class UnclearCost(NamedTuple):
+class CostProblem(NamedTuple):
     """Explains why the typed cost of a ballot option, as in `A bench = 300`, cannot be parsed.
 
     rule: the reason, one of:
@@ -35,10 +35,10 @@ def _is_amount(text: str) -> bool:
     return parse_money(text) is not None or suggest_money_format(text, "") != ""
 
 
-def split_cost(line: str) -> tuple[str, str] | UnclearCost:
+def split_cost(line: str) -> tuple[str, str] | CostProblem:
     """Split a ballot option such as `A bench = 300` into its name and its unparsed amount: `("A bench", "300")`.
 
-    Returns `UnclearCost` if there is no amount, or if it is unclear where the amount begins.
+    Returns `CostProblem` if there is no amount, or if it is unclear where the amount begins.
     """
     for separator in reversed(list(_SEPARATORS.finditer(line))):
         name, amount = line[: separator.start()].strip(), line[separator.end() :].strip()
@@ -48,17 +48,17 @@ def split_cost(line: str) -> tuple[str, str] | UnclearCost:
     suffixes = [" ".join(words[-count:]) for count in range(1, min(_MAX_AMOUNT_WORDS, len(words) - 1) + 1)]
     amounts = [suffix for suffix in suffixes if _is_amount(suffix)]
     if not amounts:
-        return UnclearCost("none", line)
+        return CostProblem("none", line)
     if len({parse_money(suffix) for suffix in amounts}) > 1:
-        return UnclearCost("begin", line)  # "Paint room 12 300" could end in 12,300 or in 300
+        return CostProblem("begin", line)  # "Paint room 12 300" could end in 12,300 or in 300
     return " ".join(words[: len(words) - len(amounts[-1].split())]), amounts[-1]
 
 
-def parse_whole_cost(text: str) -> int | UnclearCost:
+def parse_whole_cost(text: str) -> int | CostProblem:
     """Parse the cost of a ballot option, such as `1,250`. It must be a whole number, since ballots allow no cents."""
     amount = parse_money(text)
     if amount is None and suggest_money_format(text, "") != "":
-        return UnclearCost("ways", text, re.sub(r"\D", "", text))
+        return CostProblem("ways", text, re.sub(r"\D", "", text))
     if amount is None or not 0 < amount < _MAX_COST:
-        return UnclearCost("amount", text)
-    return amount if isinstance(amount, int) else UnclearCost("cents", text, str(round(amount * 100)))
+        return CostProblem("amount", text)
+    return amount if isinstance(amount, int) else CostProblem("cents", text, str(round(amount * 100)))

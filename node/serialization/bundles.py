@@ -1,6 +1,6 @@
 """Pack parts of a council's log into files (bundles), and into two kinds of short texts.
 
-`HeldHeads` is a text that says which operations a node has, so that another node only packs the missing ones. A *slip*
+`NodeLogHeads` is a text that says which operations a node has, so that another node only packs the missing ones. A *slip*
 is a small bundle as a text, for a QR code or to be read out. Anyone who gets a bundle can read its content, so a node
 only writes one for its own users, who decide to whom they give it.
 """
@@ -38,7 +38,7 @@ _MAX_HEADS: Final = 16
 
 
 @dataclass(frozen=True, slots=True)
-class HeldHeads:
+class NodeLogHeads:
     """The heads of a council's log on one node: the latest operations, on which no others build.
 
     They show which operations that node does not have. Ids have 32 bytes.
@@ -52,7 +52,7 @@ class HeldHeads:
         return encode_checksummed(_HEADS_PREFIX, encode([self.council, list(self.heads)]))
 
     @classmethod
-    def from_council(cls, council: Council) -> "HeldHeads":
+    def from_council(cls, council: Council) -> "NodeLogHeads":
         """Return the heads of a council's log on this node: its latest operations, on which no others build.
 
         If there are very many, only those with the longest chains of operations below them are included. A bundle (a
@@ -63,7 +63,7 @@ class HeldHeads:
         return cls(council.id, tuple(heads[:_MAX_HEADS]))
 
     @classmethod
-    def parse(cls, text: str) -> "HeldHeads":
+    def parse(cls, text: str) -> "NodeLogHeads":
         """Parse a text like `moothave1...`, which says which operations of a council another node has.
 
         Raises `Malformed` if it is something else, or was mistyped.

@@ -188,7 +188,7 @@ def check_log(file: Readable) -> LogCheck:
             "archive-cut",
             f"The exported log is incomplete: it has {result.operations} of {head.operations} operations. Copy the file again.",
         )
-    log.conclude(head)
+    log.check_final_state(head)
     return result
 
 
@@ -222,7 +222,7 @@ class _CheckedLog:
             self._result.fault(f"{id_text} cannot be checked: {error}")
         return envelope
 
-    def conclude(self, head: LogHead) -> None:
+    def check_final_state(self, head: LogHead) -> None:
         """Compare the council that results from the file's operations with what the file states about it.
 
         head: the first item of the file, with the number of operations and the digest of the final state.

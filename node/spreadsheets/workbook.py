@@ -97,7 +97,7 @@ def _repack_checked(data: bytes) -> BytesIO:
             parts = [part for part in source.infolist() if part.filename.endswith(_KEPT_PARTS)]
             for part, content in zip(parts, read_parts(source, parts, MAX_UNPACKED_BYTES, size_error), strict=True):
                 if part.filename.startswith("xl/worksheets/") or part.filename == "content.xml":
-                    _SheetExtent().measure(content)
+                    _SheetExtent().check_size(content)
                 target.writestr(part.filename, content)
     except ZIP_ERRORS:
         _raise_damaged()
@@ -115,7 +115,7 @@ class _SheetExtent:
         self._width = 0
         self._cell = (0, 0)
 
-    def measure(self, content: bytes) -> None:
+    def check_size(self, content: bytes) -> None:
         """Raise `Malformed` if a sheet is too large, or its XML has a DOCTYPE, which real spreadsheets never have.
 
         content: the XML of the sheet.

@@ -59,7 +59,7 @@ class SavedOperation(NamedTuple):
     raw: bytes
 
 
-class AttachmentPlace(msgspec.Struct, frozen=True, gc=False):
+class AttachmentLocation(msgspec.Struct, frozen=True, gc=False):
     """Identifies an attachment by the row of its operation, and by its index among the operation's contents."""
 
     row: int
@@ -77,7 +77,7 @@ class SavedAttachment(NamedTuple):
     place: the operation's row number, and the attachment's position among that operation's attachments.
     """
 
-    place: AttachmentPlace
+    place: AttachmentLocation
     content: Content
 
 
@@ -87,11 +87,11 @@ class StoreBatch:
 
     operations: list[tuple[int, int, bytes, bytes]] = field(default_factory=list)
     """Operations to add, as rows with the fields of `SavedOperation`. Plain tuples are much faster in SQLite."""
-    contents: list[tuple[AttachmentPlace, Content]] = field(default_factory=list)
+    contents: list[tuple[AttachmentLocation, Content]] = field(default_factory=list)
     """Attachments to add: where each belongs, and its content."""
-    missing: list[tuple[AttachmentPlace, int]] = field(default_factory=list)
+    missing: list[tuple[AttachmentLocation, int]] = field(default_factory=list)
     """Attachments that are missing on this node, with the number of their council."""
-    erased: set[AttachmentPlace] = field(default_factory=set)
+    erased: set[AttachmentLocation] = field(default_factory=set)
     rivals: list[tuple[int, bytes, bytes]] = field(default_factory=list)
     """Operations of other branches to add: the council's number, the operation's id, its envelope.
 
@@ -306,7 +306,7 @@ class Store(NodeMetadata):
     def _build_loss_error(self) -> StoreFailed:
         return StoreFailed(f"{self.path} has lost an operation: another program has changed the file.")
 
-    def find_attachment(self, place: AttachmentPlace) -> Content | None:
+    def find_attachment(self, place: AttachmentLocation) -> Content | None:
         """Return an attachment, or None if it is missing.
 
         place: the row of its operation, and its index there.
@@ -324,7 +324,7 @@ class Store(NodeMetadata):
             self._short_texts[place.key] = content
         return content
 
-    def list_texts(self, first: int, last: int) -> list[tuple[AttachmentPlace, bytes]]:
+    def list_texts(self, first: int, last: int) -> list[tuple[AttachmentLocation, bytes]]:
         """Return the attachments of up to 16 KiB, such as comments, of a range of operations from all councils.
 
         first, last: the row numbers of the first and the last operation.
@@ -333,7 +333,7 @@ class Store(NodeMetadata):
         rows = self._fetch_all(
             query, (first * KEYS_PER_OPERATION, last * KEYS_PER_OPERATION + KEYS_PER_OPERATION - 1, _MAX_TEXT_BYTES)
         )
-        return [(AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)), as_bytes(data)) for key, data in rows]
+        return [(AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)), as_bytes(data)) for key, data in rows]
 
     def list_rows_by_prefix(self, prefix: str) -> set[int]:
         """Return the row numbers of the operations with an attached text that begins with `prefix`.
@@ -349,7 +349,7 @@ class Store(NodeMetadata):
             }
         return {key // KEYS_PER_OPERATION for key in keys}
 
-    def open_attachment(self, place: AttachmentPlace) -> AttachmentReader | None:
+    def open_attachment(self, place: AttachmentLocation) -> AttachmentReader | None:
         """Return a reader that loads an attachment from the disk in pieces, or None if the attachment is missing.
 
         place: the row of its operation, and its index there.
@@ -393,17 +393,17 @@ class Store(NodeMetadata):
         rows = self._fetch_all("select key, length(data) from contents where key between ? and ?", span)
         return {as_int(key) % KEYS_PER_OPERATION: as_int(size) for key, size in rows}
 
-    def has_attachment(self, place: AttachmentPlace) -> bool:
+    def has_attachment(self, place: AttachmentLocation) -> bool:
         """Return whether an attachment is on this node.
 
         place: the row of its operation, and its index there.
         """
         return bool(self._fetch_all("select 1 from contents where key = ?", (place.key,)))
 
-    def list_missing_attachments(self, council: int, limit: int) -> list[AttachmentPlace]:
+    def list_missing_attachments(self, council: int, limit: int) -> list[AttachmentLocation]:
         """Return up to `limit` attachments of a council that are missing on this node, the newest first."""
         rows = self._fetch_all("select key from wanted where council = ? order by key desc limit ?", (council, limit))
-        return [AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows]
+        return [AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows]
 
     def list_rivals(self, council: int) -> list[tuple[bytes, bytes]]:
         """Return the stored operations from conflicting histories (branches) of a council, as `(id, envelope)`."""
@@ -471,7 +471,7 @@ def _flatten_operations(rows: Sequence[tuple[int, int, bytes, bytes]]) -> list[o
     return [value for row, council, id, raw in rows for value in (row, council, bytearray(id), bytearray(raw))]
 
 
-def _flatten_attachments(rows: Sequence[tuple[AttachmentPlace, Content]]) -> list[object]:
+def _flatten_attachments(rows: Sequence[tuple[AttachmentLocation, Content]]) -> list[object]:
     """Return the values of several attachments as one flat list, for a statement that inserts them all."""
     return [
         value

@@ -17,7 +17,7 @@ from node.peer_addresses import Address, PeerKey, parse_address, peer_id_text
 from .connection import Connection
 from .connection_limits import ConnectionAdmission
 from .errors import HostError, NotConnected, PeerRejected, Unreachable, WrongPeer
-from .events import Connected, Disconnected, EventBoard, EventStream
+from .events import Connected, Disconnected, EventBus, EventStream
 from .gateway_dial import list_dial_modes, request_node
 from .listeners import describe_error, get_remote_address
 from .rate_limit import KeyedRateLimiter, RateLimiter
@@ -42,7 +42,7 @@ class Connections:
     """
 
     def __init__(
-        self, settings: HostSettings, network: Libp2pNetwork, events: EventBoard, nursery: IsolatedNursery
+        self, settings: HostSettings, network: Libp2pNetwork, events: EventBus, nursery: IsolatedNursery
     ) -> None:
         self._settings = settings
         self._network = network

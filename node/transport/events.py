@@ -90,7 +90,7 @@ class EventStream:
         return event
 
 
-class EventBoard:
+class EventBus:
     """Tells all subscribers when a peer connects, disconnects, or is discovered on the local network.
 
     It remembers the latest discovered peers for new subscribers, and only has weak references to the subscribers.

@@ -15,7 +15,7 @@ from node.isolated_tasks import FaultCounter, IsolatedNursery
 from node.peer_addresses import Address, PeerKey, peer_id_text
 
 from .errors import ListenFailed
-from .events import Discovered, EventBoard, EventStream
+from .events import Discovered, EventBus, EventStream
 from .gateway_dial import accept_node
 from .libp2p_import import import_libp2p
 from .listeners import list_advertised_addresses, open_listeners
@@ -55,7 +55,7 @@ async def open_host(settings: HostSettings, faults: FaultCounter | None = None) 
         addresses = list_advertised_addresses(listeners, settings.announce)
         timeouts = YamuxTimeouts(settings.ping_interval, settings.ping_timeout, settings.write_timeout)
         network = Network(settings.key_seed, timeouts, lambda: addresses)
-        event_board = EventBoard()
+        event_board = EventBus()
         async with trio.open_nursery() as nursery:
             await nursery.start(network.run)
             isolated = IsolatedNursery(nursery, "connections", faults)
@@ -269,7 +269,7 @@ class Host:
 
 
 async def _watch_addresses(
-    host: Host, settings: HostSettings, events: EventBoard, listeners: Sequence[trio.SocketListener]
+    host: Host, settings: HostSettings, events: EventBus, listeners: Sequence[trio.SocketListener]
 ) -> None:
     """Search for nodes on the local network, and start again when this computer's addresses change.
 
@@ -293,7 +293,7 @@ async def _watch_addresses(
         host.addresses_changed = trio.Event()
 
 
-async def _search(host: Host, settings: HostSettings, events: EventBoard) -> None:
+async def _search(host: Host, settings: HostSettings, events: EventBus) -> None:
     from .mdns import announce_and_listen
 
     def on_found(peer: PeerKey, addresses: tuple[str, ...]) -> None:

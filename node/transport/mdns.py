@@ -77,7 +77,7 @@ async def announce_and_listen(
     info = ServiceInfo(
         _SERVICE,
         own_name,
-        port=_port(addresses),
+        port=_get_first_port(addresses),
         properties=_texts(addresses),
         server=f"{own_name[:32]}.local.",
         # Our nodes do not read these, but an answer without them counts as incomplete.
@@ -154,5 +154,5 @@ def _parse_txt_record(record: bytes) -> list[str]:
     return addresses
 
 
-def _port(addresses: Sequence[str]) -> int:
+def _get_first_port(addresses: Sequence[str]) -> int:
     return next((parse_address(address).port for address in addresses), 0)

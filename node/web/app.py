@@ -55,7 +55,7 @@ def build_application(hall: Hall) -> Application:
         state["hall"], state["pages"] = hall, pages
         slot: ConnectionSlot | None = state.get("seat")
         if slot is not None and not slot.is_member and hall.is_signed_in(scope):
-            slot.know()
+            slot.mark_as_member()
         if slot is not None and slot.is_surplus:
             return await send_too_busy(scope, send)
         await routes(scope, receive, send)

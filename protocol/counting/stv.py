@@ -240,10 +240,10 @@ class _Count:
     def _choose_candidate(self, tied: list[int], purpose: str, *, highest: bool) -> int:
         still_tied = narrow_by_stages(tied, [stage.votes for stage in self._stages], highest=highest)
         return self._draws.pick(
-            still_tied, round=len(self._stages), purpose=purpose, favours=highest, state=self._state
+            still_tied, round=len(self._stages), purpose=purpose, favours=highest, state=self._snapshot_state
         )
 
-    def _state(self) -> Hashable:
+    def _snapshot_state(self) -> Hashable:
         undecided = self._continuing | set(self._surpluses)
         return (
             tuple(sorted(self._elected)),

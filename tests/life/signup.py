@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import ClassVar
 
-from node.features.signup.offer import Offer
+from node.features.signup.offer import LoadedSignupList
 from node.features.signup.queries import list_coming_offers
 from protocol.council.operations.signup import SignupOffer
 from tests.life.commune import Commune, No, begin_with_sign
@@ -99,11 +99,11 @@ class SigningUp(Feature):
                 yield f"{offer.title}: {offer.state}, {offer.free} free"
 
 
-def _list_offers(c: Commune) -> list[Offer]:
+def _list_offers(c: Commune) -> list[LoadedSignupList]:
     return list_coming_offers(c.shelf, c.council, c.day)
 
 
-def _get_offer(c: Commune, id: bytes) -> Offer:
+def _get_offer(c: Commune, id: bytes) -> LoadedSignupList:
     offer = next((one for one in _list_offers(c) if one.source.id == id), None)
     if offer is None:
         raise No("it is over")

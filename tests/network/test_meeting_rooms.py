@@ -12,7 +12,7 @@ import pytest
 import trio
 
 from node.features.meeting.gestures import Gesture, GestureKind
-from node.features.meeting.room import Room
+from node.features.meeting.room import MeetingRoom
 from node.features.meeting.room_peers import ROOM_PROTOCOL, exchange_with_peers
 from node.features.meeting.room_registry import get_rooms
 from node.run import Node
@@ -59,10 +59,10 @@ class LiveMeeting:
         self.room(node).perform_gesture(self.member(who), gesture, who.device(), sign_gesture(who, self.id, gesture))
         get_rooms(node.service).notify()
 
-    def room(self, node: Node) -> Room:
+    def room(self, node: Node) -> MeetingRoom:
         return get_rooms(node.service).get_room(self.id, self.meeting)
 
-    async def until(self, node: Node, condition: Callable[[Room], bool]) -> None:
+    async def until(self, node: Node, condition: Callable[[MeetingRoom], bool]) -> None:
         room = self.room(node)
         while not condition(room):
             await room.changed.wait()
@@ -90,9 +90,13 @@ async def test_raised_hand_appears_on_the_other_nodes(tmp_path: Path) -> None:
             await meet((ada, ben), (ben, cleo))
             evening.does(ada, ADA, "lead")
             evening.does(ada, BEN, "hand")
-            await evening.until(cleo, lambda room: room.leader == evening.member(ADA) and len(room.hands()) == 1)
+            await evening.until(
+                cleo, lambda room: room.leader == evening.member(ADA) and len(room.list_raised_hands()) == 1
+            )
             evening.does(cleo, CLEO, "hand", words="Of oak, please.")
-            await evening.until(ada, lambda room: [one.words for one in room.hands()] == ["", "Of oak, please."])
+            await evening.until(
+                ada, lambda room: [one.words for one in room.list_raised_hands()] == ["", "Of oak, please."]
+            )
             evening.does(ada, ADA, "next", CLEO)
             await evening.until(cleo, lambda room: room.speaker is not None and room.speaker.words == "Of oak, please.")
             # A hall that restarts gets everything back from the others.
@@ -127,7 +131,7 @@ async def test_no_computer_can_raise_another_persons_hand(tmp_path: Path) -> Non
 
         async with await setup.open(ROOM_PROTOCOL) as stream:
             await stream.send(frame(wrap(gesture, BEN, BEN.device())))
-            await evening.until(ada, lambda room: [one.who for one in room.hands()] == [ben])
+            await evening.until(ada, lambda room: [one.who for one in room.list_raised_hands()] == [ben])
             # The chair's phone is revoked. Gestures from before that stay valid, and later ones have no effect.
             setup.world.clock = ada.service.clock() - 60_000
             revoke(setup.world, BEN)
@@ -139,6 +143,6 @@ async def test_no_computer_can_raise_another_persons_hand(tmp_path: Path) -> Non
             assert evening.room(ada).places == {}
             await stream.send(frame(wrap(gesture, BEN, ADA.device())))
             assert await stream.receive(1024) is None
-        assert [one.who for one in evening.room(ada).hands()] == [ben]
+        assert [one.who for one in evening.room(ada).list_raised_hands()] == [ben]
         assert [one.peer for one in ada.peer_connections.list_blocked_peers()] == [setup.ben.peer]
         nursery.cancel_scope.cancel()

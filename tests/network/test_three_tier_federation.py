@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from node.demo.federation_councils import run_in_parallel
-from node.demo.village import Village
+from node.demo.village import DemoNetwork
 from tests.clocks import Clock
 
 PEOPLE = {"Mill": ("Ana", "Ben"), "Barn": ("Cleo", "Dan"), "Coast": ("Eva", "Finn")}
@@ -19,7 +19,7 @@ FINAL = ("--wait", "final", "--seconds", "200")
 class Tiers:
     """Councils on three tiers: Mill and Barn belong to the Valley, and the Valley and Coast belong to the Region."""
 
-    def __init__(self, village: Village) -> None:
+    def __init__(self, village: DemoNetwork) -> None:
         self.village = village
         village.build(list(PEOPLE))
         run_in_parallel(PEOPLE, self._found_commune)
@@ -90,7 +90,7 @@ class Tiers:
 
 @pytest.fixture
 def tiers(tmp_path: Path, village_clock: Clock) -> Iterator[Tiers]:
-    village = Village(tmp_path)
+    village = DemoNetwork(tmp_path)
     try:
         yield Tiers(village)
     finally:

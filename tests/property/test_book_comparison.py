@@ -8,7 +8,7 @@ from random import Random
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.accounting.book_comparison import HelpRecord, list_unmatched
+from node.accounting.book_comparison import InterCouncilEntry, list_unmatched
 
 NAMES = ("Mill", "Hill", "Port")
 PAIRS = list(permutations(NAMES, 2))
@@ -23,8 +23,8 @@ class Books:
     """
 
     def __init__(self) -> None:
-        self.own = defaultdict[tuple[str, str], list[HelpRecord]](list)
-        self.above: list[tuple[str, str, HelpRecord]] = []
+        self.own = defaultdict[tuple[str, str], list[InterCouncilEntry]](list)
+        self.above: list[tuple[str, str, InterCouncilEntry]] = []
         self._ids = count(1)
 
     def write(self, gave: str, had: str, minutes: int, day: str, book: str, of: bytes | None = None) -> None:
@@ -35,12 +35,12 @@ class Books:
         """
         id = next(self._ids).to_bytes(32)
         if book == "above":
-            self.above.append((gave, had, HelpRecord(day, id, minutes, of)))
+            self.above.append((gave, had, InterCouncilEntry(day, id, minutes, of)))
         else:
             us, them = (had, gave) if book == had else (gave, had)
-            self.own[us, them].append(HelpRecord(day, id, minutes if us == had else -minutes, of))
+            self.own[us, them].append(InterCouncilEntry(day, id, minutes if us == had else -minutes, of))
 
-    def there(self, us: str, them: str) -> list[HelpRecord]:
+    def there(self, us: str, them: str) -> list[InterCouncilEntry]:
         """Return the federation's records of help between two communes, with minutes as `us` would record them."""
         return [
             one._replace(minutes=one.minutes if had == us else -one.minutes)
@@ -101,13 +101,13 @@ def test_debts_in_a_ring_cancel_out_and_a_wrong_total_is_found(minutes: int) -> 
 
 def test_slightly_different_records_of_one_help_are_matched() -> None:
     ours = [
-        HelpRecord("2027-03-01", b"a", 120),
-        HelpRecord("2027-03-02", b"b", 60),
-        HelpRecord("2027-03-02", b"c", -60),
+        InterCouncilEntry("2027-03-01", b"a", 120),
+        InterCouncilEntry("2027-03-02", b"b", 60),
+        InterCouncilEntry("2027-03-02", b"c", -60),
     ]
     theirs = [
-        HelpRecord("2027-03-02", b"d", 135),
-        HelpRecord("2027-03-03", b"e", 60),
-        HelpRecord("2027-03-09", b"f", -60),
+        InterCouncilEntry("2027-03-02", b"d", 135),
+        InterCouncilEntry("2027-03-03", b"e", 60),
+        InterCouncilEntry("2027-03-09", b"f", -60),
     ]
     assert list_unmatched(ours, theirs) == ([ours[2]], [theirs[2]])

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.serialization.bundles import HeldHeads, format_slip
+from node.serialization.bundles import NodeLogHeads, format_slip
 from protocol.codec import encode
 from protocol.council.charter import FIRST_RULES
 from protocol.errors import Malformed
@@ -55,7 +55,7 @@ def bundles() -> dict[str, Any]:
         "have": {
             "council": world.council.id.hex(),
             "heads": [id.hex() for id in world.council.heads()],
-            "text": HeldHeads.from_council(world.council).text(),
+            "text": NodeLogHeads.from_council(world.council).text(),
         },
         "refused": [
             {"why": why, "data": b"".join(parts).hex(), "rule": _rule(b"".join(parts))} for why, parts in refused

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.serialization.bundles import HeldHeads
+from node.serialization.bundles import NodeLogHeads
 from node.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
 from protocol.codec import decode
 from protocol.council.operations.kinds import TellerKeys, enrolment_message
@@ -37,7 +37,7 @@ def papers() -> dict[str, Any]:
             council, "Mill Lane", membership, ana.device(), seed("epoch"), 7, nodes, newer=3
         ).text(),
         "mootway1": CouncilAddress(council, "Mill Lane", nodes).text(),
-        "moothave1": HeldHeads(council, (seed("head"),)).text(),
+        "moothave1": NodeLogHeads(council, (seed("head"),)).text(),
     }
     stolen = DeviceOffer(seed("another membership"), **ana.enrolment(membership))
     whole = texts["mootway1"]

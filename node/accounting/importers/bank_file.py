@@ -14,7 +14,7 @@ from typing import Final
 from zipfile import ZipFile
 
 from node.accounting.importers.bank_headings import COLUMN_HEADINGS
-from node.accounting.importers.bank_statement import Batch, Payment, Statement, add_closing_balance
+from node.accounting.importers.bank_statement import Payment, PaymentBatch, Statement, add_closing_balance
 from node.accounting.importers.qif import is_qif, qif_rows
 from node.accounting.importers.unknown_tables import read_tables, split_by_delimiter
 from node.spreadsheets.text_encoding import decode_lines
@@ -195,7 +195,7 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
     statements = sorted(
         statements, key=lambda statement: min((payment.day for payment in statement.payments), default="")
     )
-    payments, batches, seen = list[Payment](), list[Batch](), defaultdict[frozenset[str], set[bytes]](set)
+    payments, batches, seen = list[Payment](), list[PaymentBatch](), defaultdict[frozenset[str], set[bytes]](set)
     for statement in statements:
         # Duplicates are found for each account separately, because two accounts can be charged the same fee.
         known = seen[frozenset(balance.account for balance in statement.stated_balances)]
@@ -206,7 +206,7 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
                 payments.append(payment)
         known.update(mark for _, mark in marked)
         batches += [
-            Batch(
+            PaymentBatch(
                 batch.amount, range(new_indices[batch.parts.start], new_indices[batch.parts.start] + len(batch.parts))
             )
             for batch in statement.batches

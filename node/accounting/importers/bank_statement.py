@@ -46,7 +46,7 @@ class StatedBalance(NamedTuple):
     balance: Balance
 
 
-class Reading(NamedTuple):
+class TableInterpretation(NamedTuple):
     """One interpretation of a bank's table (its columns, signs and date order), with the payments that result.
 
     layout_text: the interpretation in one line, so that the bank's next file can be read in the same way.
@@ -62,7 +62,7 @@ class Reading(NamedTuple):
     missing: int = 0
 
 
-class Batch(NamedTuple):
+class PaymentBatch(NamedTuple):
     """Several payments that the bank booked as one sum, `amount`.
 
     parts: their indices in `Statement.payments`.
@@ -91,9 +91,9 @@ class Statement(NamedTuple):
     balance: Balance | None = None
     missing: int = 0
     layout_key: str = ""
-    choices: Sequence[Reading] = ()
+    choices: Sequence[TableInterpretation] = ()
     undated_lines: Sequence[int] = ()
-    batches: Sequence[Batch] = ()
+    batches: Sequence[PaymentBatch] = ()
     stated_balances: Sequence[StatedBalance] = ()
 
 

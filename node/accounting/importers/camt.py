@@ -9,8 +9,8 @@ from xml.parsers import expat
 
 from node.accounting.importers.bank_statement import (
     Balance,
-    Batch,
     Payment,
+    PaymentBatch,
     StatedBalance,
     Statement,
     add_closing_balance,
@@ -43,12 +43,12 @@ def read_camt(data: bytes) -> Statement:
     booked = [
         entry for entry in entries if (_read_text(entry, "Sts/Cd") or _read_text(entry, "Sts") or "BOOK") == "BOOK"
     ]
-    payments, batches = list[Payment](), list[Batch]()
+    payments, batches = list[Payment](), list[PaymentBatch]()
     for entry in booked:
         parts = list(_list_payments(entry))
         if len(parts) > 1:
             batches.append(
-                Batch(sum(payment.amount for payment in parts), range(len(payments), len(payments) + len(parts)))
+                PaymentBatch(sum(payment.amount for payment in parts), range(len(payments), len(payments) + len(parts)))
             )
         payments += parts
     return add_closing_balance(

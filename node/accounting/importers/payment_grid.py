@@ -210,7 +210,7 @@ def list_grids(rows: Sequence[Row]) -> Iterator[PaymentGrid]:
     points = {match[1] for _, row in rows for cell in row if (match := _CLEAR_DECIMALS.fullmatch(cell))}
     for month_first in (False, True):
         for point in points if len(points) == 1 else ",.":
-            grid = _GridReader(parser, month_first, point).grid(rows)
+            grid = _GridReader(parser, month_first, point).read_grid(rows)
             if grid is not None:
                 key = (tuple(grid.days), tuple(map(tuple, grid.figures.values())))
                 if key not in seen:
@@ -262,7 +262,7 @@ class _GridReader:
     def __init__(self, parser: _CellParser, month_first: bool, point: str) -> None:
         self._parser, self._month_first, self._point = parser, month_first, point
 
-    def grid(self, rows: Sequence[Row]) -> PaymentGrid | None:
+    def read_grid(self, rows: Sequence[Row]) -> PaymentGrid | None:
         day_columns = self._find_day_columns(rows)
         if not day_columns:
             return None

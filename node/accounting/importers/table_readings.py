@@ -44,7 +44,7 @@ class AmountLayout(NamedTuple):
     is_in_cents: bool = False
 
 
-class Proof(NamedTuple):
+class ConfirmedLayout(NamedTuple):
     """A layout of a bank's table that is confirmed because its amounts add up to the balances in the table.
 
     rows: the indexes of the rows with payments.
@@ -126,13 +126,13 @@ def list_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
                     yield AmountLayout(column, outgoing=other, is_inverted=True)
 
 
-def list_proofs(grid: PaymentGrid) -> list[Proof]:
+def list_proofs(grid: PaymentGrid) -> list[ConfirmedLayout]:
     """Return the ways to read a bank's table in which the amounts add up to the balances that the table states.
 
     Ways that result in the same payments are returned once.
     """
     sample, layouts = grid.take_first_rows(), list(list_layouts(grid))
-    proofs: dict[tuple[tuple[int, ...], tuple[int, ...]], Proof] = {}
+    proofs: dict[tuple[tuple[int, ...], tuple[int, ...]], ConfirmedLayout] = {}
     for layout in layouts:
         for fee in (None, *grid.figures):
             with_fee = layout._replace(fee=fee)
@@ -255,10 +255,10 @@ def _list_balance_rows(grid: PaymentGrid, column: int) -> list[int]:
 
 def _prove_by_running_balance(
     grid: PaymentGrid, layout: AmountLayout, balance_column: int, before: bool = False
-) -> Proof | None:
+) -> ConfirmedLayout | None:
     """Check a guess about a bank table's amount columns (`layout`) against a column with the running balance.
 
-    Return a `Proof` if each balance is the previous one plus the row's payment, otherwise None.
+    Return a `ConfirmedLayout` if each balance is the previous one plus the row's payment, otherwise None.
 
     before: whether the balances are those before each payment, as some Dutch banks state them.
     """
@@ -292,7 +292,7 @@ def _prove_by_running_balance(
     is_weak = has_few_digits or is_unsigned or is_circular or len({grid.days[row] for row in rows}) == 1
     if before and is_weak:
         return None
-    return Proof(layout, payment_rows, tuple(values[row] for row in payment_rows), closing, pending, is_weak)
+    return ConfirmedLayout(layout, payment_rows, tuple(values[row] for row in payment_rows), closing, pending, is_weak)
 
 
 def _list_closing_balances(balances: Sequence[int], amounts: Sequence[int], before: bool) -> Sequence[int]:
@@ -388,10 +388,10 @@ def _has_clear_direction(grid: PaymentGrid, layout: AmountLayout) -> bool:
     return min(grid.figures[layout.amount]) < 0
 
 
-def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> Proof | None:
+def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> ConfirmedLayout | None:
     """Check a guess about a bank table's amount columns (`layout`) against balances in its first and last rows.
 
-    Return a `Proof` if the opening balance plus all payments equals the closing balance, otherwise None. The first and
+    Return a `ConfirmedLayout` if the opening balance plus all payments equals the closing balance, otherwise None. The first and
     last rows may also include totals.
     """
     values = compute_amounts(grid, layout)
@@ -404,7 +404,7 @@ def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> Proof | None
             is_labeled = all(not NON_PAYMENT_WORDS.isdisjoint(map(normalize_words, row)) for row in outer)
             if payment_rows and (is_labeled or _count_digits(values[index] for index in payment_rows) >= _MIN_DIGITS):
                 closing = _add_closing_balances(grid, parts, [end[1] for end in ends if end is not None])
-                return Proof(
+                return ConfirmedLayout(
                     layout,
                     tuple(payment_rows),
                     tuple(values[index] for index in payment_rows),
@@ -448,10 +448,10 @@ def _has_distinct_column(grid: PaymentGrid, inner: Sequence[int], outer: Sequenc
     )
 
 
-def _prove_by_surrounding_balances(grid: PaymentGrid, layout: AmountLayout) -> Proof | None:
+def _prove_by_surrounding_balances(grid: PaymentGrid, layout: AmountLayout) -> ConfirmedLayout | None:
     """Check a guess about a bank table's amount columns (`layout`) against the balances above and below the table.
 
-    Return a `Proof` if the opening balance plus all payments equals the closing balance, otherwise None.
+    Return a `ConfirmedLayout` if the opening balance plus all payments equals the closing balance, otherwise None.
     """
     values = compute_amounts(grid, layout)
     before = [amount for words, amount in grid.surrounding_amounts if _mentions_heading(words, "before")]
@@ -460,7 +460,7 @@ def _prove_by_surrounding_balances(grid: PaymentGrid, layout: AmountLayout) -> P
     if closing is None or not sum(values) or _count_digits(values) < _MIN_DIGITS:
         return None
     rows = tuple(row for row, value in enumerate(values) if value)
-    return Proof(layout, rows, tuple(values[row] for row in rows), closing)
+    return ConfirmedLayout(layout, rows, tuple(values[row] for row in rows), closing)
 
 
 def _mentions_heading(words: str, kind: str) -> bool:

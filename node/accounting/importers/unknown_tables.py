@@ -20,7 +20,7 @@ from node.accounting.importers.bank_headings import (
     PENDING_WORDS,
     is_balance,
 )
-from node.accounting.importers.bank_statement import Balance, Payment, Reading, Statement, to_smallest_unit
+from node.accounting.importers.bank_statement import Balance, Payment, Statement, TableInterpretation, to_smallest_unit
 from node.accounting.importers.known_headings import has_clear_headings
 from node.accounting.importers.partial_dates import complete_dates
 from node.accounting.importers.payment_grid import (
@@ -35,7 +35,7 @@ from node.accounting.importers.payment_grid import (
 )
 from node.accounting.importers.table_readings import (
     AmountLayout,
-    Proof,
+    ConfirmedLayout,
     compute_amounts,
     contradicts_headings,
     find_closing_balance,
@@ -194,7 +194,7 @@ def _drop_unlikely_date_order(grids: list[PaymentGrid], unit: str | None) -> lis
     return [candidate for candidate in grids if not candidate.month_first] if is_day_first else grids
 
 
-def _read_by_headings(grids: Sequence[PaymentGrid], unit: str | None) -> Reading | None:
+def _read_by_headings(grids: Sequence[PaymentGrid], unit: str | None) -> TableInterpretation | None:
     """Return the reading of a bank's table that its headings describe, or None unless they allow exactly one."""
     scored = (
         (_score_layout(grid, layout), _read_by_layout(grid, layout, unit))
@@ -206,11 +206,13 @@ def _read_by_headings(grids: Sequence[PaymentGrid], unit: str | None) -> Reading
     return readings[0] if len(readings) == 1 and readings[0].payments else None
 
 
-def _has_same_payments(first: Reading, second: Reading) -> bool:
+def _has_same_payments(first: TableInterpretation, second: TableInterpretation) -> bool:
     return [payment[:3] for payment in first.payments] == [payment[:3] for payment in second.payments]
 
 
-def _build_statement(reading: Reading, layout_key: str, grid: PaymentGrid, choices: list[Reading]) -> Statement:
+def _build_statement(
+    reading: TableInterpretation, layout_key: str, grid: PaymentGrid, choices: list[TableInterpretation]
+) -> Statement:
     return Statement(
         reading.payments,
         reading.pending,
@@ -232,18 +234,20 @@ def _get_layout_key(grid: PaymentGrid) -> str:
     return f"{max(len(row) for _, row in grid.rows)}:{grid.day_columns}:{list(grid.figures)}"
 
 
-def _list_distinct(scored: Iterable[tuple[float, Reading]]) -> list[Reading]:
+def _list_distinct(scored: Iterable[tuple[float, TableInterpretation]]) -> list[TableInterpretation]:
     """Return the possible readings of a file, the most likely first. Readings with the same payments are returned once.
 
     scored: each reading with its score.
     """
-    distinct: dict[tuple[object, ...], Reading] = {}
+    distinct: dict[tuple[object, ...], TableInterpretation] = {}
     for _, reading in sorted(scored, key=lambda pair: -pair[0]):
         distinct.setdefault(tuple(payment[:3] for payment in reading.payments), reading)
     return list(distinct.values())
 
 
-def _list_proven(proofs: Sequence[tuple[PaymentGrid, Proof]], unit: str | None) -> Iterator[tuple[float, Reading]]:
+def _list_proven(
+    proofs: Sequence[tuple[PaymentGrid, ConfirmedLayout]], unit: str | None
+) -> Iterator[tuple[float, TableInterpretation]]:
     errors, count = list[Malformed](), 0
     for grid, proof in proofs:
         try:
@@ -255,7 +259,7 @@ def _list_proven(proofs: Sequence[tuple[PaymentGrid, Proof]], unit: str | None) 
         raise errors[0]
 
 
-def _read_by_proof(grid: PaymentGrid, proof: Proof, unit: str | None) -> Reading:
+def _read_by_proof(grid: PaymentGrid, proof: ConfirmedLayout, unit: str | None) -> TableInterpretation:
     payments = list(_list_payments(grid, proof.rows, proof.values, unit))
     day = max(grid.days[row] for row in proof.rows)
     closing = to_smallest_unit(Fraction(proof.closing, PARTS_PER_UNIT), payments[0].unit, 0)
@@ -263,7 +267,9 @@ def _read_by_proof(grid: PaymentGrid, proof: Proof, unit: str | None) -> Reading
     layout_text = _format_layout(grid, proof.layout) + _PROVEN_SUFFIX * (
         _list_payment_rows(grid, proof.layout) != list(proof.rows)
     )
-    return Reading(layout_text, payments, proof.pending, Balance(day.isoformat(), payments[0].unit, closing))
+    return TableInterpretation(
+        layout_text, payments, proof.pending, Balance(day.isoformat(), payments[0].unit, closing)
+    )
 
 
 def _format_layout(grid: PaymentGrid, layout: AmountLayout) -> str:
@@ -274,7 +280,7 @@ def _format_layout(grid: PaymentGrid, layout: AmountLayout) -> str:
     return " ".join(str(value) for value in (*layout, grid.month_first, grid.point))
 
 
-def _list_guesses(grids: Sequence[PaymentGrid], unit: str | None) -> Iterator[tuple[float, Reading]]:
+def _list_guesses(grids: Sequence[PaymentGrid], unit: str | None) -> Iterator[tuple[float, TableInterpretation]]:
     scored = ((_score_layout(grid, layout), grid, layout) for grid in grids for layout in _list_possible_layouts(grid))
     errors, count = list[Malformed](), 0
     for score, grid, layout in sorted(scored, key=lambda item: -item[0])[:40]:
@@ -333,16 +339,16 @@ def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
     )
 
 
-def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -> Reading:
+def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -> TableInterpretation:
     values, rows = compute_amounts(grid, layout), _list_payment_rows(grid, layout)
     payments = list(_list_payments(grid, rows, [values[row] for row in rows], unit))
     pending = sum(_list_pending(grid))
     ends = find_closing_balance(grid, layout, rows) if payments else None
     if ends is None:
-        return Reading(_format_layout(grid, layout), payments, pending)
+        return TableInterpretation(_format_layout(grid, layout), payments, pending)
     closing, missing = (to_smallest_unit(Fraction(value, PARTS_PER_UNIT), payments[0].unit, 0) for value in ends)
     balance = Balance(max(payment.day for payment in payments), payments[0].unit, closing)
-    return Reading(_format_layout(grid, layout), payments, pending, balance, missing)
+    return TableInterpretation(_format_layout(grid, layout), payments, pending, balance, missing)
 
 
 def _list_payment_rows(grid: PaymentGrid, layout: AmountLayout) -> list[int]:

@@ -32,7 +32,7 @@ class PlannedMove(msgspec.Struct, frozen=True):
     until: int
 
 
-class GroupsStatus(NamedTuple):
+class MoveBlockers(NamedTuple):
     """The reasons why a hosted council cannot move to its own computer yet: it waits for its members' private groups.
 
     until: when it stops waiting for groups that have not answered or are being copied (ms), or None if it waits for
@@ -99,7 +99,7 @@ def has_answered(service: CouncilService, move: PlannedMove, group: Council, mem
     return is_moving_along(group, move) or service.load_fact(get_staying_fact(move, member)) is not None
 
 
-def get_groups_status(local: NodeContext) -> GroupsStatus:
+def get_groups_status(local: NodeContext) -> MoveBlockers:
     """Return what delays the move of a hosted council from this server to a computer of its own.
 
     The move waits for its members' private groups to decide whether they move too, and for their open ballots.
@@ -107,14 +107,14 @@ def get_groups_status(local: NodeContext) -> GroupsStatus:
     service = local.service
     move = find_planned_move(service)
     if move is None:
-        return GroupsStatus()
+        return MoveBlockers()
     groups = [council for council in service.councils.values() if council.charter.chooses]
     # Operations after the first copy are sent when the council's move is completed.
     moving = [group for group in groups if is_moving_along(group, move)]
     is_waiting = any(not local.network.had_copy(group.id, move.node) for group in moving) or any(
         not has_answered(service, move, group, member) for group in groups for member in group.head.members
     )
-    return GroupsStatus(
+    return MoveBlockers(
         move.until if is_waiting and service.clock() < move.until else None, any(map(list_open_votes, moving))
     )
 

@@ -41,7 +41,7 @@ def heads(local: NodeDependency, council: FromPath[str]) -> HeadsAnswer:
         council=council,
         operations=len(target),
         heads=[format_operation_id(id) for id in target.heads()],
-        have=bundles.HeldHeads.from_council(target).text(),
+        have=bundles.NodeLogHeads.from_council(target).text(),
     )
 
 

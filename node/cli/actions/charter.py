@@ -57,7 +57,7 @@ _REVIEW_OPTIONS: Final = (
     (
         "review-time",
         "SPAN",
-        'The minimum time, such as 14d, that is allowed for reconsidering a text. This applies when the reviewer sends a text back to the member councils for a second approval.',
+        "The minimum time, such as 14d, that is allowed for reconsidering a text. This applies when the reviewer sends a text back to the member councils for a second approval.",
     ),
 )
 _DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {
@@ -121,7 +121,7 @@ def ballot_terms_options(function: _F) -> _F:
         "--extensions",
         type=click.IntRange(0, 10),
         metavar="N",
-        help='A vote is extended if the counting computer is not running when the vote should end. N is the maximum number of extensions.',
+        help="A vote is extended if the counting computer is not running when the vote should end. N is the maximum number of extensions.",
     )(function)
     function = click.option(
         "--supporters",

@@ -156,7 +156,7 @@ def found_with_charter(
     from protocol.log.operation import Draft
 
     context = _parse_or_create_nonce(nonce, tellers)
-    offers = _tellers(tellers, context)
+    offers = _parse_teller_offers(tellers, context)
     charter = charter_for(choose_teller_profile(len(offers) or 1, may_be_off))
     founders = prepare_founders(caller, people) if people else [prepare_first_run(caller)]
     client = connect_or_start_node(caller.config())
@@ -234,7 +234,7 @@ def _parse_or_create_nonce(nonce: str | None, tellers: Sequence[str]) -> bytes:
     return context
 
 
-def _tellers(texts: Sequence[str], context: bytes) -> "list[TellerKeys]":
+def _parse_teller_offers(texts: Sequence[str], context: bytes) -> "list[TellerKeys]":
     from node.serialization.key_offers import TellerOffer
 
     keys = []

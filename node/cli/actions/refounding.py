@@ -63,7 +63,7 @@ def refound_council(
         )
 
     if folder is not None:
-        _prepare(Path(folder))
+        _prepare_ticket_folder(Path(folder))
     founder_options = ("nonce", "tellers", "may_be_off", "as_name", "no_node")
     founded = found_with_charter(caller, charter, **{name: params[name] for name in founder_options})
     lines = client.get("/v1/councils", list[CouncilLine])
@@ -108,7 +108,7 @@ def _create_single_use_ticket(signer: Signer) -> str:
     return tickets.format_ticket(create_ticket(signer, 1, None)[1])
 
 
-def _prepare(folder: Path) -> None:
+def _prepare_ticket_folder(folder: Path) -> None:
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     except OSError as fault:

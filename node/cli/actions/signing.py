@@ -270,7 +270,7 @@ class Signer:
         attached: its attachments.
         """
         contents = tuple(attached.contents) if attached is not None else ()
-        envelope = self._signed(kind, body, contents, needs)
+        envelope = self._build_signed(kind, body, contents, needs)
         operation = submit_operation(self.client, envelope, contents)
         save_offline_copy(self.client, self.council.council, operation)
         return operation
@@ -285,7 +285,7 @@ class Signer:
         from protocol.codec import encode
         from protocol.ids import format_operation_id as operation_text
 
-        envelopes = [self._signed(kind, body, (), needs) for body, needs in bodies]
+        envelopes = [self._build_signed(kind, body, (), needs) for body, needs in bodies]
         ordered = sorted(envelopes, key=lambda outcome: (outcome.operation.depth, outcome.operation.id))
         reply = self.client.send(
             f"{self.path}/operations", encode([envelope.encode() for envelope in ordered]), BundleTaken
@@ -299,7 +299,7 @@ class Signer:
             save_offline_copy(self.client, self.council.council, operation)
         return operations
 
-    def _signed(
+    def _build_signed(
         self,
         kind: str,
         body: "Body | Callable[[DraftAnswer], Body]",

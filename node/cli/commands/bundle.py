@@ -78,7 +78,7 @@ def write(caller: CommandContext, file: str, have: str | None) -> None:
         bytes: The size of the file.
         operations: How many signed records the file contains.
     """
-    from node.serialization.bundles import HeldHeads
+    from node.serialization.bundles import NodeLogHeads
     from protocol.ids import format_operation_id, parse_operation_id
     from protocol.log.bundle import Bundle
 
@@ -86,7 +86,7 @@ def write(caller: CommandContext, file: str, have: str | None) -> None:
     line = pick_council(client, caller.council)
     head_ids = None
     if have is not None:
-        held = HeldHeads.parse(have)
+        held = NodeLogHeads.parse(have)
         if held.council != parse_operation_id(line.council):
             raise Refused(
                 "bundle-for",

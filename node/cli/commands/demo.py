@@ -11,7 +11,7 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.errors import Refused
 
 if TYPE_CHECKING:
-    from node.demo.village import Village
+    from node.demo.village import DemoNetwork
 
 
 @click.command("demo", short_help="Watch three simulated councils decide something together.")
@@ -70,7 +70,7 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
 
     from node.demo.federation_story import FerryStory
     from node.demo.street_story import StreetStory
-    from node.demo.village import Village, interrupt_on_termination
+    from node.demo.village import DemoNetwork, interrupt_on_termination
 
     interrupt_on_termination()
     narrate: Callable[[str], None] = (lambda line: None) if caller.as_json else click.echo
@@ -78,7 +78,7 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
         if keep is not None and keep.exists() and any(keep.iterdir()):
             raise Refused("demo-folder", f"{keep} is not empty. Choose a new folder.")
         folder = (keep or Path(temporary)).absolute()
-        village = Village(folder)
+        village = DemoNetwork(folder)
         if hall:
             return _run_hall_demo(village, narrate, as_json=caller.as_json)
         if host:
@@ -97,7 +97,7 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
     return None
 
 
-def _run_hall_demo(village: "Village", narrate: Callable[[str], None], *, as_json: bool) -> None:
+def _run_hall_demo(village: "DemoNetwork", narrate: Callable[[str], None], *, as_json: bool) -> None:
     """Run the demo of Mill Street, a council of neighbours, and serve its web pages until Ctrl+C.
 
     Every browser that opens the printed address can sign in as the example member Nina.
@@ -113,7 +113,7 @@ def _run_hall_demo(village: "Village", narrate: Callable[[str], None], *, as_jso
     started, street = time.monotonic(), MillStreet(village, narrate)
     try:
         street.play()
-        door = street.doorway()
+        door = street.create_sign_in()
         address = door.address()
         if as_json:
             seconds = round(time.monotonic() - started, 1)
@@ -132,7 +132,7 @@ def _run_hall_demo(village: "Village", narrate: Callable[[str], None], *, as_jso
         village.close()
 
 
-def _host(village: "Village", narrate: Callable[[str], None], *, as_json: bool) -> None:
+def _host(village: "DemoNetwork", narrate: Callable[[str], None], *, as_json: bool) -> None:
     """Run the demo of a server that hosts groups until Ctrl+C, and admit everyone who joins the example group.
 
     village: the nodes of the demo.

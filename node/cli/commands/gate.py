@@ -91,7 +91,7 @@ def use(caller: CommandContext, invitation: tuple[str, ...], instead: bool) -> N
     return None
 
 
-@command.command("leave", short_help='After changing gates, disconnect your hall from the old gate.')
+@command.command("leave", short_help="After changing gates, disconnect your hall from the old gate.")
 @click.option(
     "--last",
     is_flag=True,

@@ -23,7 +23,7 @@ _MAX_LISTS: Final = 32
 """The maximum number of lists kept for a council. There is one list for each app and language."""
 
 
-class Changes(msgspec.Struct, frozen=True, omit_defaults=True):
+class EntryChanges(msgspec.Struct, frozen=True, omit_defaults=True):
     """The changes in the entries of an app since a page's last request.
 
     An app is an HTML file that came with a proposal, and an entry is something that a member posted with it.
@@ -91,23 +91,23 @@ class _EntryList:
             self.number = next_number
         self.seen = service.changed
 
-    def get_changes_since(self, mark: str) -> Changes:
+    def get_changes_since(self, mark: str) -> EntryChanges:
         """Return which of the members' posts in an app were added, changed or removed since a page last asked.
 
-        mark: the `Changes.mark` that the page got then. If it is empty or from another cache, all posts are returned.
+        mark: the `EntryChanges.mark` that the page got then. If it is empty or from another cache, all posts are returned.
         """
         token, _, digits = mark.partition(".")
         current_mark = f"{self.token}.{self.number}"
         if token != self.token or not digits.isdecimal():
-            return Changes(current_mark, [msgspec.Raw(entry.data) for entry in self.entries.values()])
+            return EntryChanges(current_mark, [msgspec.Raw(entry.data) for entry in self.entries.values()])
         last_number = int(digits)
         changed = [
             (index, entry.data) for index, entry in enumerate(self.entries.values()) if entry.since > last_number
         ]
         removed = [format_operation_id(id) for id, number in self.gone.items() if number > last_number]
         if not changed and not removed:
-            return Changes(current_mark, None)
-        return Changes(
+            return EntryChanges(current_mark, None)
+        return EntryChanges(
             current_mark, [msgspec.Raw(data) for _, data in changed], [index for index, _ in changed], removed
         )
 
@@ -115,12 +115,12 @@ class _EntryList:
 _ENTRY_LISTS: "WeakKeyDictionary[Council, dict[tuple[bytes, str], _EntryList]]" = WeakKeyDictionary()
 
 
-def get_app_changes(service: CouncilService, council: Council, proposal: bytes, mark: str = "") -> Changes:
+def get_app_changes(service: CouncilService, council: Council, proposal: bytes, mark: str = "") -> EntryChanges:
     """Return everything that members posted with the app of a proposal, or only what has changed.
 
     The app is an HTML file that came with the proposal.
 
-    mark: the version of the list that the caller already has (`Changes.mark`); empty for the whole list.
+    mark: the version of the list that the caller already has (`EntryChanges.mark`); empty for the whole list.
     """
     cache, key = _ENTRY_LISTS.setdefault(council, {}), (proposal, audience_language(service).code)
     # Reinserting the list moves it to the end, so that the least recently used lists are evicted.

@@ -147,7 +147,7 @@ async def serve_app_frame(
 def serve_app_entries(visit: VisitDependency, proposal: FromPath[str], have: FromQuery[str] = "") -> Response[bytes]:
     """Return everything that members posted with an app (an HTML file), or what has changed since a page last asked.
 
-    have: identifies the version of the list that the page already has, empty for none (see `Changes`).
+    have: identifies the version of the list that the page already has, empty for none (see `EntryChanges`).
     """
     return _build_json_response(get_app_changes(visit.service, visit.council, parse_operation_id(proposal), have))
 

@@ -35,7 +35,7 @@ def command(caller: CommandContext, file: Path) -> None:
     import time
 
     from node.demo.app_trial import AppTrial
-    from node.demo.village import Village, interrupt_on_termination
+    from node.demo.village import DemoNetwork, interrupt_on_termination
     from node.features.app.app_html import MAX_APP_BYTES, decode_app_html
     from protocol.ids import format_operation_id
 
@@ -51,7 +51,7 @@ def command(caller: CommandContext, file: Path) -> None:
         click.echo(line, err=caller.as_json)
 
     with tempfile.TemporaryDirectory(prefix="folkmoot-app-") as folder:
-        trial = AppTrial(Village(Path(folder)))
+        trial = AppTrial(DemoNetwork(Path(folder)))
         try:
             echo("Starting three computers. This takes a moment ...")
             trial.begin(file)

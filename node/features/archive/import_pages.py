@@ -28,7 +28,7 @@ _DISK_FACTOR: Final = 2
 _MAX_PEOPLE: Final = 200
 
 
-class FoundGroup(msgspec.Struct, frozen=True):
+class GroupPreview(msgspec.Struct, frozen=True):
     """The new texts of one group in the imported files, such as a Loomio subgroup.
 
     words: a summary for the preview, such as `12 texts from 2019 to 2023`.
@@ -40,7 +40,7 @@ class FoundGroup(msgspec.Struct, frozen=True):
     pages: list[NewPage]
 
 
-class FoundTexts(msgspec.Struct, frozen=True):
+class ImportPreview(msgspec.Struct, frozen=True):
     """A preview of the files that a member wants to import into the archive.
 
     archive: the id of the existing archive that they extend, or None.
@@ -53,7 +53,7 @@ class FoundTexts(msgspec.Struct, frozen=True):
 
     title: str
     archive: str | None
-    groups: list[FoundGroup]
+    groups: list[GroupPreview]
     told: list[str]
     authors: list[str]
     people: list[str]
@@ -95,11 +95,11 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
     several = len(source.groups) > 1
     authors = Counter(post.by for group in source.groups for entry in group.entries for post in entry.posts if post.by)
     return Response(
-        FoundTexts(
+        ImportPreview(
             title=source.title or language.gettext("Archive"),
             archive=comparison.archive,
             groups=[
-                FoundGroup(_describe_group(group, pages, language, several=several), not group.is_closed, pages)
+                GroupPreview(_describe_group(group, pages, language, several=several), not group.is_closed, pages)
                 for group, pages in zip(source.groups, comparison.groups, strict=True)
                 if pages
             ],

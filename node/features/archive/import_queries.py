@@ -41,7 +41,7 @@ class NewPage(msgspec.Struct, frozen=True):
     old: tuple[str, int] | None = None
 
 
-class Comparison(msgspec.Struct):
+class ImportComparison(msgspec.Struct):
     """The result of comparing imported files with the council's archives.
 
     archive: the id of the archive that the files extend, None for a new one.
@@ -70,7 +70,7 @@ class _KnownEntry(msgspec.Struct):
 
 async def compare_with_archives(
     service: CouncilService, council: Council, me: Membership, source: Source
-) -> Comparison:
+) -> ImportComparison:
     """Compare imported files (`source`) with the council's archives, and return the pages that are new or changed.
 
     If the member `me` has imported an earlier copy of the files, the pages go to the same archive. Posts that were
@@ -80,7 +80,7 @@ async def compare_with_archives(
     known = await _load_known_entries(service, council, {entry.source for group in sources for entry in group})
     own_archives = Counter(copy.archive.id for copies in known.values() for copy in copies if copy.archive.by == me)
     target = council.archives.find(own_archives.most_common(1)[0][0]) if own_archives else None
-    comparison = Comparison(None if target is None else format_operation_id(target.id), [])
+    comparison = ImportComparison(None if target is None else format_operation_id(target.id), [])
     number = 0 if target is None else 1 + max((entry for entry, _ in target.pages), default=-1)
     for group in sources:
         pages = list[NewPage]()

@@ -145,7 +145,7 @@ class ChangedPage(msgspec.Struct, frozen=True):
     old: tuple[str, int]
 
 
-class Removal(msgspec.Struct, frozen=True):
+class RemovalRequest(msgspec.Struct, frozen=True):
     """A request to remove texts from an archive.
 
     by: the name of the author whose posts are removed.
@@ -157,7 +157,7 @@ class Removal(msgspec.Struct, frozen=True):
 
 
 @post("/c/{council:str}/archive/{archive:str}/without", status_code=200, sync_to_thread=False)
-def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[Removal]) -> list[ChangedPage]:
+def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[RemovalRequest]) -> list[ChangedPage]:
     """Draft the removal of one author's posts, or of one discussion or document, from an archive of imported texts.
 
     An archive stores its texts in signed pages. Return a replacement for each page that changes. Nothing is removed

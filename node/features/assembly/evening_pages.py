@@ -40,7 +40,7 @@ def list_vote_minutes(rules: AssemblyRules) -> list[int]:
     return sorted({max(shortest, minutes) for minutes in VOTE_MINUTES})
 
 
-class Answerer(NamedTuple):
+class RepresentedVoter(NamedTuple):
     """A person for whom the reader votes: themselves, or a member whose proxy they are.
 
     who: None for the reader.
@@ -72,7 +72,7 @@ class OpenVote(NamedTuple):
     shares: str
     is_quorate: bool
     has_answered: bool
-    answerers: list[Answerer]
+    answerers: list[RepresentedVoter]
     is_simple: bool
     is_secret: bool
     missing: list[str]
@@ -91,13 +91,15 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
     question = get_ballot_question(ballot.body, ballot.charter)
     own_votes = choose_casts(proxies.list_own_votes(council, ballot, visit.me))
     answerers = [
-        Answerer(None, build_ballot_form(question, visit.me, ballot.id, own_votes[0].choice if own_votes else None))
+        RepresentedVoter(
+            None, build_ballot_form(question, visit.me, ballot.id, own_votes[0].choice if own_votes else None)
+        )
     ]
     for owner in proxies.list_owners(council, assembly, visit.me):
         if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner):
             vote = proxies.find_proxy_vote(council, ballot, owner, visit.me)
             form = build_ballot_form(question, owner, ballot.id, None if vote is None else vote.choice)
-            answerers.append(Answerer(visit.names.person(owner), form))
+            answerers.append(RepresentedVoter(visit.names.person(owner), form))
     shares = count_shares(ballot, answered)
     return OpenVote(
         status,

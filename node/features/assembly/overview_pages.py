@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from datetime import date
 
-from node.features import Beginning, DayEntry, DayPart, PastEvent, SharedItem
+from node.features import Beginning, DayEntry, DayEntryDetail, PastEvent, SharedItem
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
 from node.parsing.dates import today
@@ -46,7 +46,10 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
         if 0 <= (day - first).days < days and queries.get_stage(assembly, reader.now) != "cancelled":
             page = f"assembly/{format_operation_id(assembly.id)}"
             place = queries.load_place(visit.service, visit.council, assembly)
-            parts = [DayPart(language.hour(assembly.body.begins), page), *([DayPart(place)] if place else [])]
+            parts = [
+                DayEntryDetail(language.hour(assembly.body.begins), page),
+                *([DayEntryDetail(place)] if place else []),
+            ]
             yield DayEntry(day, "ours", language.gettext("Assembly"), parts)
 
 

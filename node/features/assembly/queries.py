@@ -36,7 +36,7 @@ yet.
 """
 
 
-class Notice(NamedTuple):
+class NoticeConfirmations(NamedTuple):
     """The tellers' confirmations that they received an assembly's invitation, which prove the notice period.
 
     confirmed: how many tellers confirmed in time.
@@ -172,22 +172,22 @@ def suggest_chairs(council: Council, me: Membership) -> list[Membership]:
     return [*candidates][:2]
 
 
-def build_notice(council: Council, assembly: Assembly) -> Notice:
+def build_notice(council: Council, assembly: Assembly) -> NoticeConfirmations:
     """Return the tellers' confirmations that they received an assembly's invitation in time.
 
     Confirmations count together only if their authors were all tellers in the same epoch, at or after the invitation.
     """
     latest = assembly.body.begins - 1000 * get_rules(council, assembly).notice
     in_time = sorted((time, id, teller) for id, (teller, time) in assembly.confirmed.items() if time <= latest)
-    best = Notice(0, TELLER_PROFILES[council.branch.links[-1].profile].q, None, ())
+    best = NoticeConfirmations(0, TELLER_PROFILES[council.branch.links[-1].profile].q, None, ())
     for link in council.branch.links[assembly.epoch :]:
         tellers, needed = {teller.key for teller in link.tellers}, TELLER_PROFILES[link.profile].q
         earliest = {teller: (time, id) for time, id, teller in reversed(in_time) if teller in tellers}
         chosen = sorted(earliest.values())[:needed]
         if len(chosen) == needed:
-            return Notice(len(earliest), needed, chosen[-1][0], tuple(sorted(id for _, id in chosen)))
+            return NoticeConfirmations(len(earliest), needed, chosen[-1][0], tuple(sorted(id for _, id in chosen)))
         if len(earliest) > best.confirmed:
-            best = Notice(len(earliest), needed, None, ())
+            best = NoticeConfirmations(len(earliest), needed, None, ())
     return best
 
 

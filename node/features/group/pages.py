@@ -84,7 +84,7 @@ class Admission(msgspec.Struct, frozen=True):
     joined: bool
 
 
-class ChoiceReference(msgspec.Struct, frozen=True):
+class InvitationReference(msgspec.Struct, frozen=True):
     """The id of the operation that invited someone to a group (`council.choose`)."""
 
     choice: str
@@ -143,12 +143,12 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
             yield _build_choice_card(visit, choice)
 
 
-def _list_own_choices(visit: Visit) -> list[queries.Choice]:
+def _list_own_choices(visit: Visit) -> list[queries.Invitee]:
     is_person = visit.council.head.members[visit.me].seat is None
     return queries.list_choices_of(visit.service, visit.person) if is_person else []
 
 
-def _build_choice_card(visit: Visit, choice: queries.Choice) -> AnswerForm:
+def _build_choice_card(visit: Visit, choice: queries.Invitee) -> AnswerForm:
     language, group = get_reader(visit).language, choice.group
     names = PeopleNames(visit.service, group)
     name = " ".join(group.charter.name.split())
@@ -379,7 +379,7 @@ def _is_admitted_at_once(group: Council, acceptance: Operation) -> bool:
 
 
 @post("/c/{council:str}/groups/refuse", status_code=200, sync_to_thread=False)
-def refuse_group(visit: VisitDependency, data: JSONBody[ChoiceReference]) -> Accepted:
+def refuse_group(visit: VisitDependency, data: JSONBody[InvitationReference]) -> Accepted:
     """Record that the signed-in member declines an invitation to a group.
 
     The group's members see that, and the invitation stays valid.

@@ -24,7 +24,7 @@ class DeviceGrant(NamedTuple):
     grant: bytes
 
 
-class Choice(NamedTuple):
+class Invitee(NamedTuple):
     """A person who was asked to join a group and is not a member of it.
 
     id: the operation that chose them.
@@ -66,7 +66,7 @@ def find_device_grant(
     return None
 
 
-def list_choices(service: CouncilService, group: Council) -> Iterator[Choice]:
+def list_choices(service: CouncilService, group: Council) -> Iterator[Invitee]:
     """Yield the people who were asked to join a group and have not joined."""
     if not group.charter.chooses:
         return
@@ -80,10 +80,10 @@ def list_choices(service: CouncilService, group: Council) -> Iterator[Choice]:
         state: Literal["asked", "refused", "waiting"] = (
             "waiting" if id in accepted else "refused" if refused else "asked"
         )
-        yield Choice(group, id, choice.person, invitation.inviter, state)
+        yield Invitee(group, id, choice.person, invitation.inviter, state)
 
 
-def list_choices_of(service: CouncilService, person: bytes) -> list[Choice]:
+def list_choices_of(service: CouncilService, person: bytes) -> list[Invitee]:
     """List a person's invitations to groups on this node, one for each group."""
     by_group = {
         choice.group.id: choice

@@ -155,7 +155,7 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help='Say which member was involved in help between two councils.')
+@click.command("whose", short_help="Say which member was involved in help between two councils.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council

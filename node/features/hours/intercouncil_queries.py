@@ -5,7 +5,7 @@ A seat is a council's membership in its parent council.
 
 from collections.abc import Iterator
 
-from node.accounting.book_comparison import HelpRecord, list_unmatched
+from node.accounting.book_comparison import InterCouncilEntry, list_unmatched
 from node.api.messages.people import PeopleNames
 from node.api.queries.mandates import get_delegate_name, list_delegate_seats
 from node.api.queries.seats import find_seat
@@ -91,7 +91,9 @@ def _compare_with_seat(
     )
 
 
-def _list_given_hours(council: Council, account: Account, counterpart: Account | None = None) -> Iterator[HelpRecord]:
+def _list_given_hours(
+    council: Council, account: Account, counterpart: Account | None = None
+) -> Iterator[InterCouncilEntry]:
     """Yield the hours that an account gave or received, optionally only those exchanged with `counterpart`.
 
     This includes entries that are not confirmed yet, unless someone denies them.
@@ -102,10 +104,10 @@ def _list_given_hours(council: Council, account: Account, counterpart: Account |
         if entry.body.unit != MINUTES or account not in lines or (counterpart is not None and counterpart not in lines):
             continue
         if book.counts(entry.id) or not book.said(entry.id, no=True):
-            yield HelpRecord(entry.body.day, entry.id, lines[account], entry.body.mark)
+            yield InterCouncilEntry(entry.body.day, entry.id, lines[account], entry.body.mark)
 
 
-def _build_entries(records: list[HelpRecord]) -> list[ApartAnswer]:
+def _build_entries(records: list[InterCouncilEntry]) -> list[ApartAnswer]:
     return [
         ApartAnswer(entry=format_operation_id(record.id), day=record.day, minutes=record.minutes) for record in records
     ]

@@ -31,7 +31,7 @@ _RATED_DIVISOR: Final = 3
 Marks = Mapping[Membership, AnswerChoice]
 
 
-class IdeaOrder(NamedTuple):
+class IdeaRanking(NamedTuple):
     """The ids of a question's ideas in ranked order.
 
     shown: those that the page displays.
@@ -73,7 +73,7 @@ def compute_resistance(
     return Fraction(against + extra, len(marks) + extra)
 
 
-def order_ideas(marks: Mapping[bytes, Marks], participants: Collection[Membership]) -> IdeaOrder:
+def order_ideas(marks: Mapping[bytes, Marks], participants: Collection[Membership]) -> IdeaRanking:
     """Rank ideas by their resistance, the lowest first. Ideas that few people have rated come last.
 
     marks: idea -> member -> rating (yes, OK or no). Callers leave out replaced ideas, and an author's ideas beyond the
@@ -84,9 +84,9 @@ def order_ideas(marks: Mapping[bytes, Marks], participants: Collection[Membershi
     resistance = {idea: compute_resistance(ratings, len(participants), objections) for idea, ratings in marks.items()}
     ranked = sorted(marks, key=lambda idea: (_has_few_ratings(marks[idea], len(participants)), resistance[idea], idea))
     if len(ranked) <= _MAX_SHOWN:
-        return IdeaOrder(ranked, [])
+        return IdeaRanking(ranked, [])
     chosen = _select_ideas(ranked, marks, frozenset(participants))
-    return IdeaOrder([idea for idea in ranked if idea in chosen], [idea for idea in ranked if idea not in chosen])
+    return IdeaRanking([idea for idea in ranked if idea in chosen], [idea for idea in ranked if idea not in chosen])
 
 
 def _has_few_ratings(marks: Marks, participant_count: int) -> bool:

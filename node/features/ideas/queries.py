@@ -16,7 +16,7 @@ from node.api.queries.redundant_actions import list_absent_members
 from node.councils.council_service import CouncilService
 from node.errors import Refused
 from node.features.ideas.copies import find_copies, merge_marks, normalize_title
-from node.features.ideas.order import IdeaOrder, count_exclusive_likes, order_ideas
+from node.features.ideas.order import IdeaRanking, count_exclusive_likes, order_ideas
 from node.features.ideas.schemas import IdeaAnswer, IdeaMarks, IdeaPlace, IdeaQuestionAnswer
 from protocol.council.council import Council
 from protocol.council.household.idea_questions import Idea, IdeaQuestion
@@ -52,7 +52,7 @@ class QuestionState(NamedTuple):
     places: Mapping[bytes, int]
     entered: Mapping[bytes, Idea]
     marks: Mapping[bytes, Mapping[Membership, AnswerChoice]]
-    order: IdeaOrder
+    order: IdeaRanking
     people: frozenset[Membership]
     answered: frozenset[Membership]
 

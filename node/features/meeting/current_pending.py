@@ -17,7 +17,7 @@ from protocol.council.operations.meetings import Point
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
-class CurrentPoint(NamedTuple):
+class CurrentAgendaItem(NamedTuple):
     """The agenda item that a meeting is discussing now, as its page shows it.
 
     about: the id that notes on this item refer to.
@@ -52,7 +52,7 @@ def build_current_point(
     points: list[PointAnswer],
     decisions: list[DecidedAnswer],
     reader: Reader,
-) -> CurrentPoint:
+) -> CurrentAgendaItem:
     """Build the view of the agenda item with this id, which a meeting is discussing.
 
     A text that was amended after it was decided counts as open again.
@@ -79,7 +79,7 @@ def build_current_point(
         text = attachment_text(service, council, key, body.text) if isinstance(body, Point) else None
     yes = frozenset[bytes]() if pending is None else pending.participants
     can_agree = point.sort in ("text", "join", "motion") and len(latest) < 2 and point.page != "communes"
-    return CurrentPoint(
+    return CurrentAgendaItem(
         id=id,
         about=point.about,
         sort=point.sort,
@@ -101,7 +101,7 @@ def _build_closed_point(
     id: str,
     decision: DecidedAnswer | None,
     reader: Reader,
-) -> CurrentPoint:
+) -> CurrentAgendaItem:
     """Build the view of an agenda item that is no longer open, because it was decided or ended without a result.
 
     id: the id of the item.
@@ -113,12 +113,12 @@ def _build_closed_point(
         proposal = council.talk.proposals.get(key)
         about = id if proposal is None else format_operation_id(list_latest_versions(council, proposal)[-1].id)
         title = find_topic_title(service, council, names, parse_operation_id(about)) or ""
-        return CurrentPoint(id, about, "over", title, language.gettext("This is no longer open."), over=True)
+        return CurrentAgendaItem(id, about, "over", title, language.gettext("This is no longer open."), over=True)
     if decision is None:
         sentence = language.gettext("%(name)s has joined us.", name=names.person(key).name)
-        return CurrentPoint(id, id, "join", names.person(key).name, sentence, decided=True)
+        return CurrentAgendaItem(id, id, "join", names.person(key).name, sentence, decided=True)
     page = {"ballot": "b", "proposal": "p"}.get(decision.sort, "m")
-    return CurrentPoint(
+    return CurrentAgendaItem(
         id=id,
         about=decision.on or id,
         sort="decided",

@@ -10,7 +10,7 @@ from typing import Final
 
 from node.api.messages import status
 from node.api.messages.reader_context import capitalize
-from node.features import AnsweredQuestion, AnswerForm, Beginning, DayEntry, DayPart, PastEvent
+from node.features import AnsweredQuestion, AnswerForm, Beginning, DayEntry, DayEntryDetail, PastEvent
 from node.features.meeting import queries
 from node.features.meeting.messages import describe_replies, find_own_reply, format_time_and_place, list_reply_texts
 from node.parsing.dates import today
@@ -37,7 +37,7 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
         if 0 <= (day - first).days < days:
             hour = language.gettext("now") if line.stage == "on" else language.hour(line.at)
             page = f"meet/{line.meeting}"
-            parts = [DayPart(hour, page), *([DayPart(line.where)] if line.where else [])]
+            parts = [DayEntryDetail(hour, page), *([DayEntryDetail(line.where)] if line.where else [])]
             yield DayEntry(day, "ours", language.gettext("Meeting"), parts)
 
 

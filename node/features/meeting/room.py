@@ -36,7 +36,7 @@ _MAX_GESTURES: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
-class Hand:
+class RaisedHand:
     """A raised hand: a member who wants to speak in a meeting.
 
     raised: when the hand was raised, in seconds.
@@ -68,7 +68,7 @@ class ReceivedGesture:
 
 
 @dataclass(slots=True)
-class Room:
+class MeetingRoom:
     """The live state of one meeting. Pages that display it wait for the event `changed`.
 
     All times are in seconds, on the clock `now`.
@@ -81,7 +81,7 @@ class Room:
     """The ids of the points on the agenda that the meeting discussed before."""
     screen_allowed_by: Membership | None = None
     """The member who allowed the computer that serves the pages to show the meeting on its own screen."""
-    speaker: Hand | None = None
+    speaker: RaisedHand | None = None
     speaking_since: float = 0.0
     places: dict[Membership, Place] = field(default_factory=dict)
     version: int = 0
@@ -95,7 +95,7 @@ class Room:
     _signatures: set[bytes] = field(default_factory=set)
     """The signatures of all gestures that have one. They show whether a gesture that arrives is new."""
     _gesture_counts: Counter[Membership] = field(default_factory=Counter)
-    _hands: dict[Membership, Hand] = field(default_factory=dict)
+    _hands: dict[Membership, RaisedHand] = field(default_factory=dict)
     _speaking_times: Counter[Membership] = field(default_factory=Counter)
     _open_pages: list[object] = field(default_factory=list)
     _page_counts: Counter[Membership] = field(default_factory=Counter)
@@ -116,7 +116,7 @@ class Room:
         """The member who chairs the meeting now, or None."""
         return None if self._is_leader_away else self._last_leader
 
-    def hands(self) -> list[Hand]:
+    def list_raised_hands(self) -> list[RaisedHand]:
         """Return who wants to speak.
 
         Those who have spoken least in this meeting come first, then those who raised their hand first.
@@ -191,7 +191,7 @@ class Room:
                 previous = self._hands.get(member)
                 # No one can send words in another member's name.
                 words = gesture.words if member == author else ""
-                self._hands[member] = Hand(member, at if previous is None else previous.raised, words)
+                self._hands[member] = RaisedHand(member, at if previous is None else previous.raised, words)
             case "down":
                 self._hands.pop(member, None)
                 if self.speaker is not None and self.speaker.who == member:

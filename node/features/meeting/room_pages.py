@@ -25,10 +25,10 @@ from node.councils.event_feed import Subscription
 from node.errors import Refused
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
-from node.features.meeting.current_pending import CurrentPoint, build_current_point
+from node.features.meeting.current_pending import CurrentAgendaItem, build_current_point
 from node.features.meeting.gestures import MAX_WORDS_LENGTH, Gesture, GestureKind
 from node.features.meeting.minutes_queries import build_minutes
-from node.features.meeting.room import Room
+from node.features.meeting.room import MeetingRoom
 from node.features.meeting.room_registry import get_rooms
 from node.features.meeting.schemas import MeetingLine, MinutesAnswer, NoteAnswer, PointAnswer
 from node.web.rendering import render_page, render_public_page
@@ -89,7 +89,7 @@ def _get_shared_result(visit: Visit, key: object, compute: Callable[[], T]) -> T
     return result
 
 
-def _get_room(visit: Visit, meeting: Meeting) -> Room:
+def _get_room(visit: Visit, meeting: Meeting) -> MeetingRoom:
     """Return the state of a meeting in progress (who wants to speak, who chairs it), without former members."""
     room = get_rooms(visit.hall.local.service).get_room(visit.council.id, meeting.id)
     room.refresh(visit.council.head.members)
@@ -120,7 +120,7 @@ def _build_meeting_view(visit: Visit, meeting: Meeting) -> _MeetingView:
     return _get_shared_result(visit, (meeting.id, reader.language.code, reader.now // _MINUTE), compute)
 
 
-def _build_current_point(visit: Visit, view: _MeetingView, point: str | None) -> CurrentPoint | None:
+def _build_current_point(visit: Visit, view: _MeetingView, point: str | None) -> CurrentAgendaItem | None:
     """Return the agenda item under discussion. None if there is none, or if it has not reached this node yet.
 
     point: the id of the item.
@@ -143,14 +143,14 @@ def _is_in_log(council: Council, id: str) -> bool:
         return False
 
 
-def _list_current_notes(view: _MeetingView, point: CurrentPoint | None) -> list[NoteAnswer]:
+def _list_current_notes(view: _MeetingView, point: CurrentAgendaItem | None) -> list[NoteAnswer]:
     """Return the notes about the agenda item under discussion."""
     topics = [] if view.minutes is None else view.minutes.topics
     about = None if point is None else point.about
     return [note for topic in topics if topic.about == about for note in topic.notes]
 
 
-def _get_state_version(visit: Visit, room: Room) -> str:
+def _get_state_version(visit: Visit, room: MeetingRoom) -> str:
     return f"{visit.hall.service.state_id}-{room.version}"
 
 
@@ -160,7 +160,7 @@ def render_meeting_room(visit: Visit, meeting: Meeting) -> Response[str]:
     Phones do not cache this page for offline use.
     """
     started, view, room = perf_counter(), _build_meeting_view(visit, meeting), _get_room(visit, meeting)
-    hands, point = room.hands(), _build_current_point(visit, view, room.point)
+    hands, point = room.list_raised_hands(), _build_current_point(visit, view, room.point)
     noted = {topic.about for topic in view.minutes.topics} if view.minutes is not None else set()
     response = render_page(
         visit,
@@ -204,7 +204,11 @@ def wall(visit: VisitDependency, meeting: FromPath[str]) -> Response[str]:
 
 def _build_wall_context(visit: Visit, meeting: Meeting) -> dict[str, Any]:
     view, room = _build_meeting_view(visit, meeting), _get_room(visit, meeting)
-    hands, point, gateway = room.hands(), _build_current_point(visit, view, room.point), visit.hall.local.gate_client
+    hands, point, gateway = (
+        room.list_raised_hands(),
+        _build_current_point(visit, view, room.point),
+        visit.hall.local.gate_client,
+    )
     return {
         "line": view.line,
         "moment": _get_state_version(visit, room),
@@ -356,7 +360,7 @@ def _build_event_stream(visit: Visit, meeting: Meeting, *, wall: bool, can_read:
 
 
 async def _stream_changes(
-    visit: Visit, room: Room, subscription: Subscription, *, wall: bool, can_read: Callable[[], bool]
+    visit: Visit, room: MeetingRoom, subscription: Subscription, *, wall: bool, can_read: Callable[[], bool]
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
     """Yield server-sent events that tell a meeting's page to reload when the council or the live meeting changes.
 
@@ -387,7 +391,7 @@ async def _stream_changes(
             subscription.drain()
 
 
-async def _wait_for_turn(room: Room, member: Membership, seconds: float) -> None:
+async def _wait_for_turn(room: MeetingRoom, member: Membership, seconds: float) -> None:
     """Sleep for `seconds`, but wake early if the member starts or stops being the meeting's chair or speaker.
 
     The pages of the chair and the speaker are updated without delay.

@@ -15,7 +15,7 @@ import trio
 
 from node.councils.council_service import CouncilService
 from node.features.meeting.gestures import RelayedGesture, decode_relayed_gesture
-from node.features.meeting.room import ReceivedGesture, Room
+from node.features.meeting.room import MeetingRoom, ReceivedGesture
 from node.features.meeting.room_registry import RoomRegistry, get_rooms
 from node.isolated_tasks import FaultCounter, IsolatedNursery
 from node.transport import Host, HostError, Stream
@@ -151,7 +151,7 @@ def _encode_updates(
         yield encode(["room", council, gestures[start : start + _MAX_GESTURES], leads])
 
 
-def _build_relayed_gesture(room: Room, received: ReceivedGesture) -> RelayedGesture:
+def _build_relayed_gesture(room: MeetingRoom, received: ReceivedGesture) -> RelayedGesture:
     return RelayedGesture(
         received.gesture,
         received.device,

@@ -5,22 +5,22 @@ from weakref import WeakKeyDictionary
 
 import trio
 
-from node.features.meeting.room import Room
+from node.features.meeting.room import MeetingRoom
 
 _MAX_ROOMS: Final = 64
 
 
 class RoomRegistry:
-    """The meetings in progress on one node, each with its `Room`, by council and meeting."""
+    """The meetings in progress on one node, each with its `MeetingRoom`, by council and meeting."""
 
     def __init__(self) -> None:
-        self.open: dict[tuple[bytes, bytes], Room] = {}
+        self.open: dict[tuple[bytes, bytes], MeetingRoom] = {}
         self.changed = trio.Event()
         """Set at the next gesture, here or elsewhere, and then replaced by a new event."""
 
-    def get_room(self, council: bytes, meeting: bytes) -> Room:
+    def get_room(self, council: bytes, meeting: bytes) -> MeetingRoom:
         """Return the state of a meeting in progress, which is created if there is none."""
-        room = self.open.pop((council, meeting), None) or Room()
+        room = self.open.pop((council, meeting), None) or MeetingRoom()
         # Reinserting the room moves it to the end, so that the least recently used rooms are evicted.
         self.open[council, meeting] = room
         while len(self.open) > _MAX_ROOMS:

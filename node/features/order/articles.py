@@ -19,7 +19,7 @@ _MAX_UNIT: Final = 20
 _MAX_PRICE: Final = 10**9
 
 
-class TypedArticle(NamedTuple):
+class ArticleInput(NamedTuple):
     """A product that members can buy in a group order, as the unparsed texts that a member typed for it.
 
     pack: how many pieces a pack contains, empty for one.
@@ -48,7 +48,7 @@ class ArticleProblem(NamedTuple):
     price: UnclearAmount | None = None
 
 
-def parse_articles(typed: Iterable[TypedArticle], money: str | None) -> tuple[str, list[Article]] | ArticleProblem:
+def parse_articles(typed: Iterable[ArticleInput], money: str | None) -> tuple[str, list[Article]] | ArticleProblem:
     """Return the currency of an order and its articles, or what is wrong with them.
 
     typed: the articles as someone typed them. Rows without a name are left out.
@@ -87,7 +87,7 @@ def parse_articles(typed: Iterable[TypedArticle], money: str | None) -> tuple[st
     return unit, articles
 
 
-def format_article(name: str, unit: str, price: int, pack: int, least: int, money: str) -> TypedArticle:
+def format_article(name: str, unit: str, price: int, pack: int, least: int, money: str) -> ArticleInput:
     """Convert a product (article) of an earlier group order back into input texts, to prefill a new order.
 
     price: that of a pack, in the smallest coin of the currency `money`.
@@ -95,7 +95,7 @@ def format_article(name: str, unit: str, price: int, pack: int, least: int, mone
     least: the smallest number of pieces that the supplier sends.
     """
     numbers = ("" if number == default else str(number) for number, default in ((pack, 1), (least, 0)))
-    return TypedArticle(name, format_amount(price, money), next(numbers), unit, next(numbers))
+    return ArticleInput(name, format_amount(price, money), next(numbers), unit, next(numbers))
 
 
 def _parse_count(text: str, default: int) -> int | None:

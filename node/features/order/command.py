@@ -26,7 +26,7 @@ from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import pick_council
 from node.errors import Refused
 from node.features.order import messages
-from node.features.order.articles import ArticleProblem, TypedArticle, format_article
+from node.features.order.articles import ArticleInput, ArticleProblem, format_article
 from node.features.order.articles import parse_articles as offered
 from node.features.order.bill_command import bill, delivered, parse_order_amount
 from node.features.order.price_list import parse_price_list
@@ -162,7 +162,7 @@ def open_(
     )
 
 
-def _read_price_list(data: bytes, currency: str, choice_number: int | None) -> list[TypedArticle]:
+def _read_price_list(data: bytes, currency: str, choice_number: int | None) -> list[ArticleInput]:
     """Return the articles in a price list.
 
     If the list is ambiguous and no interpretation was chosen, print the possible ones and raise `Refused`.
@@ -187,14 +187,14 @@ def _read_price_list(data: bytes, currency: str, choice_number: int | None) -> l
     )
 
 
-def _parse_article(typed: str) -> TypedArticle:
+def _parse_article(typed: str) -> ArticleInput:
     match = _ARTICLE_PATTERN.fullmatch(typed.strip())
     if match is None:
         raise Refused("order-article", f"{typed!r} has no clear price. Write it like {_EXAMPLES}.")
-    return TypedArticle(*(group or "" for group in match.groups()))
+    return ArticleInput(*(group or "" for group in match.groups()))
 
 
-def _check_articles(typed: Sequence[TypedArticle], currency: str) -> "tuple[str, list[Article]]":
+def _check_articles(typed: Sequence[ArticleInput], currency: str) -> "tuple[str, list[Article]]":
     from protocol.council.accounting.units import get_decimal_places
 
     if get_decimal_places(currency) is None:

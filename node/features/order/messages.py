@@ -8,7 +8,7 @@ from node.api.messages.reader_context import Reader, capitalize
 from node.api.messages.silent_entries import describe_objection_time, describe_unconfirmed
 from node.features import OperationTexts
 from node.features.money.messages import describe_missing_confirmations
-from node.features.order.articles import MAX_ARTICLES, MAX_PIECES, ArticleProblem, TypedArticle, parse_articles
+from node.features.order.articles import MAX_ARTICLES, MAX_PIECES, ArticleInput, ArticleProblem, parse_articles
 from node.features.order.schemas import ArticleAnswer, OrderAnswer, PartAnswer
 from node.i18n.languages import Language, gettext_noop
 from protocol.council.operations.orders import MAX_ORDER_PEOPLE
@@ -39,7 +39,7 @@ def describe_offer(article: ArticleAnswer, money: str, language: Language) -> st
     return language.join_parts(filter(None, (price, least)))
 
 
-def describe_packs(rows: Iterable[TypedArticle], currency: str | None, language: Language) -> list[str]:
+def describe_packs(rows: Iterable[ArticleInput], currency: str | None, language: Language) -> list[str]:
     """Describe what one pack of each article contains and costs.
 
     An example is `Oats: 1 pack = 6 x 500 g, €7.74`. Unclear rows are returned as they were typed.

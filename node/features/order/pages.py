@@ -22,7 +22,7 @@ from node.errors import Refused
 from node.features import SharedItem
 from node.features.order import messages as told
 from node.features.order import queries
-from node.features.order.articles import MAX_ARTICLES, ArticleProblem, TypedArticle, format_article, parse_articles
+from node.features.order.articles import MAX_ARTICLES, ArticleInput, ArticleProblem, format_article, parse_articles
 from node.features.order.delivery import OrderedArticle, compute_cost, list_delivery_differences
 from node.features.order.price_list import parse_price_list
 from node.features.order.purchase_messages import FILE_TYPES, build_purchase_file, describe_ordered_packs
@@ -93,7 +93,7 @@ def show_orders(visit: VisitDependency, like: FromQuery[str] = "", after: FromQu
         next=offset + _PAGE_SIZE if len(orders) > _PAGE_SIZE else None,
         when=partial(told.describe_order_deadline, reader=reader),
         again=earlier,
-        rows=[TypedArticle("", "")]
+        rows=[ArticleInput("", "")]
         if earlier is None
         else [
             format_article(item.name, item.unit, item.price, item.pack, item.least, earlier.money)
@@ -272,7 +272,7 @@ def parse_offer(visit: VisitDependency, data: JSONBody[ArticlesRequest]) -> Resp
 
     The response has the currency (`money`) and the `articles`, or an error message.
     """
-    result = parse_articles([TypedArticle(*row) for row in data.rows], data.unit)
+    result = parse_articles([ArticleInput(*row) for row in data.rows], data.unit)
     if isinstance(result, ArticleProblem):
         return _build_refusal(told.describe_article_problem(result, get_reader(visit).language))
     return Response({"money": result[0], "articles": result[1]})

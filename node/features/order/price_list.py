@@ -9,10 +9,16 @@ from decimal import ROUND_HALF_UP, Decimal
 from typing import Final, NamedTuple
 
 from node.accounting.importers.balances import find_currency
-from node.features.order.articles import TypedArticle
+from node.features.order.articles import ArticleInput
 from node.features.order.bnn import add_bnn_headings
 from node.features.order.headings import HEADINGS
-from node.features.order.price_parsing import ListReading, PackSize, PricedArticle, get_pack_size, interpret_price_list
+from node.features.order.price_parsing import (
+    ListInterpretation,
+    PackSize,
+    PricedArticle,
+    get_pack_size,
+    interpret_price_list,
+)
 from node.spreadsheets.text_encoding import decode_lines
 from node.spreadsheets.text_files import raise_file_error, shorten_text
 from node.spreadsheets.text_tables import Row, parse_rows
@@ -23,7 +29,7 @@ _MAX_UNIT: Final = 20
 _MAX_NAME: Final = 100
 
 
-class ReadingChoice(NamedTuple):
+class InterpretationOption(NamedTuple):
     """One possible interpretation of a wholesaler's price list whose prices are ambiguous.
 
     price_basis: whether its prices are for a `pack` or a `piece`.
@@ -33,7 +39,7 @@ class ReadingChoice(NamedTuple):
 
     price_basis: str
     taxed: bool
-    rows: list[TypedArticle]
+    rows: list[ArticleInput]
 
 
 class PriceList(NamedTuple):
@@ -44,8 +50,8 @@ class PriceList(NamedTuple):
     skipped_lines: the numbers of the lines without an article, such as totals.
     """
 
-    rows: list[TypedArticle]
-    choices: Sequence[ReadingChoice] = ()
+    rows: list[ArticleInput]
+    choices: Sequence[InterpretationOption] = ()
     skipped_lines: Sequence[int] = ()
 
 
@@ -61,7 +67,7 @@ def parse_price_list(data: bytes) -> PriceList:
         if readings:
             currency = next((code for _, row in rows for cell in row if (code := find_currency(cell))), None)
             choices = [
-                ReadingChoice(
+                InterpretationOption(
                     reading.price_basis,
                     reading.taxed,
                     [_format_article(row, reading, currency) for row in reading.articles],
@@ -85,7 +91,7 @@ def _read_tables(data: bytes) -> Iterable[Sequence[Row]]:
     return [rows for _, rows in read_sheets(data)]
 
 
-def _format_article(article: PricedArticle, reading: ListReading, currency: str | None) -> TypedArticle:
+def _format_article(article: PricedArticle, reading: ListInterpretation, currency: str | None) -> ArticleInput:
     """Convert an article from a wholesaler's price list into a row of text for the form that sets up a group order.
 
     The wholesaler's article number is added to the name if it fits, as in `Oats #1001`.
@@ -100,7 +106,7 @@ def _format_article(article: PricedArticle, reading: ListReading, currency: str 
             Decimal("0.01"), ROUND_HALF_UP
         )
         price = f"{rounded} {currency}" if currency else str(rounded)
-    return TypedArticle(article.name + number, price, *_format_pack(article.size), article.least)
+    return ArticleInput(article.name + number, price, *_format_pack(article.size), article.least)
 
 
 def _format_pack(size: PackSize) -> tuple[str, str]:
@@ -109,15 +115,15 @@ def _format_pack(size: PackSize) -> tuple[str, str]:
     return str(size.parts) if size.parts > 1 else "", unit[:_MAX_UNIT].strip()
 
 
-def _parse_without_headings(rows: Sequence[Row]) -> list[TypedArticle]:
+def _parse_without_headings(rows: Sequence[Row]) -> list[ArticleInput]:
     """Parse a price list without headings. Its columns are name, price, pieces in a pack, unit and minimum order."""
     _check_headings(rows)
-    articles, empty = list[TypedArticle](), dict.fromkeys(HEADINGS, "")
+    articles, empty = list[ArticleInput](), dict.fromkeys(HEADINGS, "")
     for _, row in rows:
-        cells = empty | dict(zip(TypedArticle._fields, row, strict=False))
+        cells = empty | dict(zip(ArticleInput._fields, row, strict=False))
         if cells["name"] and any(map(str.isdecimal, cells["price"])):
             articles.append(
-                TypedArticle(cells["name"], cells["price"], *_format_pack(get_pack_size(cells)), cells["least"])
+                ArticleInput(cells["name"], cells["price"], *_format_pack(get_pack_size(cells)), cells["least"])
             )
     return articles
 

@@ -74,7 +74,7 @@ class PricedArticle(NamedTuple):
     least: str = ""
 
 
-class ListReading(NamedTuple):
+class ListInterpretation(NamedTuple):
     """One possible interpretation of a wholesaler's price list, with the articles that result from it.
 
     price_basis: whether the list's prices are for a `pack` or a `piece`.
@@ -115,7 +115,7 @@ def parse_pack_size(text: str) -> PackSize | None:
     return PackSize(count, f"{quantity} {unit}".strip(), count) if 1 <= count <= _MAX_PIECES else None
 
 
-def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListReading]]:
+def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpretation]]:
     """Return a pair: whether a price list is unambiguous, and its possible interpretations, the most likely first.
 
     The list of interpretations is empty if no row has both a name and a price.
@@ -154,7 +154,7 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListReading]]:
     if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in articles):
         readings = readings[:1]  # Each row describes a pack, so its price is that of a pack.
     return len(readings) == 1 and not is_net, [
-        ListReading(
+        ListInterpretation(
             [_build_priced_article(amounts, *article, price, basis, taxed) for article in articles],
             basis,
             taxed,

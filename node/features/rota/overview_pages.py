@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 from itertools import groupby
 
-from node.features import AnswerForm, Beginning, DayEntry, DayPart, SharedItem
+from node.features import AnswerForm, Beginning, DayEntry, DayEntryDetail, SharedItem
 from node.features.rota import queries
 from node.parsing.dates import today
 from node.web.rendering import get_reader
@@ -35,13 +35,13 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
         )
 
 
-def _build_part(visit: Visit, shift: Shift) -> DayPart:
+def _build_part(visit: Visit, shift: Shift) -> DayEntryDetail:
     gettext = get_reader(visit).language.gettext
     if shift.who == visit.me:
-        return DayPart(gettext("You"), "rota")
+        return DayEntryDetail(gettext("You"), "rota")
     if shift.who not in visit.council.head.members:
-        return DayPart(gettext("No one yet"), "rota")
-    return DayPart(visit.names.person(shift.who).name)
+        return DayEntryDetail(gettext("No one yet"), "rota")
+    return DayEntryDetail(visit.names.person(shift.who).name)
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:

@@ -3,11 +3,11 @@
 from typing import Final
 
 from node.features import OperationTexts
-from node.features.signup.offer import Offer, Signup
+from node.features.signup.offer import LoadedSignupList, Signup
 from node.i18n.languages import Language, gettext_noop
 
 
-def describe_places(offer: Offer, language: Language) -> str:
+def describe_places(offer: LoadedSignupList, language: Language) -> str:
     """Describe whether a sign-up list still has room, such as `3 places free` or `Full, with a waiting list`."""
     if offer.state == "cancelled":
         return language.gettext("Cancelled")
@@ -35,7 +35,7 @@ def describe_signup(signup: Signup, language: Language) -> str:
     return language.gettext("You have signed up. Your place is not certain until the counting computer confirms it.")
 
 
-def name_slot(offer: Offer, slot: int, language: Language) -> str:
+def name_slot(offer: LoadedSignupList, slot: int, language: Language) -> str:
     """Return the title of a sign-up list with the name of one of its slots, if it has one: `Sauna (evening)`.
 
     slot: the index of the slot, a part of the list with places of its own.

@@ -31,7 +31,7 @@ class Signup(NamedTuple):
         return self.status != self.entrant.expects
 
 
-class Offer(NamedTuple):
+class LoadedSignupList(NamedTuple):
     """A sign-up list (an offer of limited places) with its title and slot names loaded, ready for display.
 
     source: the list's state in the council's log.

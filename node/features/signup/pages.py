@@ -10,9 +10,9 @@ from litestar.params import FromPath
 
 from node.api.messages.attachments import attachment_text
 from node.api.queries import comments
-from node.features import AnswerForm, Beginning, DayEntry, DayPart, SharedItem
+from node.features import AnswerForm, Beginning, DayEntry, DayEntryDetail, SharedItem
 from node.features.signup import messages, queries
-from node.features.signup.offer import Offer
+from node.features.signup.offer import LoadedSignupList
 from node.parsing.dates import today
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
@@ -28,7 +28,7 @@ def _get_today(visit: Visit) -> date:
     return today(reader.now, reader.language.zone)
 
 
-def _list_upcoming_offers(visit: Visit) -> list[Offer]:
+def _list_upcoming_offers(visit: Visit) -> list[LoadedSignupList]:
     offers = queries.list_coming_offers(visit.service, visit.council, _get_today(visit))
     return [offer for offer in offers if offer.state != "cancelled"]
 
@@ -114,10 +114,10 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
             continue
         own_slots = [signup.slot for signup in offer.list_signups(visit.me) if signup.status == "place"]
         if own_slots:
-            parts = [DayPart(messages.name_slot(offer, slot, language), page) for slot in own_slots]
+            parts = [DayEntryDetail(messages.name_slot(offer, slot, language), page) for slot in own_slots]
             yield DayEntry(day, "mine", language.gettext("Your place"), parts)
         elif offer.source.by == visit.me and offer.title:
-            yield DayEntry(day, "mine", language.gettext("You organise"), [DayPart(offer.title, page)])
+            yield DayEntry(day, "mine", language.gettext("You organise"), [DayEntryDetail(offer.title, page)])
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:

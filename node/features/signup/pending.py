@@ -8,7 +8,7 @@ from typing import Final
 
 from node.api.queries.redundant_actions import list_absent_members
 from node.features.signup.messages import name_slot
-from node.features.signup.offer import Offer
+from node.features.signup.offer import LoadedSignupList
 from node.features.signup.queries import get_end, list_coming_offers
 from node.i18n.languages import gettext_noop
 from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
@@ -34,7 +34,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         yield PendingItem(offer.id, tuple(requests), offer.title, until, can, is_optional=not requests)
 
 
-def _list_changes(offer: Offer, day: str) -> Iterator[ActionRequest]:
+def _list_changes(offer: LoadedSignupList, day: str) -> Iterator[ActionRequest]:
     """Yield a notice for each member whose status on a sign-up list is not the one that they expect.
 
     For example, they have moved from the waiting list to a place, or the list was cancelled.

@@ -5,32 +5,32 @@ from datetime import date, timedelta, tzinfo
 from node.api.messages.attachments import attachment_text
 from node.councils.council_service import CouncilService
 from node.errors import Refused
-from node.features.signup.offer import Offer
+from node.features.signup.offer import LoadedSignupList
 from node.parsing.dates import day_start
 from protocol.council.council import Council
 from protocol.council.household.signups import SignupList
 from protocol.ids import format_operation_id
 
 
-def get_end(offer: Offer, zone: tzinfo | None) -> int:
+def get_end(offer: LoadedSignupList, zone: tzinfo | None) -> int:
     """Return midnight at the end of the day on which a sign-up list's event takes place, in ms."""
     return day_start((date.fromisoformat(offer.day) + timedelta(days=1)).isoformat(), zone)
 
 
-def list_coming_offers(service: CouncilService, council: Council, first: date) -> list[Offer]:
+def list_coming_offers(service: CouncilService, council: Council, first: date) -> list[LoadedSignupList]:
     """Return the sign-up lists for the day `first` or later, including cancelled ones, the earliest first."""
     coming = [one for one in council.signups.all() if one.offer.day >= first.isoformat()]
     return [build_offer(service, council, one) for one in sorted(coming, key=lambda one: one.offer.day)]
 
 
-def list_past_offers(service: CouncilService, council: Council, day: date, limit: int) -> list[Offer]:
+def list_past_offers(service: CouncilService, council: Council, day: date, limit: int) -> list[LoadedSignupList]:
     """Return at most `limit` sign-up lists from before `day` that were not cancelled, the latest first."""
     past = [one for one in council.signups.all() if one.offer.day < day.isoformat() and one.state != "cancelled"]
     past.sort(key=lambda one: one.offer.day, reverse=True)
     return [build_offer(service, council, one) for one in past[:limit]]
 
 
-def get_offer(service: CouncilService, council: Council, id: bytes) -> Offer:
+def get_offer(service: CouncilService, council: Council, id: bytes) -> LoadedSignupList:
     """Return the sign-up list with this id. Raises `Refused` if there is none."""
     source = council.signups.find(id)
     if source is None:
@@ -38,7 +38,7 @@ def get_offer(service: CouncilService, council: Council, id: bytes) -> Offer:
     return build_offer(service, council, source)
 
 
-def build_offer(service: CouncilService, council: Council, source: SignupList) -> Offer:
+def build_offer(service: CouncilService, council: Council, source: SignupList) -> LoadedSignupList:
     """Return a sign-up list with its title and the names of its slots, and without people who have left.
 
     If there are several slots, those without a name get their number.
@@ -46,7 +46,7 @@ def build_offer(service: CouncilService, council: Council, source: SignupList) -
     members, count = council.head.members, len(source.places)
     lines = (attachment_text(service, council, source.id, source.offer.names) or "").splitlines()
     slot_names = [" ".join(line.split()) for line in (lines + [""] * count)[:count]]
-    return Offer(
+    return LoadedSignupList(
         format_operation_id(source.id),
         source,
         attachment_text(service, council, source.id, source.offer.title),

@@ -29,16 +29,16 @@ def load_file_meaning(config: Config, council: Council, signature: str) -> str |
 
     signature: identifies the files of that bank by their column headings.
     """
-    return _read(config, _LAYOUTS_FILE).get(_build_key(council, signature))
+    return _load_answers(config, _LAYOUTS_FILE).get(_build_key(council, signature))
 
 
 def save_file_meaning(config: Config, council: Council, signature: str, layout: str) -> None:
     """Store the layout that a user chose for an ambiguous bank statement, to reuse it for that bank's next file.
 
     signature: identifies the files of that bank by their column headings.
-    layout: the chosen layout (`Reading.layout_text`).
+    layout: the chosen layout (`TableInterpretation.layout_text`).
     """
-    _write(config, _LAYOUTS_FILE, {_build_key(council, signature): layout}, _MAX_LAYOUTS)
+    _save_answers(config, _LAYOUTS_FILE, {_build_key(council, signature): layout}, _MAX_LAYOUTS)
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:
@@ -47,7 +47,7 @@ def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mappi
     This covers only payers whose names are kept out of the council's accounts, and so are stored on this computer
     alone. Other names are left out of the result.
     """
-    saved = _read(config, _PAYERS_FILE)
+    saved = _load_answers(config, _PAYERS_FILE)
     return {name: saved[key] for name in names if (key := _build_key(council, name)) in saved}
 
 
@@ -59,7 +59,7 @@ def save_payers(config: Config, council: Council, accounts: Mapping[str, str]) -
     accounts: a payer's name in the bank statement -> the name of the account that they pay for.
     """
     if accounts:
-        _write(
+        _save_answers(
             config,
             _PAYERS_FILE,
             {_build_key(council, name): account for name, account in accounts.items()},
@@ -71,14 +71,14 @@ def _build_key(council: Council, identifier: str) -> str:
     return f"{format_operation_id(council.id)} {sha256(identifier.encode()).hexdigest()[:32]}"
 
 
-def _write(config: Config, file: str, updates: Mapping[str, str], limit: int) -> None:
-    saved = _read(config, file)
+def _save_answers(config: Config, file: str, updates: Mapping[str, str], limit: int) -> None:
+    saved = _load_answers(config, file)
     if any(saved.get(key) != value for key, value in updates.items()):
         merged = {**{key: value for key, value in saved.items() if key not in updates}, **updates}
         private_files.write(config.home / file, json.dumps(dict([*merged.items()][-limit:])).encode())
 
 
-def _read(config: Config, file: str) -> dict[str, str]:
+def _load_answers(config: Config, file: str) -> dict[str, str]:
     """Return the saved answers about bank statements in a JSON file of the node's data folder.
 
     If that file is missing or damaged, the result is empty, and people are asked again.

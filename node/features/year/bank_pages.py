@@ -34,7 +34,7 @@ class NewPayer(msgspec.Struct, frozen=True):
     lines: list[BankLineAnswer]
 
 
-class Choice(msgspec.Struct, frozen=True):
+class InterpretationOption(msgspec.Struct, frozen=True):
     """One possible way to read an ambiguous bank statement, which the treasurer can choose.
 
     meant: identifies this way, and is sent back with the file if it is chosen.
@@ -58,7 +58,7 @@ class DuplicateEntry(msgspec.Struct, frozen=True):
     lines: list[tuple[str, str, int]]
 
 
-class Statement(msgspec.Struct, frozen=True):
+class StatementPreview(msgspec.Struct, frozen=True):
     """A parsed bank statement, as the import page shows it before anything is recorded.
 
     lines: the payments whose account is known.
@@ -89,7 +89,7 @@ class Statement(msgspec.Struct, frozen=True):
     said: bool
     """True if the file was read according to someone's earlier decision. That person can be asked again."""
     unit: str
-    choices: list[Choice]
+    choices: list[InterpretationOption]
     """The possible ways to read the file, the most likely first, if nothing in it proves which is right.
 
     There are no lines yet in that case.
@@ -133,7 +133,7 @@ async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
     return Response(_build_statement(visit, comparison))
 
 
-def _build_statement(visit: Visit, comparison: BankAnswer) -> Statement:
+def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
     reader = get_reader(visit)
     language = reader.language
     known = [line for line in comparison.lines if line.entry is not None or line.sort is not None]
@@ -142,7 +142,7 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> Statement:
     def format_day(line: BankLineAnswer) -> str:
         return language.format_calendar_day(line.day, reader.now)
 
-    return Statement(
+    return StatementPreview(
         lines=known,
         shown=[
             words.describe_line(
@@ -171,7 +171,7 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> Statement:
         said=comparison.said,
         unit=comparison.unit or "",
         choices=[
-            Choice(
+            InterpretationOption(
                 choice.meant,
                 " ".join(words.describe_payment(line, format_day(line), language) for line in choice.first),
             )

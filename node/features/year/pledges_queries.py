@@ -32,7 +32,7 @@ _MAX_NAME: Final = 40
 """The longest name of an account, in characters."""
 
 
-class Pledge(NamedTuple):
+class PledgeRound(NamedTuple):
     """The result of a pledge round, a ballot in which members said what they can give.
 
     ballot: its id.
@@ -48,7 +48,7 @@ class Pledge(NamedTuple):
     homes: list[tuple[str, int]]
 
 
-def list_pledges(service: CouncilService, council: Council, names: PeopleNames, unit: str | None) -> list[Pledge]:
+def list_pledges(service: CouncilService, council: Council, names: PeopleNames, unit: str | None) -> list[PledgeRound]:
     """Return the past year's pledge rounds that reached their goal and were not billed yet, the latest first.
 
     A pledge round is a ballot in which members say what they can give. It is billed by a request for contributions.
@@ -60,7 +60,7 @@ def list_pledges(service: CouncilService, council: Council, names: PeopleNames, 
     recent = [vote for vote in council.box.ballots.values() if vote.body.deadline >= since]
     rounds = [vote for vote in recent if (question := find_pledge_question(vote)) is not None and question.days is None]
     billed = {entry.body.on for entry in (list_contribution_requests(council) if rounds else ())}
-    pledges = list[tuple[int, Pledge]]()
+    pledges = list[tuple[int, PledgeRound]]()
     for ballot in rounds:
         if ballot.id in billed or ballot.withdrawn():
             continue
@@ -78,7 +78,10 @@ def list_pledges(service: CouncilService, council: Council, names: PeopleNames, 
             if households:
                 parts = [(name, amount * scale) for name, amount in sorted(households.items()) if amount]
                 pledges.append(
-                    (ballot.body.deadline, Pledge(format_operation_id(ballot.id), label, bool(ballot.secret), parts))
+                    (
+                        ballot.body.deadline,
+                        PledgeRound(format_operation_id(ballot.id), label, bool(ballot.secret), parts),
+                    )
                 )
     return [pledge for _, pledge in sorted(pledges, key=lambda pair: -pair[0])]
 

@@ -49,7 +49,7 @@ class SignedChallenge(msgspec.Struct, frozen=True):
     waits: bool = False
 
 
-class TypedCode(msgspec.Struct, frozen=True):
+class CodeInput(msgspec.Struct, frozen=True):
     """A code that someone typed on the sign-in page."""
 
     text: str
@@ -92,7 +92,7 @@ class OwnMembership(msgspec.Struct, frozen=True):
     devices: list[SigningDevice]
 
 
-class LostProof(msgspec.Struct, frozen=True):
+class RevocationProof(msgspec.Struct, frozen=True):
     """The key of a lost phone (`device`), and its owner's signature that revokes it (`grant`, in hex)."""
 
     device: str
@@ -113,7 +113,7 @@ class PhoneProofs(msgspec.Struct, frozen=True):
     device: str
     grant: str
     possession: str
-    lost: Annotated[list[LostProof], msgspec.Meta(max_length=50)] = []
+    lost: Annotated[list[RevocationProof], msgspec.Meta(max_length=50)] = []
 
 
 class KeyRenewalProofs(msgspec.Struct, frozen=True):
@@ -232,7 +232,7 @@ def sign_out(hall: HallDependency, request: BrowserRequest) -> Response[Accepted
 
 
 @post("/open", status_code=200, sync_to_thread=False)
-def open_code(hall: HallDependency, request: BrowserRequest, data: JSONBody[TypedCode]) -> Response[Any]:
+def open_code(hall: HallDependency, request: BrowserRequest, data: JSONBody[CodeInput]) -> Response[Any]:
     """Return which invitation or sign-in link a typed code belongs to. An invitation as text is accepted as well."""
     address = "" if request.client is None else request.client.host
     digits = parse_digits(data.text)

@@ -8,7 +8,7 @@ from node import features
 from node.api.messages.reader_context import capitalize
 from node.api.queries.redundant_actions import list_absent_members
 from node.councils.scheduled_returns import find_return_time
-from node.features import DayPart
+from node.features import DayEntryDetail
 from node.parsing.dates import day_start, today
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -38,7 +38,7 @@ class DayLine(NamedTuple):
     """
 
     label: str
-    parts: Sequence[DayPart]
+    parts: Sequence[DayEntryDetail]
     is_due: bool = False
 
 
@@ -118,15 +118,15 @@ def _list_absences(visit: Visit, current_day: date) -> list[_Absence]:
     )
 
 
-def _describe_absence(visit: Visit, absence: _Absence, current_day: date) -> DayPart:
+def _describe_absence(visit: Visit, absence: _Absence, current_day: date) -> DayEntryDetail:
     reader = get_reader(visit)
     language, is_own = reader.language, absence.who == visit.me
     name, page = (language.gettext("You"), "away") if is_own else (visit.names.person(absence.who).name, "")
     if absence.until is None:
-        return DayPart(name, page)
+        return DayEntryDetail(name, page)
     is_soon = absence.until < current_day + timedelta(days=DAYS)
     day = absence.until.isoformat()
     until = (
         language.get_weekday_name(absence.until.weekday()) if is_soon else language.format_calendar_day(day, reader.now)
     )
-    return DayPart(language.gettext("%(name)s until %(day)s", name=name, day=until), page)
+    return DayEntryDetail(language.gettext("%(name)s until %(day)s", name=name, day=until), page)

@@ -70,7 +70,7 @@ class ChatInvitation(NamedTuple):
     until: int
 
 
-class FirstEvening(NamedTuple):
+class NewCouncilOverview(NamedTuple):
     """The content of a newly founded council's home page, for one of its members.
 
     names: the members so far as one phrase, such as "Ana, Ben and you".
@@ -96,7 +96,7 @@ class FirstEvening(NamedTuple):
     """Whether the group can start again with little loss, on the first day after a server began to host it."""
 
 
-def build_first_evening(visit: Visit) -> FirstEvening | None:
+def build_first_evening(visit: Visit) -> NewCouncilOverview | None:
     """Return the content of the home page of a newly founded council. None for all other councils."""
     council, now = visit.council, visit.hall.local.clock()
     if is_common_council(council) or council.charter.chooses or council.head.members[visit.me].seat is not None:
@@ -113,7 +113,7 @@ def build_first_evening(visit: Visit) -> FirstEvening | None:
     applicants = [
         applicant for applicant in list_applicants(visit) if applicant.idle or not (applicant.mine or applicant.refused)
     ]
-    return FirstEvening(
+    return NewCouncilOverview(
         is_starting,
         join_names([*names, language.gettext("you")], language),
         applicants[:places],

@@ -41,7 +41,7 @@ class NextItem(NamedTuple):
     address: str
 
 
-class PendingElsewhere(NamedTuple):
+class OtherCouncilItems(NamedTuple):
     """Another council in which the reader has pending items.
 
     words: a sentence that says how many.
@@ -88,7 +88,7 @@ def get_item_key(item: TurnAnswer) -> str:
     return f"{item.kind} {item.id} {item.words}"
 
 
-def list_pending_elsewhere(visit: Visit) -> list[PendingElsewhere]:
+def list_pending_elsewhere(visit: Visit) -> list[OtherCouncilItems]:
     """List the reader's other councils in which they are asked to answer something.
 
     Parent councils in which they represent this one, and their groups, are left out, since what is asked there is
@@ -103,7 +103,7 @@ def list_pending_elsewhere(visit: Visit) -> list[PendingElsewhere]:
         if items := [item for item_visit, item in list_waiting(other_visit) if item_visit is other_visit]:
             person = other_visit.names.person(me)
             headline = format_inbox_headline(person.own_name or person.name, len(items), get_reader(visit).language)
-            elsewhere.append(PendingElsewhere(" ".join(council.charter.name.split()), headline, other_visit.path))
+            elsewhere.append(OtherCouncilItems(" ".join(council.charter.name.split()), headline, other_visit.path))
     return elsewhere
 
 

@@ -26,7 +26,7 @@ _MAX_RESPONSE_BYTES: Final = 1 << 20
 _HTTPS_PORT: Final = 443
 
 
-class ChatAnswer(NamedTuple):
+class ChatResponse(NamedTuple):
     """The response of a chat server: its HTTP status, its headers in lower case, and its body."""
 
     status: int
@@ -57,7 +57,7 @@ class ChatRequest(NamedTuple):
     headers: Mapping[str, str] = {}
 
 
-class UnclearDelivery(Exception):
+class DeliveryUnconfirmed(Exception):
     """Raised if a request was sent but not answered, so that the message may have arrived."""
 
 
@@ -113,19 +113,19 @@ class ChatConnector:
     def __init__(self, listed: Collection[str]) -> None:
         self.listed: Final = frozenset(listed)
 
-    async def send(self, request: ChatRequest) -> ChatAnswer:
+    async def send(self, request: ChatRequest) -> ChatResponse:
         """Send an HTTP request to the chat server at `request.origin`, and return its response.
 
-        Raise `OSError` if the server cannot be reached, and `UnclearDelivery` if it does not answer.
+        Raise `OSError` if the server cannot be reached, and `DeliveryUnconfirmed` if it does not answer.
         """
         connection = self._open(request.origin)
-        response: ChatAnswer | None = None
+        response: ChatResponse | None = None
         with trio.move_on_after(_TOTAL_TIMEOUT):
             response = await trio.to_thread.run_sync(_send_request, connection, request, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing only knows the argument's old name
         if response is None:
             with suppress(OSError, AttributeError):
                 connection.sock.shutdown(socket.SHUT_RDWR)  # This ends the blocked thread.
-            raise UnclearDelivery
+            raise DeliveryUnconfirmed
         return response
 
     def _open(self, origin: str) -> http.client.HTTPConnection:
@@ -137,7 +137,7 @@ class ChatConnector:
         return connection_class(host, parts.port, timeout=_STEP_TIMEOUT)
 
 
-def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) -> ChatAnswer:
+def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) -> ChatResponse:
     """Send a request to a chat server over `connection`, wait for the response, and close the connection.
 
     Redirections are not followed.
@@ -152,5 +152,5 @@ def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) 
             response = connection.getresponse()
             body = response.read(_MAX_RESPONSE_BYTES)
         except (OSError, http.client.HTTPException) as error:
-            raise UnclearDelivery from error
-        return ChatAnswer(response.status, {name.lower(): value for name, value in response.getheaders()}, body)
+            raise DeliveryUnconfirmed from error
+        return ChatResponse(response.status, {name.lower(): value for name, value in response.getheaders()}, body)

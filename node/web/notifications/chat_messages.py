@@ -29,7 +29,7 @@ from node.calendar_time import to_datetime
 from node.errors import Refused
 from node.i18n.languages import Language
 from node.pending.registry import list_pending_items, load_item_kinds
-from node.web.notifications.chat_connection import UnclearDelivery
+from node.web.notifications.chat_connection import DeliveryUnconfirmed
 from node.web.notifications.chat_rooms import ChatRoom
 from node.web.notifications.chat_services import ChatRefusal, Message, MessageLine, format_plain, post_message
 from node.web.notifications.email_delivery import build_email
@@ -90,13 +90,13 @@ class ChatNews(NamedTuple):
     is_urgent: bool = False
 
 
-async def introduce(hall: Hall, council: Council, room: ChatRoom) -> None:
+async def connect_chat_room(hall: Hall, council: Council, room: ChatRoom) -> None:
     """Post a first message to a chat and, if that succeeds, save the chat as the one that gets the council's news.
 
-    The first daily message then follows on the next evening. The errors are those of `deliver`.
+    The first daily message then follows on the next evening. The errors are those of `deliver_message`.
     """
     news = _build_first_message(hall, council, room)
-    room = await deliver(hall, council, room, news.message)
+    room = await deliver_message(hall, council, room, news.message)
     evening = _find_next_evening(hall.local.clock(), hall.load_language(room.language))
     hall.storage.chat_rooms.connect(council.id, replace(room, told=news.told, sent=(evening - _DAY_MS) / 1000))
 
@@ -309,7 +309,7 @@ def _build_farewell(hall: Hall, council: Council, room: ChatRoom) -> Message:
     return Message(" ".join(council.charter.name.split()), (plain_line(text), ("", (line,))))
 
 
-async def deliver(hall: Hall, council: Council, room: ChatRoom, message: Message) -> ChatRoom:
+async def deliver_message(hall: Hall, council: Council, room: ChatRoom, message: Message) -> ChatRoom:
     """Send a message to a council's chat or mailing list, and return `room` with the chat's current address.
 
     Raise `Refused` if it is not accepted. The errors of `ChatConnector.send` are passed on.
@@ -347,12 +347,12 @@ async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
         return
     message = _build_farewell(hall, council, room) if news is None else news.message
     try:
-        updated = await deliver(hall, council, room, message)
+        updated = await deliver_message(hall, council, room, message)
     except ChatRefusal as refusal:
         rooms.record_failure(id, room, now, refusal.message, refusal.pause)
     except Refused as refusal:
         rooms.record_failure(id, room, now, refusal.message)
-    except UnclearDelivery:
+    except DeliveryUnconfirmed:
         is_repeatable = room.address is not None and room.address.service == "matrix"
         rooms.record_failure(id, room, now, "no answer", 0.0 if is_repeatable else _UNCLEAR_PAUSE)
     except OSError as error:

@@ -19,7 +19,7 @@ from urllib.parse import quote, urlsplit
 import msgspec
 
 from node.errors import Refused
-from node.web.notifications.chat_connection import ChatAnswer, ChatConnector, ChatRequest, parse_origin
+from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse, parse_origin
 from node.web.notifications.feeds import plain_line
 
 Service = Literal["matrix", "telegram", "webhook"]
@@ -82,7 +82,7 @@ class ChatRefusal(Refused):
     pause: how long to wait before the next attempt, in seconds.
     """
 
-    def __init__(self, response: ChatAnswer) -> None:
+    def __init__(self, response: ChatResponse) -> None:
         body = response.read_json()
         reason = (
             body.get("description")
@@ -95,7 +95,7 @@ class ChatRefusal(Refused):
         self.pause: Final = min(_parse_retry_delay(response, body), _MAX_PAUSE)
 
 
-def _parse_retry_delay(response: ChatAnswer, body: dict[str, Any]) -> float:
+def _parse_retry_delay(response: ChatResponse, body: dict[str, Any]) -> float:
     """Return the seconds that a chat server asks to wait before a retry, or 0.
 
     body: the JSON body of `response`.

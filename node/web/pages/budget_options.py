@@ -7,7 +7,7 @@ from litestar import Response, post
 from litestar.params import JSONBody
 
 from node.i18n.languages import Language, gettext_noop
-from node.parsing.costs import UnclearCost, parse_whole_cost, split_cost
+from node.parsing.costs import CostProblem, parse_whole_cost, split_cost
 from node.web.rendering import get_reader
 from node.web.visits import VisitDependency
 
@@ -22,7 +22,7 @@ _FAULT_MESSAGES: Final = {
 }
 
 
-class TypedBudget(msgspec.Struct, frozen=True):
+class BudgetInput(msgspec.Struct, frozen=True):
     """The unparsed form input for a budget vote: the options, each with its cost, and the total to distribute."""
 
     options: Annotated[list[str], msgspec.Meta(max_length=200)]
@@ -30,7 +30,7 @@ class TypedBudget(msgspec.Struct, frozen=True):
 
 
 class ParsedBudget(msgspec.Struct, frozen=True):
-    """The parsed options, costs and total of a `TypedBudget`, ready for a ballot's question.
+    """The parsed options, costs and total of a `BudgetInput`, ready for a ballot's question.
 
     dear: an option that costs more than the whole budget, which may be a mistake.
     """
@@ -41,7 +41,7 @@ class ParsedBudget(msgspec.Struct, frozen=True):
     dear: str | None
 
 
-def parse_budget(typed: TypedBudget, language: Language) -> ParsedBudget | str:
+def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
     """Parse the options and the budget that someone typed.
 
     Return a sentence that says what to type instead if they are unclear.
@@ -49,26 +49,26 @@ def parse_budget(typed: TypedBudget, language: Language) -> ParsedBudget | str:
     names, costs = [], []
     for line in typed.options:
         parts = split_cost(line)
-        cost = parts if isinstance(parts, UnclearCost) else parse_whole_cost(parts[1])
-        if isinstance(cost, UnclearCost):
+        cost = parts if isinstance(parts, CostProblem) else parse_whole_cost(parts[1])
+        if isinstance(cost, CostProblem):
             return _describe_fault(cost, language)
         names.append(parts[0])
         costs.append(cost)
     if not typed.budget.strip():
         return language.gettext("Say how much there is to spend.")
     budget = parse_whole_cost(typed.budget)
-    if isinstance(budget, UnclearCost):
+    if isinstance(budget, CostProblem):
         return _describe_fault(budget, language)
     too_costly = next((name for name, cost in zip(names, costs, strict=True) if cost > budget), None)
     return ParsedBudget(names, costs, budget, too_costly)
 
 
-def _describe_fault(fault: UnclearCost, language: Language) -> str:
+def _describe_fault(fault: CostProblem, language: Language) -> str:
     return language.gettext(_FAULT_MESSAGES[fault.rule], typed=fault.typed, instead=fault.suggestion)
 
 
 @post("/c/{council:str}/priced", status_code=200, sync_to_thread=False)
-def read_budget(visit: VisitDependency, data: JSONBody[TypedBudget]) -> Response[Any]:
+def read_budget(visit: VisitDependency, data: JSONBody[BudgetInput]) -> Response[Any]:
     """Parse the options and the total that were typed for a budget vote. Respond with 400 if an amount is unclear."""
     parsed = parse_budget(data, get_reader(visit).language)
     if isinstance(parsed, str):

@@ -13,8 +13,8 @@ from litestar.params import JSONBody
 from node.api.schemas import Accepted
 from node.errors import Refused
 from node.i18n.languages import get_language_name, list_languages
-from node.web.notifications.chat_connection import UnclearDelivery
-from node.web.notifications.chat_messages import introduce
+from node.web.notifications.chat_connection import DeliveryUnconfirmed
+from node.web.notifications.chat_messages import connect_chat_room
 from node.web.notifications.chat_rooms import ChatRoom
 from node.web.notifications.chat_services import ChatAddress, find_matrix_room, find_telegram_group, find_webhook
 from node.web.notifications.email_digests import build_verification_email
@@ -40,7 +40,7 @@ class ChatForm(msgspec.Struct, frozen=True):
     token: str = ""
 
 
-class ListDigits(msgspec.Struct, frozen=True):
+class ListVerificationCode(msgspec.Struct, frozen=True):
     """The verification code emailed to a mailing list, which a member enters to let the council post there."""
 
     digits: str
@@ -93,7 +93,7 @@ async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Acce
             address = await find_telegram_group(data.token, connector, data.address)
         else:
             address = await find_webhook(data.address, connector)
-    except (OSError, UnclearDelivery) as error:
+    except (OSError, DeliveryUnconfirmed) as error:
         raise _UNREACHABLE from error
     await _start_posting(visit, address, language)
     return Accepted()
@@ -109,7 +109,7 @@ async def _send_verification_code(visit: Visit, address: str, language: str) -> 
 
 
 @post("/c/{council:str}/chat/digits", status_code=200)
-async def verify_mailing_list(visit: VisitDependency, data: JSONBody[ListDigits]) -> Accepted:
+async def verify_mailing_list(visit: VisitDependency, data: JSONBody[ListVerificationCode]) -> Accepted:
     """Check the code that was emailed to a mailing list, then start posting the council's votes and decisions there."""
     lists, id = visit.hall.storage.mailing_lists, visit.council.id
     lists.verify_digits(id, data.digits.strip())
@@ -126,8 +126,8 @@ async def _start_posting(visit: Visit, address: ChatAddress | None, language: st
     """
     room = ChatRoom(address, language, visit.me, visit.hall.local.clock() / 1000)
     try:
-        await introduce(visit.hall, visit.council, room)
-    except (OSError, UnclearDelivery) as error:
+        await connect_chat_room(visit.hall, visit.council, room)
+    except (OSError, DeliveryUnconfirmed) as error:
         raise _UNREACHABLE from error
 
 

@@ -44,7 +44,7 @@ _MAX_NEWS: Final = 3
 _MAX_QUESTIONS: Final = 2
 
 
-class PutAwayRequest(Struct, frozen=True):
+class DismissRequest(Struct, frozen=True):
     """A request to stop showing a question or task about which the reader can do nothing.
 
     item: its key, as `get_item_key` returns it.
@@ -117,7 +117,7 @@ def _list_answered_questions(visit: Visit, shown: set[str]) -> list[AnsweredQues
 
 
 @post("/c/{council:str}/put-away", status_code=200, sync_to_thread=False)
-def put_away(visit: VisitDependency, data: JSONBody[PutAwayRequest]) -> Response[Accepted]:
+def put_away(visit: VisitDependency, data: JSONBody[DismissRequest]) -> Response[Accepted]:
     """Stop showing a question or task about which the reader can do nothing. Only the browser stores this."""
     response = Response(Accepted())
     response.cookies.append(visit.hall.build_opened_cookie(visit.browser, data.item))

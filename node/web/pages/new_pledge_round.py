@@ -21,7 +21,7 @@ from protocol.tellers.ballot_question import BallotQuestion
 Visibility = Literal["all", "hidden", "secret"]
 
 
-class TypedNeeds(msgspec.Struct, frozen=True):
+class PledgeRoundInput(msgspec.Struct, frozen=True):
     """The form input for a pledge round, a ballot that asks members how much money or time they can give.
 
     needs: the needed amounts as they were typed, one per line.
@@ -87,7 +87,7 @@ def _get_default_visibility(visit: Visit, options: SecrecyOptions) -> Visibility
 
 
 @post("/c/{council:str}/needed", status_code=200, sync_to_thread=False)
-def draft_pledge_question(visit: VisitDependency, data: JSONBody[TypedNeeds]) -> BallotQuestion:
+def draft_pledge_question(visit: VisitDependency, data: JSONBody[PledgeRoundInput]) -> BallotQuestion:
     """Build the question of a ballot that asks members how much money or time they can give, from the form input."""
     head = visit.council.head
     if visit.council.charter.ballots.classes is not None:

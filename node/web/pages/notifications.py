@@ -46,7 +46,7 @@ class MailAddress(msgspec.Struct, frozen=True):
     address: str
 
 
-class MailDigits(msgspec.Struct, frozen=True):
+class MailVerificationCode(msgspec.Struct, frozen=True):
     """The code from the first email, with which a member verifies their address."""
 
     digits: str
@@ -74,14 +74,14 @@ class PushKey(msgspec.Struct, frozen=True):
     address: str
 
 
-class CalendarSwitch(msgspec.Struct, frozen=True):
+class CalendarLinkRequest(msgspec.Struct, frozen=True):
     """A request to create (`open` is true) or remove the secret URL at which a member's calendar can be read."""
 
     open: bool
 
 
 @post("/c/{council:str}/calendar", status_code=200, sync_to_thread=False)
-def set_calendar(visit: VisitDependency, data: JSONBody[CalendarSwitch]) -> Accepted:
+def set_calendar(visit: VisitDependency, data: JSONBody[CalendarLinkRequest]) -> Accepted:
     """Create a new secret address for the member's calendar, or remove it."""
     if data.open:
         visit.hall.calendar_links.create_link(visit.council.id, visit.me, get_reader(visit).language.code)
@@ -107,7 +107,7 @@ async def set_mail(visit: VisitDependency, data: JSONBody[MailAddress]) -> Accep
 
 
 @post("/c/{council:str}/mail/digits", status_code=200, sync_to_thread=False)
-def verify_mail(visit: VisitDependency, data: JSONBody[MailDigits]) -> Accepted:
+def verify_mail(visit: VisitDependency, data: JSONBody[MailVerificationCode]) -> Accepted:
     """Verify the member's email address with the code that was sent to it."""
     visit.hall.mailboxes.verify_digits(visit.me, data.digits.strip())
     return Accepted()

@@ -56,8 +56,8 @@ class EpochTasks:
         if self.key not in {teller.key for teller in head.tellers}:
             return None
         if len(head.tellers) > 1:
-            return self._agree(now)
-        record = self._compose()
+            return self._advance_agreement(now)
+        record = self._compose_epoch()
         if record is None:
             return None
         if len(record.basis) > MAX_DEPS:
@@ -66,7 +66,7 @@ class EpochTasks:
             record.number, record.data, record.basis, 0, [(self.key, sign_epoch(self.seed, record.digest))]
         )
 
-    def _compose(self) -> ComposedEpoch | None:
+    def _compose_epoch(self) -> ComposedEpoch | None:
         """Return the record of the council's next signed state (epoch), or None while there is nothing to decide.
 
         It is cached until new operations change it.
@@ -87,7 +87,7 @@ class EpochTasks:
                 self._due = council.compose(draft.deps) or self._due
         return self._due
 
-    def _agree(self, now: int) -> TellerAction | None:
+    def _advance_agreement(self, now: int) -> TellerAction | None:
         council = self.council
         agreed = council.box.epoch(council.head.number)
         agreement = agreed.agreement
@@ -98,7 +98,7 @@ class EpochTasks:
             self._due_since, self._decided_at = {}, None
         if agreement.decided is not None:
             return self._publish_epoch(agreed, agreement.decided, now)
-        due = self._compose()
+        due = self._compose_epoch()
         reasons = set() if due is None else {effect["reason"] for effect in due.effects if "reason" in effect}
         self._due_since = {reason: self._due_since.get(reason, now) for reason in reasons}
         step = self._progress

@@ -12,7 +12,7 @@ from node.api.messages.audience_language import without_petnames
 from node.api.messages.reader_context import Reader
 from node.api.queries.decisions import list_decisions
 from node.features.meeting.agenda_pending import build_agenda
-from node.features.meeting.current_pending import CurrentPoint, build_current_point
+from node.features.meeting.current_pending import CurrentAgendaItem, build_current_point
 from node.features.meeting.room_registry import get_rooms
 from node.i18n.languages import Language
 from node.pending.inbox import list_inbox_items
@@ -243,7 +243,7 @@ async def test_an_item_is_shown_as_decided_only_if_it_is(tmp_path: Path) -> None
     async with opened(tmp_path, world) as hall:
         service, reader = without_petnames(hall.node.service), Reader(world.clock)
 
-        def build_point(proposal: bytes) -> CurrentPoint:
+        def build_point(proposal: bytes) -> CurrentAgendaItem:
             stored = service.councils[world.council.id]
             return build_current_point(
                 service,

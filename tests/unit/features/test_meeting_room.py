@@ -4,7 +4,7 @@ import random
 from contextlib import ExitStack
 
 from node.features.meeting.gestures import Gesture, GestureKind
-from node.features.meeting.room import LEADER_TIMEOUT, ReceivedGesture, Room
+from node.features.meeting.room import LEADER_TIMEOUT, MeetingRoom, ReceivedGesture
 from protocol.ids import Membership
 
 ADA, BEN, CYD = (Membership(name * 32) for name in (b"a", b"b", b"c"))
@@ -21,17 +21,17 @@ class Clock:
         return self.now
 
 
-def list_queue(room: Room) -> list[Membership]:
-    return [one.who for one in room.hands()]
+def list_queue(room: MeetingRoom) -> list[Membership]:
+    return [one.who for one in room.list_raised_hands()]
 
 
-def perform(room: Room, who: Membership, kind: GestureKind, whom: Membership | None = None, **more: str) -> None:
+def perform(room: MeetingRoom, who: Membership, kind: GestureKind, whom: Membership | None = None, **more: str) -> None:
     room.perform_gesture(who, Gesture(on=b"m" * 32, does=kind, who=whom, **more))
 
 
-def create_led_room(clock: Clock) -> Room:
+def create_led_room(clock: Clock) -> MeetingRoom:
     """Return a meeting room that Ada leads."""
-    room = Room(clock)
+    room = MeetingRoom(clock)
     perform(room, ADA, "lead")
     return room
 
@@ -60,7 +60,7 @@ def test_a_person_who_lowered_their_hand_is_not_called() -> None:
     perform(room, ADA, "hand")
     perform(room, BEN, "hand")
     perform(room, ADA, "hand", words="From home")  # raising it again keeps her place
-    assert [one.words for one in room.hands()] == ["From home", ""]
+    assert [one.words for one in room.list_raised_hands()] == ["From home", ""]
     perform(room, ADA, "next", ADA)
     perform(room, BEN, "down")
     perform(room, ADA, "next", BEN)  # the leader pressed a moment too late
@@ -84,13 +84,13 @@ def test_changing_the_agenda_item_lowers_all_hands() -> None:
     assert changed.is_set()
     perform(room, ADA, "hand")
     perform(room, ADA, "point", what="swing")
-    assert (room.discussed_points, room.hands()) == (["bench"], [])
+    assert (room.discussed_points, room.list_raised_hands()) == (["bench"], [])
     perform(room, ADA, "point", what="bench")
     assert room.discussed_points == ["swing"]
 
 
 def test_a_former_member_loses_the_raised_hand_the_turn_and_the_lead() -> None:
-    room = Room(Clock())
+    room = MeetingRoom(Clock())
     perform(room, CYD, "lead")
     for who in (CYD, ADA):
         perform(room, who, "come", what="room")
@@ -108,7 +108,7 @@ def test_a_former_member_loses_the_raised_hand_the_turn_and_the_lead() -> None:
 
 def test_a_meeting_has_no_leader_after_the_leaders_page_was_closed_for_a_while() -> None:
     clock = Clock()
-    room = Room(clock)
+    room = MeetingRoom(clock)
     with room.open_page(ADA):
         perform(room, ADA, "lead")
         clock.now += 9 * LEADER_TIMEOUT
@@ -126,7 +126,7 @@ def test_a_meeting_has_no_leader_after_the_leaders_page_was_closed_for_a_while()
 
 def test_another_computer_reports_the_leaders_presence() -> None:
     clock = Clock()
-    hall, home = Room(clock), Room(clock)
+    hall, home = MeetingRoom(clock), MeetingRoom(clock)
     with hall.open_page(ADA):
         perform(hall, ADA, "lead")
         perform(home, ADA, "lead")
@@ -145,7 +145,7 @@ def test_the_chair_cannot_write_texts_for_another_member() -> None:
     perform(room, ADA, "hand", BEN, words="I pay for the roof")
     perform(room, BEN, "hand", CYD)
     perform(room, BEN, "next", BEN)
-    assert [(one.who, one.words) for one in room.hands()] == [(BEN, "")]
+    assert [(one.who, one.words) for one in room.list_raised_hands()] == [(BEN, "")]
 
 
 def test_gestures_from_several_computers_merge_in_any_order() -> None:
@@ -178,7 +178,7 @@ def test_gestures_from_several_computers_merge_in_any_order() -> None:
     ]
     rooms = []
     for seed in range(20):
-        room = Room(clock)
+        room = MeetingRoom(clock)
         mixed = random.Random(seed).sample(gestures, len(gestures)) if seed else gestures
         assert [room.add_gesture(gesture) for gesture in (*mixed, *mixed)] == [True] * len(gestures) + [False] * len(
             gestures
@@ -190,7 +190,7 @@ def test_gestures_from_several_computers_merge_in_any_order() -> None:
                 room.discussed_points,
                 room.speaker,
                 room.speaking_since,
-                room.hands(),
+                room.list_raised_hands(),
                 room.count_places(),
                 room.get_speaking_time(BEN),
             )
@@ -201,7 +201,7 @@ def test_gestures_from_several_computers_merge_in_any_order() -> None:
 
 
 def test_page_updates_are_staggered_by_the_cost_of_rendering() -> None:
-    room = Room(Clock())
+    room = MeetingRoom(Clock())
     for _ in range(99):
         room.record_cost(0.1)
     with ExitStack() as pages:

@@ -5,43 +5,43 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.accounting.amounts import format_amount
-from node.features.order.articles import MAX_ARTICLES, ArticleProblem, TypedArticle, format_article, parse_articles
+from node.features.order.articles import MAX_ARTICLES, ArticleInput, ArticleProblem, format_article, parse_articles
 from node.features.order.delivery import OrderedArticle, compute_cost, list_delivery_differences
 
 
 @pytest.mark.parametrize(
     ("row", "rule"),
     [
-        (TypedArticle("Tea", "1.000"), "price"),
-        (TypedArticle("Tea", ""), "price"),
-        (TypedArticle("Tea", "20000000"), "price"),
-        (TypedArticle("Tea", "5 CHF"), "money"),
-        (TypedArticle("Tea", "5", "0"), "pack"),
-        (TypedArticle("Tea", "5", "2001"), "pack"),
-        (TypedArticle("Tea", "5", "two"), "pack"),
-        (TypedArticle("Tea", "5", "", "", "2001"), "least"),
-        (TypedArticle("Tea", "5", "", "k" * 21), "unit"),
-        (TypedArticle("T" * 101, "5"), "name"),
-        (TypedArticle(" OIL", "5"), "twice"),
+        (ArticleInput("Tea", "1.000"), "price"),
+        (ArticleInput("Tea", ""), "price"),
+        (ArticleInput("Tea", "20000000"), "price"),
+        (ArticleInput("Tea", "5 CHF"), "money"),
+        (ArticleInput("Tea", "5", "0"), "pack"),
+        (ArticleInput("Tea", "5", "2001"), "pack"),
+        (ArticleInput("Tea", "5", "two"), "pack"),
+        (ArticleInput("Tea", "5", "", "", "2001"), "least"),
+        (ArticleInput("Tea", "5", "", "k" * 21), "unit"),
+        (ArticleInput("T" * 101, "5"), "name"),
+        (ArticleInput(" OIL", "5"), "twice"),
     ],
 )
-def test_each_limit_names_the_article_that_is_over_it(row: TypedArticle, rule: str) -> None:
-    parsed = parse_articles([TypedArticle("Oil", "9"), row], "EUR")
+def test_each_limit_names_the_article_that_is_over_it(row: ArticleInput, rule: str) -> None:
+    parsed = parse_articles([ArticleInput("Oil", "9"), row], "EUR")
     assert isinstance(parsed, ArticleProblem)
     assert (parsed.rule, parsed.name) == (rule, row.name.strip())
 
 
 def test_an_order_uses_another_currency_if_all_its_prices_name_it() -> None:
-    rows = [TypedArticle("Oil", "9 CHF"), TypedArticle("Tea", "CHF 5")]
+    rows = [ArticleInput("Oil", "9 CHF"), ArticleInput("Tea", "CHF 5")]
     assert parse_articles(rows, "EUR") == ("CHF", [("Oil", "", 900, 1, 0), ("Tea", "", 500, 1, 0)])
-    assert parse_articles([*rows, TypedArticle("Salt", "1")], "EUR") == ArticleProblem("money", "Oil")
+    assert parse_articles([*rows, ArticleInput("Salt", "1")], "EUR") == ArticleProblem("money", "Oil")
 
 
 def test_order_has_between_one_and_a_hundred_articles() -> None:
-    rows = [TypedArticle(f"Tea {number}", "1") for number in range(MAX_ARTICLES + 1)]
+    rows = [ArticleInput(f"Tea {number}", "1") for number in range(MAX_ARTICLES + 1)]
     assert parse_articles(rows, "EUR") == ArticleProblem("many")
-    assert parse_articles([TypedArticle(" ", "5")], "EUR") == ArticleProblem("none")
-    parsed = parse_articles([*rows[:MAX_ARTICLES], TypedArticle("", "x")], "EUR")
+    assert parse_articles([ArticleInput(" ", "5")], "EUR") == ArticleProblem("none")
+    parsed = parse_articles([*rows[:MAX_ARTICLES], ArticleInput("", "x")], "EUR")
     assert not isinstance(parsed, ArticleProblem)
     assert len(parsed[1]) == MAX_ARTICLES
 

@@ -4,7 +4,7 @@ import pytest
 
 from node.api.messages.file_errors import describe_file_error
 from node.api.schemas import PersonAnswer
-from node.features.order.articles import TypedArticle, parse_articles
+from node.features.order.articles import ArticleInput, parse_articles
 from node.features.order.messages import LIST_ERRORS
 from node.features.order.price_list import parse_price_list
 from node.features.order.purchase_messages import build_purchase_file
@@ -15,7 +15,7 @@ from protocol.errors import Malformed
 from tests.table_tests import holds_for
 
 
-def parse_unambiguous_list(data: bytes) -> list[TypedArticle]:
+def parse_unambiguous_list(data: bytes) -> list[ArticleInput]:
     price_list = parse_price_list(data)
     assert not price_list.choices
     return price_list.rows
@@ -29,30 +29,30 @@ def test_an_order_that_an_earlier_release_saved_is_read_like_a_new_one() -> None
             "Product code;Item;Packs;Pack size;Price per pack;Total",
         )
     )
-    assert earlier == now == [TypedArticle("Flour #1001", "27.49", "25", "kg")]
+    assert earlier == now == [ArticleInput("Flour #1001", "27.49", "25", "kg")]
 
 
 def test_a_list_from_a_spreadsheet_can_state_pack_sizes_in_many_ways() -> None:
     text = "Artikel;Preis;Gebinde;Mindestmenge\nGetreide;;;\nMehl;27,49 €;25 kg;\nNudeln;9,00;6 x 500 g;2\nMarmelade;4,00;;4\n"
     assert parse_unambiguous_list(text.encode()) == [
-        TypedArticle("Mehl", "27,49 €", "25", "kg"),
-        TypedArticle("Nudeln", "9,00", "6", "x 500 g", "2"),
-        TypedArticle("Marmelade", "4,00", "", "", "4"),
+        ArticleInput("Mehl", "27,49 €", "25", "kg"),
+        ArticleInput("Nudeln", "9,00", "6", "x 500 g", "2"),
+        ArticleInput("Marmelade", "4,00", "", "", "4"),
     ]
     assert parse_unambiguous_list(b"Flour\t27.49\t25\tkg\nOil\t9") == [
-        TypedArticle("Flour", "27.49", "25", "kg"),
-        TypedArticle("Oil", "9"),
+        ArticleInput("Flour", "27.49", "25", "kg"),
+        ArticleInput("Oil", "9"),
     ]
     assert parse_unambiguous_list(
         "was\tPreis\tGebinde\tmindestens\nMehl\t27,49\t25 kg\t\nÖl\t9,00\t\t4\nTee\t1,50\nKaffee\t9,50".encode()
     ) == [
-        TypedArticle("Mehl", "27,49", "25", "kg"),
-        TypedArticle("Öl", "9,00", "", "", "4"),
-        TypedArticle("Tee", "1,50"),
-        TypedArticle("Kaffee", "9,50"),
+        ArticleInput("Mehl", "27,49", "25", "kg"),
+        ArticleInput("Öl", "9,00", "", "", "4"),
+        ArticleInput("Tee", "1,50"),
+        ArticleInput("Kaffee", "9,50"),
     ]
     assert parse_unambiguous_list(write_xlsx([("unit", "price", "product"), ("25kg", 27.5, "Flour")])) == [
-        TypedArticle("Flour", "27.5", "25", "kg")
+        ArticleInput("Flour", "27.5", "25", "kg")
     ]
     with pytest.raises(Malformed, match="name and a price"):
         parse_unambiguous_list(b"Dear all,\nhere is the list\n")
@@ -60,24 +60,24 @@ def test_a_list_from_a_spreadsheet_can_state_pack_sizes_in_many_ways() -> None:
 
 def test_the_price_of_a_piece_becomes_that_of_a_pack() -> None:
     text = "Artikel;Gebinde;Einzelpreis\nHafer;6 x 500 g;1,29 €\n"
-    assert parse_unambiguous_list(text.encode()) == [TypedArticle("Hafer", "7.74 EUR", "6", "x 500 g")]
+    assert parse_unambiguous_list(text.encode()) == [ArticleInput("Hafer", "7.74 EUR", "6", "x 500 g")]
     assert parse_unambiguous_list(b"product,unit price,case size\nFlour,1.10,12\n") == [
-        TypedArticle("Flour", "13.20", "12")
+        ArticleInput("Flour", "13.20", "12")
     ]
 
 
 def test_fractional_weight_is_read_as_one_pack() -> None:
     text = b"what,price,pack\nCheese,18.50,2.5 kg\nYeast,6.20,0.5 kg\nLye,3.10,bucket\n"
     assert parse_unambiguous_list(text) == [
-        TypedArticle("Cheese", "18.50", "", "x 2.5 kg"),
-        TypedArticle("Yeast", "6.20", "", "x 0.5 kg"),
-        TypedArticle("Lye", "3.10", "", "bucket"),
+        ArticleInput("Cheese", "18.50", "", "x 2.5 kg"),
+        ArticleInput("Yeast", "6.20", "", "x 0.5 kg"),
+        ArticleInput("Lye", "3.10", "", "bucket"),
     ]
 
 
 def test_article_number_is_appended_to_the_name_and_not_read_as_a_price() -> None:
     text = "Artikel;Art.-Nr.;Gebinde;EK\nWalnuts;1001;6;14,04\n"
-    assert parse_unambiguous_list(text.encode()) == [TypedArticle("Walnuts #1001", "14,04", "6")]
+    assert parse_unambiguous_list(text.encode()) == [ArticleInput("Walnuts #1001", "14,04", "6")]
 
 
 def test_prices_that_may_be_those_of_a_pack_or_a_piece_are_asked_about() -> None:
@@ -107,37 +107,37 @@ def test_unknown_headings_are_named() -> None:
     [
         (
             "Art-Nr;Artikelbezeichnung;VPE;Inhalt;EK netto;EK VPE;VK\n1;Nudeln;12;500 g;1,10;13,20;1,89\n",
-            TypedArticle("Nudeln #1", "13,20", "12", "x 500 g"),
+            ArticleInput("Nudeln #1", "13,20", "12", "x 500 g"),
         ),
         (
             "SKU,Item,Unit,Qty per case,Price per unit,Price per case\n1,Peas,400g,12,0.80,9.60\n",
-            TypedArticle("Peas #1", "9.60", "12", "x 400g"),
+            ArticleInput("Peas #1", "9.60", "12", "x 400g"),
         ),
         (
             "Product code,Product,Pack Size,Trade Price,RRP\n1,Peas,12x400g,9.60,1.15\n",
-            TypedArticle("Peas #1", "9.60", "12", "x 400 g"),
+            ArticleInput("Peas #1", "9.60", "12", "x 400 g"),
         ),
         (
             "Código;Producto;Formato;Uds/caja;PVP unidad;Precio caja\n1;Lentejas;500 g;12;1,10;13,20\n",
-            TypedArticle("Lentejas #1", "13,20", "12", "x 500 g"),
+            ArticleInput("Lentejas #1", "13,20", "12", "x 500 g"),
         ),
         (
             "Omschrijving;Inhoud;Aantal per colli;Prijs per colli\nHavermout;500 g;6;7,50\n",
-            TypedArticle("Havermout", "7,50", "6", "x 500 g"),
+            ArticleInput("Havermout", "7,50", "6", "x 500 g"),
         ),
         (
             "Product Description;Pack/Size;Case Cost;Unit Cost\nOats;12/16 oz;24.00;2.00\n",
-            TypedArticle("Oats", "24.00", "12", "x 16 oz"),
+            ArticleInput("Oats", "24.00", "12", "x 16 oz"),
         ),
         ("Produit;a;b;c\nLentilles;6;1,20;7,20\nRiz;4;2,00;8,00\n", None),
-        ("Artikel;Einzelpreis\nHafer;1,29\n", TypedArticle("Hafer", "1,29")),
+        ("Artikel;Einzelpreis\nHafer;1,29\n", ArticleInput("Hafer", "1,29")),
         (
             "Menge;Artikel;Gebinde;Preis/Gebinde\n;Mehl;25 kg;22,90\n;Nudeln;12 x 500 g;13,20\nSumme;;;\n",
-            TypedArticle("Mehl", "22,90", "25", "kg"),
+            ArticleInput("Mehl", "22,90", "25", "kg"),
         ),
     ],
 )
-def test_price_lists_with_unknown_headings_are_read_if_unambiguous(text: str, article: TypedArticle | None) -> None:
+def test_price_lists_with_unknown_headings_are_read_if_unambiguous(text: str, article: ArticleInput | None) -> None:
     """One price is the other times the size of the pack, which shows which of them is for a whole pack.
 
     article: the result, or None if the list is refused.
@@ -159,8 +159,8 @@ def test_bnn_price_list_is_read_by_column_position() -> None:
     )
     parsed = parse_price_list(text.encode("cp850"))
     assert [(one.price_basis, one.taxed, one.rows) for one in parsed.choices] == [
-        ("piece", True, [TypedArticle("Öl für alle #7", "12.84", "6", "x 0,5 l")]),
-        ("piece", False, [TypedArticle("Öl für alle #7", "12.00", "6", "x 0,5 l")]),
+        ("piece", True, [ArticleInput("Öl für alle #7", "12.84", "6", "x 0,5 l")]),
+        ("piece", False, [ArticleInput("Öl für alle #7", "12.00", "6", "x 0,5 l")]),
     ]
     assert parsed.skipped_lines == [3]
 
@@ -221,7 +221,7 @@ def test_articles_out_of_stock_are_left_out(text: str, names: list[str]) -> None
 )
 def test_price_after_the_discount_is_the_one_to_pay(header: str, price: str) -> None:
     parsed = parse_unambiguous_list(f"Product;Case;{header}\nFlour;25 kg;30.00;10;27.00\n".encode())
-    assert parsed == [TypedArticle("Flour", price, "25", "kg")]
+    assert parsed == [ArticleInput("Flour", price, "25", "kg")]
 
 
 def test_deposit_is_added_to_the_price() -> None:

@@ -7,7 +7,7 @@ import trio
 import trio.testing
 
 from node.hosting.messages import MAX_MESSAGE_BYTES, create_socket_pair
-from node.hosting.rooms import AwakeRoom
+from node.hosting.rooms import RoomProcessHandle
 
 
 @pytest.mark.trio
@@ -15,7 +15,7 @@ async def test_simultaneous_connections_are_all_handed_over() -> None:
     ours, theirs = create_socket_pair()
     ours.setblocking(False)
     theirs.setblocking(False)
-    room, phones, hello = AwakeRoom(ours), 60, bytes(16_000)  # more than fits into the sockets at once
+    room, phones, hello = RoomProcessHandle(ours), 60, bytes(16_000)  # more than fits into the sockets at once
     received = list[int]()
 
     async def hand_over_next() -> None:

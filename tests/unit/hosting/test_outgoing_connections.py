@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 
-from node.hosting.outgoing_connections import HostEntrance, OutgoingConnections, is_allowed_target
+from node.hosting.outgoing_connections import LocalHostAddress, OutgoingConnections, is_allowed_target
 
 
 @pytest.mark.parametrize(
@@ -38,7 +38,7 @@ def test_local_host_allows_loopback_but_not_private_addresses() -> None:
     assert [is_allowed_target(ip, local=True) for ip in ("127.0.0.1", "::1", "10.1.2.3")] == [True, True, False]
 
 
-async def connect_to(listener: socket.socket, entrance: HostEntrance, name: str) -> None:
+async def connect_to(listener: socket.socket, entrance: LocalHostAddress, name: str) -> None:
     stream = await OutgoingConnections(entrance).connect(name, listener.getsockname()[1])
     await stream.aclose()
 
@@ -46,7 +46,7 @@ async def connect_to(listener: socket.socket, entrance: HostEntrance, name: str)
 @pytest.mark.trio
 async def test_a_council_reaches_the_gateway_by_name_and_no_other_service_of_its_server() -> None:
     with closing(socket.create_server(("127.0.0.1", 0))) as listener:
-        entrance = HostEntrance("valley.test", "0.0.0.0", listener.getsockname()[1])
+        entrance = LocalHostAddress("valley.test", "0.0.0.0", listener.getsockname()[1])
         await connect_to(listener, entrance, "abcdefghjk.valley.test")
         listener.accept()[0].close()
         with pytest.raises(OSError, match="not public"):

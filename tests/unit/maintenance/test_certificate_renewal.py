@@ -62,7 +62,7 @@ def test_the_script_gets_a_certificate_and_later_renews_it(tmp_path: Path, monke
     def renew(program: str, person: str) -> str:
         lego.write_text((program + WRITES).replace("KEPT", str(kept)))
         lego.chmod(0o755)
-        script = LegoCertificate("hall.test", home, getpass.getuser(), "desec", f"{person}@example.org").script()
+        script = LegoCertificate("hall.test", home, getpass.getuser(), "desec", f"{person}@example.org").build_script()
         subprocess.run(["sh", "-c", script], env=environment, check=True)
         chain = home / "hall" / "certificate.pem"
         assert chain.stat().st_mode & 0o777 == 0o600
@@ -106,7 +106,7 @@ def test_a_host_gets_one_certificate_for_all_names_below_its_domain(
             authority=url,
         )
         for _ in range(2):  # the second time it is not renewed yet
-            subprocess.run(["sh", "-c", made.script()], check=True)
+            subprocess.run(["sh", "-c", made.build_script()], check=True)
         assert given(tmp_path / "authority") == 1
     chain = x509.load_pem_x509_certificate((tmp_path / "home/gate/wildcard/certificate.pem").read_bytes())
     names = chain.extensions.get_extension_for_class(x509.SubjectAlternativeName).value

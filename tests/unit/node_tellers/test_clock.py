@@ -217,7 +217,7 @@ def test_synchronisation_is_detected_with_a_local_time_hardware_clock(
     """With Windows installed, the hardware clock has local time, and the kernel reports `TIME_ERROR` (5) even in sync.
 
     returned, error: the result and the maximum error from `adjtimex`.
-    heard: the expected result of `synchronised`.
+    heard: the expected result of `is_clock_synchronised`.
     """
 
     def adjtimex(timex: Any) -> int:
@@ -226,10 +226,10 @@ def test_synchronisation_is_detected_with_a_local_time_hardware_clock(
         return returned
 
     monkeypatch.setattr(clocks.ctypes, "CDLL", lambda _: SimpleNamespace(adjtimex=adjtimex))
-    assert clocks.synchronised() is heard
+    assert clocks.is_clock_synchronised() is heard
 
 
 def test_the_computers_clocks_are_read() -> None:
     assert clocks.read_wall_clock() > NOON - 10 * 365 * 24 * HOUR
     assert clocks.read_steady_clock() > 0
-    assert clocks.synchronised() in (True, False, None)
+    assert clocks.is_clock_synchronised() in (True, False, None)

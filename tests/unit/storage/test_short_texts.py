@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.storage.store import AttachmentPlace, SavedAttachment, Store, StoreBatch
+from node.storage.store import AttachmentLocation, SavedAttachment, Store, StoreBatch
 from protocol.log.operation import Content
 
 NO = "✗"
@@ -15,9 +15,9 @@ def store(tmp_path: Path) -> Store:
     return Store(tmp_path / "folkmoot.db")
 
 
-def save_texts(store: Store, **texts: str) -> dict[str, AttachmentPlace]:
+def save_texts(store: Store, **texts: str) -> dict[str, AttachmentLocation]:
     """Save each text as an attachment of a different operation. Return where each is stored, by name."""
-    places = dict(zip(texts, (AttachmentPlace(row, 1) for row in store.reserve_rows(len(texts))), strict=True))
+    places = dict(zip(texts, (AttachmentLocation(row, 1) for row in store.reserve_rows(len(texts))), strict=True))
     store.save(
         StoreBatch(contents=[SavedAttachment(places[name], Content(bytes(16), texts[name].encode())) for name in texts])
     )

@@ -17,7 +17,7 @@ from node.errors import Refused
 from node.storage.database import StoreFailed, StoreGone, read_previous_digest
 from node.storage.metadata import PendingJoin, SavedPeer
 from node.storage.salvage import SalvageReader
-from node.storage.store import AttachmentPlace, SavedAttachment, SavedOperation, Store, StoreBatch
+from node.storage.store import AttachmentLocation, SavedAttachment, SavedOperation, Store, StoreBatch
 from protocol.log.bundle import pack_content
 from protocol.log.operation import Content
 from tests.small_councils import Person, World
@@ -81,11 +81,11 @@ def test_a_batch_is_saved_whole_or_not_at_all(store: Store) -> None:
     with pytest.raises(StoreFailed):
         store.save(
             StoreBatch(
-                operations=[second, first], contents=[SavedAttachment(AttachmentPlace(2, 0), Content(SALT, b"x"))]
+                operations=[second, first], contents=[SavedAttachment(AttachmentLocation(2, 0), Content(SALT, b"x"))]
             )
         )
     assert [*store.load_operation_chunks()] == [[first]]
-    assert store.find_attachment(AttachmentPlace(2, 0)) is None
+    assert store.find_attachment(AttachmentLocation(2, 0)) is None
     store.save(StoreBatch(operations=[second]))
     assert [*reopen_store(store).load_operation_chunks()] == [[first, second]]
 
@@ -138,7 +138,7 @@ os.write(2, b"end ")
 
 def test_attachments_are_listed_as_missing_until_saved_or_erased(store: Store) -> None:
     council = store.get_council_number(COUNCIL)
-    places = [AttachmentPlace(1, 0), AttachmentPlace(1, 63), AttachmentPlace(2, 0)]
+    places = [AttachmentLocation(1, 0), AttachmentLocation(1, 63), AttachmentLocation(2, 0)]
     store.save(StoreBatch(missing=[(place, council) for place in places]))
     assert store.list_missing_attachments(council, 10) == places[::-1]
     assert store.list_missing_attachments(council, 1) == [places[2]]
@@ -156,16 +156,16 @@ def test_small_contents_are_those_that_fit_into_an_envelope(store: Store) -> Non
     small, large = Content(SALT, b"x" * 65_536), Content(SALT, b"x" * 65_537)
     places = {(5, 0): small, (5, 1): large, (5, 63): small, (6, 0): small, (30, 2): small}
     store.save(
-        StoreBatch(contents=[SavedAttachment(AttachmentPlace(*place), content) for place, content in places.items()])
+        StoreBatch(contents=[SavedAttachment(AttachmentLocation(*place), content) for place, content in places.items()])
     )
     assert store.load_small_attachments([5]) == {5: {0: small, 63: small}}
     assert store.load_small_attachments([30, 5, 4]) == {5: {0: small, 63: small}, 30: {2: small}}
     assert store.load_small_attachments([5, 7])[5] == {0: small, 63: small}
-    assert store.find_attachment(AttachmentPlace(5, 1)) == large
+    assert store.find_attachment(AttachmentLocation(5, 1)) == large
 
 
 def test_a_large_content_is_packed_without_all_of_it_in_memory(store: Store) -> None:
-    place, whole = AttachmentPlace(make_operations(store, 1)[0].row, 2), Content(SALT, randbytes(14 << 20))
+    place, whole = AttachmentLocation(make_operations(store, 1)[0].row, 2), Content(SALT, randbytes(14 << 20))
     store.save(StoreBatch(contents=[SavedAttachment(place, whole)]))
     file = store.open_attachment(place)
     assert file is not None
@@ -198,10 +198,10 @@ def test_rows_are_read_in_the_order_asked_for(store: Store) -> None:
 
 def test_erased_data_is_nowhere_in_the_files(store: Store) -> None:
     secret = b"what was said in anger and is taken back" * 40
-    store.save(StoreBatch(contents=[SavedAttachment(AttachmentPlace(1, 0), Content(b"z" * 16, secret))]))
+    store.save(StoreBatch(contents=[SavedAttachment(AttachmentLocation(1, 0), Content(b"z" * 16, secret))]))
     files = [store.path, store.path.with_name(store.path.name + "-wal")]
     assert any(secret[:30] in file.read_bytes() for file in files)
-    store.save(StoreBatch(erased={AttachmentPlace(1, 0)}))
+    store.save(StoreBatch(erased={AttachmentLocation(1, 0)}))
     for file in files:
         data = file.read_bytes()
         assert secret[:30] not in data
@@ -215,23 +215,23 @@ def test_dropping_a_row_deletes_its_attachments(store: Store) -> None:
         StoreBatch(
             operations=[first, second],
             contents=[
-                SavedAttachment(AttachmentPlace(first.row, 0), Content(SALT, b"a")),
-                SavedAttachment(AttachmentPlace(second.row, 0), Content(SALT, b"b")),
+                SavedAttachment(AttachmentLocation(first.row, 0), Content(SALT, b"a")),
+                SavedAttachment(AttachmentLocation(second.row, 0), Content(SALT, b"b")),
             ],
-            missing=[(AttachmentPlace(first.row, 1), council), (AttachmentPlace(second.row, 1), council)],
+            missing=[(AttachmentLocation(first.row, 1), council), (AttachmentLocation(second.row, 1), council)],
         )
     )
     store.save(StoreBatch(dropped=[first.row]))
     assert [*store.load_operation_chunks()] == [[second]]
-    assert not store.has_attachment(AttachmentPlace(first.row, 0))
-    assert store.has_attachment(AttachmentPlace(second.row, 0))
-    assert store.list_missing_attachments(council, 9) == [AttachmentPlace(second.row, 1)]
+    assert not store.has_attachment(AttachmentLocation(first.row, 0))
+    assert store.has_attachment(AttachmentLocation(second.row, 0))
+    assert store.list_missing_attachments(council, 9) == [AttachmentLocation(second.row, 1)]
 
 
 def test_data_erased_during_a_backup_is_gone_after_it(store: Store) -> None:
     secret = b"the words that she took back " * 200
     (operation,) = make_operations(store, 1)
-    place = AttachmentPlace(operation.row, 0)
+    place = AttachmentLocation(operation.row, 0)
     store.save(StoreBatch(operations=[operation], contents=[SavedAttachment(place, Content(SALT, secret))]))
     log = store.path.with_name(store.path.name + "-wal")
     with closing(sqlite3.connect(store.path, isolation_level=None)) as backup:
@@ -372,7 +372,7 @@ def test_only_its_owner_may_read_the_file(store: Store) -> None:
 
 def test_the_size_counts_the_log_too(store: Store) -> None:
     before = store.size()
-    store.save(StoreBatch(contents=[SavedAttachment(AttachmentPlace(1, 0), Content(SALT, b"x" * 100_000))]))
+    store.save(StoreBatch(contents=[SavedAttachment(AttachmentLocation(1, 0), Content(SALT, b"x" * 100_000))]))
     assert store.size() > before + 100_000
 
 
@@ -419,5 +419,5 @@ def test_a_full_disk_is_reported_and_loses_nothing(store: Store) -> None:
     # SQLite's own limit simulates a full disk: the same error code, the same path.
     store._db.execute("pragma max_page_count=1")
     with pytest.raises(StoreFailed, match="the disk is full"):
-        store.save(StoreBatch(contents=[SavedAttachment(AttachmentPlace(1, 0), Content(SALT, b"x" * 5_000_000))]))
+        store.save(StoreBatch(contents=[SavedAttachment(AttachmentLocation(1, 0), Content(SALT, b"x" * 5_000_000))]))
     assert [*reopen_store(store).load_operation_chunks()] == [[first]]

@@ -4,7 +4,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.transport.events import Connected, Disconnected, Discovered, Event, EventBoard, EventStream
+from node.transport.events import Connected, Disconnected, Discovered, Event, EventBus, EventStream
 
 pytestmark = pytest.mark.trio
 
@@ -49,7 +49,7 @@ async def test_only_the_newest_discoveries_stay_queued() -> None:
 
 
 async def test_late_listeners_get_the_earlier_discoveries() -> None:
-    board = EventBoard()
+    board = EventBus()
     for number in range(300):
         board.publish(Discovered(number.to_bytes(2, "big"), ("old",)))
     board.publish(Discovered(bytes(1) + bytes([200]), ("new",)))
@@ -60,7 +60,7 @@ async def test_late_listeners_get_the_earlier_discoveries() -> None:
 
 
 async def test_subscriber_waits_for_the_next_event() -> None:
-    board = EventBoard()
+    board = EventBus()
     events = board.subscribe([])
     async with trio.open_nursery() as nursery:
         got: list[Event] = []
@@ -78,7 +78,7 @@ async def test_subscriber_waits_for_the_next_event() -> None:
 
 
 async def test_garbage_collected_subscriber_is_removed() -> None:
-    board = EventBoard()
+    board = EventBus()
     events = board.subscribe([])
     assert len(board._listeners) == 1
     del events

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from node.home.hosted_room import HostedRoom, HostNotice
-from node.web.notifications.chat_connection import ChatAnswer, ChatConnector, ChatRequest
+from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse
 from node.web.notifications.chat_messages import find_next_chat_time, list_unreachable_chats, post_news
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.chat_server import GROUP, HOOK, TOKEN, ChatServer, chat_server
@@ -35,7 +35,7 @@ def server() -> Iterator[ChatServer]:
 class LocalConnector(ChatConnector):
     """A connector that fails the test before anything is sent to a server other than the test's own."""
 
-    async def send(self, request: ChatRequest) -> ChatAnswer:
+    async def send(self, request: ChatRequest) -> ChatResponse:
         assert request.origin in self.listed
         return await super().send(request)
 

@@ -11,7 +11,7 @@ import pytest
 
 from node.errors import Refused
 from node.web.notifications import chat_connection
-from node.web.notifications.chat_connection import ChatAnswer, ChatConnector, ChatRequest, parse_origin
+from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse, parse_origin
 from node.web.notifications.chat_services import ChatAddress, ChatRefusal, Message, MessageLine, build_request
 from node.web.notifications.feeds import plain_line
 
@@ -136,4 +136,4 @@ async def test_nothing_is_sent_to_this_computer_or_its_network(host: str, monkey
     ],
 )
 def test_retry_delay_is_read_from_the_chats_response(headers: dict[str, str], body: bytes, pause: float) -> None:
-    assert ChatRefusal(ChatAnswer(429, headers, body)).pause == pause
+    assert ChatRefusal(ChatResponse(429, headers, body)).pause == pause

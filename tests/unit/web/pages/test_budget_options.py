@@ -1,7 +1,7 @@
 """Tests of prices that people type after an answer on the page for a new vote."""
 
 from node.i18n.languages import load_language
-from node.web.pages.budget_options import ParsedBudget, TypedBudget, parse_budget
+from node.web.pages.budget_options import BudgetInput, ParsedBudget, parse_budget
 from tests.table_tests import holds_for
 
 
@@ -22,7 +22,7 @@ from tests.table_tests import holds_for
     ],
 )
 def test_the_amount_after_an_answer_is_parsed_as_its_cost(line: str, name: str, cost: int) -> None:
-    assert parse_budget(TypedBudget([line, "A lamp = 20"], "1000 €"), load_language()) == ParsedBudget(
+    assert parse_budget(BudgetInput([line, "A lamp = 20"], "1000 €"), load_language()) == ParsedBudget(
         [name, "A lamp"], [cost, 20], 1000, name if cost > 1000 else None
     )
 
@@ -41,11 +41,11 @@ def test_the_amount_after_an_answer_is_parsed_as_its_cost(line: str, name: str, 
     ],
 )
 def test_an_unclear_price_is_reported_with_a_solution(line: str, says: str) -> None:
-    assert says in str(parse_budget(TypedBudget([line], "1000"), load_language()))
+    assert says in str(parse_budget(BudgetInput([line], "1000"), load_language()))
 
 
 def test_a_budget_needs_an_amount_to_spend() -> None:
-    assert parse_budget(TypedBudget(["A lamp = 20"], " "), load_language()) == "Say how much there is to spend."
+    assert parse_budget(BudgetInput(["A lamp = 20"], " "), load_language()) == "Say how much there is to spend."
     assert "could mean two different amounts" in str(
-        parse_budget(TypedBudget(["A lamp = 20"], "1.000"), load_language())
+        parse_budget(BudgetInput(["A lamp = 20"], "1.000"), load_language())
     )
