@@ -17,19 +17,19 @@ from typing import Any
 
 import bench
 
-__all__ = ["main", "middle", "names"]
+__all__ = ["list_benchmarks", "main", "merge_runs"]
 
 
-def names() -> list[str]:
+def list_benchmarks() -> list[str]:
     """Return the names of all benchmarks, sorted."""
     return sorted(module.name for module in pkgutil.iter_modules(bench.__path__) if not module.name.startswith("_"))
 
 
-def middle(results: Sequence[Any]) -> Any:
+def merge_runs(results: Sequence[Any]) -> Any:
     """Merge the results of several runs: the median of each number, and the first run's value of everything else."""
     first = results[0]
     if isinstance(first, dict):
-        return {key: middle([result[key] for result in results]) for key in first}
+        return {key: merge_runs([result[key] for result in results]) for key in first}
     if isinstance(first, float):
         return median(results)
     return median_low(results) if type(first) is int else first
@@ -38,7 +38,9 @@ def middle(results: Sequence[Any]) -> Any:
 def main(args: Sequence[str] | None = None) -> int:
     """Run the benchmarks that `args` names, or all of them if it names none, and return the exit code."""
     parser = argparse.ArgumentParser(prog="python -m bench", description="Measure, as ratios taken in one run.")
-    parser.add_argument("name", nargs="*", help=f"which to run; all of them when left out: {', '.join(names())}")
+    parser.add_argument(
+        "name", nargs="*", help=f"which to run; all of them when left out: {', '.join(list_benchmarks())}"
+    )
     parser.add_argument("--json", action="store_true", help="print one JSON object and nothing else")
     parser.add_argument("--quick", action="store_true", help="smaller sizes: does it run, rather than how fast")
     parser.add_argument("--sample", action="store_true", help="a part of what takes long (federation), in a minute")
@@ -46,15 +48,17 @@ def main(args: Sequence[str] | None = None) -> int:
     options = parser.parse_args(args)
     if options.runs < 1:
         parser.error("--runs is at least 1")
-    if unknown := [name for name in options.name if name not in names()]:
-        parser.error(f"there is no benchmark {unknown[0]!r}; there are: {', '.join(names())}")
+    if unknown := [name for name in options.name if name not in list_benchmarks()]:
+        parser.error(f"there is no benchmark {unknown[0]!r}; there are: {', '.join(list_benchmarks())}")
     results = {}
-    for name in options.name or names():
+    for name in options.name or list_benchmarks():
         module = importlib.import_module(f"bench.{name}")
         if not options.name and getattr(module, "ONLY_BY_NAME", False):
             continue
         sample = getattr(module, "sample", None) if options.sample or not (options.name or options.quick) else None
-        results[name] = middle([module.run(options.quick) if sample is None else sample() for _ in range(options.runs)])
+        results[name] = merge_runs(
+            [module.run(options.quick) if sample is None else sample() for _ in range(options.runs)]
+        )
         if not options.json:
             print(f"{name}\n{'-' * len(name)}\n{module.table(results[name]).rstrip()}\n", flush=True)
     if options.json:

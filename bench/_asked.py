@@ -20,9 +20,9 @@ from protocol.council.council import Council
 from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.orders import OpenOrder
 from protocol.ids import format_operation_id
-from tests.page_client import Opened
+from tests.page_client import PageClient
 
-__all__ = ["Asked", "answer", "every"]
+__all__ = ["MeasuredRequest", "list_requests", "send_get"]
 
 _STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bundle|export|slip)$")
 """Routes that are left out because they stream events, ask other computers, or send data piece by piece."""
@@ -64,7 +64,7 @@ _REQUIRED_QUERIES: Final = {
 """Routes that need a query string -> that query string."""
 
 
-class Asked(NamedTuple):
+class MeasuredRequest(NamedTuple):
     """A request to measure.
 
     name: its route, shortened.
@@ -79,7 +79,7 @@ class Asked(NamedTuple):
     api: bool
 
 
-def every(hall: Opened, council: Council, me: bytes) -> Iterator[Asked]:
+def list_requests(hall: PageClient, council: Council, me: bytes) -> Iterator[MeasuredRequest]:
     """Yield a request for each page and each GET of the API, as the member responsible for the money would send it.
 
     hall: the node under test, which serves the pages.
@@ -103,16 +103,18 @@ def every(hall: Opened, council: Council, me: bytes) -> Iterator[Asked]:
             )
 
 
-def _asked(route: str, query: str | None, values: Mapping[str, object], *, api: bool, whole: bool = False) -> Asked:
+def _asked(
+    route: str, query: str | None, values: Mapping[str, object], *, api: bool, whole: bool = False
+) -> MeasuredRequest:
     address = route if query is None else f"{route}?{query}"
     placeholder = "app" if re.search(r"/(a|apps)/\{proposal\}", route) else "proposal"
     file = "order.csv" if "{order}" in route else "money.csv"
     path = address.replace("{proposal}", f"{{{placeholder}}}").format(**values, file=file)
     name = address.replace("/v1/councils/{council}", "API …").replace("/c/{council}", "…")
-    return Asked(name, path, whole, api)
+    return MeasuredRequest(name, path, whole, api)
 
 
-def _fill_placeholders(hall: Opened, council: Council, me: bytes) -> dict[str, object]:
+def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[str, object]:
     """Return a value for each placeholder in the routes, such as the id of the latest proposal.
 
     hall: the node under test.
@@ -154,7 +156,7 @@ def _fill_placeholders(hall: Opened, council: Council, me: bytes) -> dict[str, o
     }
 
 
-async def answer(local: NodeContext, path: str) -> tuple[int, int]:
+async def send_get(local: NodeContext, path: str) -> tuple[int, int]:
     """Send a GET request to the node's API, and return the status and the number of bytes in the answer.
 
     local: the node.

@@ -15,23 +15,23 @@ import trio
 from nacl.bindings import crypto_sign_open
 
 from bench._folkmoot import MOST
-from bench._peer import tell
-from bench._village import Village
+from bench._peer import print_json
+from bench._village import BenchCouncil
 from node.transport import Host, HostSettings, Stream, open_host
 from protocol.keys import OPERATION_DOMAIN
 from protocol.log.operation import decode_envelope
 
-__all__ = ["Bare"]
+__all__ = ["BarePeer"]
 
 _PROTOCOL_ID = "/folkmoot/bench/1"
 _BATCH_BYTES = 256 * 1024
 
 
-class Bare:
+class BarePeer:
     """A minimal peer that only sends signed texts to another peer, or receives and verifies them."""
 
     def __init__(self, entries: int) -> None:
-        self.village = Village()
+        self.village = BenchCouncil()
         self.said = list(self.village.talk(entries + MOST, texts=True))
         operations = [decode_envelope(data).operation for data in self.said]
         self.signed = [(op.signature + OPERATION_DOMAIN + op.header, op.author) for op in operations]
@@ -110,17 +110,17 @@ class Bare:
         await self.open_host.aclose()
 
 
-async def obey(entries: int) -> None:
+async def run_commands(entries: int) -> None:
     """Run the commands that arrive on standard input, one on each line, with a peer that has this many texts."""
-    bare = Bare(entries)
+    bare = BarePeer(entries)
     async with open_host(HostSettings(bare.village.node_seed(2))):
         pass  # Finish lazy imports before timing starts, as the other programs do.
     async with bare.open_host:
         while line := await trio.to_thread.run_sync(sys.stdin.readline):
             command, *args = json.loads(line)
-            tell(await getattr(bare, command)(*args))
+            print_json(await getattr(bare, command)(*args))
 
 
 if __name__ == "__main__":
     logging.disable()
-    trio.run(obey, int(sys.argv[1]))
+    trio.run(run_commands, int(sys.argv[1]))

@@ -19,7 +19,7 @@ from typing import Any, Final, NamedTuple
 
 from nacl.bindings import crypto_sign, crypto_sign_open, crypto_sign_seed_keypair
 
-from bench._libraries import Laps, jobs, read_alone
+from bench._libraries import CpuTimes, read_alone, split_into_batches
 from bench._village import seed
 from protocol.codec import encode
 from protocol.council.charter import create_charter
@@ -38,7 +38,7 @@ from protocol.log.operation import Content, Envelope, Operation, decode_envelope
 from protocol.tellers.ballot_close import TellerClose, compute_close_value
 from protocol.tellers.signatures import epoch_message, pack_signatures
 
-__all__ = ["Above", "Commonwealth", "Place", "Told", "Work"]
+__all__ = ["CouncilTree", "ParentBallot", "Place", "ReportedResult", "WorkTotals"]
 
 Place = tuple[int, ...]
 """The place of a council in the tree of councils: the number of its seat in each council above it, from the
@@ -67,7 +67,7 @@ def _key(*names: object) -> _Key:
 
 
 @dataclass
-class Work:
+class WorkTotals:
     """Counts and timings, summed over all councils.
 
     seconds, cpu: the time for checking votes and results; raw_seconds, raw_cpu: the time in which PyNaCl alone verified
@@ -87,7 +87,7 @@ class Work:
     read: int = 0
     libraries: float = 0.0
 
-    def add(self, other: "Work") -> None:
+    def add(self, other: "WorkTotals") -> None:
         """Add the numbers that another process measured to these."""
         for name, value in vars(other).items():
             setattr(self, name, getattr(self, name) + value)
@@ -114,13 +114,13 @@ class Work:
 
     def read_alone(self, casts: list[bytes]) -> None:
         """Read these votes (casts) once more with only the libraries, to know how much of the time they take."""
-        laps = Laps()
+        laps = CpuTimes()
         read_alone(casts, laps)
         self.read += len(casts)
         self.libraries += sum(laps.values())
 
 
-class Above(NamedTuple):
+class ParentBallot(NamedTuple):
     """The ids of a parent council and of its ballot, on which a lower council votes."""
 
     council: bytes
@@ -128,7 +128,7 @@ class Above(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Founded:
+class FoundedCouncil:
     """A council that was just created, with the keys of its tellers. It is a member of the council above it."""
 
     place: Place
@@ -148,7 +148,7 @@ class Founded:
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class ReportedResult:
     """The result of a council's vote, as the council above sees it.
 
     link: the council's latest epoch (a numbered, signed state).
@@ -164,10 +164,10 @@ class Told:
 
 
 @dataclass(slots=True)
-class Asked:
+class VotingCouncil:
     """A council with an open ballot, in which its members or the councils below it are asked."""
 
-    founded: Founded
+    founded: FoundedCouncil
     opening: bytes
     ballot: Ballot
     head: EpochLink
@@ -176,7 +176,7 @@ class Asked:
     devices: list[_Key]
 
 
-class Commonwealth:
+class CouncilTree:
     """A tree of councils in tiers.
 
     widths: the number of seats of each council, from the top down, and of people in each council of the lowest tier.
@@ -184,11 +184,11 @@ class Commonwealth:
 
     def __init__(self, widths: tuple[int, ...]) -> None:
         self.widths = widths
-        self.work = Work()
+        self.work = WorkTotals()
 
     # --- creation --------------------------------------------------------------------------------
 
-    def found(self, place: Place, above: bytes | None) -> Founded:
+    def found(self, place: Place, above: bytes | None) -> FoundedCouncil:
         """Create the council at this place, and return it.
 
         above: the id of the council above, which has admitted it, or None at the top.
@@ -214,17 +214,17 @@ class Commonwealth:
         keys = tuple(zip([teller.public for teller in tellers], nodes, strict=True))
         link = EpochLink(id, 0, Digest(id), b"", bytes(32), _DIGEST, "4", keys)
         if above is None:
-            return Founded(place, founding, device, tellers, link)
+            return FoundedCouncil(place, founding, device, tellers, link)
         record = _encode_next_record(link, [{"kind": "join", "parent": above}])
         link = replace(link, number=1, digest=digest(record), previous=id, parents=frozenset({above}))
-        return Founded(place, founding, device, tellers, link, record)
+        return FoundedCouncil(place, founding, device, tellers, link, record)
 
-    def seats(self, founded: Founded) -> list[Founded]:
+    def seats(self, founded: FoundedCouncil) -> list[FoundedCouncil]:
         """Create the councils that have a seat in this one, and return them."""
         width = self.widths[len(founded.place)]
         return [self.found((*founded.place, number), founded.link.council) for number in range(width)]
 
-    def ask(self, founded: Founded, seats: list[Founded], above: Above | None) -> Asked:
+    def ask(self, founded: FoundedCouncil, seats: list[FoundedCouncil], above: ParentBallot | None) -> VotingCouncil:
         """Open a ballot in a council, among the councils that have a seat in it (`seats`) or, if there are none, among
         people.
 
@@ -262,7 +262,7 @@ class Commonwealth:
             assert isinstance(parsed, OpenBallot)
             ballot = Ballot(id, link.council, next(iter(roll)), parsed, head.number, CHARTER, roll, tellers)
         self._record_signatures([(operation.signature + OPERATION_DOMAIN + operation.header, operation.author)])
-        return Asked(founded, opening, ballot, head, record, devices)
+        return VotingCouncil(founded, opening, ballot, head, record, devices)
 
     def _count_people(self, tier: int) -> int:
         """Return the number of people whom a council in this tier represents."""
@@ -278,7 +278,7 @@ class Commonwealth:
 
     # --- votes -----------------------------------------------------------------------------------
 
-    def vote(self, every: list[Asked]) -> list[bytes]:
+    def vote(self, every: list[VotingCouncil]) -> list[bytes]:
         """Cast the votes of everyone in these councils, verify them and add them to the ballots. Return the signed
         operation with the first vote in each council.
         """
@@ -287,7 +287,7 @@ class Commonwealth:
             # Like a node, decode and verify operations in batches, which may span several councils.
             operations = [
                 operation
-                for job in jobs([data for casts in batches for data in casts])
+                for job in split_into_batches([data for casts in batches for data in casts])
                 for operation in _decode_and_verify(job)
             ]
             remaining = iter(operations)
@@ -302,7 +302,7 @@ class Commonwealth:
         return [casts[0] for casts in batches]
 
     @staticmethod
-    def _sign_votes(asked: Asked) -> list[bytes]:
+    def _sign_votes(asked: VotingCouncil) -> list[bytes]:
         casts = []
         for number, device in enumerate(asked.devices):
             answer = _ANSWERS[(number * 7 + sum(asked.founded.place)) % len(_ANSWERS)] if number else "yes"
@@ -320,7 +320,7 @@ class Commonwealth:
             assert ballot.judge_cast(cast, voter, operation.deps) is None
             ballot.add_cast(operation.id, cast, voter, operation.author, operation.time)
 
-    def gather(self, asked: Asked, results: list[Told]) -> Told:
+    def gather(self, asked: VotingCouncil, results: list[ReportedResult]) -> ReportedResult:
         """Count the ballot of a council after the councils below it have decided how they vote.
 
         results: the results of these councils.
@@ -334,7 +334,9 @@ class Commonwealth:
 
     # --- the count -------------------------------------------------------------------------------
 
-    def count(self, every: list[Asked], below: tuple[TraceLeg, ...] = (), own: bytes | None = None) -> list[Told]:
+    def count(
+        self, every: list[VotingCouncil], below: tuple[TraceLeg, ...] = (), own: bytes | None = None
+    ) -> list[ReportedResult]:
         """Count and certify the ballots of these councils, and return the results as the council above sees them.
 
         below, own: the rest of a trace (a file that proves how a decision follows from votes) from the first council:
@@ -384,8 +386,8 @@ class Commonwealth:
         return value, ballot.record(instance, value)
 
     def _report_results(
-        self, councils: list[Asked], effects: list[Any], closed: list[tuple[bytes, bytes]]
-    ) -> list[Told]:
+        self, councils: list[VotingCouncil], effects: list[Any], closed: list[tuple[bytes, bytes]]
+    ) -> list[ReportedResult]:
         """Create the councils' epochs (numbered, signed states) with the effects of the ballots, and check them as the
         council above does. Return the results.
 
@@ -401,7 +403,7 @@ class Commonwealth:
                 message, signatures = asked.founded.seal(new_record)
                 epochs.append(((new_record, pack_signatures(0, signatures)), message, signatures))
         if not epochs:
-            return [Told(asked.head, None) for asked in councils]
+            return [ReportedResult(asked.head, None) for asked in councils]
         with self.work.checking():
             links = [follow_epoch(asked.head, *epoch) for asked, (epoch, _, _) in zip(councils, epochs, strict=True)]
         for _, message, signatures in epochs:
@@ -409,10 +411,10 @@ class Commonwealth:
         results = []
         for link, (epoch, _, _) in zip(links, epochs, strict=True):
             assert isinstance(link, EpochLink), link
-            results.append(Told(link, epoch))
+            results.append(ReportedResult(link, epoch))
         return results
 
-    def decide(self, founded: Founded, above: Above | None) -> Told:
+    def decide(self, founded: FoundedCouncil, above: ParentBallot | None) -> ReportedResult:
         """Let the council and everyone below it vote, and return its result.
 
         Councils that have seats in the same council vote together.
@@ -423,12 +425,12 @@ class Commonwealth:
             return self._primary([founded], above)[0]
         seats = self.seats(founded)
         asked = self.ask(founded, seats, above)
-        parent = Above(founded.link.council, asked.ballot.id)
+        parent = ParentBallot(founded.link.council, asked.ballot.id)
         if len(founded.place) == len(self.widths) - 2:
             return self.gather(asked, self._primary(seats, parent))
         return self.gather(asked, [self.decide(seat, parent) for seat in seats])
 
-    def _primary(self, councils: list[Founded], above: Above | None) -> list[Told]:
+    def _primary(self, councils: list[FoundedCouncil], above: ParentBallot | None) -> list[ReportedResult]:
         """Hold the ballots of councils whose members are people, and return the results.
 
         above: the ballot of the council above about which they vote.

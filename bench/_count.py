@@ -5,23 +5,23 @@ and the clock jumps.
 from collections.abc import Callable
 from typing import Any, Final
 
-from bench._village import Village, seed
+from bench._village import BenchCouncil, seed
 from protocol.council.council import Council
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
 
-__all__ = ["TELLERS", "Count", "operation", "question"]
+__all__ = ["TELLERS", "TellerGroup", "build_ballot_body", "sign_operation"]
 
 TELLERS: Final = 4
 
 
-class Count:
+class TellerGroup:
     """Four tellers that share one log, in which everything arrives at once. Their clock is advanced and never runs by
     itself.
     """
 
-    def __init__(self, village: Village) -> None:
+    def __init__(self, village: BenchCouncil) -> None:
         self.village = village
         self.council = village.council
         self.now = 1_790_000_000_000
@@ -46,7 +46,7 @@ class Count:
 
         deed: the content of the operation.
         """
-        envelope = operation(self.council, author, deed, self.now)
+        envelope = sign_operation(self.council, author, deed, self.now)
         self.council.insert(envelope, verified=True)
         self.said[envelope.operation.id] = envelope
         self._at[envelope.operation.id] = self.now
@@ -70,7 +70,7 @@ class Count:
         return action is not None
 
 
-def question(council: Council, deadline: int) -> dict[str, Any]:
+def build_ballot_body(council: Council, deadline: int) -> dict[str, Any]:
     """Return the body of the operation that opens a yes-or-no ballot until `deadline`, ms.
 
     council: the council that votes.
@@ -78,7 +78,7 @@ def question(council: Council, deadline: int) -> dict[str, Any]:
     return {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0, "deadline": deadline}
 
 
-def operation(council: Council, author: bytes, action: TellerAction, at: int) -> Envelope:
+def sign_operation(council: Council, author: bytes, action: TellerAction, at: int) -> Envelope:
     """Return an operation with the content `action` that is signed with the seed `author` at the time `at` (ms) and
     builds on the newest ones in the council's log.
     """

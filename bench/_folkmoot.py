@@ -12,8 +12,8 @@ from typing import Final
 
 import trio
 
-from bench._peer import keys_of, tell
-from bench._village import Village
+from bench._peer import keys_of, print_json
+from bench._village import BenchCouncil
 from node.p2p.retry_interval import RetryIntervals
 from node.peer_addresses import parse_address
 from node.run import Node
@@ -27,7 +27,7 @@ class Contender:
     """The node of a member who has a council's comments, or of another member who fetches them."""
 
     def __init__(self) -> None:
-        self.village = Village()
+        self.village = BenchCouncil()
         self.node: Node
         self.open_node = AsyncExitStack()
         self.later: list[bytes] = []
@@ -76,7 +76,7 @@ class Contender:
         await self.open_node.aclose()
 
 
-async def obey() -> None:
+async def run_commands() -> None:
     """Run the benchmark's commands from standard input, one on each line."""
     contender = Contender()
     with TemporaryDirectory() as folder:
@@ -85,9 +85,9 @@ async def obey() -> None:
     async with contender.open_node:
         while line := await trio.to_thread.run_sync(sys.stdin.readline):
             command, *args = json.loads(line)
-            tell(await getattr(contender, command)(*args))
+            print_json(await getattr(contender, command)(*args))
 
 
 if __name__ == "__main__":
     logging.disable()
-    trio.run(obey)
+    trio.run(run_commands)

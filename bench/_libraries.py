@@ -19,10 +19,10 @@ from protocol.log.operation import Operation
 _Given = TypeVar("_Given")
 _Found = TypeVar("_Found")
 
-__all__ = ["Laps", "budget_line", "jobs", "read_alone"]
+__all__ = ["CpuTimes", "format_budget", "read_alone", "split_into_batches"]
 
 
-class Laps(Counter[str]):
+class CpuTimes(Counter[str]):
     """The CPU seconds that each kind of work has taken: the name of the work -> its seconds."""
 
     def __init__(self) -> None:
@@ -51,12 +51,12 @@ class Laps(Counter[str]):
         return wrapper
 
 
-def jobs(encoded: Sequence[bytes]) -> Iterator[Sequence[bytes]]:
+def split_into_batches(encoded: Sequence[bytes]) -> Iterator[Sequence[bytes]]:
     """Yield encoded operations (`encoded`) in batches of the size in which a node reads them."""
     return (encoded[start : start + JOB_SIZE] for start in range(0, len(encoded), JOB_SIZE))
 
 
-def read_alone(job: Sequence[bytes], laps: Laps) -> list[Any]:
+def read_alone(job: Sequence[bytes], laps: CpuTimes) -> list[Any]:
     """Read operations with only the libraries, and add the time to `laps`. Return the id, header, signature and
     contents of each.
 
@@ -78,7 +78,7 @@ def read_alone(job: Sequence[bytes], laps: Laps) -> list[Any]:
     return [(id, *value) for id, value in zip(ids, values, strict=True)]
 
 
-def budget_line(budget: dict[str, float]) -> str:
+def format_budget(budget: dict[str, float]) -> str:
     """Format a budget in one line: the microseconds that each part of the work takes, and their sum."""
     parts = ", ".join(f"{part} {micros:.1f}" for part, micros in budget.items())
     return f"{sum(budget.values()):.1f} microseconds: {parts}"

@@ -9,21 +9,21 @@ members, each of which decided how it votes.
 from collections.abc import Sequence
 from typing import Any, Final
 
-from bench._commonwealth import Above, Commonwealth
-from bench._count import TELLERS, Count, question
-from bench._village import Village, seed
+from bench._commonwealth import CouncilTree, ParentBallot
+from bench._count import TELLERS, TellerGroup, build_ballot_body
+from bench._village import BenchCouncil, seed
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.teller_tasks.next_action import TellerAction
 from protocol.tellers.signatures import pack_signatures
 
-__all__ = ["carried"]
+__all__ = ["measure_stored_data"]
 
 SIZE: Final = 25
 _FOUNDER: Final = seed("device", 0)
 
 
-def carried(legs: Sequence[int]) -> list[dict[str, Any]]:
+def measure_stored_data(legs: Sequence[int]) -> list[dict[str, Any]]:
     """Return how much data one person's node stores for a decision: one row for each number of tiers, with the number
     of operations, the bytes, and what is added with this tier.
 
@@ -41,22 +41,22 @@ def carried(legs: Sequence[int]) -> list[dict[str, Any]]:
     return rows
 
 
-def _measure_log(count: Count) -> tuple[int, int]:
+def _measure_log(count: TellerGroup) -> tuple[int, int]:
     """Return the number of operations in the log of a simulated council (`count`), and their size in bytes."""
     return len(count.said), sum(len(envelope.encode()) for envelope in count.said.values())
 
 
-def _open(count: Count) -> bytes:
+def _open(count: TellerGroup) -> bytes:
     """Open a ballot among all members of a simulated council (`count`) as its founder, let the tellers agree to count
     it, and return its id.
     """
-    ballot = count.say(_FOUNDER, TellerAction("ballot.open", question(count.council, count.now + 600_000)))
+    ballot = count.say(_FOUNDER, TellerAction("ballot.open", build_ballot_body(count.council, count.now + 600_000)))
     count.settle()
     assert count.council.box.ballots[ballot].accepted()
     return ballot
 
 
-def _close(count: Count, ballot: bytes, vote_count: int) -> None:
+def _close(count: TellerGroup, ballot: bytes, vote_count: int) -> None:
     state = count.council.box.ballots[ballot]
     count.now = state.body.deadline
     count.wait(lambda: state.certified)
@@ -64,9 +64,9 @@ def _close(count: Count, ballot: bytes, vote_count: int) -> None:
     assert len(state.counted(state.instances[0], next(iter(state.instances[0].values)))) == vote_count, certified
 
 
-def _simulate_primary_council() -> Count:
+def _simulate_primary_council() -> TellerGroup:
     """Create a council of 25 people, hold a ballot in it, and return it."""
-    count = Count(Village(SIZE, TELLERS))
+    count = TellerGroup(BenchCouncil(SIZE, TELLERS))
     ballot = _open(count)
     for member in range(SIZE):
         body = {"ballot": ballot, "revision": 0, "choice": "yes" if member % 3 else "no"}
@@ -75,10 +75,10 @@ def _simulate_primary_council() -> Count:
     return count
 
 
-def _simulate_parent_council() -> Count:
+def _simulate_parent_council() -> TellerGroup:
     """Create a council with 25 others as members, let them vote in a ballot, and return it."""
-    count = Count(Village(1, TELLERS))
-    council, children = count.council, Commonwealth((SIZE, SIZE))
+    count = TellerGroup(BenchCouncil(1, TELLERS))
+    council, children = count.council, CouncilTree((SIZE, SIZE))
     founded = [children.found((number,), council.id) for number in range(SIZE)]
     seats = []
     for child in founded:
@@ -94,7 +94,7 @@ def _simulate_parent_council() -> Count:
     count.wait(lambda: len(council.head.seats) == SIZE)
     ballot = _open(count)
     for child, seat in zip(founded, seats, strict=True):
-        below = children.ask(child, [], Above(council.id, ballot))
+        below = children.ask(child, [], ParentBallot(council.id, ballot))
         (own,) = children.vote([below])
         (result,) = children.count([below], own=own)
         assert result.said is not None

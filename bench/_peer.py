@@ -16,7 +16,7 @@ from typing import Any
 
 import trio
 
-from bench._village import Village
+from bench._village import BenchCouncil
 from node.councils.operation_observers import StoredOperation
 from node.home.keystore import NodeKeys
 from node.p2p.retry_interval import RetryIntervals
@@ -25,13 +25,13 @@ from node.storage.metadata import PendingJoin
 from node.testing import address, node_at
 from protocol.log.operation import decode_envelope
 
-__all__ = ["cpu_seconds", "keys_of", "peer", "tell"]
+__all__ = ["cpu_seconds", "keys_of", "print_json", "run_peer"]
 
 SELDOM = RetryIntervals(every=3600.0)
 """Intervals so long that nodes only sync when there is something new, and never because time has passed."""
 
 
-def keys_of(village: Village, member: int) -> NodeKeys:
+def keys_of(village: BenchCouncil, member: int) -> NodeKeys:
     """Return the keys of a member's node.
 
     village: the council.
@@ -40,7 +40,7 @@ def keys_of(village: Village, member: int) -> NodeKeys:
     return NodeKeys(village.node_seed(member), b"t" * 32)
 
 
-def tell(value: dict[str, Any]) -> None:
+def print_json(value: dict[str, Any]) -> None:
     """Print a message as one line of JSON, for the process that waits for it."""
     print(json.dumps(value), flush=True)
 
@@ -58,7 +58,7 @@ def cpu_seconds(process: int, *, ended: bool = False) -> float:
 
 
 @contextmanager
-def peer(*args: str) -> Iterator[Popen[str]]:
+def run_peer(*args: str) -> Iterator[Popen[str]]:
     """Run `python -m bench._peer` with these arguments until the end of the block. The caller reads its standard
     output.
     """
@@ -75,13 +75,13 @@ async def serve(home: Path, count: int, texts: bool) -> None:
     home: its data folder.
     texts: whether the operations are comments with a text.
     """
-    village = Village()
+    village = BenchCouncil()
     async with node_at(home, keys=keys_of(village, 0), pace=SELDOM) as node:
         await node.service.submit(village.founding())
         encoded = list(village.talk(count, texts=texts))
         await node.service.submit(encoded)
         size = sum(map(len, encoded)) + sum(map(len, village.founding()))
-        tell({"address": address(node), "operations": len(node.service.councils[village.id]), "bytes": size})
+        print_json({"address": address(node), "operations": len(node.service.councils[village.id]), "bytes": size})
         await trio.sleep_forever()
 
 
@@ -115,7 +115,7 @@ async def listen(home: Path, member: int, publisher: str, count: int) -> None:
     home: its data folder.
     publisher: the address of the node that sends them.
     """
-    village = Village()
+    village = BenchCouncil()
     async with node_at(home, keys=keys_of(village, member), pace=SELDOM) as node:
         await node.service.submit(village.founding())
         await node.peer_connections.add_peer(parse_address(publisher))
@@ -125,11 +125,11 @@ async def listen(home: Path, member: int, publisher: str, count: int) -> None:
         for _ in range(2):
             recorder = _AgeRecorder()
             node.service.observe(recorder)
-            tell({"ready": member})
+            print_json({"ready": member})
             while len(recorder.ages) < count:
                 await node.service.changed.wait()
             ages = sorted(recorder.ages)
-            tell({"last": recorder.last, "p50": ages[len(ages) // 2], "p95": ages[len(ages) * 95 // 100]})
+            print_json({"last": recorder.last, "p50": ages[len(ages) // 2], "p95": ages[len(ages) * 95 // 100]})
 
 
 def main(args: Sequence[str]) -> None:

@@ -28,7 +28,7 @@ from protocol.keys import (
 )
 from protocol.log.operation import Content, Draft, Envelope
 
-__all__ = ["Village", "seed", "verify_seconds"]
+__all__ = ["BenchCouncil", "seed", "time_verification"]
 
 _TIME: Final = 1_790_000_000_000
 
@@ -39,7 +39,7 @@ def seed(*names: object) -> bytes:
 
 
 @dataclass
-class Village:
+class BenchCouncil:
     """A council of `members`, each with a device and a node; the first nodes run the `tellers` (1 or 4).
 
     With four tellers, the charter has no discussion period before a ballot, and tellers wait only 1 s for votes that
@@ -205,7 +205,7 @@ class Village:
             yield envelope.encode()
 
 
-def verify_seconds(envelopes: list[Envelope]) -> float:
+def time_verification(envelopes: list[Envelope]) -> float:
     """Return the seconds that PyNaCl alone needs to verify the signatures of these operations on one core, with which
     other times are compared.
     """

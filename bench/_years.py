@@ -45,7 +45,7 @@ from protocol.log.operation import Content, Draft, Envelope, select_inline_conte
 from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
 
-__all__ = ["DAY", "HALL", "Commune", "device", "hold"]
+__all__ = ["DAY", "HALL", "Commune", "device_seed", "store_commune"]
 
 DAY: Final = 86_400_000
 _HOUR: Final = 3_600_000
@@ -65,7 +65,7 @@ def _seed(*names: object) -> bytes:
 HALL: Final = NodeKeys(_seed("node", "hall"), _seed("teller", "hall"))
 
 
-def device(number: int) -> bytes:
+def device_seed(number: int) -> bytes:
     """Return the seed from which the key of a person's device is derived.
 
     number: the person's number.
@@ -130,7 +130,7 @@ class Commune:
             "name": 0,
         }
         founding = Draft(b"", founder["device"], 0, (), self._now, "council.found", body, (_text("Ada"),))
-        self.said = [founding.signed(device(0))]
+        self.said = [founding.signed(device_seed(0))]
         council = Council.found(self.said[0])
         assert isinstance(council, Council), council
         self.council = council
@@ -141,7 +141,7 @@ class Commune:
         self._step = self._entries = 0
         self._admit(members - 1)
         for task in _TASKS:
-            self._say(device(0), "rota.task", {"task": task, "days": list(range(7))})
+            self._say(device_seed(0), "rota.task", {"task": task, "days": list(range(7))})
         for _ in range(years):
             self._simulate_year()
 
@@ -149,13 +149,13 @@ class Commune:
         return self._public_keys.get(secret) or self._public_keys.setdefault(secret, derive_public_key(secret))
 
     def _enrolment(self, context: bytes, n: int) -> dict[str, bytes]:
-        person, key = _seed("person", n), self._public(device(n))
+        person, key = _seed("person", n), self._public(device_seed(n))
         message = enrolment_message(context, self._public(person), key)
         return {
             "person": self._public(person),
             "device": key,
             "grant": sign(person, ENROLMENT_DOMAIN, message),
-            "possession": sign(device(n), POSSESSION_DOMAIN, message),
+            "possession": sign(device_seed(n), POSSESSION_DOMAIN, message),
         }
 
     # The teller's environment (`TellerEnvironment`)
@@ -210,7 +210,7 @@ class Commune:
 
     def _admit(self, count: int) -> None:
         secret = _seed("invitation", self._next)
-        invite = self._say(device(0), "council.invite", {"key": self._public(secret), "uses": count})
+        invite = self._say(device_seed(0), "council.invite", {"key": self._public(secret), "uses": count})
         depth = self.council.dag.depth[self.council.dag.rows[invite]] + 1
         for _ in range(count):
             n, self._next = self._next, self._next + 1
@@ -229,18 +229,20 @@ class Commune:
                 (_text(f"Person {n}"),),
             )
             request = self._insert(draft.signed(secret))
-            motion = self._say(device(0), "motion.move", {"effect": {"kind": "admit", "request": request}}, (request,))
+            motion = self._say(
+                device_seed(0), "motion.move", {"effect": {"kind": "admit", "request": request}}, (request,)
+            )
             for other in [n for n in self._memberships if n] if count == 1 else []:  # the first members need no assents
                 if self.council.count(self.council.pending().motions[motion]).met:
                     break
-                self._say(device(other), "motion.assent", {"motion": motion}, (motion,))
+                self._say(device_seed(other), "motion.assent", {"motion": motion}, (motion,))
             self._memberships[n] = request
         self._settle()
 
     def _leave(self) -> None:
         n = self._rng.choice([n for n in self._memberships if n])
         message = leave_message(self.council.id, self._memberships.pop(n))
-        self._say(device(n), "member.leave", {"grant": sign(_seed("person", n), LEAVE_DOMAIN, message)})
+        self._say(device_seed(n), "member.leave", {"grant": sign(_seed("person", n), LEAVE_DOMAIN, message)})
         self._settle()
 
     # --- activities -------------------------------------------------------------------------------
@@ -253,14 +255,14 @@ class Commune:
         if files:
             body["files"] = list(range(2, 2 + len(files)))
         texts = f"Bench number {self._step}", f"{self._step}: {_COMMENT_TEXT * 5}"
-        return self._say(device(self._pick_member()), "proposal.open", body, (), *texts, contents=files)
+        return self._say(device_seed(self._pick_member()), "proposal.open", body, (), *texts, contents=files)
 
     def _pick_member(self) -> int:
         return self._rng.choice(list(self._memberships))
 
     def _comment(self, on: bytes) -> None:
         self._step += 1
-        author = device(self._pick_member())
+        author = device_seed(self._pick_member())
         self._say(author, "comment.write", {"on": on, "text": 0}, (on,), f"{self._step}: {_COMMENT_TEXT}")
 
     def _vote(self, proposal: bytes | None, *, secret: bool = False, adopt: bool = False, voters: int = 30) -> None:
@@ -278,7 +280,9 @@ class Commune:
             if adopt:
                 body["effect"] = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
         title = f"Shall we, number {self._step}?"
-        ballot = council.box.ballots[self._say(device(self._pick_member()), "ballot.open", body, tuple(needs), title)]
+        ballot = council.box.ballots[
+            self._say(device_seed(self._pick_member()), "ballot.open", body, tuple(needs), title)
+        ]
         self._settle()
         for n in self._rng.sample(list(self._memberships), min(voters, len(self._memberships))):
             choice = "no" if self._rng.random() < 0.2 else "yes"
@@ -288,7 +292,7 @@ class Commune:
                 vote = encode_secret_choice(*get_choice_format(ballot.body.question), choice)
                 parts = (Content(b"", seal_vote(vote, ballot.votes.sums, ballot.id + self._memberships[n], randbelow)),)
                 cast |= {"choice": None, "sealed": 0}
-            self._say(device(n), "ballot.cast", cast, (ballot.id,), contents=parts)
+            self._say(device_seed(n), "ballot.cast", cast, (ballot.id,), contents=parts)
         self._now = deadline
         while not ballot.certified:
             self._settle()
@@ -309,12 +313,14 @@ class Commune:
         author = next(
             n for n, membership in self._memberships.items() if membership == self.council.membership_of(proposal)
         )
-        shift_list = self._say(device(author), "rota.list", body, (proposal,))
+        shift_list = self._say(device_seed(author), "rota.list", body, (proposal,))
         self._vote(proposal, adopt=True)
         for shift in range(_SWAPS):
             holder = body["shifts"][shift][2]
-            swap = self._say(device(numbers[holder]), "rota.swap", {"list": shift_list, "shift": shift}, (shift_list,))
-            self._say(device(numbers[holder - 1]), "rota.take", {"swap": swap}, (swap,))
+            swap = self._say(
+                device_seed(numbers[holder]), "rota.swap", {"list": shift_list, "shift": shift}, (shift_list,)
+            )
+            self._say(device_seed(numbers[holder - 1]), "rota.take", {"swap": swap}, (swap,))
 
     def _close(self) -> None:
         """Adopt the report that closes a year's accounts. The entries of that year cannot change any more."""
@@ -326,26 +332,26 @@ class Commune:
         last = [period.close for period in book.periods()[-1:] if period.close is not None]
         if last:
             body["after"] = last[0]
-        self._say(device(author), "book.close", body, (proposal, *last))
+        self._say(device_seed(author), "book.close", body, (proposal, *last))
         self._vote(proposal, adopt=True)
 
     def _order(self) -> None:
-        opener = device(self._pick_member())
+        opener = device_seed(self._pick_member())
         articles = [[f"Article {n}", "kg", 500 + n, 5, 5] for n in range(12)]
         body: dict[str, Any] = {"title": 0, "until": self._now + 3 * DAY, "money": "EUR", "articles": articles}
         order = self._say(opener, "order.open", body, (), "Flour")
         wants = [{"order": order, "wants": [[n % 12, 2, 4]]} for n in range(20)]
         buyers = list(self._memberships)[:20]
-        wishes = [self._say(device(n), "order.say", want, (order,)) for n, want in zip(buyers, wants, strict=True)]
+        wishes = [self._say(device_seed(n), "order.say", want, (order,)) for n, want in zip(buyers, wants, strict=True)]
         self._now += 3 * DAY
         self._say(opener, "order.sent", {"order": order, "says": sorted(wishes), "besides": 0}, (order, *wishes))
 
     def _ask(self) -> None:
         """Ask a quick question, which twelve people answer, and end it."""
-        asker = device(self._pick_member())
+        asker = device_seed(self._pick_member())
         ask = self._say(asker, "quick.ask", {"title": 0, "until": self._now + DAY}, (), "Who eats with us today?")
         for n in self._rng.sample(list(self._memberships), 12):
-            self._say(device(n), "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
+            self._say(device_seed(n), "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         self._say(asker, "quick.end", {"ask": ask}, (ask,))
 
     def _add_app_entry(self) -> None:
@@ -360,17 +366,17 @@ class Commune:
             "title": 0,
             "data": {"day": _format_day(self._now)},
         }
-        self._say(device(self._pick_member()), "app.say", entry, (self._app,), "A cake with plums")
+        self._say(device_seed(self._pick_member()), "app.say", entry, (self._app,), "A cake with plums")
 
     def _hold_meeting(self) -> None:
         """Hold a meeting, with notes by several people, and three who confirm the minutes."""
-        caller, start = device(self._pick_member()), self._now + DAY
+        caller, start = device_seed(self._pick_member()), self._now + DAY
         call = self._say(caller, "meet.call", {"at": start, "title": 0}, (), "In the hall")
         self._now = start
         for number in range(6):
             note = {"on": call, "text": 0}
             self._say(
-                device(self._pick_member()),
+                device_seed(self._pick_member()),
                 "meet.note",
                 note,
                 (call,),
@@ -380,7 +386,7 @@ class Commune:
         held = self._say(caller, "meet.hold", hold, (call,))
         minutes_digest = compute_minutes_digest(self.council.meetings.meeting(call).notes)
         for n in self._rng.sample(list(self._memberships), 3):
-            self._say(device(n), "meet.attest", {"on": call, "held": held, "saw": minutes_digest}, (call, held))
+            self._say(device_seed(n), "meet.attest", {"on": call, "held": held, "saw": minutes_digest}, (call, held))
 
     def _add_book_entry(self) -> None:
         """Add one accounting entry.
@@ -410,7 +416,7 @@ class Commune:
                     "by": self._memberships[giver],
                     "text": 0,
                 }
-                self._bill = self._say(device(giver), "book.bill", bill, (), f"supper {number}")
+                self._bill = self._say(device_seed(giver), "book.bill", bill, (), f"supper {number}")
             other = next(n for n in (receiver, giver, *people) if n != self._payer)
             paid, ate = (MEMBER_ACCOUNT, self._memberships[self._payer]), (MEMBER_ACCOUNT, self._memberships[other])
             self._confirm(other, self._write(self._payer, paid, ate, "EUR", amount, self._bill))
@@ -430,11 +436,11 @@ class Commune:
             "lines": [list(x) for x in make_entry_lines(up, down, amount)],
         }
         if on:
-            return self._say(device(by), "book.entry", {**body, "on": on}, (on,))
-        return self._say(device(by), "book.entry", {**body, "text": 0}, (), f"shelves {self._entries}")
+            return self._say(device_seed(by), "book.entry", {**body, "on": on}, (on,))
+        return self._say(device_seed(by), "book.entry", {**body, "text": 0}, (), f"shelves {self._entries}")
 
     def _confirm(self, by: int, entry: bytes) -> None:
-        self._say(device(by), "book.sign", {"entries": [entry]}, (entry,))
+        self._say(device_seed(by), "book.sign", {"entries": [entry]}, (entry,))
 
     def _simulate_year(self) -> None:
         """Create the events of a year, week by week."""
@@ -478,7 +484,7 @@ def _format_day(now: int) -> str:
     return time.strftime("%Y-%m-%d", time.gmtime(now / 1000))
 
 
-def hold(home: Path, commune: Commune) -> None:
+def store_commune(home: Path, commune: Commune) -> None:
     """Write the commune's operations to the database of a new data folder, as if a node had received them."""
     home.mkdir(parents=True, mode=0o700)
     config = load_config(home)

@@ -15,7 +15,7 @@ from typing import Any
 import trio
 
 from bench._peer import keys_of
-from bench._village import Village
+from bench._village import BenchCouncil
 from node.home.config import Settings
 from node.p2p.retry_interval import RetryIntervals
 from node.peer_addresses import parse_address
@@ -67,7 +67,7 @@ class _CountingProxy:
 
 
 async def _measure(folder: Path, settle: float, seconds: float) -> dict[str, Any]:
-    village = Village(MEMBERS)
+    village = BenchCouncil(MEMBERS)
     async with (
         node_at(folder / "hall", keys=keys_of(village, 0), pace=RetryIntervals()) as hall,
         node_at(folder / "phone", keys=keys_of(village, 1), pace=RetryIntervals(), settings=_PHONE_SETTINGS) as phone,

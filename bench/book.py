@@ -22,7 +22,7 @@ from typing import Any, Final
 
 import trio
 
-from bench._village import Village, seed
+from bench._village import BenchCouncil, seed
 from node.accounting.common_fund import TILL, make_entry_lines
 from node.api.messages.people import PeopleNames
 from node.api.queries.account_exports import export_accounts
@@ -30,7 +30,7 @@ from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.accounting.units import MINUTES
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 
 __all__ = ["run", "table"]
 
@@ -59,29 +59,29 @@ def run(quick: bool) -> dict[str, Any]:
 
 
 def _measure(entries: int) -> dict[str, Any]:
-    village = Village(_PEOPLE)
+    village = BenchCouncil(_PEOPLE)
     _add_entries(village, entries)
     with TemporaryDirectory() as folder:
         pages = trio.run(_time_pages, village, Path(folder))
         return {"entries": entries, "pages": pages, **_time_exports(Path(folder))}
 
 
-async def _time_pages(village: Village, home: Path) -> dict[str, Any]:
+async def _time_pages(village: BenchCouncil, home: Path) -> dict[str, Any]:
     world: Any = SimpleNamespace(clock=_CLOCK, council=village.council, said=village.envelopes)
     founder: Any = SimpleNamespace(device=partial(village.device, 0))  # the founder, who is responsible for the money
-    async with opened(home, world):
+    async with open_pages(home, world):
         pass
-    async with opened(home, world):
+    async with open_pages(home, world):
         pass  # the first start fills the cache for the next ones
 
-    async def time_page(hall: Opened, name: str) -> float:
+    async def time_page(hall: PageClient, name: str) -> float:
         start = process_time()
         await hall.render_page(founder, f"/{name}")
         return process_time() - start
 
     timings = {}
     for name in _PAGES:
-        async with opened(home, world) as hall:
+        async with open_pages(home, world) as hall:
             gc.freeze()  # like a node after its start
             await hall.render_page(founder, "/new")  # the first request loads the hall, which is not measured
             first = await time_page(hall, name)
@@ -124,7 +124,7 @@ def _starts(count: int) -> dict[str, Any]:
     """Measure how long a node takes to start with this many comments, and with this many accounting entries."""
     timings = {}
     for name in ("comments", "entries"):
-        village = Village(_PEOPLE)
+        village = BenchCouncil(_PEOPLE)
         founding = village.founding()
         encoded: Iterator[bytes] | list[bytes] = village.talk(count, texts=True)
         if name == "entries":
@@ -148,7 +148,7 @@ def _time_start(path: Path) -> float:
     return elapsed
 
 
-def _add_entries(village: Village, entries: int, *, alone: bool = False) -> None:
+def _add_entries(village: BenchCouncil, entries: int, *, alone: bool = False) -> None:
     """Add accounting entries to a council.
 
     alone: whether to add only hours, each recorded by the member who was helped.

@@ -15,8 +15,8 @@ from typing import Any
 import trio
 from nacl.bindings import crypto_sign_open
 
-from bench._count import TELLERS, Count, operation, question
-from bench._village import Village, seed
+from bench._count import TELLERS, TellerGroup, build_ballot_body, sign_operation
+from bench._village import BenchCouncil, seed
 from node.home.keystore import NodeKeys
 from node.peer_addresses import parse_address
 from node.run import Node, read_clock
@@ -60,7 +60,7 @@ def table(result: dict[str, Any]) -> str:
 
 
 def _time_verification(casts: int, times: int) -> dict[str, Any]:
-    village = Village(casts, TELLERS)
+    village = BenchCouncil(casts, TELLERS)
     full, bare = _certificates(village)
     data, bare_data = full.encode(), bare.encode()
     known = frozenset(full.tellers)
@@ -81,11 +81,11 @@ def _time_verification(casts: int, times: int) -> dict[str, Any]:
     }
 
 
-def _certificates(village: Village) -> tuple[Certificate, Certificate]:
+def _certificates(village: BenchCouncil) -> tuple[Certificate, Certificate]:
     """Hold a ballot in which everyone votes, and return its certificate with the votes and without them."""
-    count = Count(village)
+    count = TellerGroup(village)
     deadline = count.now + 60_000
-    ballot = count.say(seed("device", 0), TellerAction("ballot.open", question(village.council, deadline)))
+    ballot = count.say(seed("device", 0), TellerAction("ballot.open", build_ballot_body(village.council, deadline)))
     count.settle()
     for member in range(village.members):
         body = {"ballot": ballot, "revision": 0, "choice": "yes" if member % 3 else "no"}
@@ -130,7 +130,7 @@ def _time_certification(times: int) -> dict[str, Any]:
 
 
 async def _hold_ballots(folder: Path, times: int) -> list[tuple[int, int]]:
-    village = Village(8, TELLERS)
+    village = BenchCouncil(8, TELLERS)
     async with AsyncExitStack() as stack:
         nodes = []
         for number in range(TELLERS):
@@ -154,11 +154,11 @@ async def _wait_for_contact(node: Node, council: bytes) -> None:
         await trio.sleep(0.05)
 
 
-async def _hold_ballot(village: Village, nodes: list[Node]) -> tuple[int, int]:
+async def _hold_ballot(village: BenchCouncil, nodes: list[Node]) -> tuple[int, int]:
     """Hold one ballot, and return the ms from its deadline to the certificate at the first and at the last node."""
     council, first = village.id, nodes[0]
     deadline = read_clock() + OPEN_FOR
-    opening = TellerAction("ballot.open", question(first.service.get_council(council), deadline))
+    opening = TellerAction("ballot.open", build_ballot_body(first.service.get_council(council), deadline))
     ballot = await _submit_action(first, village, 0, opening)
     for node in nodes:
         await settled(node, lambda node=node: _is_accepted(node, council, ballot))  # type: ignore[misc]  # called at once
@@ -184,7 +184,7 @@ def _is_accepted(node: Node, council: bytes, ballot: bytes) -> bool:
     return state is not None and state.accepted()
 
 
-async def _submit_action(node: Node, village: Village, member: int, action: TellerAction) -> bytes:
-    envelope = operation(node.service.get_council(village.id), seed("device", member), action, read_clock())
+async def _submit_action(node: Node, village: BenchCouncil, member: int, action: TellerAction) -> bytes:
+    envelope = sign_operation(node.service.get_council(village.id), seed("device", member), action, read_clock())
     await node.service.submit([envelope.encode()])
     return envelope.operation.id

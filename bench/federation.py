@@ -20,9 +20,9 @@ from typing import Any
 
 from click.termui import progressbar
 
-from bench._commonwealth import Above, Commonwealth, Place, Told, Work
-from bench._libraries import budget_line
-from bench._logs import carried
+from bench._commonwealth import CouncilTree, ParentBallot, Place, ReportedResult, WorkTotals
+from bench._libraries import format_budget
+from bench._logs import measure_stored_data
 from protocol.council.voting.decision_record import read_decision
 from protocol.light_client.trace import TRACE_FORMAT, Trace, VerifiedTrace, read_trace, verify_trace
 
@@ -66,7 +66,7 @@ def table(result: dict[str, Any]) -> str:
         f"checked in {result['checking']:.0f} s on {result['cores']} cores, made in {result['making']:.0f} s",
         f"ratio to raw verification {result['ratio']:.3f} a core, of CPU time {result['cpu_ratio']:.3f} of {result['limit']:.3f} at most"
         f"   ({result['signatures']:,} signatures, raw {result['verify_per_s']:,.0f}/s a core)",
-        f"for each signature {budget_line(result['budget'])}",
+        f"for each signature {format_budget(result['budget'])}",
         f"memory of the largest process {result['memory'] / 2**20:.0f} MiB",
         f"trace from the top to one cast: {trace['bytes']:,} bytes, checked in {trace['ms']:.1f} ms",
         "one person's node carries, with so many tiers:",
@@ -107,7 +107,7 @@ def _measure(widths: Place) -> dict[str, Any]:
         "memory": 1024
         * max(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)),
         "trace": _time_trace(result),
-        "carried": carried([len(Trace(1, TRACE_FORMAT, [leg], None).encode()) for leg in result.legs]),
+        "carried": measure_stored_data([len(Trace(1, TRACE_FORMAT, [leg], None).encode()) for leg in result.legs]),
     }
 
 
@@ -123,7 +123,7 @@ def _count_tree(widths: Place) -> tuple[int, int]:
     return people, councils
 
 
-def _decide_subtree(widths: Place, place: Place, above: Above) -> tuple[Told, Work]:
+def _decide_subtree(widths: Place, place: Place, above: ParentBallot) -> tuple[ReportedResult, WorkTotals]:
     """Hold the votes in one council of the third tier and everything below it. This is the work of one process.
 
     widths: the number of seats in each tier.
@@ -131,23 +131,23 @@ def _decide_subtree(widths: Place, place: Place, above: Above) -> tuple[Told, Wo
     above: the ballot of the council above.
     """
     gc.disable()  # counted councils contain no reference cycles
-    commonwealth = Commonwealth(widths)
+    commonwealth = CouncilTree(widths)
     result = commonwealth.decide(commonwealth.found(place, above.council), above)
     return result, commonwealth.work
 
 
-def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
+def _decide(widths: Place, cores: int) -> tuple[ReportedResult, WorkTotals]:
     """Count the two highest tiers in this process, and everything below them in others. Return the result, and the work
     of all processes.
 
     widths: the number of seats in each tier.
     cores: the number of other processes.
     """
-    tree = Commonwealth(widths)
+    tree = CouncilTree(widths)
     top = tree.found((), None)
     seats = tree.seats(top)
     asked = tree.ask(top, seats, None)
-    above = Above(top.link.council, asked.ballot.id)
+    above = ParentBallot(top.link.council, asked.ballot.id)
     with (
         ProcessPoolExecutor(cores, get_context("spawn")) as pool,
         progressbar(
@@ -158,10 +158,10 @@ def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
         for seat in seats:
             below = tree.seats(seat)
             second = tree.ask(seat, below, above)
-            parent = Above(seat.link.council, second.ballot.id)
+            parent = ParentBallot(seat.link.council, second.ballot.id)
             parts.append((second, [pool.submit(_decide_subtree, widths, council.place, parent) for council in below]))
 
-        def collect(part: Future[tuple[Told, Work]]) -> Told:
+        def collect(part: Future[tuple[ReportedResult, WorkTotals]]) -> ReportedResult:
             outcome, work = part.result()
             tree.work.add(work)
             bar.update(1)
@@ -171,7 +171,7 @@ def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
     return tree.gather(asked, results), tree.work
 
 
-def _time_trace(result: Told) -> dict[str, Any]:
+def _time_trace(result: ReportedResult) -> dict[str, Any]:
     """Verify the trace (a file that proves how a decision follows from votes) from the top to the vote of the first
     person. Return its size in `bytes`, the `ms` that this took, and the number of `councils`.
 

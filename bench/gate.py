@@ -22,10 +22,10 @@ from typing import Any, Final
 
 from node.demo.village import free_ports
 from tests.node_processes import NodeProcess
-from tests.pages.gateways import NAME, PROGRAM, gate_at, invited, moot
-from tests.pages.halls import BEN, SETTINGS, Street, street
-from tests.pages.raw_requests import line, signed_in
-from tests.tls_certificates import certified
+from tests.pages.gateways import NAME, PROGRAM, moot, offer_name, run_gateway
+from tests.pages.halls import BEN, SETTINGS, RunningHall, run_hall
+from tests.pages.raw_requests import open_connection, sign_in_headers
+from tests.tls_certificates import create_certificate
 
 __all__ = ["run", "table"]
 
@@ -59,7 +59,7 @@ def run(quick: bool) -> dict[str, Any]:
                 }
         for name, page in pages.items():
             page()
-            with closing(line(ways[name])) as kept:
+            with closing(open_connection(ways[name])) as kept:
                 result["ways"][name] = {
                     "kept": median(page(kept) for _ in range(times)),
                     "new": median(page() for _ in range(times)),
@@ -89,7 +89,7 @@ def table(result: dict[str, Any]) -> str:
 
 
 @contextmanager
-def _run_gate_and_hall(folder: Path) -> Iterator[tuple[NodeProcess, dict[str, Street]]]:
+def _run_gate_and_hall(folder: Path) -> Iterator[tuple[NodeProcess, dict[str, RunningHall]]]:
     """Run a gate (a public server that forwards connections), and a node whose web pages can be reached through it and
     directly. Yield the gate's process, and the node as it is reached in both ways: `gate` and `without`.
 
@@ -99,16 +99,16 @@ def _run_gate_and_hall(folder: Path) -> Iterator[tuple[NodeProcess, dict[str, St
     home = folder / "hall"
 
     def install_certificates() -> None:
-        certified(home / "hall", _HALL_NAME)
-        certified(home / "hall" / "gates" / NAME, NAME)
+        create_certificate(home / "hall", _HALL_NAME)
+        create_certificate(home / "hall" / "gates" / NAME, NAME)
 
     settings = SETTINGS.replace("hall_port = 0", f'hall_port = {port}\nhall = "{_HALL_NAME}:{port}"')
     with (
-        gate_at(folder / "gate", phones) as gate,
-        street(home, settings, install_certificates, program=PROGRAM) as hall,
+        run_gateway(folder / "gate", phones) as gate,
+        run_hall(home, settings, install_certificates, program=PROGRAM) as hall,
     ):
-        moot(home, *invited(gate, "millstreet"), "--instead")
-        yield gate, {"without": hall, "gate": Street(hall.world, hall.node, f"https://{NAME}:{phones}")}
+        moot(home, *offer_name(gate, "millstreet"), "--instead")
+        yield gate, {"without": hall, "gate": RunningHall(hall.world, hall.node, f"https://{NAME}:{phones}")}
 
 
 def _fetch(phone: HTTPConnection, path: str, headers: dict[str, str]) -> bytes:
@@ -119,7 +119,7 @@ def _fetch(phone: HTTPConnection, path: str, headers: dict[str, str]) -> bytes:
     return body
 
 
-def _make_page_loader(hall: Street) -> Callable[..., float]:
+def _make_page_loader(hall: RunningHall) -> Callable[..., float]:
     """Return a function that loads the council's first page, as the phone of the member Ben does, and returns the
     seconds that this took.
 
@@ -130,7 +130,7 @@ def _make_page_loader(hall: Street) -> Callable[..., float]:
     def load(kept: HTTPConnection | None = None, source: str = "127.0.0.1") -> float:
         start = perf_counter()
         with ExitStack() as stack:
-            phone = kept or stack.enter_context(closing(line(hall, source)))
+            phone = kept or stack.enter_context(closing(open_connection(hall, source)))
             for part in parts:
                 _fetch(phone, part, headers)
         return perf_counter() - start
@@ -138,21 +138,21 @@ def _make_page_loader(hall: Street) -> Callable[..., float]:
     return load
 
 
-def _known(hall: Street) -> tuple[dict[str, str], list[str]]:
+def _known(hall: RunningHall) -> tuple[dict[str, str], list[str]]:
     """Return the headers of the requests that Ben's phone sends, and the paths that it requests to show the first page.
 
     hall: the node that serves the pages.
     """
-    cookie, page = signed_in(hall, BEN)["cookie"], hall.path.removeprefix(hall.url)
+    cookie, page = sign_in_headers(hall, BEN)["cookie"], hall.path.removeprefix(hall.url)
     headers = {"host": hall.url.partition("://")[2], "cookie": cookie, "accept": "text/html", "accept-encoding": "gzip"}
-    with closing(line(hall)) as phone:
+    with closing(open_connection(hall)) as phone:
         html = _fetch(phone, page, {**headers, "accept-encoding": "identity"}).decode()
     return headers, [page, *dict.fromkeys(_STATIC_LINK.findall(html))]
 
 
-def _measure_page_size(hall: Street) -> int:
+def _measure_page_size(hall: RunningHall) -> int:
     headers, parts = _known(hall)
-    with closing(line(hall)) as phone:
+    with closing(open_connection(hall)) as phone:
         return sum(len(_fetch(phone, part, headers)) for part in parts)
 
 

@@ -13,8 +13,8 @@ from time import perf_counter
 from typing import Any
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, at_adas, street
-from tests.pages.raw_requests import ask, line, signed_in
+from tests.pages.halls import ADA, BEN, run_adas_node, run_hall
+from tests.pages.raw_requests import open_connection, send_request, sign_in_headers
 
 __all__ = ["run", "table"]
 
@@ -25,17 +25,19 @@ def run(quick: bool) -> dict[str, Any]:
 
     quick: make fewer attempts.
     """
-    with TemporaryDirectory() as folder, street(Path(folder) / "hall") as hall, ExitStack() as stack:
-        own = stack.enter_context(at_adas(Path(folder) / "ada", hall))
+    with TemporaryDirectory() as folder, run_hall(Path(folder) / "hall") as hall, ExitStack() as stack:
+        own = stack.enter_context(run_adas_node(Path(folder) / "ada", hall))
         (proposal,) = hall.world.council.talk.proposals
-        headers = signed_in(own, ADA)
+        headers = sign_in_headers(own, ADA)
         path = own.path.removeprefix(own.url)
-        events = stack.enter_context(closing(line(own)))
+        events = stack.enter_context(closing(open_connection(own)))
         events.request("GET", f"{path}/events", headers={"host": own.url.partition("://")[2], **headers})
         stream = events.getresponse()
 
         def is_shown(text: str) -> bool:
-            return text.encode() in ask(own, "GET", f"{path}/p/{format_operation_id(proposal)}", **headers).said
+            return (
+                text.encode() in send_request(own, "GET", f"{path}/p/{format_operation_id(proposal)}", **headers).said
+            )
 
         def wait_until_shown(text: str) -> None:
             while not is_shown(text):

@@ -13,7 +13,7 @@ import trio
 
 from protocol.ids import format_operation_id
 from tests.idea_villages import found_village, hold_discussion, mark_ideas
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person
 
 __all__ = ["run", "table"]
@@ -46,7 +46,7 @@ async def _measure(home: Path, size: int, ideas: int) -> dict[str, Any]:
         "Us": (member, "/us"),
     }
     timings = dict[str, list[list[float]]]()
-    async with opened(home, world) as hall:
+    async with open_pages(home, world) as hall:
         for _ in range(_CHANGES + 1):
             mark_ideas(world, member, question, {question: "no"})
             await hall.hears()
@@ -59,7 +59,7 @@ async def _measure(home: Path, size: int, ideas: int) -> dict[str, Any]:
     return {"people": size, "ideas": ideas, "pages": pages}
 
 
-async def _time_page(hall: Opened, who: Person, path: str) -> float:
+async def _time_page(hall: PageClient, who: Person, path: str) -> float:
     start = process_time()
     await hall.page(who, path)
     return process_time() - start

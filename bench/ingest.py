@@ -22,9 +22,9 @@ from unittest.mock import patch
 
 import trio
 
-from bench._libraries import Laps, budget_line, jobs, read_alone
+from bench._libraries import CpuTimes, format_budget, read_alone, split_into_batches
 from bench._peer import cpu_seconds
-from bench._village import Village, verify_seconds
+from bench._village import BenchCouncil, time_verification
 from node.councils import signature_pool
 from node.councils.batch_intake import MAX_BATCH
 from node.councils.council_service import CouncilService
@@ -60,7 +60,7 @@ def run(quick: bool) -> dict[str, Any]:
     rules, the space on the disk, and the node's other work.
     """
     count = 12_000 if quick else 30_000
-    village = Village()
+    village = BenchCouncil()
     plain = list(village.talk(count))
     return {
         **_measure(village, plain, 1),
@@ -69,7 +69,7 @@ def run(quick: bool) -> dict[str, Any]:
     }
 
 
-def _measure(village: Village, encoded: list[bytes], cores: int) -> dict[str, Any]:
+def _measure(village: BenchCouncil, encoded: list[bytes], cores: int) -> dict[str, Any]:
     helper = ProcessPoolExecutor(1) if cores > 1 else nullcontext()
     with TemporaryDirectory() as folder, _limit_cores(cores), helper as pool:
         if pool is not None:
@@ -116,7 +116,7 @@ def _limit_cores(cores: int) -> Iterator[None]:
 
 
 @paused_gc()
-def _alone(said: list[bytes], rows: Store, laps: Laps) -> None:
+def _alone(said: list[bytes], rows: Store, laps: CpuTimes) -> None:
     """Do the work that every implementation needs in addition to verification, and then the checks of the format. Add
     the times to `laps`.
 
@@ -125,7 +125,7 @@ def _alone(said: list[bytes], rows: Store, laps: Laps) -> None:
     """
     for start in range(0, len(said), MAX_BATCH):
         laps.begin()
-        read = [item for job in jobs(said[start : start + MAX_BATCH]) for item in read_alone(job, laps)]
+        read = [item for job in split_into_batches(said[start : start + MAX_BATCH]) for item in read_alone(job, laps)]
         batch, row_numbers = StoreBatch(), rows.reserve_rows(len(read))
         for row, (id, header, signature, contents) in zip(row_numbers, read, strict=True):
             batch.operations.append((row, 1, id, header + signature))
@@ -135,14 +135,14 @@ def _alone(said: list[bytes], rows: Store, laps: Laps) -> None:
         laps.begin()
         rows.save(batch)
         laps.end("rows")
-    for job in jobs(said):
+    for job in split_into_batches(said):
         laps.begin()
         decode_envelopes(job)
         laps.end("reading")
 
 
 def _verify(encoded: list[bytes]) -> float:
-    return verify_seconds([decode_envelope(data) for data in encoded])
+    return time_verification([decode_envelope(data) for data in encoded])
 
 
 async def _ingest(
@@ -163,11 +163,11 @@ async def _ingest(
     examining = SignaturePool(cores - 1, idle=600.0)
     service = CouncilService(store, lambda: 0, bytes(32), examining=examining)
     times = dict.fromkeys(("seconds", "node", "verifying", "verifying_cpu", "verifying_both"), 0.0)
-    rows, laps = Store(folder / "rows.db"), Laps()
+    rows, laps = Store(folder / "rows.db"), CpuTimes()
 
     def verify(envelopes: list[Envelope]) -> None:
         start, cpu = perf_counter(), process_time()
-        verify_seconds(envelopes)
+        time_verification(envelopes)
         times["verifying"] += perf_counter() - start
         times["verifying_cpu"] += process_time() - cpu
 
@@ -215,5 +215,5 @@ def table(result: dict[str, Any]) -> str:
             )
         )
         if "budget" in part:
-            lines.append(f"{'':22s} {budget_line(part['budget'])}")
+            lines.append(f"{'':22s} {format_budget(part['budget'])}")
     return "\n".join(lines)

@@ -18,8 +18,8 @@ from typing import Any
 from playwright.sync_api import Page, expect, sync_playwright
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, PATIENCE, Phones, Street, chromium, street
-from tests.pages.raw_requests import line, posted, signed_in
+from tests.pages.halls import ADA, BEN, CLEO, PATIENCE, Phones, RunningHall, launch_chromium, run_hall
+from tests.pages.raw_requests import open_connection, post_json, sign_in_headers
 
 __all__ = ["run", "table"]
 
@@ -29,7 +29,7 @@ PHONES = (0, 24, 150)
 class Follower(threading.Thread):
     """A simulated phone that fetches its page each time that the server reports a change."""
 
-    def __init__(self, hall: Street, cookie: str, page: str, events: str) -> None:
+    def __init__(self, hall: RunningHall, cookie: str, page: str, events: str) -> None:
         super().__init__(daemon=True)
         self._hall, self._time_comments, self._events = hall, page, events
         self._headers = {"host": hall.url.partition("://")[2], "cookie": cookie}
@@ -41,7 +41,7 @@ class Follower(threading.Thread):
     def run(self) -> None:
         """Fetch the page that the phone shows after each change of the council, until `over` is set."""
         try:
-            with closing(line(self._hall)) as connection:
+            with closing(open_connection(self._hall)) as connection:
                 connection.request("GET", self._events, headers=self._headers)
                 with closing(connection.getresponse()) as stream:
                     while not self.over.is_set():
@@ -56,7 +56,7 @@ class Follower(threading.Thread):
 
     def _fetch_page(self) -> None:
         start = time.perf_counter()
-        with closing(line(self._hall)) as connection:
+        with closing(open_connection(self._hall)) as connection:
             connection.request("GET", self._time_comments, headers=self._headers)
             response = connection.getresponse()
             response.read()
@@ -76,9 +76,9 @@ def run(quick: bool) -> dict[str, Any]:
     presses = 5 if quick else 20
     with (
         TemporaryDirectory() as folder,
-        street(Path(folder) / "home") as hall,
+        run_hall(Path(folder) / "home") as hall,
         sync_playwright() as playwright,
-        Phones(chromium(playwright), hall.url) as phones,
+        Phones(launch_chromium(playwright), hall.url) as phones,
     ):
         wall, rows = phones.of(CLEO), []
         proposal = hall.proposes(ADA, "A bench", "Of larch.")
@@ -88,8 +88,8 @@ def run(quick: bool) -> dict[str, Any]:
         return {"presses": presses, "rows": rows}
 
 
-def _start_followers(hall: Street, stack: ExitStack, number: int, page: str, events: str) -> list[Follower]:
-    cookies = [signed_in(hall, who)["cookie"] for who in (ADA, BEN, CLEO)]
+def _start_followers(hall: RunningHall, stack: ExitStack, number: int, page: str, events: str) -> list[Follower]:
+    cookies = [sign_in_headers(hall, who)["cookie"] for who in (ADA, BEN, CLEO)]
     followers = [Follower(hall, cookies[index % 3], page, events) for index in range(number)]
     for follower in followers:
         follower.start()
@@ -99,18 +99,18 @@ def _start_followers(hall: Street, stack: ExitStack, number: int, page: str, eve
     return followers
 
 
-def _time_raised_hands(hall: Street, wall: Page, number: int, presses: int) -> dict[str, Any]:
+def _time_raised_hands(hall: RunningHall, wall: Page, number: int, presses: int) -> dict[str, Any]:
     council, now = hall.world.council.id, time.time_ns() // 1_000_000
     meeting = format_operation_id(hall.node.say(ADA, council, "meet.call", {"at": now}))
     hall.node.say(ADA, council, "meet.hold", {"on": parse_operation_id(meeting), "begun": now}, needs=[meeting])
-    path, ben = f"{hall.path.removeprefix(hall.url)}/meet/{meeting}", signed_in(hall, BEN)
+    path, ben = f"{hall.path.removeprefix(hall.url)}/meet/{meeting}", sign_in_headers(hall, BEN)
     wall.goto(f"{hall.url}{path}/wall")
     hands, seconds = wall.locator("#speakers li"), []
     with ExitStack() as stack:
         followers = _start_followers(hall, stack, number, path, f"{path}/events")
         for press in range(presses * 2):
             start = time.perf_counter()
-            assert posted(hall, f"{path}/live", {"does": "down" if press % 2 else "hand"}, **ben).status == 200
+            assert post_json(hall, f"{path}/live", {"does": "down" if press % 2 else "hand"}, **ben).status == 200
             expect(hands).to_have_count(0 if press % 2 else 1, timeout=PATIENCE)
             seconds.append(time.perf_counter() - start)
             wall.wait_for_timeout(300)  # people do not press as fast as a program
@@ -119,7 +119,7 @@ def _time_raised_hands(hall: Street, wall: Page, number: int, presses: int) -> d
     return {"median": median(seconds), "slowest": max(seconds), "looks": median(looks) if looks else None, "lost": lost}
 
 
-def _time_comments(hall: Street, wall: Page, proposal: str, number: int, presses: int) -> float:
+def _time_comments(hall: RunningHall, wall: Page, proposal: str, number: int, presses: int) -> float:
     """Return the median seconds until a comment appears on the page of a proposal, which `number` phones have open,
     too.
 

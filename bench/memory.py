@@ -14,7 +14,7 @@ from typing import Any
 
 import trio
 
-from bench._village import Village
+from bench._village import BenchCouncil
 from bench.restart import _fill
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
@@ -32,7 +32,7 @@ def run(quick: bool) -> dict[str, Any]:
     count = 10_000 if quick else 100_000
     with TemporaryDirectory() as folder:
         path = Path(folder) / "bench.db"
-        trio.run(_fill, path, Village(), count)
+        trio.run(_fill, path, BenchCouncil(), count)
         ours, raw = _measure("councils", path), _measure("dictionary", path)
     return {
         "ratio": ours["bytes"] / raw["bytes"],

@@ -11,8 +11,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from tests.pages.halls import ADA, BEN, CLEO, Street, street
-from tests.pages.raw_requests import line, signed_in
+from tests.pages.halls import ADA, BEN, CLEO, RunningHall, run_hall
+from tests.pages.raw_requests import open_connection, sign_in_headers
 
 __all__ = ["run", "table"]
 
@@ -26,14 +26,14 @@ def run(quick: bool) -> dict[str, Any]:
     quick: measure for a shorter time.
     """
     seconds = 10 if quick else 60
-    with TemporaryDirectory() as folder, street(Path(folder) / "home") as hall, ExitStack() as open_pages:
-        signed_in(hall, ADA)  # the first request loads the pages
+    with TemporaryDirectory() as folder, run_hall(Path(folder) / "home") as hall, ExitStack() as open_pages:
+        sign_in_headers(hall, ADA)  # the first request loads the pages
         time.sleep(5)  # Let the node finish its startup work.
         alone = _measure_cpu_share(hall, seconds)
         for number in range(PHONES):
             who = (ADA, BEN, CLEO)[number % 3]
-            phone = open_pages.enter_context(closing(line(hall)))
-            headers = {"host": hall.url.partition("://")[2], "cookie": signed_in(hall, who)["cookie"]}
+            phone = open_pages.enter_context(closing(open_connection(hall)))
+            headers = {"host": hall.url.partition("://")[2], "cookie": sign_in_headers(hall, who)["cookie"]}
             phone.putrequest("GET", f"{hall.path.removeprefix(hall.url)}/events", skip_host=True)
             for name, value in headers.items():
                 phone.putheader(name, value)
@@ -53,7 +53,7 @@ def table(result: dict[str, Any]) -> str:
     )
 
 
-def _measure_cpu_share(hall: Street, seconds: int) -> float:
+def _measure_cpu_share(hall: RunningHall, seconds: int) -> float:
     """Return the share of one core that the node uses in the next seconds.
 
     hall: the node and its pages.

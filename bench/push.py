@@ -18,8 +18,8 @@ from typing import Any
 
 import trio
 
-from bench._peer import SELDOM, keys_of, peer
-from bench._village import Village, seed, verify_seconds
+from bench._peer import SELDOM, keys_of, run_peer
+from bench._village import BenchCouncil, seed, time_verification
 from node.run import Node, read_clock
 from node.testing import address, node_at
 from protocol.keys import derive_public_key
@@ -43,24 +43,24 @@ def run(quick: bool) -> dict[str, Any]:
 
 
 async def _publish(folder: Path, stack: ExitStack, count: int) -> dict[str, Any]:
-    village = Village()
+    village = BenchCouncil()
     async with node_at(folder / "publisher", keys=keys_of(village, 0), pace=SELDOM) as node:
         await node.service.submit(village.founding())
         args = ("listen", str(folder), address(node), str(count))
         listeners = [
-            stack.enter_context(peer("listen", f"{folder}/{member}", str(member), args[2], args[3]))
+            stack.enter_context(run_peer("listen", f"{folder}/{member}", str(member), args[2], args[3]))
             for member in range(1, LISTENERS + 1)
         ]
         for listener in listeners:
             await _read_report(listener)
         encoded = list(village.talk(count))
         sample = [decode_envelope(data) for data in encoded[:1_000]]
-        verifying = verify_seconds(sample)
+        verifying = time_verification(sample)
         start_ns = time_ns()
         for begin in range(0, count, 500):
             await node.service.submit(encoded[begin : begin + 500])
         fast = [await _read_report(listener) for listener in listeners]
-        verifying += verify_seconds(sample)
+        verifying += time_verification(sample)
         for listener in listeners:
             await _read_report(listener)
         await _submit_paced(node, village, count)
@@ -86,7 +86,7 @@ async def _read_report(process: "Popen[str]") -> dict[str, Any]:
     return report
 
 
-async def _submit_paced(node: Node, village: Village, count: int) -> None:
+async def _submit_paced(node: Node, village: BenchCouncil, count: int) -> None:
     """Submit this many of the council's operations to a node, five at a time, each signed just before."""
     author = seed("device", 0)
     for burst in range(count // 5):

@@ -14,7 +14,7 @@ from typing import Any
 
 import trio
 
-from bench._village import Village
+from bench._village import BenchCouncil
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
 
@@ -36,7 +36,7 @@ def run(quick: bool) -> dict[str, Any]:
 def _measure(count: int, *, texts: bool) -> dict[str, Any]:
     with TemporaryDirectory() as folder:
         path = Path(folder) / "bench.db"
-        trio.run(partial(_fill, path, Village(), count, texts=texts))
+        trio.run(partial(_fill, path, BenchCouncil(), count, texts=texts))
         raw, _ = _time_raw_read(path), _time_raw_read(path)
         first, _, _ = _time_start(path)
         seconds, cpu, operations = _time_start(path)
@@ -64,7 +64,7 @@ def _time_start(path: Path) -> tuple[float, float, int]:
     return result
 
 
-async def _fill(path: Path, village: Village, count: int, *, texts: bool = False) -> None:
+async def _fill(path: Path, village: BenchCouncil, count: int, *, texts: bool = False) -> None:
     store = Store(path)
     service = CouncilService(store, lambda: 0, bytes(32))
     await service.submit([*village.founding(), *village.talk(count, texts=texts)])

@@ -18,7 +18,7 @@ from typing import Any, Final
 import trio
 
 from protocol.ids import parse_operation_id
-from tests.hosts import HostHome, load_ballot, put_council, with_vote
+from tests.hosts import HostHome, host_council, load_ballot, make_voting_council
 from tests.small_councils import Person, World
 
 __all__ = ["run", "table"]
@@ -56,7 +56,7 @@ def table(result: dict[str, Any]) -> str:
 def _measure_sleep(folder: Path, councils: int, seconds: int) -> dict[str, Any]:
     host = HostHome(folder)
     host.set_up(councils + 1)
-    trio.run(put_council, host, _TEMPLATE, World(founder=_ADA))
+    trio.run(host_council, host, _TEMPLATE, World(founder=_ADA))
     labels = _copy_room(host, councils)
     with host.running() as process:
         while any((host.path / "rooms" / label / "wake.json").exists() is False for label in labels) or _list_rooms(
@@ -87,8 +87,8 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
     host = HostHome(folder)
     host.set_up(votes + 1)
     ends = time.time() + 3 * ahead
-    world, ballot = with_vote(_ADA, round(1000 * ends))
-    trio.run(put_council, host, _TEMPLATE, world)
+    world, ballot = make_voting_council(_ADA, round(1000 * ends))
+    trio.run(host_council, host, _TEMPLATE, world)
     with host.running():
         ada = host.phone(_TEMPLATE, _ADA)
         ada.sign_in()

@@ -21,14 +21,14 @@ from node.p2p.sync_messages import EndOfOperations, Hello, OperationRangeRequest
 from node.p2p.sync_session import SYNC_PROTOCOL
 from node.transport import Host, HostSettings, open_host
 from protocol.ids import format_node_key
-from tests.network.councils import HALL, everything, keys_of, people
-from tests.network.hostile_peers import BESIEGERS, Siege
+from tests.network.councils import HALL, all_envelopes, keys_of, make_people
+from tests.network.hostile_peers import BESIEGERS, AttackTarget
 from tests.node_processes import NodeProcess
 from tests.small_councils import World, small_charter
 
 __all__ = ["run", "table"]
 
-ADA, *FALSE = people(6)
+ADA, *FALSE = make_people(6)
 _MAX_FRAME_BYTES = 1 << 20
 _STARTUP_SECONDS = 5  # seconds for a process to begin
 
@@ -54,7 +54,7 @@ def _besiege(world: World, name: str, seconds: float) -> dict[str, float]:
     with TemporaryDirectory() as folder:
         node = NodeProcess(Path(folder) / "hall", keys_of(HALL))
         node.settle("/ip4/127.0.0.1/tcp/0")
-        node.hold(everything(world))
+        node.hold(all_envelopes(world))
         node.begin()
         try:
             node.ready()
@@ -128,7 +128,10 @@ def table(result: dict[str, Any]) -> str:
 
 
 async def _attack(name: str, address: str, council: bytes, seconds: float) -> None:
-    siege, ends = Siege(address, HALL.node, council, FALSE, 300 if seconds > 1 else 30), time.monotonic() + seconds
+    siege, ends = (
+        AttackTarget(address, HALL.node, council, FALSE, 300 if seconds > 1 else 30),
+        time.monotonic() + seconds,
+    )
     while time.monotonic() < ends:
         await BESIEGERS[name](siege)
 

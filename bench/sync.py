@@ -17,8 +17,8 @@ from typing import Any
 
 import trio
 
-from bench._peer import cpu_seconds, peer
-from bench._village import Village, verify_seconds
+from bench._peer import cpu_seconds, run_peer
+from bench._village import BenchCouncil, time_verification
 from node.councils.council_service import CouncilService
 from node.councils.signature_pool import SignaturePool
 from node.p2p.sync_initiator import SyncInitiator
@@ -55,14 +55,14 @@ def run(quick: bool) -> dict[str, Any]:
 
 
 def _measure(count: int, kind: str, cores: int) -> dict[str, Any]:
-    with TemporaryDirectory() as folder, peer("serve", f"{folder}/server", str(count), kind) as server:
+    with TemporaryDirectory() as folder, run_peer("serve", f"{folder}/server", str(count), kind) as server:
         assert server.stdout is not None
         offer = json.loads(server.stdout.readline())
         return trio.run(_fetch, Path(folder), offer, cores, server.pid)
 
 
 async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -> dict[str, Any]:
-    village = Village()
+    village = BenchCouncil()
     examining = SignaturePool(cores - 1, idle=600.0)
     sample = [decode_envelope(data) for data in village.talk(offer["operations"])]
     half = len(sample) // 2
@@ -71,7 +71,7 @@ async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -
 
     def verify(part: list[Envelope]) -> None:
         start = process_time()
-        times["verifying"] += verify_seconds(part)
+        times["verifying"] += time_verification(part)
         times["verification"] += process_time() - start
 
     async with open_host(HostSettings(village.node_seed(1))) as host, trio.open_nursery() as nursery:

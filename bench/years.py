@@ -20,8 +20,8 @@ from typing import Any, Final, cast
 
 import trio
 
-from bench._asked import Asked, answer, every
-from bench._years import DAY, HALL, Commune, device, hold
+from bench._asked import MeasuredRequest, list_requests, send_get
+from bench._years import DAY, HALL, Commune, device_seed, store_commune
 from node.accounting.common_fund import make_entry_lines
 from node.councils.council_service import CouncilService
 from node.councils.submission_result import Accepted
@@ -35,7 +35,7 @@ from protocol.council.council import Council
 from protocol.errors import Refusal
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 
 __all__ = ["ONLY_BY_NAME", "run", "table"]
 
@@ -92,7 +92,7 @@ def run(quick: bool) -> dict[str, Any]:
 
 
 def _create_and_measure(home: Path, years: int, part: float) -> dict[str, Any]:
-    hold(home, Commune(years, part))
+    store_commune(home, Commune(years, part))
     gc.collect()
     return trio.run(_measure, home)
 
@@ -111,20 +111,20 @@ async def _measure(home: Path) -> dict[str, Any]:
     first_start, _, _ = _time_start(home)
     start, megabytes, operations = _time_start(home)
     world = SimpleNamespace(said=(), council=SimpleNamespace(id=bytes(32)), clock=time.time_ns() // 1_000_000 + DAY)
-    async with opened(home, cast(Any, world)) as hall:
+    async with open_pages(home, cast(Any, world)) as hall:
         gc.freeze()
         hall.hall.sign_in_links.outside = hall.hall.address.origin  # the address at which programs find the pages
         service = hall.node.service
         council = world.council = next(iter(service.councils.values()))
         devices = {key: member for member, row in council.head.members.items() for key in row.devices}
-        people = [n for n in range(1000) if derive_public_key(device(n)) in devices]
+        people = [n for n in range(1000) if derive_public_key(device_seed(n)) in devices]
         time_page = partial(_time_page, hall)
         submit = partial(_say, service, council)
         await time_page(people[0], "/rules")
         now = await time_page(people[0], "")
         warmup_steps = list(_time_warmup(service, council, hall.hall.search_index))
-        me, pages, whole = devices[derive_public_key(device(people[0]))], dict[str, list[float]](), list[str]()
-        for request in every(hall, council, me):
+        me, pages, whole = devices[derive_public_key(device_seed(people[0]))], dict[str, list[float]](), list[str]()
+        for request in list_requests(hall, council, me):
             measure = (
                 partial(_time_api_request, hall, request)
                 if request.api
@@ -136,7 +136,7 @@ async def _measure(home: Path) -> dict[str, Any]:
             if request.name in _PAGES.values():
                 await _pay(submit, devices, people)
                 pages[request.name].append(await measure())
-        mail = _time_daily_mail(hall, council, [devices[derive_public_key(device(n))] for n in people])
+        mail = _time_daily_mail(hall, council, [devices[derive_public_key(device_seed(n))] for n in people])
         vote = await _vote(service, council, people, time_page, submit)
     return {
         "operations": operations,
@@ -179,21 +179,23 @@ def _read_megabytes() -> float:
     return int(Path("/proc/self/statm").read_text().split()[1]) * 4096 / 1e6
 
 
-async def _time_page(hall: Opened, person: int, path: str) -> float:
+async def _time_page(hall: PageClient, person: int, path: str) -> float:
     start = process_time()
-    status, _ = await hall.asks(cast(Any, SimpleNamespace(device=lambda *_: derive_public_key(device(person)))), path)
+    status, _ = await hall.asks(
+        cast(Any, SimpleNamespace(device=lambda *_: derive_public_key(device_seed(person)))), path
+    )
     assert status in _OK_STATUSES, (status, path)
     return process_time() - start
 
 
-async def _time_api_request(hall: Opened, request: Asked) -> float:
+async def _time_api_request(hall: PageClient, request: MeasuredRequest) -> float:
     start = process_time()
-    status, _ = await answer(hall.hall.local, request.path)
+    status, _ = await send_get(hall.hall.local, request.path)
     assert status in _OK_STATUSES, (status, request)
     return process_time() - start
 
 
-def _time_daily_mail(hall: Opened, council: Council, people: list[bytes]) -> float:
+def _time_daily_mail(hall: PageClient, council: Council, people: list[bytes]) -> float:
     start = process_time()
     for member in people:
         build_digest(hall.hall, "hall@example.org", member, Mailbox(council.id, "somebody@example.org", "en"))
@@ -229,9 +231,9 @@ async def _say(
     heads = council.draft(needs)
     assert not isinstance(heads, Refusal), heads
     contents = tuple(Content(bytes(16), text.encode()) for text in texts)
-    author, now = derive_public_key(device(n)), service.clock()
+    author, now = derive_public_key(device_seed(n)), service.clock()
     draft = Draft(council.id, author, heads.depth, heads.deps, now, kind, body, contents)
-    signed = draft.signed(device(n))
+    signed = draft.signed(device_seed(n))
     (outcome,) = await service.submit([signed.encode()])
     assert isinstance(outcome, Accepted), outcome
     assert signed.operation.id not in council.without_effect
@@ -245,7 +247,7 @@ async def _pay(submit: Callable[..., Awaitable[bytes]], devices: Mapping[bytes, 
     devices: the key of a device -> its owner's membership.
     people: the numbers of the members.
     """
-    payer, debtor = ((MEMBER_ACCOUNT, devices[derive_public_key(device(n))]) for n in people[1:3])
+    payer, debtor = ((MEMBER_ACCOUNT, devices[derive_public_key(device_seed(n))]) for n in people[1:3])
     body = {
         "day": time.strftime("%Y-%m-%d"),
         "unit": "EUR",

@@ -21,7 +21,16 @@ from markdown_it.token import Token
 import cli
 from scripts import api
 
-__all__ = ["REFERENCE", "ROOT", "broken_links", "build", "linked", "main", "reference", "sources"]
+__all__ = [
+    "REFERENCE",
+    "ROOT",
+    "build",
+    "command_reference",
+    "find_broken_links",
+    "list_linked_files",
+    "list_sources",
+    "main",
+]
 
 ROOT = Path(__file__).parents[1]
 REFERENCE = ROOT / "docs" / "reference" / "moot.md"
@@ -51,12 +60,12 @@ th, td {{ border: 1px solid #8886; padding: .3rem .6rem; text-align: left; verti
 """
 
 
-def sources() -> list[Path]:
+def list_sources() -> list[Path]:
     """Return the Markdown files for readers, sorted."""
     return sorted([*ROOT.glob("*.md"), *ROOT.glob("protocol/*.md"), *ROOT.glob("docs/**/*.md")])
 
 
-def reference() -> str:
+def command_reference() -> str:
     """Return the text of docs/reference/moot.md, which has the help of every command."""
     parts = [
         "# The command `moot`\n\nWritten by `make docs` from what `--help` says. Exit codes: 0 done, 1 refused (the reason is on "
@@ -83,14 +92,14 @@ def _walk_commands(
                 yield from _walk_commands(f"{path} {name}", inner, context)
 
 
-def linked(path: Path) -> set[Path]:
+def list_linked_files(path: Path) -> set[Path]:
     """Return the Markdown files to which a file links."""
     targets = (urlsplit(target) for target in _list_links(path))
     files = {(path.parent / unquote(url.path)).resolve() for url in targets if url.path and not url.netloc}
-    return files & set(sources())
+    return files & set(list_sources())
 
 
-def broken_links(paths: Sequence[Path]) -> list[str]:
+def find_broken_links(paths: Sequence[Path]) -> list[str]:
     """Return one line for each link in `paths` whose file or heading does not exist.
 
     Links to the web are not checked.
@@ -140,8 +149,8 @@ def _make_anchor(heading: Token) -> str:
 def build(folder: Path) -> None:
     """Write each Markdown file as an HTML page below `folder`, and copy the files to which the pages link."""
     shutil.rmtree(folder, ignore_errors=True)
-    pages = set(sources())
-    for path in sources():
+    pages = set(list_sources())
+    for path in list_sources():
         tokens = _MARKDOWN.parse(path.read_text())
         title = path.stem
         for index, token in enumerate(tokens):
@@ -177,15 +186,15 @@ def main() -> int:
     if len(sys.argv) > 1:
         print(__doc__, file=sys.stdout if sys.argv[1] in ("-h", "--help") else sys.stderr)
         return 0 if sys.argv[1] in ("-h", "--help") else 2
-    REFERENCE.write_text(reference())
+    REFERENCE.write_text(command_reference())
     api.API.write_text(api.api_reference())
     api.JSON.write_text(api.json_reference())
-    broken = broken_links(sources())
+    broken = find_broken_links(list_sources())
     for line in broken:
         print(f"broken link: {line}", file=sys.stderr)
     build(ROOT / "build" / "pages")
     print(
-        f"{len(sources())} pages in build/pages, from docs/index.html on; the reference is in {REFERENCE.relative_to(ROOT)}"
+        f"{len(list_sources())} pages in build/pages, from docs/index.html on; the reference is in {REFERENCE.relative_to(ROOT)}"
     )
     return 1 if broken else 0
 

@@ -17,7 +17,17 @@ from typing import Any, Final
 
 from packaging.requirements import Requirement
 
-__all__ = ["COMPUTERS", "NEWEST_LIBC", "PINNED", "PYTHONS", "SOURCES", "asking", "chosen", "main", "plain"]
+__all__ = [
+    "COMPUTERS",
+    "NEWEST_LIBC",
+    "PINNED",
+    "PYTHONS",
+    "SOURCES",
+    "list_dependencies",
+    "main",
+    "normalize_name",
+    "pip_platform_options",
+]
 
 PYTHONS: Final = (11, 12, 13, 14)
 """The minor versions of Python in Debian 12 and 13, Ubuntu 24.04 and 26.04, and Raspberry Pi OS: 3.11 and so on."""
@@ -44,7 +54,7 @@ _LEFT_OUT: Final = {
 """
 
 
-def asking(minor: int, arch: str) -> list[str]:
+def pip_platform_options(minor: int, arch: str) -> list[str]:
     """Return the options with which pip chooses files for Python 3.`minor` on one type of computer.
 
     arch: Debian's name of its architecture, such as `amd64`.
@@ -61,7 +71,7 @@ def asking(minor: int, arch: str) -> list[str]:
 
 def main() -> None:
     """Write the list of pinned libraries, and print its length."""
-    versions = chosen()
+    versions = list_dependencies()
     hashes: dict[str, set[str]] = {name: set() for name in versions}
     universal = set[str]()
     for arch in COMPUTERS:
@@ -70,7 +80,9 @@ def main() -> None:
             requirements = [
                 f"{name}=={versions[name]}" for name in versions if name not in done and name not in SOURCES
             ]
-            for name, file, digest in _resolve_files("--target=none", *asking(minor, arch), *requirements):
+            for name, file, digest in _resolve_files(
+                "--target=none", *pip_platform_options(minor, arch), *requirements
+            ):
                 hashes[name].add(digest)
                 if file.endswith("-none-any.whl"):
                     universal.add(name)
@@ -88,7 +100,7 @@ def main() -> None:
     print(f"{len(versions)} libraries are in {PINNED.relative_to(_ROOT)}")
 
 
-def chosen() -> dict[str, str]:
+def list_dependencies() -> dict[str, str]:
     """Return the libraries that `folkmoot` needs, directly or through others: name -> the version that is installed
     here.
     """
@@ -96,7 +108,7 @@ def chosen() -> dict[str, str]:
     while pending:
         for text in distribution(pending.pop()).requires or ():
             requirement = Requirement(text)
-            name = plain(requirement.name)
+            name = normalize_name(requirement.name)
             if name not in chosen and name not in _LEFT_OUT and _applies(requirement):
                 chosen[name] = distribution(name).version
                 pending.append(name)
@@ -130,10 +142,14 @@ def _resolve_files(*args: str) -> Iterator[tuple[str, str, str]]:
     report: dict[str, Any] = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout)
     for item in report["install"]:
         file = item["download_info"]
-        yield plain(item["metadata"]["name"]), file["url"].rpartition("/")[2], file["archive_info"]["hashes"]["sha256"]
+        yield (
+            normalize_name(item["metadata"]["name"]),
+            file["url"].rpartition("/")[2],
+            file["archive_info"]["hashes"]["sha256"],
+        )
 
 
-def plain(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Return the normalized name of a library, which is the same for all spellings: `Foo.Bar` is `foo-bar`."""
     return re.sub(r"[-_.]+", "-", name).lower()
 

@@ -7,7 +7,16 @@ from protocol.council.accounting.units import MINUTES
 from tests.attacks.councils import membership
 from tests.small_councils import Person, World
 
-__all__ = ["ALL", "account", "bill", "keep", "lines_of", "sign", "stands", "write"]
+__all__ = [
+    "ALL",
+    "account",
+    "account_balances",
+    "confirm_entries",
+    "lines_of",
+    "record_bill",
+    "record_settlement",
+    "write_entry",
+]
 
 ALL = Account(COMMON_ACCOUNT, b"")
 Whose = Person | tuple[str, str] | None
@@ -30,7 +39,7 @@ def lines_of(world: World, *amounts: Given) -> list[list[Any]]:
     return sorted([*account(world, owner), amount] for owner, amount in amounts)
 
 
-def write(
+def write_entry(
     world: World,
     who: Person,
     *amounts: Given,
@@ -50,7 +59,9 @@ def write(
     return world.say(who, "book.entry", body, needs, deps=deps)
 
 
-def sign(world: World, who: Person, *entries: bytes, deps: tuple[bytes, ...] | None = None, **fields: Any) -> bytes:
+def confirm_entries(
+    world: World, who: Person, *entries: bytes, deps: tuple[bytes, ...] | None = None, **fields: Any
+) -> bytes:
     """Confirm these accounting entries as `who`, or dispute them with `no=True`; return the operation's id.
 
     deps: the operations that this one builds on, by default the latest.
@@ -59,7 +70,7 @@ def sign(world: World, who: Person, *entries: bytes, deps: tuple[bytes, ...] | N
     return world.say(who, "book.sign", {"entries": list(entries), **fields}, entries, deps=deps)
 
 
-def bill(
+def record_bill(
     world: World,
     who: Person,
     paid: int,
@@ -78,7 +89,7 @@ def bill(
     return world.say(who, "book.bill", body, deps=deps)
 
 
-def keep(
+def record_settlement(
     world: World,
     who: Person,
     *gives: tuple[Person, Person, int],
@@ -94,7 +105,7 @@ def keep(
     return world.say(who, "book.even", {"day": "2027-03-01", "unit": unit, "gives": payments}, deps=deps)
 
 
-def stands(world: World, *people: Person, unit: str = MINUTES) -> dict[str, int]:
+def account_balances(world: World, *people: Person, unit: str = MINUTES) -> dict[str, int]:
     """Return the balance of each of the council's accounts in this unit, such as minutes or euros.
 
     The keys are the names of `people` for their accounts, and the type and name for all others.

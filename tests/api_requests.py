@@ -13,7 +13,7 @@ from urllib.parse import quote, urlencode
 
 from protocol.codec import encode
 
-__all__ = ["Api", "Asked", "misfit"]
+__all__ = ["Api", "ApiRequest", "find_schema_violation"]
 
 _ODD_STRINGS: Final = (
     "", " ", "0", "-1", "\x00", "../..", "%", "a" * 300, "é", "\u202e", "null", "[]", "bafyrei", "did:key:z6Mk", "12D3KooW", "2027-02-30",
@@ -27,7 +27,7 @@ _TIMEOUT: Final = 30.0
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class ApiRequest:
     """An API request as text, and what a test found out about its response.
 
     fault: what is wrong with the response; empty if it is correct.
@@ -60,7 +60,7 @@ class Api:
             for method, operation in methods.items():
                 yield path, method.upper(), operation
 
-    def ask(self, path: str, method: str, described: Mapping[str, Any]) -> Asked:
+    def ask(self, path: str, method: str, described: Mapping[str, Any]) -> ApiRequest:
         """Send one request with random values, and check the response.
 
         described: the OpenAPI description of this method.
@@ -88,8 +88,8 @@ class Api:
         try:
             status, response_type, response = self._send(method, target, body, headers)
         except (TimeoutError, http.client.HTTPException, ConnectionError) as fault:
-            return Asked(request, 0, f"no answer: {fault!r}")
-        return Asked(request, status, self._check_response(status, response_type, response, described))
+            return ApiRequest(request, 0, f"no answer: {fault!r}")
+        return ApiRequest(request, status, self._check_response(status, response_type, response, described))
 
     def _send(self, method: str, target: str, body: bytes, headers: Mapping[str, str]) -> tuple[int, str, bytes]:
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=_TIMEOUT)
@@ -118,7 +118,7 @@ class Api:
         if "*/*" not in contents and content_type not in contents:
             return f"{content_type} was answered, and {', '.join(contents)} promised"
         return (
-            misfit(json.loads(body), contents[content_type]["schema"], self.schema)
+            find_schema_violation(json.loads(body), contents[content_type]["schema"], self.schema)
             if content_type == "application/json"
             else ""
         )
@@ -190,7 +190,9 @@ class Api:
         return "", b""
 
 
-def misfit(value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], path: str = "answer") -> str:
+def find_schema_violation(
+    value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], path: str = "answer"
+) -> str:
     """Return a message that says where a value violates a JSON schema, or an empty string if the value is valid.
 
     document: the OpenAPI description that contains the schema.
@@ -199,9 +201,11 @@ def misfit(value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], p
     Supports only the keywords of JSON Schema that this API's description uses.
     """
     if "$ref" in schema:
-        return misfit(value, document["components"]["schemas"][schema["$ref"].rpartition("/")[2]], document, path)
+        return find_schema_violation(
+            value, document["components"]["schemas"][schema["$ref"].rpartition("/")[2]], document, path
+        )
     if "oneOf" in schema:
-        faults = [misfit(value, option, document, path) for option in schema["oneOf"]]
+        faults = [find_schema_violation(value, option, document, path) for option in schema["oneOf"]]
         return "" if "" in faults else max(faults, key=len)
     if "enum" in schema and value not in schema["enum"]:
         return f"{path}: {value!r} is none of {schema['enum']}"
@@ -214,7 +218,7 @@ def misfit(value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], p
             filter(
                 None,
                 (
-                    misfit(item, item_schema, document, f"{path}[{n}]")
+                    find_schema_violation(item, item_schema, document, f"{path}[{n}]")
                     for n, (item, item_schema) in enumerate(zip(value, inner, strict=False))
                 ),
             ),
@@ -229,7 +233,11 @@ def misfit(value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], p
             return f"{path}: nothing is said of {', '.join(sorted(extra))}"
         return next(
             filter(
-                None, (misfit(item, fields.get(name, rest), document, f"{path}.{name}") for name, item in value.items())
+                None,
+                (
+                    find_schema_violation(item, fields.get(name, rest), document, f"{path}.{name}")
+                    for name, item in value.items()
+                ),
             ),
             "",
         )

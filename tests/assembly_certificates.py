@@ -10,26 +10,26 @@ from protocol.council.voting.certificate import Certificate, build_certificate
 from protocol.council.voting.decision_record import decision_message
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Draft, Envelope, decode_envelope
-from tests.assembly_evenings import Evening
+from tests.assembly_evenings import AssemblyEvening
 from tests.small_councils import attachment, public_key
 
-__all__ = ["certify", "find", "forge", "sign_again"]
+__all__ = ["certify", "forge_certificate", "make_lookup", "sign_again"]
 
 
-def find(evening: Evening) -> Callable[[bytes], Envelope]:
+def make_lookup(evening: AssemblyEvening) -> Callable[[bytes], Envelope]:
     """Return a function that looks up an operation of the assembly by its id."""
     street = evening["street"]
     return {id: decode_envelope(data) for id, data in zip(street.times, street.log, strict=True)}.__getitem__
 
 
-def certify(evening: Evening, name: str, *, casts: bool = True) -> Certificate:
+def certify(evening: AssemblyEvening, name: str, *, casts: bool = True) -> Certificate:
     """Return the certificate of the last vote on the agenda item `name`.
 
     casts: whether to include all votes.
     """
     ballot = evening.get_ballot(name)
     assert ballot.final is not None
-    return build_certificate(ballot, ballot.final, find(evening), casts=casts)
+    return build_certificate(ballot, ballot.final, make_lookup(evening), casts=casts)
 
 
 def sign_again(data: bytes, seed: bytes, texts: tuple[str, ...] = (), **changed: Any) -> Envelope:
@@ -46,8 +46,8 @@ def sign_again(data: bytes, seed: bytes, texts: tuple[str, ...] = (), **changed:
     return Draft(old.council, public_key(seed), old.depth, old.deps, time, old.kind, body, contents).signed(seed)
 
 
-def forge(
-    evening: Evening, good: Certificate, chair: str, title: str = "", late: int = 0, **changed: Any
+def forge_certificate(
+    evening: AssemblyEvening, good: Certificate, chair: str, title: str = "", late: int = 0, **changed: Any
 ) -> Certificate:
     """Return a certificate without votes that the chair and the tellers falsified, so that all signatures are valid.
 
@@ -63,7 +63,7 @@ def forge(
     noticed = [sign_again(data, seeds[operation.author], time=operation.time + late) for data, operation in old]
     noticed.sort(key=lambda envelope: envelope.operation.id)
     ids = [envelope.operation.id for envelope in noticed]
-    opened = find(evening)(good.fields()["ballot"]).encode()
+    opened = make_lookup(evening)(good.fields()["ballot"]).encode()
     opening = sign_again(opened, evening.people[chair].device_seed(), (title,) if title else (), noticed=ids, **changed)
     record = encode({**good.fields(), "ballot": opening.operation.id})
     signatures = [

@@ -49,12 +49,12 @@ from protocol.council.teller_tasks.base import TellerAction
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
-from tests.attacks.councils import Hall
+from tests.attacks.councils import QuorumWorld
 from tests.council_replicas import Computer, Computers, Program
-from tests.secret_ballots import sealed
+from tests.secret_ballots import encrypt_vote
 from tests.small_councils import Person, Teller, attachment, public_key, small_charter
 
-__all__ = ["PROFILES", "RULES", "Evening", "count_in_another_order", "describe"]
+__all__ = ["PROFILES", "RULES", "AssemblyEvening", "count_in_another_order", "describe_result"]
 
 MINUTE: Final = 60_000
 DAY: Final = 1440 * MINUTE
@@ -127,7 +127,7 @@ def _read_event(line: str, index: int) -> _Event:
     arrives = clock
     if words[-1].startswith("~"):
         late = words.pop()[1:]
-        only = Evening.locate(late) if late.startswith("T") else ""
+        only = AssemblyEvening.locate(late) if late.startswith("T") else ""
         if not only:
             arrives = _read_time(*late.split("/")) if "/" in late else _read_time(day, late)
     return _Event(min(clock, arrives), index, clock, arrives, only, who, words)
@@ -141,7 +141,7 @@ class _ReturnedPerson(Person):
         return super().device_seed(n + 100)
 
 
-class Evening(Computers):
+class AssemblyEvening(Computers):
     """A simulated general assembly, with the events before and after it.
 
     events: the lines of the story; see the module's docstring.
@@ -180,7 +180,7 @@ class Evening(Computers):
         first = ",".join(event.who for event in joined) or PEOPLE
         self.people = {name: Person(name, seed) for name in first.split(",")}
         self.founder, *others = self.people.values()
-        world = Hall(founder=self.founder, charter=charter, tellers=tellers, clock=founded_at)
+        world = QuorumWorld(founder=self.founder, charter=charter, tellers=tellers, clock=founded_at)
         for batch in [others[index : index + 50] for index in range(0, len(others), 50)]:
             invitation = world.invite(self.founder, uses=len(batch))
             for person in batch:
@@ -583,7 +583,7 @@ class Evening(Computers):
             ]
             needs = (*needs, *grants[:1])
         if ballot.votes is not None:
-            parts = (sealed(ballot, body.get("for", self.member[name]), answer, self.random.randrange),)
+            parts = (encrypt_vote(ballot, body.get("for", self.member[name]), answer, self.random.randrange),)
             body |= {"choice": None, "sealed": 0}
         self.said[(*owner, name, ballot_id.hex())] = self.sign(event, who, kind, body, ballot_id, *needs, parts=parts)
 
@@ -612,7 +612,7 @@ class Evening(Computers):
 
     def describe(self, name: str, council: Council | None = None) -> str:
         """Return what became of an item in a few words, such as `adopted 3:1` or `no quorum`."""
-        return describe(self.council if council is None else council, self.votes[name][-1])
+        return describe_result(self.council if council is None else council, self.votes[name][-1])
 
 
 @dataclass
@@ -620,7 +620,7 @@ class _Liar:
     """A teller that lies about the votes."""
 
     duty: Any
-    evening: Evening
+    evening: AssemblyEvening
     lies: bool = True
 
     def poll(self, now: int) -> TellerAction | None:
@@ -647,7 +647,7 @@ def _read_choice(options: list[str], choice: str) -> Any:
     return [*([index] for index in ranked), *([others] if others else [])]
 
 
-def describe(council: Council, ballot: bytes) -> str:
+def describe_result(council: Council, ballot: bytes) -> str:
     """Return the result of a vote in a few words."""
     refusal = council.without_effect.get(ballot)
     if refusal is not None:
@@ -670,10 +670,10 @@ def describe(council: Council, ballot: bytes) -> str:
     return f"{'adopted' if is_decision_adopted(dict(record)) else 'rejected'} {tallies}"
 
 
-def count_in_another_order(evening: Evening, seed: int) -> Council:
+def count_in_another_order(evening: AssemblyEvening, seed: int) -> Council:
     """Return a council that received the same operations in another order."""
-    from tests.operation_delivery import meet
+    from tests.operation_delivery import build_replica
 
     first, *others = map(decode_envelope, evening["street"].log)
     random.Random(seed).shuffle(others)
-    return meet(first, others)
+    return build_replica(first, others)

@@ -15,7 +15,7 @@ import pytest
 
 from node.demo.village import free_ports
 
-__all__ = ["authority", "given"]
+__all__ = ["count_issued", "run_authority"]
 
 
 @contextlib.contextmanager
@@ -36,7 +36,7 @@ def _run_process(folder: Path, name: str, *args: str, **env: str) -> Iterator[No
 
 
 @contextlib.contextmanager
-def authority(folder: Path, phones: int = 1, seconds: int = 90 * 86_400) -> Iterator[str]:
+def run_authority(folder: Path, phones: int = 1, seconds: int = 90 * 86_400) -> Iterator[str]:
     """Run a certificate authority until the block ends, and yield the URL of its ACME directory.
 
     phones: the port at which it checks whether a web server controls a domain name; with the default, it accepts every
@@ -107,6 +107,6 @@ exec {lego} --dns.resolvers 127.0.0.1:{dns} --dns.disable-cp "$@\""""
     patch.setenv("PATH", f"{folder}:{os.environ['PATH']}")
 
 
-def given(folder: Path) -> int:
+def count_issued(folder: Path) -> int:
     """Return the number of certificates that the certificate authority in this folder has issued."""
     return (folder / "pebble.log").read_text().count("Issued certificate serial")

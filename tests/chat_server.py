@@ -10,7 +10,7 @@ from threading import Thread
 from typing import Any
 from urllib.parse import unquote
 
-__all__ = ["GROUP", "HOOK", "ROOM", "TOKEN", "ChatServer", "chat_server"]
+__all__ = ["GROUP", "HOOK", "ROOM", "TOKEN", "ChatServer", "run_chat_server"]
 
 TOKEN, HOOK, ROOM, GROUP = "4711:AAE-mill_lane_0123456789", "/hooks/x7f3kq", "!mill:chat.test", -1001234
 
@@ -74,7 +74,7 @@ class ChatServer:
 
 
 @contextmanager
-def chat_server() -> Iterator[ChatServer]:
+def run_chat_server() -> Iterator[ChatServer]:
     """Run a chat server on a free port of this computer until the block ends."""
 
     class Handler(BaseHTTPRequestHandler):

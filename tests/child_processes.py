@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-__all__ = ["child"]
+__all__ = ["run_child"]
 
 
 @contextlib.contextmanager
-def child(args: Sequence[str | Path], **options: Any) -> Iterator[subprocess.Popen[str]]:
+def run_child(args: Sequence[str | Path], **options: Any) -> Iterator[subprocess.Popen[str]]:
     """Run a program with text pipes, and wait for it to exit after the block.
 
     If the block fails, the program is terminated, since `Popen` alone would wait for it forever.

@@ -14,7 +14,7 @@ from unittest import mock
 
 import trio
 
-__all__ = ["BLINK", "HASTE", "Clock", "moving"]
+__all__ = ["BLINK", "HASTE", "Clock", "use_clock"]
 
 BLINK = 0.02  # s
 HASTE = 80
@@ -144,7 +144,7 @@ def _map_shared_file(file: Path) -> mmap.mmap:
 
 
 @contextlib.contextmanager
-def moving(clock: Clock | None = None) -> Iterator[Clock]:
+def use_clock(clock: Clock | None = None) -> Iterator[Clock]:
     """Make this process read the time from `clock`, or from a new `Clock`, until the block ends."""
     clock = clock or Clock()
     patches = {

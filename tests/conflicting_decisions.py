@@ -15,8 +15,8 @@ from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 
-from .council_steps import STEPS, epoch, exchange, tell
-from .random_councils import Village, pick
+from .council_steps import STEPS, exchange, run_tellers, sign_due_epoch
+from .random_councils import RandomCouncil, pick
 from .small_councils import attachment, public_key, seed
 
 __all__ = ["RIVALS"]
@@ -24,7 +24,7 @@ __all__ = ["RIVALS"]
 PLAIN: Final = {"rule": "majority-simple/1"}
 
 
-def _pick_effect(v: Village, number: int) -> dict[str, Any]:
+def _pick_effect(v: RandomCouncil, number: int) -> dict[str, Any]:
     """Return one of a few changes that a decision of the council can make, chosen by `number`.
 
     Many decisions therefore concern the same thing, and some are equal.
@@ -50,11 +50,11 @@ def _pick_effect(v: Village, number: int) -> dict[str, Any]:
             return {"kind": "dissolve", **roads}
 
 
-def _move(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _move(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     v.write(at, v.author(at, who), "motion.move", {"effect": _pick_effect(v, what)}, old=how)
 
 
-def _agree(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _agree(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let some members agree to a recent motion, based on current operations or on old ones.
 
     at: the copy of the council in which they do so.
@@ -65,7 +65,7 @@ def _agree(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, v.devices[device], "motion.assent", {"motion": motion}, (motion,), old=how)
 
 
-def _regret(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _regret(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let a member withdraw her recent agreement to a motion, from any of her phones.
 
     at: the copy of the council in which she does so.
@@ -80,7 +80,7 @@ def _regret(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, device, "motion.withdraw", {"assent": assent}, (assent,), old=how)
 
 
-def _phone(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _phone(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Give a member a second phone.
 
     at: the copy of the council in which this happens.
@@ -98,7 +98,7 @@ def _phone(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, device, "device.enrol", {"membership": membership, "device": second, **proofs}, old=how)
 
 
-def _program(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _program(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let a member authorize a program or revoke it, or let the program comment, even if it may only do something else.
 
     at: the copy of the council in which this happens.
@@ -128,7 +128,7 @@ def _program(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, device, "program.enrol", body, old=how)
 
 
-def _switch(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _switch(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let all members change the version of the council's rules. An older version is soon replaced by a newer one.
 
     at: the copy of the council in which they do so.
@@ -142,10 +142,10 @@ def _switch(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(0, v.author(0, who), "motion.move", {"effect": effect})
     for device in v.enrolled(0):
         v.write(0, v.devices[device], "motion.assent", {"motion": v.named["motion"][-1]}, (v.named["motion"][-1],))
-    epoch(v, 0, who, what, 0)
+    sign_due_epoch(v, 0, who, what, 0)
 
 
-def _ask(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _ask(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Open an election, or a ballot about a change from `_pick_effect`.
 
     Its votes are open or hidden, and it asks everyone, classes of members, or a committee.
@@ -177,10 +177,10 @@ def _ask(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(
         0, author, "ballot.open", body | ({} if effect is None else {"effect": effect}), contents=(attachment("?"),)
     )
-    tell(v, 0, 0, 1, 0)
+    run_tellers(v, 0, 0, 1, 0)
 
 
-def _vote(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _vote(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let some members vote in a recent ballot, and some change their vote.
 
     at: the copy of the council in which they vote.
@@ -212,12 +212,12 @@ def _vote(v: Village, at: int, who: int, what: int, how: int) -> None:
             v.write(at, author, "ballot.cast", revised, (ballot, cast))
 
 
-def _count(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _count(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let the tellers close and count all open ballots.
 
     The arguments are those of every step of a random council; only `v`, the council, is used.
     """
-    tell(v, 0, 0, 11, 7)
+    run_tellers(v, 0, 0, 11, 7)
 
 
 _FREQUENT_STEPS: Final = (_move, _agree, _agree, _agree, _agree, _regret, _ask, _vote, _vote, _count, exchange)

@@ -13,7 +13,7 @@ from typing import Any
 from protocol.log.operation import Content, Draft, Envelope
 from tests.secret_ballots import MemoryKeys
 from tests.small_councils import Person, Teller, World, attachment, public_key
-from tests.vectors.council_histories import OnTime
+from tests.vectors.council_histories import PunctualWitness
 
 __all__ = ["Computer", "Computers", "Program"]
 
@@ -35,7 +35,7 @@ class Program:
 
 
 @dataclass
-class Computer(OnTime):
+class Computer(PunctualWitness):
     """A simulated computer with its own copy of a council.
 
     seed: the seed of its teller's key, or None if it runs no teller.

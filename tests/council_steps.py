@@ -30,25 +30,25 @@ from protocol.keys import (
 from protocol.log.operation import Content, Draft
 
 from .operation_delivery import closure, deliver
-from .random_councils import HALLS, NAMES, SITES, Village, pick
-from .small_councils import Person, Teller, attachment, carry, seed
+from .random_councils import HALLS, NAMES, SITES, RandomCouncil, pick
+from .small_councils import Person, Teller, attachment, build_epoch_operation, seed
 
-__all__ = ["STEPS", "Step", "epoch", "exchange", "play", "tell"]
+__all__ = ["STEPS", "Step", "exchange", "play_steps", "run_tellers", "sign_due_epoch"]
 
 Step = tuple[int, int, int, int, int]
 """One step of a random council: its index in `STEPS`, the number of the copy in which it happens, and three numbers
 that choose the details.
 """
-Deed = Callable[[Village, int, int, int, int], None]
+Deed = Callable[[RandomCouncil, int, int, int, int], None]
 
 
-def play(steps: Sequence[Step], rules: str = "folkmoot/1", among: Sequence[Deed] | None = None) -> Village:
+def play_steps(steps: Sequence[Step], rules: str = "folkmoot/1", among: Sequence[Deed] | None = None) -> RandomCouncil:
     """Return a random council, a village, in which these steps were taken, one after the other.
 
     rules: the version of the rules that its charter names at first.
     among: the functions from which steps are chosen, instead of `STEPS`.
     """
-    village = Village(rules)
+    village = RandomCouncil(rules)
     for action, at, who, what, how in steps:
         (among or STEPS)[action](village, at % SITES, who, what, how)
     return village
@@ -57,26 +57,26 @@ def play(steps: Sequence[Step], rules: str = "folkmoot/1", among: Sequence[Deed]
 # --- discussion -------------------------------------------------------------------------------
 
 
-def _comment(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _comment(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     ids = v.ids(at)
     on = ids[what % len(ids)]
     needs = (on,) if how % 5 else ()
     v.write(at, v.author(at, who), "comment.write", {"on": on, "text": 0}, needs, old=how, contents=(attachment("so"),))
 
 
-def _open(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _open(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     contents = (attachment(f"title {what % 3}"), attachment("text"))
     v.write(at, v.author(at, who), "proposal.open", {"title": 0, "text": 1}, old=how, contents=contents)
 
 
-def _amend(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _amend(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     version = v.one("version", what)
     proposal = v.sites[at].talk.proposal_of.get(version, version)
     body = {"proposal": proposal, "replaces": version, "text": 0}
     v.write(at, v.author(at, who), "proposal.amend", body, (version,), old=how, contents=(attachment("more"),))
 
 
-def _withdraw_proposal(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _withdraw_proposal(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     proposal = v.one("proposal", what)
     author = v.devices.get(v.pool[proposal].operation.author) if proposal in v.pool and who % 3 else None
     v.write(
@@ -89,7 +89,7 @@ def _withdraw_proposal(v: Village, at: int, who: int, what: int, how: int) -> No
     )
 
 
-def _erase(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _erase(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     target = v.one("version", what)
     author = v.devices.get(v.pool[target].operation.author) if target in v.pool and who % 3 else None
     body = {"operation": target, "attachments": [how % 3]}
@@ -99,19 +99,19 @@ def _erase(v: Village, at: int, who: int, what: int, how: int) -> None:
 # --- membership -------------------------------------------------------------------------------
 
 
-def _invite(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _invite(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     body: dict[str, Any] = {"key": derive_public_key(seed("invitation", len(v.secrets) + 1)), "uses": 1 + what % 2}
     if what % 5 == 4:
         body["expires"] = v.world.clock - 1
     v.write(at, v.author(at, who), "council.invite", body, old=how)
 
 
-def _uninvite(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _uninvite(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     invitation = v.one("invitation", what)
     v.write(at, v.author(at, who), "council.uninvite", {"invitation": invitation}, (invitation,), old=how)
 
 
-def _request(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _request(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     invitation = v.one("invitation", what)
     if invitation not in v.sites[at]:
         return
@@ -131,7 +131,7 @@ def _request(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.put(at, draft.signed(v.secrets[invitation]))
 
 
-def _leave(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _leave(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     member = v.member(at, who)
     if member is not None:
         membership, person, device = member
@@ -139,14 +139,14 @@ def _leave(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, device if what % 3 else v.author(at, what), "member.leave", {"grant": grant}, old=how)
 
 
-def _declare_absence(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _declare_absence(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     member = v.member(at, who)
     if member is not None:
         _, _, device = member
         v.write(at, device, "member.absent", {}, old=how if what % 2 else 0)
 
 
-def _return(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _return(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     members = v.sites[at].head.members
     away = [m for m in sorted(members) if members[m].absent and members[m].devices] or sorted(members)
     devices = sorted(members[pick(away, who)].devices) if away else []
@@ -154,7 +154,7 @@ def _return(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, v.devices[pick(devices, what)], "member.return", {}, old=how if what % 2 else 0)
 
 
-def _change_device(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _change_device(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     member = v.member(at, who)
     if member is None:
         return
@@ -175,7 +175,7 @@ def _change_device(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, v.author(at, what), "device.revoke", body, old=how)
 
 
-def _change_node(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _change_node(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     member = v.member(at, who)
     if member is None:
         return
@@ -194,7 +194,7 @@ def _change_node(v: Village, at: int, who: int, what: int, how: int) -> None:
 # --- motions ----------------------------------------------------------------------------------
 
 
-def _write_motion(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _write_motion(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Write a random motion, and up to six members' agreements to it.
 
     at: the copy of the council in which they are written.
@@ -205,7 +205,13 @@ def _write_motion(v: Village, at: int, who: int, what: int, how: int) -> None:
 
 
 def _move(
-    v: Village, at: int, author: bytes, effect: dict[str, Any], needs: tuple[bytes, ...], by: list[bytes], old: int
+    v: RandomCouncil,
+    at: int,
+    author: bytes,
+    effect: dict[str, Any],
+    needs: tuple[bytes, ...],
+    by: list[bytes],
+    old: int,
 ) -> None:
     before = len(v.named["motion"])
     v.write(at, author, "motion.move", {"effect": effect}, needs, old=old)
@@ -214,7 +220,7 @@ def _move(
             v.write(at, v.devices[device], "motion.assent", {"motion": motion}, (motion,))
 
 
-def _decide(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _decide(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Write a random motion and everyone's agreement to it, and let the tellers sign the change that follows.
 
     All this happens in the first copy of the council, whatever `at` says.
@@ -224,10 +230,10 @@ def _decide(v: Village, at: int, who: int, what: int, how: int) -> None:
     effect, needs = _effect(v, 0, what, how)
     by = v.enrolled(0)
     _move(v, 0, v.devices[pick(by, who)], effect, needs, by, 0)
-    epoch(v, 0, who, what, 0)
+    sign_due_epoch(v, 0, who, what, 0)
 
 
-def _effect(v: Village, at: int, what: int, how: int) -> tuple[dict[str, Any], tuple[bytes, ...]]:
+def _effect(v: RandomCouncil, at: int, what: int, how: int) -> tuple[dict[str, Any], tuple[bytes, ...]]:
     site, rest = v.sites[at], what // 8
     match what % 8:
         case 0 | 1:
@@ -279,18 +285,18 @@ def _pick_tellers(site: Council, number: int) -> dict[str, Any]:
     }
 
 
-def _assent(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _assent(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     motion = v.one("motion", what)
     v.write(at, v.author(at, who), "motion.assent", {"motion": motion}, (motion,) * (who % 9 > 0), old=how)
 
 
-def _withdraw(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _withdraw(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     assent = v.one("assent" if what % 2 else "motion", what // 2)
     author = v.devices.get(v.pool[assent].operation.author) if assent in v.pool and who % 3 else None
     v.write(at, author or v.author(at, who), "motion.withdraw", {"assent": assent}, (assent,), old=how)
 
 
-def _write_invalid(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _write_invalid(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Write an operation of an unknown kind, or one that is invalid or out of place.
 
     at: the copy of the council in which it is written.
@@ -313,7 +319,7 @@ def _write_invalid(v: Village, at: int, who: int, what: int, how: int) -> None:
 # --- ballots ----------------------------------------------------------------------------------
 
 
-def _open_ballot(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _open_ballot(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Open a ballot for the next few seconds, which may change the council if it is adopted.
 
     at: the copy of the council in which it is opened.
@@ -332,7 +338,7 @@ def _open_ballot(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(at, v.author(at, who), "ballot.open", body, needs if what % 3 else (), old=old, contents=(attachment("?"),))
 
 
-def _cast(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _cast(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     ballot = v.one("ballot", what)
     body = {"ballot": ballot, "revision": 0, "choice": pick(("yes", "no", "abstain", "perhaps"), how)}
     needs: tuple[bytes, ...] = (ballot,)
@@ -343,7 +349,7 @@ def _cast(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(at, v.author(at, who), "ballot.cast", body, needs, old=how)
 
 
-def tell(v: Village, at: int, who: int, what: int, how: int) -> None:
+def run_tellers(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let all tellers, including former ones, do their tasks for ballots several times, in the first copy of the
     council.
 
@@ -357,7 +363,7 @@ def tell(v: Village, at: int, who: int, what: int, how: int) -> None:
                 v.write(0, Teller(hall).seed, action.kind, action.body, action.needs, contents=contents)
 
 
-def _poll(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _poll(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Run a ballot from its opening until its result takes effect, as far as the tellers allow it.
 
     All this happens in the first copy of the council, whatever `at` says.
@@ -367,19 +373,19 @@ def _poll(v: Village, at: int, who: int, what: int, how: int) -> None:
     before = len(v.named["ballot"])
     _open_ballot(v, 0, who, what, 0)
     for ballot in v.named["ballot"][before:]:
-        tell(v, 0, 0, 1, 0)
+        run_tellers(v, 0, 0, 1, 0)
         for device in v.enrolled(0)[: 1 + how % 6]:
             body = {"ballot": ballot, "revision": 0, "choice": "yes" if how % 3 else "no"}
             v.write(0, v.devices[device], "ballot.cast", body, (ballot,))
-    tell(v, 0, 0, 11, 7)
+    run_tellers(v, 0, 0, 11, 7)
     if what % 5:
-        epoch(v, 0, who, what, 0)
+        sign_due_epoch(v, 0, who, what, 0)
 
 
 # --- epochs -----------------------------------------------------------------------------------
 
 
-def _sign_as_quorum(v: Village, record: ComposedEpoch) -> list[tuple[bytes, bytes]]:
+def _sign_as_quorum(v: RandomCouncil, record: ComposedEpoch) -> list[tuple[bytes, bytes]]:
     """Sign an epoch (the next numbered state of the council) as the smallest sufficient number of current tellers.
 
     Return the key and the signature of each.
@@ -390,7 +396,7 @@ def _sign_as_quorum(v: Village, record: ComposedEpoch) -> list[tuple[bytes, byte
     return [(key, sign_epoch(seeds[key], record.digest)) for key in keys]
 
 
-def epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
+def sign_due_epoch(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let the tellers sign the epoch (the next numbered state of the council) that is due, and submit it in one
     operation or more.
 
@@ -407,7 +413,7 @@ def epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
         _publish_epoch(v, record, _sign_as_quorum(v, record), who, what)
 
 
-def _replace_tellers(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _replace_tellers(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let the members replace the council's tellers, or do nothing in three of four cases.
 
     at: not used.
@@ -428,7 +434,7 @@ def _replace_tellers(v: Village, at: int, who: int, what: int, how: int) -> None
 
 
 def _publish_epoch(
-    v: Village, record: ComposedEpoch, signatures: list[tuple[bytes, bytes]], who: int, what: int
+    v: RandomCouncil, record: ComposedEpoch, signatures: list[tuple[bytes, bytes]], who: int, what: int
 ) -> None:
     site = v.sites[0]
     first = Teller(pick(HALLS, who)).seed if who % 3 else v.author(0, who // 3)
@@ -437,10 +443,10 @@ def _publish_epoch(
     # The current tellers come last, so that an epoch that was signed is always published.
     for author in [first, *[Teller(hall).seed for hall in HALLS[: what % 5]], *serving]:
         if site.head.number == before or what % 4 == 3:
-            v.put(0, carry(site, record, signatures, author))
+            v.put(0, build_epoch_operation(site, record, signatures, author))
 
 
-def _republish_epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _republish_epoch(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Submit an old epoch (a numbered, signed state of the council) once more.
 
     at, who, what, how: random numbers that choose the epoch and the details.
@@ -457,7 +463,7 @@ def _republish_epoch(v: Village, at: int, who: int, what: int, how: int) -> None
     v.put(at, v.world.draft(author, old.kind, old.body, contents=contents, deps=deps))
 
 
-def _forge_epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _forge_epoch(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let the tellers sign an invalid epoch (the next numbered state of the council), with more or fewer changes than
     the operations justify.
 
@@ -475,13 +481,13 @@ def _forge_epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
     assert isinstance(heads, Heads)
     basis = heads.deps if record is None else record.basis
     forged = seal_epoch(site.head, basis, effects, site.head)
-    v.put(0, carry(site, forged, _sign_as_quorum(v, forged), Teller("hall").seed))
+    v.put(0, build_epoch_operation(site, forged, _sign_as_quorum(v, forged), Teller("hall").seed))
 
 
 # --- syncing ----------------------------------------------------------------------------------
 
 
-def exchange(v: Village, at: int, who: int, what: int, how: int) -> None:
+def exchange(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Send one copy of the council everything that another copy holds, or only one operation and everything that it
     builds on.
 
@@ -500,7 +506,7 @@ def exchange(v: Village, at: int, who: int, what: int, how: int) -> None:
 
 STEPS: Final[tuple[Deed, ...]] = (
     exchange,
-    epoch,
+    sign_due_epoch,
     _write_motion,
     _assent,
     _comment,
@@ -523,9 +529,9 @@ STEPS: Final[tuple[Deed, ...]] = (
     _forge_epoch,
     _open_ballot,
     _cast,
-    tell,
+    run_tellers,
     _write_motion,
-    epoch,
+    sign_due_epoch,
     exchange,
     _decide,
     _decide,
@@ -536,7 +542,7 @@ STEPS: Final[tuple[Deed, ...]] = (
     _poll,
     _poll,
     _cast,
-    tell,
+    run_tellers,
 )
 """Every step that a random council, a village, can take.
 

@@ -9,23 +9,23 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.small_councils import Person, seed
-from tests.vectors.council_histories import OnTime, cast_in, decide, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers
 
-__all__ = ["CASHIER", "PLAIN", "Street", "cashier"]
+__all__ = ["CASHIER", "PLAIN", "V3World", "cashier_effect"]
 
 PLAIN = {"rule": "majority-simple/1"}
 CASHIER = {"rule": "approval/1", "options": ["Ben", "Cyd"]}
 
 
-class Street:
+class V3World:
     """A council of Ada and `others` (by default Ben, Cyd, Dov and Eve) with one teller, under version 3 of the rules."""
 
     def __init__(self, *others: str, **charter: Any) -> None:
         terms = {"rules": ["folkmoot/3"], "durations": {"discussion": 0, "notice": 0}, **charter}
-        self.world, self.people = founded(*(others or ("Ben", "Cyd", "Dov", "Eve")), **terms)
-        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+        self.world, self.people = found_with_members(*(others or ("Ben", "Cyd", "Dov", "Eve")), **terms)
+        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness())]
         self.ids = {person.name: membership(self.world, person) for person in self.people}
 
     def decide(self, count: int, effect: dict[str, Any]) -> bytes:
@@ -66,11 +66,11 @@ class Street:
 
     def say(self, ballot: bytes, *choices: Any) -> None:
         for person, choice in zip(self.people, choices, strict=False):
-            cast_in(self.world, ballot, person, choice)
+            cast_in_ballot(self.world, ballot, person, choice)
 
     def tell_accepted(self) -> None:
         """Let the teller of this council do its tasks until it has agreed to count a ballot."""
-        tell(self.world, self.duty, 0, "teller.accept")
+        run_tellers(self.world, self.duty, 0, "teller.accept")
 
     def hide(self, ballot: bytes, person: Person, choice: str) -> None:
         """Cast a vote as `person` in a ballot that hides its votes until it ends."""
@@ -88,7 +88,7 @@ class Street:
 
     def end(self, ballot: bytes) -> dict[str, Any]:
         """Let the ballot end and the teller count it; return what its result changes in the council."""
-        tell(self.world, self.duty, 900)
+        run_tellers(self.world, self.duty, 900)
         (certified,) = self.world.council.box.ballots[ballot].certified.values()
         return self.world.council.settled[certified.operation][1]
 
@@ -97,6 +97,6 @@ class Street:
         return read_decision(certified.record)
 
 
-def cashier(street: Street, *names: str) -> dict[str, Any]:
+def cashier_effect(street: V3World, *names: str) -> dict[str, Any]:
     """Return the decision that gives these people the office of cashier, as the data that a motion contains."""
     return {"kind": "office", "office": "Cashier", "members": [street.ids[name] for name in names]}

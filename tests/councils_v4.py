@@ -8,28 +8,28 @@ import pytest
 from protocol.council.council import Council
 from protocol.council.voting.certificate import build_certificate, verify_certificate
 from protocol.log.operation import Draft, Envelope
-from tests.attacks.councils import again
+from tests.attacks.councils import copy_council
 from tests.council_replicas import Computers
-from tests.operation_delivery import meet, portrait
+from tests.operation_delivery import build_replica, comparable_state
 from tests.small_councils import Invitation, Person, World, public_key
 from tests.vectors.council_histories import decide
 
-__all__ = ["NIGHTS", "RULES", "alike", "asks_again", "let_in_again", "recounted"]
+__all__ = ["NIGHTS", "RULES", "assert_converges", "assert_verifiable", "make_rejoin_request", "readmit"]
 
 RULES = {"rules": ["folkmoot/4"], "durations": {"discussion": 0, "notice": 0}}
 NIGHTS = pytest.mark.parametrize("awake", [True, False], ids=["awake", "asleep"])
 
 
-def alike(world: World) -> None:
+def assert_converges(world: World) -> None:
     """Assert that a council which receives the same operations in another order reaches the same state and results."""
     for seed in range(3):
         others = world.said[1:]
         random.Random(seed).shuffle(others)
-        assert meet(world.said[0], others).digest() == world.council.digest()
-    assert portrait(again(world)) == portrait(world.council)
+        assert build_replica(world.said[0], others).digest() == world.council.digest()
+    assert comparable_state(copy_council(world)) == comparable_state(world.council)
 
 
-def recounted(council: Council, envelopes: Iterable[Envelope], ballot: bytes) -> None:
+def assert_verifiable(council: Council, envelopes: Iterable[Envelope], ballot: bytes) -> None:
     """Assert that the result of a ballot can be verified, with its votes, by someone who has only its certificate.
 
     envelopes: the council's operations.
@@ -43,7 +43,7 @@ def recounted(council: Council, envelopes: Iterable[Envelope], ballot: bytes) ->
     assert any("counted again" in line or "shuffled and opened" in line for line in findings.proved), findings
 
 
-def asks_again(council: bytes, invitation: Invitation, who: Person, device: int, time: int) -> Envelope:
+def make_rejoin_request(council: bytes, invitation: Invitation, who: Person, device: int, time: int) -> Envelope:
     """Return a request by which a former member asks to join again, with her old key and another device.
 
     The request is not inserted.
@@ -57,18 +57,18 @@ def asks_again(council: bytes, invitation: Invitation, who: Person, device: int,
     return draft.signed(invitation.seed)
 
 
-def let_in_again(where: World | Computers, who: Person, device: int, *by: Person, invitation: Invitation) -> bytes:
+def readmit(where: World | Computers, who: Person, device: int, *by: Person, invitation: Invitation) -> bytes:
     """Let a former member ask to join again with this device, and `by` admit her.
 
     where: the council, or the computers that hold it. Return the request's id, which also identifies her new
     membership.
     """
     if isinstance(where, World):
-        envelope = asks_again(where.council.id, invitation, who, device, where.clock)
+        envelope = make_rejoin_request(where.council.id, invitation, who, device, where.clock)
         where.insert(envelope)
         request = envelope.operation.id
         decide(where, list(by), {"kind": "admit", "request": request}, (request,))
     else:
-        request = where.enter("ada", asks_again(where.world.council.id, invitation, who, device, where.now))
+        request = where.enter("ada", make_rejoin_request(where.world.council.id, invitation, who, device, where.now))
         where.agree("ada", by, {"kind": "admit", "request": request}, request)
     return request

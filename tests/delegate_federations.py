@@ -12,13 +12,13 @@ from protocol.council.epoch.record import ComposedEpoch
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.endorsing_federations import MORE_THAN_HALF, Assembly
-from tests.federations import VALLEY, apply, mandate, parent_of
-from tests.page_client import Opened, opened
+from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld
+from tests.federations import VALLEY, build_mandate, found_parent, submit_application
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, Teller, World, seed, small_charter
 from tests.vectors.council_histories import open_ballot
 
-__all__ = ["Delegations", "read_part"]
+__all__ = ["DelegateFederation", "read_part"]
 
 DELEGATE_DEVICE = 5
 
@@ -30,24 +30,24 @@ class _DatedWorld(World):
         return super().epoch(time or self.clock)
 
 
-def _found_commune(name: str, now: int) -> Assembly:
+def _found_commune(name: str, now: int) -> TieredWorld:
     first, second = Person(f"{name} 1"), Person(f"{name} 2")
     world = _DatedWorld(first, small_charter(name), (Teller(name),), now)
     world.admit(second, first)
-    return Assembly(world, [first, second])
+    return TieredWorld(world, [first, second])
 
 
-class Delegations(Assembly):
+class DelegateFederation(TieredWorld):
     """A federation of communes with these names. In each, the first person is the delegate, the second a substitute."""
 
     def __init__(self, *names: str, rules: str = NEWEST_RULES, **charter: Any) -> None:
-        super().__init__(parent_of(endorsement=MORE_THAN_HALF, rules=[rules], **charter), VALLEY)
+        super().__init__(found_parent(endorsement=MORE_THAN_HALF, rules=[rules], **charter), VALLEY)
         self.below = []
         for name in names:
             child = _found_commune(name, self.world.clock)
             child.decide({"kind": "join", "parent": self.id})
-            child.decide(mandate(child.world, self.world, *child.people))
-            application = apply(self.world, self.world.founder, child.world)
+            child.decide(build_mandate(child.world, self.world, *child.people))
+            application = submit_application(self.world, self.world.founder, child.world)
             assert self.decide({"kind": "seat", "application": application}, application)["kind"] == "seat"
             self.below.append(child)
             self.seats.append(application)
@@ -110,13 +110,13 @@ class Delegations(Assembly):
         self.bring(index)
 
     @asynccontextmanager
-    async def pages(self, home: Path) -> AsyncIterator[Opened]:
+    async def pages(self, home: Path) -> AsyncIterator[PageClient]:
         """Serve the federation's pages from a node that has no commune's log."""
-        async with opened(home, self.world) as hall:
+        async with open_pages(home, self.world) as hall:
             yield hall
 
     def path(self, page: str, id: bytes | None = None) -> str:
-        """Return the address of one of the federation's pages, as `Opened.page` takes it on any node."""
+        """Return the address of one of the federation's pages, as `PageClient.page` takes it on any node."""
         return f"//c/{format_operation_id(self.id)}{page}{'' if id is None else format_operation_id(id)}"
 
 

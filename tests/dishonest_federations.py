@@ -17,14 +17,14 @@ from protocol.council.operation_outcomes import InsertedOperation, RefusedOperat
 from protocol.ids import digest
 from protocol.log.operation import MAX_PARTS, Content
 
-from .attacks.councils import forge, signed
-from .endorsing_federations import Assembly, assembly, hamlet
-from .federations import VALLEY, mandate, pack, seals, shown
+from .attacks.councils import forge_epoch, insert_signed_epoch
+from .endorsing_federations import TieredWorld, found_commune, found_federation
+from .federations import VALLEY, build_mandate, epochs_from, pack_epochs, pack_seals
 from .random_councils import pick
 from .small_councils import Person, seed
-from .vectors.council_histories import tell
+from .vectors.council_histories import run_tellers
 
-__all__ = ["ACTS", "Act", "Quarrel", "quarrel"]
+__all__ = ["ACTS", "Act", "DishonestFederation", "play_federation"]
 
 Act = tuple[int, int, int, int]
 """One step of a random federation: its index in `ACTS`, and three numbers that choose the details."""
@@ -36,15 +36,18 @@ DEVICES: Final = (5, 6, 7)
 
 
 @dataclass
-class Quarrel:
+class DishonestFederation:
     """A federation of three communes: mill, barn and weir, of which the weir lies.
 
     running: its open ballots.
     """
 
-    top: Assembly = field(
-        default_factory=lambda: assembly(
-            hamlet("mill"), hamlet("barn"), hamlet("weir"), thresholds={"admission": HALF, "adoption": HALF}
+    top: TieredWorld = field(
+        default_factory=lambda: found_federation(
+            found_commune("mill"),
+            found_commune("barn"),
+            found_commune("weir"),
+            thresholds={"admission": HALF, "adoption": HALF},
         )
     )
     running: list[bytes] = field(default_factory=list)
@@ -78,14 +81,14 @@ class Quarrel:
         terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
         body = {"title": 0, **terms, "deadline": world.clock + 600_000}
         self.running = [world.say(VALLEY[0], "ballot.open", body, texts=("Shall we?",)), self.top.ask(version)]
-        tell(world, self.top.tellers, 0)
+        run_tellers(world, self.top.tellers, 0)
 
     def close(self) -> None:
         """End all open ballots of the federation, then open new ones."""
         head = self.top.world.council.head
         for ballot in self.running:
             self.known[ballot] = {seat: link.number for seat, link in head.seats.items()}
-        tell(self.top.world, self.top.tellers, 1300)
+        run_tellers(self.top.world, self.top.tellers, 1300)
         self.ask()
 
     def put(self, author: bytes, index: int, *epochs: Epoch) -> bytes | None:
@@ -94,13 +97,13 @@ class Quarrel:
         author: the seed that signs the operation. Return its id, or None if it is refused.
         """
         body = {"seat": self.top.seats[index], "epochs": 0}
-        envelope = self.top.world.draft(author, "seat.carry", body, contents=(Content(b"", pack(epochs)),))
+        envelope = self.top.world.draft(author, "seat.carry", body, contents=(Content(b"", pack_epochs(epochs)),))
         return envelope.operation.id if isinstance(self.top.world.insert(envelope), InsertedOperation) else None
 
 
-def quarrel(acts: Sequence[Act]) -> Quarrel:
+def play_federation(acts: Sequence[Act]) -> DishonestFederation:
     """Return a federation with a lying commune, in which these steps were taken, one after the other."""
-    federation = Quarrel()
+    federation = DishonestFederation()
     for index in range(3):
         _appoint_delegate(federation, index, 0, 1)
     federation.ask()
@@ -110,7 +113,7 @@ def quarrel(acts: Sequence[Act]) -> Quarrel:
     return federation
 
 
-def _appoint_delegate(q: Quarrel, who: int, what: int, how: int) -> None:
+def _appoint_delegate(q: DishonestFederation, who: int, what: int, how: int) -> None:
     """Let a commune choose a delegate for the federation, whose mandate may end before the ballots do, and may not be
     delivered yet.
 
@@ -119,7 +122,7 @@ def _appoint_delegate(q: Quarrel, who: int, what: int, how: int) -> None:
     child, index = q.top.below[who % 3], who % 3
     until = {} if how % 4 else {"until": q.top.world.clock + 60_000}
     people = [pick(child.people, what), pick(child.people, what + 1)]
-    effect = mandate(child.world, q.top.world, *people, device=pick(DEVICES, how), **until)
+    effect = build_mandate(child.world, q.top.world, *people, device=pick(DEVICES, how), **until)
     q.sent += [(person, pick(DEVICES, how)) for person in people]
     if index == WEIR:
         return _sign_false_epoch(q, effect)
@@ -127,7 +130,7 @@ def _appoint_delegate(q: Quarrel, who: int, what: int, how: int) -> None:
     return q.news(index) if how % 5 else None
 
 
-def _recall(q: Quarrel, who: int, what: int, how: int) -> None:
+def _recall(q: DishonestFederation, who: int, what: int, how: int) -> None:
     child = q.top.below[who % WEIR]
     current = child.world.council.head.mandates.get(q.top.id)
     if current is not None:
@@ -135,7 +138,7 @@ def _recall(q: Quarrel, who: int, what: int, how: int) -> None:
         q.news(who % WEIR)
 
 
-def _instruct(q: Quarrel, who: int, what: int, how: int) -> None:
+def _instruct(q: DishonestFederation, who: int, what: int, how: int) -> None:
     instructions: list[dict[str, Any]] = [
         {"split": [[1, 1, "yes"]]},
         {"split": [[1, 1, "no"]]},
@@ -149,7 +152,7 @@ def _instruct(q: Quarrel, who: int, what: int, how: int) -> None:
     return q.news(who % 3)
 
 
-def _endorse(q: Quarrel, who: int, what: int, how: int) -> None:
+def _endorse(q: DishonestFederation, who: int, what: int, how: int) -> None:
     """Let some or all of the communes endorse the federation's text.
 
     who, what, how: random numbers that choose which.
@@ -159,7 +162,7 @@ def _endorse(q: Quarrel, who: int, what: int, how: int) -> None:
             _instruct(q, index, 1, 0)
 
 
-def _cast(q: Quarrel, who: int, what: int, how: int) -> None:
+def _cast(q: DishonestFederation, who: int, what: int, how: int) -> None:
     """Cast a vote in the federation by a person who was once a delegate, perhaps based on operations from that time.
 
     who, what, how: random numbers that choose the person, the answer and the operations.
@@ -173,7 +176,9 @@ def _cast(q: Quarrel, who: int, what: int, how: int) -> None:
         world.say(VALLEY[0], "merge", {}, (envelope.operation.id,))
 
 
-def _sign_false_epoch(q: Quarrel, *effects: dict[str, Any], roll: bytes | None = None, twice: bool = False) -> None:
+def _sign_false_epoch(
+    q: DishonestFederation, *effects: dict[str, Any], roll: bytes | None = None, twice: bool = False
+) -> None:
     """Let the lying commune's tellers sign an epoch (the commune's next state) with these effects.
 
     It follows the last one that the federation accepted.
@@ -187,15 +192,15 @@ def _sign_false_epoch(q: Quarrel, *effects: dict[str, Any], roll: bytes | None =
         return
     state = replace(child.council.head, number=link.number, digest=link.digest)
     for extra in ([], [{"kind": "absent"}])[: 1 + twice]:
-        record = forge(child, [*effects, *extra], of=state).data
+        record = forge_epoch(child, [*effects, *extra], of=state).data
         if roll is not None:
             record = encode({**decode(record, MAX_PARTS), "roll": digest(roll)})
-        q.put(seed("node", child.teller.name), WEIR, (record, seals(record, child.teller), roll))
+        q.put(seed("node", child.teller.name), WEIR, (record, pack_seals(record, child.teller), roll))
     q.top.world.epoch()
     q.news(WEIR)
 
 
-def _lie(q: Quarrel, who: int, what: int, how: int) -> None:
+def _lie(q: DishonestFederation, who: int, what: int, how: int) -> None:
     """Let the lying commune sign two conflicting votes, name another commune's delegate, or claim more people than it
     has.
 
@@ -209,7 +214,7 @@ def _lie(q: Quarrel, who: int, what: int, how: int) -> None:
     if how % 4 == 0:
         _sign_false_epoch(q, yes, no, twice=True)
     elif how % 4 == 1:
-        _sign_false_epoch(q, mandate(mill, q.top.world, *q.top.below[0].people))
+        _sign_false_epoch(q, build_mandate(mill, q.top.world, *q.top.below[0].people))
     else:
         claim = pick((10**9, -7, 1 << 63), what)
         rows = [
@@ -220,21 +225,21 @@ def _lie(q: Quarrel, who: int, what: int, how: int) -> None:
         _sign_false_epoch(q, instruction, roll=encode(sorted(rows)))
 
 
-def _impersonate_commune(q: Quarrel, who: int, what: int, how: int) -> None:
+def _impersonate_commune(q: DishonestFederation, who: int, what: int, how: int) -> None:
     """Submit epochs (signed states) in the name of an honest commune that are forged, outdated or in the wrong order.
 
     who, what, how: random numbers that choose the sender and the epochs.
     """
     child, by = q.top.below[0].world, pick(q.top.below, who).world.teller
     effect = {"kind": "instruct", "parent": q.top.id, "ballot": pick(q.running, what), "split": [[1, 1, "no"]]}
-    record = forge(child, [effect]).data
-    forged: Epoch = (record, seals(record, q.top.below[WEIR].world.teller), None)
-    old = shown(child)
+    record = forge_epoch(child, [effect]).data
+    forged: Epoch = (record, pack_seals(record, q.top.below[WEIR].world.teller), None)
+    old = epochs_from(child)
     epochs: list[list[Epoch]] = [[forged], [old[what % len(old)]], [old[-1], forged], old[::-1]]
     q.put(seed("node", by.name), 0, *pick(epochs, how))
 
 
-def _forge_parent_epoch(q: Quarrel, who: int, what: int, how: int) -> None:
+def _forge_parent_epoch(q: DishonestFederation, who: int, what: int, how: int) -> None:
     """Let the federation's own teller sign an invalid state of the federation, which no one accepts.
 
     who, what, how: random numbers that choose what is wrong.
@@ -253,15 +258,15 @@ def _forge_parent_epoch(q: Quarrel, who: int, what: int, how: int) -> None:
     ]
     effects, after = pick(lies, how)
     before = world.council.digest()
-    assert isinstance(signed(world, forge(world, effects, after), world.teller), RefusedOperation)
+    assert isinstance(insert_signed_epoch(world, forge_epoch(world, effects, after), world.teller), RefusedOperation)
     assert world.council.digest() == before
 
 
-def _close(q: Quarrel, who: int, what: int, how: int) -> None:
+def _close(q: DishonestFederation, who: int, what: int, how: int) -> None:
     q.close()
 
 
-ACTS: Final[tuple[Callable[[Quarrel, int, int, int], None], ...]] = (
+ACTS: Final[tuple[Callable[[DishonestFederation, int, int, int], None], ...]] = (
     _appoint_delegate,
     _recall,
     _instruct,

@@ -10,27 +10,27 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.tellers.ballot_question import BallotQuestion
 
-from .federations import VALLEY, carry_up, commune, decide, parent_of, seat, shown
+from .federations import VALLEY, decide, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
 from .small_councils import Person, World, attachment, seed
-from .vectors.council_histories import OnTime, tell
+from .vectors.council_histories import PunctualWitness, run_tellers
 
-__all__ = ["MORE_THAN_HALF", "Assembly", "assembly", "hamlet"]
+__all__ = ["MORE_THAN_HALF", "TieredWorld", "found_commune", "found_federation"]
 
 MORE_THAN_HALF: Final[dict[str, Any]] = {"threshold": ["more_than", 1, 2], "notice": 0}
 WINDOW: Final = 600
 """The time that member councils have to endorse a text of their federation, in seconds."""
 
 
-class Assembly:
+class TieredWorld:
     """A test council, with the councils `below` that are its members.
 
     seats: the ids of their memberships, in the same order.
     """
 
-    def __init__(self, world: World, people: Sequence[Person], below: Sequence["Assembly"] = ()) -> None:
+    def __init__(self, world: World, people: Sequence[Person], below: Sequence["TieredWorld"] = ()) -> None:
         self.world, self.people, self.below = world, people, below
-        self.tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
-        self.seats = [seat(world, child.world, child.people) for child in below]
+        self.tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+        self.seats = [seat_council(world, child.world, child.people) for child in below]
 
     @property
     def id(self) -> bytes:
@@ -81,15 +81,15 @@ class Assembly:
         title = (attachment("Do you endorse it?"),)
         envelope = world.draft(who or world.teller.seed, "ballot.open", body, contents=title)
         world.insert(envelope)
-        tell(world, self.tellers, 0, "teller.accept")
+        run_tellers(world, self.tellers, 0, "teller.accept")
         return envelope.operation.id
 
     def bring(self, index: int) -> None:
         """Deliver the new signed decisions of the council `below[index]` to this one, which applies them."""
         child, applied = self.below[index].world, self.world.council.head.seats[self.seats[index]].number
-        epochs = shown(child, applied + 1)
+        epochs = epochs_from(child, applied + 1)
         if epochs:
-            carry_up(self.world, seed("node", child.teller.name), self.seats[index], epochs)
+            deliver_epochs(self.world, seed("node", child.teller.name), self.seats[index], epochs)
         self.world.epoch()
 
     def tells(self, index: int, ballot: bytes) -> bytes:
@@ -113,7 +113,7 @@ class Assembly:
 
     def count(self, ballot: bytes) -> dict[str, Any]:
         """Let the council's tellers count a ballot and apply its result; return the decision that they certify."""
-        tell(self.world, self.tellers, 2 * WINDOW)
+        run_tellers(self.world, self.tellers, 2 * WINDOW)
         (certified,) = self.world.council.box.ballots[ballot].certified.values()
         return read_decision(certified.record)
 
@@ -123,15 +123,15 @@ class Assembly:
         return self.world.council.settled[certified.operation][1]
 
 
-def hamlet(name: str, people: int = 3) -> Assembly:
+def found_commune(name: str, people: int = 3) -> TieredWorld:
     """Found a commune with this many people, for tests. No other council is a member of it."""
-    return Assembly(*commune(name, *(f"{name} {number}" for number in range(people))))
+    return TieredWorld(*found_test_commune(name, *(f"{name} {number}" for number in range(people))))
 
 
-def assembly(*below: Assembly, name: str = "The valley", **more: Any) -> Assembly:
+def found_federation(*below: TieredWorld, name: str = "The valley", **more: Any) -> TieredWorld:
     """Found a federation with these communes as members, which must endorse what it adopts. Four people founded it.
 
     more: other terms of its charter.
     """
     charter = {"endorsement": MORE_THAN_HALF, **more}
-    return Assembly(parent_of(name=name, **charter), VALLEY, below)
+    return TieredWorld(found_parent(name=name, **charter), VALLEY, below)

@@ -7,39 +7,48 @@ from typing import Any, Final
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 
-from .attacks.councils import again
-from .federations import VALLEY, carry_up, commune, decide, mandate, parent_of, seat, shown
-from .operation_delivery import portrait
+from .attacks.councils import copy_council
+from .federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
+from .operation_delivery import comparable_state
 from .small_councils import Person, seed
-from .vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from .vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
-__all__ = ["SIMPLE", "YES", "Sitting"]
+__all__ = ["SIMPLE", "YES", "FederationBallot"]
 
 NODE: Final = seed("node", "mill 0")
 YES: Final[list[Any]] = [[1, 1, "yes"]]
 SIMPLE: Final[dict[str, Any]] = {"rule": "majority-simple/1"}
 
 
-class Sitting:
+class FederationBallot:
     """A council with another council, the child, as a member, and an open ballot. The child's delegate is Ben; his
     substitute is Cyd.
     """
 
     def __init__(self, question: dict[str, Any] = SIMPLE, *, until: int | None = None, **more: Any) -> None:
-        self.parent = parent_of()
-        self.child, self.people = commune("mill")
-        self.seat = seat(self.parent, self.child, self.people)
+        self.parent = found_parent()
+        self.child, self.people = found_test_commune("mill")
+        self.seat = seat_council(self.parent, self.child, self.people)
         self.ben, self.cyd = self.people[1], self.people[2]
         ends = {} if until is None else {"until": self.parent.clock + until}
-        decide(self.child, self.people, mandate(self.child, self.parent, self.ben, self.cyd, **ends))
+        decide(self.child, self.people, build_mandate(self.child, self.parent, self.ben, self.cyd, **ends))
         self.bring()
-        self.tellers = [TellerTasks(self.parent.council, self.parent.teller.seed, OnTime())]
+        self.tellers = [TellerTasks(self.parent.council, self.parent.teller.seed, PunctualWitness())]
         self.ballot = open_ballot(self.parent, self.tellers, question, **more)
 
     def bring(self) -> None:
         """Deliver the child's new signed decisions to its parent council, and apply them there."""
         applied = self.parent.council.head.seats[self.seat].number
-        carry_up(self.parent, NODE, self.seat, shown(self.child, applied + 1))
+        deliver_epochs(self.parent, NODE, self.seat, epochs_from(self.child, applied + 1))
         assert self.parent.epoch() is not None
 
     def tells(
@@ -83,9 +92,9 @@ class Sitting:
 
     def result(self) -> dict[str, Any]:
         """Return the certified result of the finished ballot as data; every node must derive the same."""
-        tell(self.parent, self.tellers, 1000)
+        run_tellers(self.parent, self.tellers, 1000)
         (certified,) = self.parent.council.box.ballots[self.ballot].certified.values()
-        assert portrait(again(self.parent)) == portrait(self.parent.council)
+        assert comparable_state(copy_council(self.parent)) == comparable_state(self.parent.council)
         return read_decision(certified.record)
 
     def answers(self) -> dict[str, Any]:
@@ -94,7 +103,7 @@ class Sitting:
         Return the number of voters (`voted`), and the weight of each answer that someone gave.
         """
         for who in VALLEY:
-            cast_in(self.parent, self.ballot, who, "no")
+            cast_in_ballot(self.parent, self.ballot, who, "no")
         record = self.result()
         answers = dict(record["result"]["rounds"][0]["answers"])
         return {"voted": record["voted"], **{name: weight for name, weight in answers.items() if weight}}

@@ -21,29 +21,29 @@ from protocol.light_client.mandate import Delegate, delegate_message
 from protocol.light_client.roll import RollSummary, read_roll
 from protocol.log.operation import Content, Envelope
 
-from .attacks.councils import Hall, founded
+from .attacks.councils import QuorumWorld, found_with_members
 from .small_councils import Person, Teller, World
 
 __all__ = [
     "VALLEY",
     "Parts",
-    "application",
-    "apply",
-    "begun",
-    "carry_up",
-    "commune",
+    "build_application",
+    "build_mandate",
     "decide",
-    "delegate",
+    "deliver_epochs",
+    "epochs_from",
     "epochs_of",
-    "followed",
-    "mandate",
-    "pack",
-    "parent_of",
+    "found_parent",
+    "found_test_commune",
+    "make_delegate",
+    "new_light_client",
+    "pack_epochs",
+    "pack_seals",
     "roll_bytes",
-    "roll_shown",
-    "seals",
-    "seat",
-    "shown",
+    "roll_summary",
+    "seat_council",
+    "submit_application",
+    "synced_light_client",
 ]
 
 VALLEY: Final = (Person("Ada"), Person("Ben"), Person("Cyd"), Person("Dan"))
@@ -52,7 +52,7 @@ Parts = tuple[bytes, bytes]
 """An epoch (a numbered, signed state of a council) as its encoded record and the signatures under it."""
 
 
-def seals(record: bytes, *tellers: Teller, round: int = 0) -> bytes:
+def pack_seals(record: bytes, *tellers: Teller, round: int = 0) -> bytes:
     """Return the packed signatures of these tellers under an epoch, a numbered state of their council.
 
     record: the encoded epoch.
@@ -70,7 +70,7 @@ def roll_bytes(council: Council, number: int = -1) -> bytes:
     return encode([member.data() for _, member in sorted(members.items())])
 
 
-def roll_shown(council: Council, number: int = -1) -> RollSummary:
+def roll_summary(council: Council, number: int = -1) -> RollSummary:
     """Return the summary of a council's list of members that its parent council reads.
 
     number: that of the epoch (the signed state) with this list, by default the latest.
@@ -91,22 +91,22 @@ def epochs_of(council: Council, envelopes: Iterable[Envelope]) -> list[Parts]:
     return [by_digest[link.digest] for link in council.branch.links[1:]]
 
 
-def begun(founding: Envelope) -> EpochChain:
+def new_light_client(founding: Envelope) -> EpochChain:
     """Create a light client, which follows a council without its log. It knows only the council's founding operation."""
     link = read_founding_link(founding)
     assert isinstance(link, EpochLink), link
     return EpochChain([link])
 
 
-def followed(council: Council, envelopes: list[Envelope]) -> EpochChain:
+def synced_light_client(council: Council, envelopes: list[Envelope]) -> EpochChain:
     """Create a light client, which follows a council without its log, and give it every epoch in order.
 
     envelopes: the council's operations.
     """
-    chain = begun(envelopes[0])
+    chain = new_light_client(envelopes[0])
     for record, signatures in epochs_of(council, envelopes):
         number = len(chain.links)
-        link = chain.take(record, signatures, roll_shown(council, number - 1), decided=True)
+        link = chain.take(record, signatures, roll_summary(council, number - 1), decided=True)
         assert isinstance(link, EpochLink), link
     return chain
 
@@ -114,7 +114,7 @@ def followed(council: Council, envelopes: list[Envelope]) -> EpochChain:
 # --- councils of councils -----------------------------------------------------------------------
 
 
-def commune(name: str, *people: str, halls: int = 1, **charter: Any) -> tuple[World, list[Person]]:
+def found_test_commune(name: str, *people: str, halls: int = 1, **charter: Any) -> tuple[World, list[Person]]:
     """Found a commune with its own people and tellers, for tests; return it with its people, the founder first.
 
     halls: how many tellers.
@@ -122,10 +122,12 @@ def commune(name: str, *people: str, halls: int = 1, **charter: Any) -> tuple[Wo
     """
     first, *others = people or (f"{name} Ada", f"{name} Ben", f"{name} Cyd")
     tellers = tuple(Teller(f"{name} {number}") for number in range(halls))
-    return founded(*others, founder=Person(first), halls=tellers, durations={"notice": 0, "discussion": 0}, **charter)
+    return found_with_members(
+        *others, founder=Person(first), halls=tellers, durations={"notice": 0, "discussion": 0}, **charter
+    )
 
 
-def parent_of(
+def found_parent(
     *, visibility: str = "seats", halls: int = 1, least: int = 1, name: str = "The valley", **more: Any
 ) -> World:
     """Found a federation of four people, which no other council has joined yet.
@@ -147,7 +149,7 @@ def parent_of(
     }
     charter = create_charter("federation", name, "to test", **changes)
     prefix = name.removeprefix("The ")
-    world = Hall(charter=charter, tellers=tuple(Teller(f"{prefix} {number}") for number in range(halls)))
+    world = QuorumWorld(charter=charter, tellers=tuple(Teller(f"{prefix} {number}") for number in range(halls)))
     for index, person in enumerate(VALLEY[1:], 1):
         world.admit(person, *VALLEY[:index])
     return world
@@ -168,7 +170,7 @@ def decide(world: World, people: Sequence[Person], effect: dict[str, Any], *need
     return next(effect for effect in record.effects if effect["reason"] == motion)
 
 
-def pack(epochs: Iterable[tuple[bytes, bytes, bytes | None]]) -> bytes:
+def pack_epochs(epochs: Iterable[tuple[bytes, bytes, bytes | None]]) -> bytes:
     """Encode epochs (numbered, signed states of a council) as one attachment of an operation.
 
     Each is given as its record, its signatures, and perhaps the list of members.
@@ -176,7 +178,7 @@ def pack(epochs: Iterable[tuple[bytes, bytes, bytes | None]]) -> bytes:
     return encode([list(one) for one in epochs])
 
 
-def shown(world: World, start: int = 1) -> list[tuple[bytes, bytes, bytes | None]]:
+def epochs_from(world: World, start: int = 1) -> list[tuple[bytes, bytes, bytes | None]]:
     """Return the epochs (numbered, signed states) of a council from number `start` on.
 
     Each is its record, its signatures, and None, or for the last one the list of members.
@@ -186,7 +188,7 @@ def shown(world: World, start: int = 1) -> list[tuple[bytes, bytes, bytes | None
     return [*epochs[:-1], last][start - 1 :]
 
 
-def application(child: World, *, founding: bytes | None = None, epochs: bytes | None = None) -> dict[str, Any]:
+def build_application(child: World, *, founding: bytes | None = None, epochs: bytes | None = None) -> dict[str, Any]:
     """Return the body and the attachments of the operation by which the council `child` applies to join another
     council.
 
@@ -194,22 +196,22 @@ def application(child: World, *, founding: bytes | None = None, epochs: bytes | 
     """
     first = child.said[0]
     bare = Envelope(first.operation, (None,) * len(first.contents)).encode()
-    parts = (founding or bare, pack(shown(child)) if epochs is None else epochs)
+    parts = (founding or bare, pack_epochs(epochs_from(child)) if epochs is None else epochs)
     return {"body": {"founding": 0, "epochs": 1}, "contents": tuple(Content(b"", part) for part in parts)}
 
 
-def apply(parent: World, who: Person, child: World, **parts: bytes) -> bytes:
+def submit_application(parent: World, who: Person, child: World, **parts: bytes) -> bytes:
     """Let a member of the council `parent` submit another council's application to join it; return its id.
 
-    parts: as in `application`.
+    parts: as in `build_application`.
     """
-    form = application(child, **parts)
+    form = build_application(child, **parts)
     envelope = parent.draft(who.device_seed(), "seat.apply", form["body"], contents=form["contents"])
     assert isinstance(parent.insert(envelope), InsertedOperation)
     return envelope.operation.id
 
 
-def delegate(who: Person, child: bytes, parent: bytes, device: int = 5) -> Delegate:
+def make_delegate(who: Person, child: bytes, parent: bytes, device: int = 5) -> Delegate:
     """Return a person who agrees to represent the council `child` in the council `parent`.
 
     device: which device she uses there.
@@ -222,7 +224,7 @@ def delegate(who: Person, child: bytes, parent: bytes, device: int = 5) -> Deleg
     return Delegate(who.key, who.device(device), grant, possession)
 
 
-def mandate(
+def build_mandate(
     child: World, parent: World, *who: Person, device: int = 5, since: int = 0, until: int = LATEST
 ) -> dict[str, Any]:
     """Return the decision by which `child` makes the first of these people its delegate in `parent`, and the others
@@ -231,22 +233,22 @@ def mandate(
     device: the number of the device that they use there.
     since, until: the time of their mandate in ms.
     """
-    delegates = [delegate(person, child.council.id, parent.council.id, device) for person in who]
+    delegates = [make_delegate(person, child.council.id, parent.council.id, device) for person in who]
     return Mandated(parent.council.id, delegates, since, until).data()
 
 
-def seat(parent: World, child: World, people: Sequence[Person]) -> bytes:
+def seat_council(parent: World, child: World, people: Sequence[Person]) -> bytes:
     """Make the council `child` a member of the council `parent`, after decisions of both; return the id of its seat
     there.
     """
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    application_id = apply(parent, parent.founder, child)
+    application_id = submit_application(parent, parent.founder, child)
     effect = decide(parent, VALLEY, {"kind": "seat", "application": application_id}, application_id)
     assert effect["kind"] == "seat", effect
     return application_id
 
 
-def carry_up(
+def deliver_epochs(
     parent: World,
     author: bytes,
     seat: bytes,
@@ -265,7 +267,7 @@ def carry_up(
     """
     body: dict[str, Any] = {"seat": seat, "epochs": 0} | ({} if after is None else {"after": after})
     needs = () if after is None else (after,)
-    part = Content(b"", pack(epochs))
+    part = Content(b"", pack_epochs(epochs))
     envelope = parent.draft(author, "seat.carry", body, needs, contents=(part,), deps=deps)
     outcome = parent.insert(envelope)
     assert isinstance(outcome, InsertedOperation), outcome

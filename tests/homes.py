@@ -35,7 +35,7 @@ PATIENCE = "180"
 SETTINGS = 'listen = ["/ip4/127.0.0.1/tcp/0"]\nmdns = false\napi_port = 0\nhall_port = 0\n'
 
 
-class Done(NamedTuple):
+class CommandResult(NamedTuple):
     """The exit code and output of a `moot` command."""
 
     code: int
@@ -63,7 +63,7 @@ class Home:
         keystore.create(name, PASSPHRASE.encode())
         return keystore.person(name).person
 
-    def moot(self, *args: str, passphrase: str | None = None, stdin: str = "") -> Done:
+    def moot(self, *args: str, passphrase: str | None = None, stdin: str = "") -> CommandResult:
         """Run `moot args` with this data folder, and return the result. A passphrase is passed on a file descriptor."""
         argv = list(args)
         with contextlib.ExitStack() as stack:
@@ -86,9 +86,9 @@ class Home:
             assert isinstance(buffer, io.BytesIO)
             code = end.value.code
             assert code is None or isinstance(code, int)
-            return Done(code or 0, buffer.getvalue().decode(), err.getvalue())
+            return CommandResult(code or 0, buffer.getvalue().decode(), err.getvalue())
 
-    def sign(self, *args: str, stdin: str = "") -> Done:
+    def sign(self, *args: str, stdin: str = "") -> CommandResult:
         """Run a `moot` command that signs something; it must succeed."""
         done = self.moot(*args, passphrase=PASSPHRASE, stdin=stdin)
         assert done.code == 0, done.err
@@ -99,7 +99,7 @@ class Home:
         return Client(self.config)
 
 
-class Running(NamedTuple):
+class RunningNode(NamedTuple):
     """A node that runs in a thread of the test's process."""
 
     home: Home
@@ -107,7 +107,7 @@ class Running(NamedTuple):
     port: int
 
 
-class Two(NamedTuple):
+class MemberPair(NamedTuple):
     """Two members of one council, each with a running node of her own."""
 
     ana: Home
@@ -115,19 +115,19 @@ class Two(NamedTuple):
 
 
 @contextlib.contextmanager
-def two_members(folder: Path, *charter: str) -> Iterator[Two]:
+def two_members(folder: Path, *charter: str) -> Iterator[MemberPair]:
     """Found the council Mill as Ana, with these options of `moot council found`, and admit Ben; yield both and their
     nodes.
     """
-    with running(folder / "ana") as one, running(folder / "ben") as other:
-        two = Two(one.home, other.home)
+    with run_in_thread(folder / "ana") as one, run_in_thread(folder / "ben") as other:
+        two = MemberPair(one.home, other.home)
         two.ana.person("ana")
         two.ben.person("ben")
         found_together(two, *charter)
         yield two
 
 
-def found_together(two: Two, *charter: str) -> None:
+def found_together(two: MemberPair, *charter: str) -> None:
     """Let Ana found the council Mill and Ben join it, and wait until his node has received it.
 
     charter: options of `moot council found`.
@@ -140,7 +140,7 @@ def found_together(two: Two, *charter: str) -> None:
     assert ben.moot("council", "list", "--wait", "--seconds", PATIENCE).code == 0
 
 
-def let_in(homes: Mapping[str, Home], ticket: str) -> None:
+def admit_all(homes: Mapping[str, Home], ticket: str) -> None:
     """Let everyone but the founder join a council with an invitation code; a majority of the current members admits
     each of them.
 
@@ -151,13 +151,13 @@ def let_in(homes: Mapping[str, Home], ticket: str) -> None:
         homes[name].sign("join", ticket)
         *first, last = names[: index // 2 + 1]
         for member in (*first, last):
-            heard(homes[member], name, "admit", "requests")
+            wait_until_listed(homes[member], name, "admit", "requests")
             homes[member].sign("admit", name, *(("--wait", "--seconds", PATIENCE) if member == last else ()))
         for member in names[: index + 1]:
-            heard(homes[member], name, "council", "roll", "members")
+            wait_until_listed(homes[member], name, "council", "roll", "members")
 
 
-def heard(home: Home, name: str, *args: str) -> None:
+def wait_until_listed(home: Home, name: str, *args: str) -> None:
     """Wait until the output of a `moot` command lists `name`, since an operation must first arrive at this node.
 
     args: the command, and the key of the list in its JSON output.
@@ -171,7 +171,7 @@ def heard(home: Home, name: str, *args: str) -> None:
     home.client().wait(None, is_listed, float(PATIENCE))
 
 
-def alike(*homes: Home) -> None:
+def wait_until_in_sync(*homes: Home) -> None:
     """Wait until all nodes hold the same state of the council that they share."""
 
     def states() -> list[tuple[int, str]]:
@@ -189,10 +189,10 @@ def alike(*homes: Home) -> None:
 
 
 @contextlib.contextmanager
-def running(path: Path, clock: Clock | None = None) -> Iterator[Running]:
+def run_in_thread(path: Path, clock: Clock | None = None) -> Iterator[RunningNode]:
     """Run the node of a data folder in a thread of its own, with its API; it uses `clock` if one is given."""
     home = Home(path)
-    started: list[Running | BaseException] = []
+    started: list[RunningNode | BaseException] = []
     ready = threading.Event()
     stop: list[trio.Event] = []
     token: list[trio.lowlevel.TrioToken] = []
@@ -202,7 +202,7 @@ def running(path: Path, clock: Clock | None = None) -> Iterator[Running]:
         token.append(trio.lowlevel.current_trio_token())
         async with trio.open_nursery() as nursery:
             node, port = await nursery.start(lambda **status: serve(home.config, retry_intervals=QUICK, **status))
-            started.append(Running(home, node, port))
+            started.append(RunningNode(home, node, port))
             ready.set()
             await stop[0].wait()
             nursery.cancel_scope.cancel()
@@ -232,7 +232,7 @@ def running(path: Path, clock: Clock | None = None) -> Iterator[Running]:
             raise fault
 
 
-def going_on(source: Home, path: Path) -> Path:
+def clone_home(source: Home, path: Path) -> Path:
     """Create a data folder that continues where another's stopped node left off, with its people, node keys and
     operations.
 
@@ -260,7 +260,7 @@ def _load_operations(database: Path) -> list[bytes]:
 
 
 @contextlib.contextmanager
-def holding(path: Path, *worlds: World) -> Iterator[CouncilService]:
+def open_service(path: Path, *worlds: World) -> Iterator[CouncilService]:
     """Open a database with the logs of these councils, without a node; yield the service that reads and writes it."""
     with contextlib.closing(Store(path / "moot.db")) as store:
         service = CouncilService(store, lambda: 0, bytes(32))

@@ -28,9 +28,9 @@ from protocol.log.operation import Content, Draft
 from tests.homes import SETTINGS, Home
 from tests.network.councils import keys_of
 from tests.small_councils import Person, World, attachment, small_charter, wire
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
-__all__ = ["DOMAIN", "HostHome", "Phone", "load_ballot", "put_council", "with_vote"]
+__all__ = ["DOMAIN", "HostHome", "Phone", "host_council", "load_ballot", "make_voting_council"]
 
 DOMAIN = "valley.test"
 
@@ -66,7 +66,7 @@ class HostHome(Home):
         )  # fmt: skip
 
     @contextmanager
-    def running(self, warm: Warm | None = None) -> Iterator[int]:
+    def running(self, warm: PreloadedMoot | None = None) -> Iterator[int]:
         """Run the server that hosts councils until the block ends, and yield its process id.
 
         warm: a `moot` that starts at once, to use instead.
@@ -97,7 +97,7 @@ class HostHome(Home):
         return Phone(self.port, f"{label}.{self.domain}" if label else self.domain, who, ip)
 
 
-async def put_council(host: HostHome, label: str, world: World, people: int = 0) -> None:
+async def host_council(host: HostHome, label: str, world: World, people: int = 0) -> None:
     """Let a server host this council under the name `label`. The server must not be running.
 
     people: the number of members to record for it, as in `RegisteredRoom`.
@@ -200,7 +200,7 @@ class Phone:
         return status, body if data is None else json.loads(body)
 
 
-def with_vote(founder: Person, ends: int) -> tuple[World, str]:
+def make_voting_council(founder: Person, ends: int) -> tuple[World, str]:
     """Return a council with an open ballot, for tests of hosted councils, and the ballot's id.
 
     ends: the ballot's deadline in ms.

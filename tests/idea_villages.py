@@ -8,7 +8,7 @@ from protocol.council.charter import create_charter
 from protocol.ids import Membership
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.property.idea_groups import answer
+from tests.property.idea_groups import random_answers
 from tests.small_councils import Person, World, attachment
 
 __all__ = ["add_idea", "ask_for_ideas", "found_village", "hold_discussion", "mark_ideas"]
@@ -87,7 +87,7 @@ def hold_discussion(world: World, people: Sequence[Person], titles: Sequence[str
     """
     ask = ask_for_ideas(world, people[0], "What do we do about the noise?")
     ideas = [add_idea(world, people[index % (len(people) - 1)], ask, title) for index, title in enumerate(titles)]
-    marks = list(answer(len(people), len(titles), Random(seed)).values())
+    marks = list(random_answers(len(people), len(titles), Random(seed)).values())
     for index, who in enumerate(people[:-1]):
         me = Membership(bytes([index]))
         own_marks = {idea: by_member[me] for idea, by_member in zip(ideas, marks, strict=True) if me in by_member}

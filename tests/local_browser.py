@@ -28,7 +28,7 @@ STRANGER = 54_321
 """The id of a Unix user that no other test uses."""
 
 
-class Came(NamedTuple):
+class HttpResponse(NamedTuple):
     """The status and the decoded body of an HTTP response."""
 
     status: int
@@ -50,7 +50,7 @@ class Browser(NamedTuple):
         """Return a browser for the pages of a running node."""
         return cls(int(Client(config).get("/v1/hall", HallAnswer).url.rpartition(":")[2]))
 
-    def ask(self, method: str, path: str, body: Any = None, **headers: str) -> Came:
+    def ask(self, method: str, path: str, body: Any = None, **headers: str) -> HttpResponse:
         """Send one request to the node as the scripts of its pages do; `headers` replace the usual ones."""
         defaults = {
             "host": f"localhost:{self.port}",
@@ -68,9 +68,9 @@ class Browser(NamedTuple):
             response = connection.getresponse()
             data = response.read()
             if response.getheader("content-disposition"):
-                return Came(response.status, data)
+                return HttpResponse(response.status, data)
             text = data.decode()
-            return Came(
+            return HttpResponse(
                 response.status, text if "html" in response.getheader("content-type", "") else _parse_body(text)
             )
 
@@ -92,15 +92,15 @@ class Browser(NamedTuple):
             redirect.read()
         return str(self.ask("GET", redirect.getheader("location", ""), cookie=cookie).said)
 
-    def begins(self, who: Person, name: str = "Mill Street", people: int = 6) -> Came:
+    def begins(self, who: Person, name: str = "Mill Street", people: int = 6) -> HttpResponse:
         """Found a council as `who`, with the same requests as `new_council.js`; return the response to the last one."""
         drafted = self.ask("POST", "/begin/draft", {"name": name, "people": people})
         if drafted.status != 200:
             return drafted
-        return self.ask("POST", f"/begin?people={people}", founding(who, drafted.said))
+        return self.ask("POST", f"/begin?people={people}", sign_founding(who, drafted.said))
 
 
-def founding(who: Person, drafted: dict[str, str]) -> bytes:
+def sign_founding(who: Person, drafted: dict[str, str]) -> bytes:
     """Return the encoded founding operation that a browser builds from the node's draft and signs as `who`.
 
     drafted: the draft, with its `nonce` and `body` in hex.
@@ -120,7 +120,7 @@ def _parse_body(text: str) -> Any:
 
 
 @contextmanager
-def computer(home: Path, port: int | None = None) -> Iterator[tuple[NodeProcess, Browser]]:
+def run_empty_node(home: Path, port: int | None = None) -> Iterator[tuple[NodeProcess, Browser]]:
     """Run a node without any council as a process until the block ends; yield it with a browser on its computer.
 
     port: that of its pages, if the node replaces another one.

@@ -26,15 +26,15 @@ from protocol.log.operation import Draft
 from tests.small_councils import Person, attachment
 
 if TYPE_CHECKING:
-    from tests.soak.network_links import Places
-    from tests.warm_moot import Warm
+    from tests.soak.network_links import SimulatedNetwork
+    from tests.warm_moot import PreloadedMoot
 
-__all__ = ["Broken", "NodeProcess"]
+__all__ = ["InvariantError", "NodeProcess"]
 
 ROOT = Path(__file__).resolve().parents[1]
 
 
-class Broken(AssertionError):
+class InvariantError(AssertionError):
     """Raised if a node broke a rule that must always hold."""
 
 
@@ -50,10 +50,10 @@ class NodeProcess:
         self,
         home: Path,
         keys: NodeKeys,
-        places: "Places | None" = None,
+        places: "SimulatedNetwork | None" = None,
         place: int = 0,
         ahead: int | None = None,
-        warm: "Warm | None" = None,
+        warm: "PreloadedMoot | None" = None,
     ) -> None:
         self.warm = warm
         self._places = places
@@ -121,7 +121,7 @@ class NodeProcess:
         assert self._process is not None
         assert self._process.stdout is not None
         if not self._process.stdout.readline():
-            raise Broken(f"node {self.place} does not start: {(self.home / 'stderr.txt').read_text()[-2000:]}")
+            raise InvariantError(f"node {self.place} does not start: {(self.home / 'stderr.txt').read_text()[-2000:]}")
         config = load_config(self.home)
         run_info = json.loads(config.run_path.read_bytes())
         self._port = run_info["port"]
@@ -165,7 +165,7 @@ class NodeProcess:
                 response = connection.getresponse()
                 data = response.read()
                 if response.status >= 500:
-                    raise Broken(f"node {self.place} answered {response.status}: {data.decode()}")
+                    raise InvariantError(f"node {self.place} answered {response.status}: {data.decode()}")
                 return json.loads(data)
 
         return send() if self._places is None else self._places.at(self.place, send)
@@ -181,7 +181,7 @@ class NodeProcess:
     ) -> OperationId:
         """Sign an operation as `who` and submit it to the node; return its id once it is accepted.
 
-        Raise `Broken` if it is not accepted, and the exceptions of `ask`.
+        Raise `InvariantError` if it is not accepted, and the exceptions of `ask`.
 
         texts: its attachments.
         needs: the ids of operations to which it refers.
@@ -195,7 +195,7 @@ class NodeProcess:
         signed = Draft(council, who.device(), draft["depth"], deps, now, kind, body, contents).signed(who.device_seed())
         outcome = self.ask("POST", "/v1/operations", signed.encode(), "application/cbor")
         if outcome["state"] != "accepted":
-            raise Broken(f"node {self.place} did not take what it drafted itself: {outcome}")
+            raise InvariantError(f"node {self.place} did not take what it drafted itself: {outcome}")
         return signed.operation.id
 
     def died(self) -> str | None:
@@ -213,7 +213,7 @@ class NodeProcess:
         with contextlib.closing(Store(load_config(self.home).database_path)) as store:
             outcomes = trio.run(CouncilService(store, lambda: 0, bytes(32)).submit, envelopes)
         if not all(isinstance(outcome, Accepted) for outcome in outcomes):
-            raise Broken(f"the council does not begin at node {self.place}: {outcomes}")
+            raise InvariantError(f"the council does not begin at node {self.place}: {outcomes}")
 
     @property
     def pid(self) -> int:
@@ -226,7 +226,7 @@ class NodeProcess:
         for line in Path(f"/proc/{self.pid}/status").read_text().splitlines():
             if line.startswith("VmRSS:"):
                 return int(line.split()[1]) * 1024
-        raise Broken("the process is not there")
+        raise InvariantError("the process is not there")
 
 
 def _named(code: int) -> str:

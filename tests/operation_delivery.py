@@ -17,7 +17,7 @@ from protocol.council.operations.annotations import Hide, SayInApp, Undertake
 from protocol.council.voting.ballot import Ballot
 from protocol.log.operation import Envelope
 
-__all__ = ["closure", "deliver", "kept_true", "meet", "portrait"]
+__all__ = ["assert_consistent", "build_replica", "closure", "comparable_state", "deliver"]
 
 
 def deliver(council: Council, envelopes: Iterable[Envelope], *, verified: bool = True) -> dict[bytes, InsertOutcome]:
@@ -41,7 +41,7 @@ def deliver(council: Council, envelopes: Iterable[Envelope], *, verified: bool =
     return outcomes
 
 
-def meet(founding: Envelope, envelopes: Iterable[Envelope] = (), *, verified: bool = True) -> Council:
+def build_replica(founding: Envelope, envelopes: Iterable[Envelope] = (), *, verified: bool = True) -> Council:
     """Return a new copy of a council, created from its founding operation, that has received these operations.
 
     verified: whether their signatures were checked before.
@@ -65,7 +65,7 @@ def closure(envelopes: Sequence[Envelope], tips: Iterable[bytes]) -> list[Envelo
     return [envelope for envelope in envelopes if envelope.operation.id in seen]
 
 
-def kept_true(council: Council) -> None:
+def assert_consistent(council: Council) -> None:
     """Assert that the data that a council updates step by step equals the same data computed from scratch."""
     undertaken = [posting.body.on for posting in council.beside.said.values() if isinstance(posting.body, Undertake)]
     assert council.beside.undertaken == Counter(undertaken)
@@ -133,9 +133,9 @@ def _describe_ballot(ballot: Ballot) -> dict[str, Any]:
     }
 
 
-def portrait(council: Council) -> dict[str, Any]:
+def comparable_state(council: Council) -> dict[str, Any]:
     """Return the part of a council's state that must be equal in all councils that have received the same operations."""
-    kept_true(council)
+    assert_consistent(council)
     dag = council.dag
     rows = dag.kept_rows()
     kept = [dag.ids[row] for row in rows]

@@ -13,7 +13,7 @@ from node import features as node_features
 from node.web import static_files
 from protocol.council.operations.kinds import OPERATION_KINDS
 
-__all__ = ["Button", "buttons", "links", "signs"]
+__all__ = ["Button", "find_buttons", "find_links", "signs"]
 
 _DEFINITION = re.compile(r"^(?:export )?(?:async )?(?:const|let|function)\*? (\w+)", re.MULTILINE)
 _IMPORT = re.compile(r'^import \{([^}]*)\} from "\./(\w+)\.js"', re.MULTILINE)
@@ -54,7 +54,7 @@ class _FormParser(HTMLParser):
             self.found.append(last._replace(about=last.about | about))
 
 
-def buttons(html: str, address: str) -> list[Button]:
+def find_buttons(html: str, address: str) -> list[Button]:
     """Return the buttons in the HTML of the page at `address`."""
     parser = _FormParser(address)
     parser.feed(html)
@@ -102,6 +102,6 @@ def _collect_reachable_kinds(
     return {kind for function in visited for kind in kinds[function]}
 
 
-def links(html: str, path: str) -> set[str]:
+def find_links(html: str, path: str) -> set[str]:
     """Return a page's links to other pages of the same council, without their common prefix `path`."""
     return {unescape(one) for one in re.findall(rf'href="{re.escape(path)}([^"#]*)', html)}

@@ -21,11 +21,11 @@ from node.web.visits import Hall
 from protocol.ids import format_operation_id
 from tests.small_councils import Person, World, seed, wire
 
-__all__ = ["Opened", "opened"]
+__all__ = ["PageClient", "open_pages"]
 
 
 @dataclass
-class Opened:
+class PageClient:
     """A node in this process whose pages a test reads without a browser.
 
     world: the council that the pages show.
@@ -120,7 +120,7 @@ class Opened:
 
 
 @asynccontextmanager
-async def opened(home: Path, world: World) -> AsyncIterator[Opened]:
+async def open_pages(home: Path, world: World) -> AsyncIterator[PageClient]:
     """Open the web pages of a council on a node of its own, whose clock shows the time of the test's council."""
     keys = NodeKeys(seed("node", "hall"), seed("teller", "elsewhere"))
     async with node_at(home, keys=keys, clock=lambda: world.clock) as node:
@@ -129,7 +129,7 @@ async def opened(home: Path, world: World) -> AsyncIterator[Opened]:
             node.service, node.peer_connections, node.teller, node.carrier, node.keys, node.config, 0, node.started_at, node.clock, node.arrival_counts, sign_in_links,
         )  # fmt: skip
         hall = Hall(local, HallAddress.for_localhost(1), sign_in_links)
-        client = Opened(hall, node, world, build_application(hall))
+        client = PageClient(hall, node, world, build_application(hall))
         await client.hears()
         yield client
         assert not node.arrival_counts.faults.counts["features"], node.arrival_counts.faults.latest

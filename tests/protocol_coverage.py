@@ -20,7 +20,7 @@ from xdist.workermanage import WorkerController
 
 from node.gc_pause import paused_gc
 
-__all__ = ["Probes", "told"]
+__all__ = ["CoverageTracker", "summarize_coverage"]
 
 _PACKAGES = ("council", "counting", "documents", "light_client", "log", "parsing", "secret_ballots", "tellers")
 MEASURED = (
@@ -40,7 +40,7 @@ UNREACHABLE = [
 ]
 
 
-class Probes:
+class CoverageTracker:
     """Measures which lines and branches of `package` run. None of its modules may have been imported before."""
 
     def __init__(self, package: str) -> None:
@@ -55,10 +55,10 @@ class Probes:
         return json.dumps(self._probes.get_coverage())
 
 
-def told(reached: str) -> tuple[bool, str]:
+def summarize_coverage(reached: str) -> tuple[bool, str]:
     """Return whether the tests reached all code of `protocol/`, and a message that says so.
 
-    reached: the JSON report from `Probes.reached`.
+    reached: the JSON report from `CoverageTracker.reached`.
     """
     coverage = json.loads(reached)
     total = coverage["summary"]
@@ -77,7 +77,7 @@ class _MeasuringPlugin:
 
     def __init__(self, send_report: Callable[[str], None]) -> None:
         self._send_report = send_report
-        self._probes = Probes("protocol")
+        self._probes = CoverageTracker("protocol")
         self._reached: str | None = None
 
     @pytest.hookimpl(wrapper=True)
@@ -101,7 +101,7 @@ class _ReportingPlugin:
         self._text = "What the tests reach is not known, since the worker that measures it broke off: run them again."
 
     def hear(self, reached: str) -> None:
-        self._complete, self._text = told(reached)
+        self._complete, self._text = summarize_coverage(reached)
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_testnodedown(self, node: WorkerController) -> None:

@@ -18,10 +18,10 @@ from protocol.ids import Membership
 from protocol.log.operation import Content, Envelope
 from protocol.tellers.agreement_steps import Timeouts
 
-from .operation_delivery import meet
+from .operation_delivery import build_replica
 from .small_councils import Person, Teller, World, seed, small_charter
 
-__all__ = ["HALLS", "NAMES", "SITES", "Village", "pick"]
+__all__ = ["HALLS", "NAMES", "SITES", "RandomCouncil", "pick"]
 
 T = TypeVar("T")
 
@@ -71,7 +71,7 @@ _KINDS: Final = {
 _LISTS: Final = (*_KINDS.values(), "version")
 
 
-class Alert:
+class PunctualWitness:
     """A stub for a teller's node that received every operation in time and is in contact with all other tellers."""
 
     def received(self, operation: bytes) -> int | None:
@@ -82,7 +82,7 @@ class Alert:
 
 
 @dataclass
-class Village:
+class RandomCouncil:
     """A random council with three copies, the `sites`. pool: every operation that was written, including refused ones."""
 
     rules: str = "folkmoot/1"
@@ -105,12 +105,12 @@ class Village:
     def __post_init__(self) -> None:
         log = _build_initial_log(self.rules)
         self.world = World(charter=_build_charter(self.rules))
-        self.sites = [meet(log[0], log) for _ in range(SITES)]
+        self.sites = [build_replica(log[0], log) for _ in range(SITES)]
         self.here = [log[1:] for _ in range(SITES)]
         for hall in HALLS:
             teller = Teller(hall)
             self.duties[hall] = BallotTasks(
-                self.sites[0], teller.seed, teller.key, Alert(), Timeouts(), seed("nonces", hall)
+                self.sites[0], teller.seed, teller.key, PunctualWitness(), Timeouts(), seed("nonces", hall)
             )
         for name in NAMES:
             for number in range(3):

@@ -11,12 +11,23 @@ from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Envelope
 
-from .attacks.councils import forge, new_tellers
-from .federations import VALLEY, application, commune, decide, mandate, pack, parent_of, roll_bytes, seals, shown
+from .attacks.councils import forge_epoch, new_tellers
+from .federations import (
+    VALLEY,
+    build_application,
+    build_mandate,
+    decide,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    pack_epochs,
+    pack_seals,
+    roll_bytes,
+)
 from .random_councils import pick
 from .small_councils import Person, Teller, World, seed
 
-__all__ = ["ACTS", "Act", "Valley", "happen"]
+__all__ = ["ACTS", "Act", "RandomFederation", "run_steps"]
 
 Act = tuple[int, int, int, int]
 """One step of a random federation: its index in `ACTS`, and three numbers that choose the details."""
@@ -25,14 +36,16 @@ Epochs = list[tuple[bytes, bytes, bytes | None]]
 
 
 @dataclass
-class Valley:
+class RandomFederation:
     """A random federation and two communes.
 
     pool: every operation that was written in the federation, including refused ones.
     """
 
-    parent: World = field(default_factory=lambda: parent_of(visibility="seats"))
-    children: list[tuple[World, list[Person]]] = field(default_factory=lambda: [commune("mill"), commune("barn")])
+    parent: World = field(default_factory=lambda: found_parent(visibility="seats"))
+    children: list[tuple[World, list[Person]]] = field(
+        default_factory=lambda: [found_test_commune("mill"), found_test_commune("barn")]
+    )
     pool: dict[bytes, Envelope] = field(default_factory=dict)
     asked: list[tuple[bytes, int]] = field(default_factory=list)
     """The id of each application to join the federation, with the number of the commune that applied."""
@@ -89,15 +102,15 @@ class Valley:
             self.put(self.parent.teller.seal(self.parent.council, record))
 
 
-def happen(acts: Sequence[Act]) -> Valley:
+def run_steps(acts: Sequence[Act]) -> RandomFederation:
     """Create a random federation, and take these steps in it, one after the other."""
-    valley = Valley()
+    valley = RandomFederation()
     for act, who, what, how in acts:
         ACTS[act % len(ACTS)](valley, who, what, how)
     return valley
 
 
-def _decide_in_commune(valley: Valley, who: int, what: int, how: int) -> None:
+def _decide_in_commune(valley: RandomFederation, who: int, what: int, how: int) -> None:
     """Let a commune decide to join or leave the federation, or to change its delegates or tellers.
 
     who, what, how: random numbers that choose the commune and the decision.
@@ -110,7 +123,7 @@ def _decide_in_commune(valley: Valley, who: int, what: int, how: int) -> None:
         {"kind": "join", "parent": seed("elsewhere", what)},
     ]
     if how % 8 in (3, 4):
-        effects = [mandate(child, valley.parent, pick(people, what), pick(people, who), device=5 + what % 2)]
+        effects = [build_mandate(child, valley.parent, pick(people, what), pick(people, who), device=5 + what % 2)]
     elif how % 8 == 5:
         effects = [{"kind": "recall", "parent": valley.parent.council.id, "person": pick(people, what).key}]
     effect, hall = pick(effects, how), Teller(f"hall {what % 3}")
@@ -121,41 +134,43 @@ def _decide_in_commune(valley: Valley, who: int, what: int, how: int) -> None:
         child.tellers = (hall,)
 
 
-def _apply_for_seat(valley: Valley, who: int, what: int, how: int) -> None:
+def _apply_for_seat(valley: RandomFederation, who: int, what: int, how: int) -> None:
     child, _ = valley.children[who % 2]
-    request = application(child)
+    request = build_application(child)
     parts = [content.data for content in request["contents"]]
     author = VALLEY[what % 4].device_seed() if what % 7 else valley.parent.teller.seed
     valley.asked.append((valley.write(author, "seat.apply", request["body"], parts=parts, old=how), who % 2))
 
 
-def _grant_seat(valley: Valley, who: int, what: int, how: int) -> None:
+def _grant_seat(valley: RandomFederation, who: int, what: int, how: int) -> None:
     if valley.asked:
         seat_id, _ = pick(valley.asked, what)
         valley.decide({"kind": "seat", "application": seat_id}, seat_id)
 
 
-def _carry_next_epochs(valley: Valley, who: int, what: int, how: int) -> None:
+def _carry_next_epochs(valley: RandomFederation, who: int, what: int, how: int) -> None:
     if valley.asked:
         seat_id, number = pick(valley.asked, what)
         seat = valley.parent.council.head.seats.get(seat_id)
         start = 1 if seat is None else seat.number + 1
-        _submit_epochs(valley, seat_id, shown(valley.children[number][0])[start - 1 :][: 1 + who % 4], who, how)
+        _submit_epochs(valley, seat_id, epochs_from(valley.children[number][0])[start - 1 :][: 1 + who % 4], who, how)
 
 
-def _submit_epochs(valley: Valley, seat_id: bytes, epochs: Epochs, who: int, how: int) -> None:
+def _submit_epochs(valley: RandomFederation, seat_id: bytes, epochs: Epochs, who: int, how: int) -> None:
     authors = [VALLEY[0].device_seed(), seed("node", "mill 0"), seed("node", "barn 0"), seed("node", "hall 1")]
     body: dict[str, Any] = {"seat": seat_id, "epochs": 0}
     needs: tuple[bytes, ...] = ()
     if how % 5 == 4 and valley.carried:
         body["after"] = pick([seat_id, *valley.carried], who)
         needs = (body["after"],)
-    valley.carried.append(valley.write(pick(authors, who), "seat.carry", body, *needs, parts=(pack(epochs),), old=how))
+    valley.carried.append(
+        valley.write(pick(authors, who), "seat.carry", body, *needs, parts=(pack_epochs(epochs),), old=how)
+    )
     if valley.carried[-1] not in valley.parent.council:
         valley.carried.pop()
 
 
-def _submit_irregular_epoch(valley: Valley, who: int, what: int, how: int) -> None:
+def _submit_irregular_epoch(valley: RandomFederation, who: int, what: int, how: int) -> None:
     """Let a commune's tellers sign an invalid state of it, or let its members replace them.
 
     who, what, how: random numbers that choose the commune and the details.
@@ -174,11 +189,11 @@ def _submit_irregular_epoch(valley: Valley, who: int, what: int, how: int) -> No
         if seat_id in valley.parent.council.head.seats and how % 5:
             valley.decide({"kind": "believe", "seat": seat_id, "epoch": record.digest})
         return
-    lie = forge(child, [{"kind": "part", "parent": valley.parent.council.id if how % 3 else seed("x", how)}]).data
-    _submit_epochs(valley, seat_id, [(lie, seals(lie, *child.tellers), None)], who, 0)
+    lie = forge_epoch(child, [{"kind": "part", "parent": valley.parent.council.id if how % 3 else seed("x", how)}]).data
+    _submit_epochs(valley, seat_id, [(lie, pack_seals(lie, *child.tellers), None)], who, 0)
 
 
-def _rule(valley: Valley, who: int, what: int, how: int) -> None:
+def _rule(valley: RandomFederation, who: int, what: int, how: int) -> None:
     if valley.asked:
         seat_id, _ = pick(valley.asked, what)
         if how % 4 == 3:
@@ -187,7 +202,7 @@ def _rule(valley: Valley, who: int, what: int, how: int) -> None:
             valley.decide({"kind": "suspend", "seat": seat_id, "suspended": how % 2 == 0})
 
 
-def _sign_epoch(valley: Valley, who: int, what: int, how: int) -> None:
+def _sign_epoch(valley: RandomFederation, who: int, what: int, how: int) -> None:
     council = valley.parent.council
     if how % 3 == 2:
         ids = list(council.dag.rows)
@@ -197,7 +212,7 @@ def _sign_epoch(valley: Valley, who: int, what: int, how: int) -> None:
         valley.epoch()
 
 
-ACTS: Final[tuple[Callable[[Valley, int, int, int], None], ...]] = (
+ACTS: Final[tuple[Callable[[RandomFederation, int, int, int], None], ...]] = (
     _decide_in_commune,
     _decide_in_commune,
     _apply_for_seat,

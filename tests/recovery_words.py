@@ -9,7 +9,7 @@ SEED: Final = bytes(range(32, 64))
 WORDS: Final = seed_to_words(SEED).split()
 
 
-def bare(text: str) -> str:
+def to_plain_capitals(text: str) -> str:
     """Return recovery words in capitals without accents, as many people write on paper."""
     return "".join(char for char in unicodedata.normalize("NFD", text.upper()) if not unicodedata.combining(char))
 
@@ -31,7 +31,7 @@ RIGHT: Final[dict[str, str]] = {
     "numbers": " ".join(map(str, seed_to_numbers(SEED))),
     "numbers in order": "\n".join(f"{place}: {one}" for place, one in enumerate(seed_to_numbers(SEED), 1)),
     **{language: seed_to_words(SEED, language) for language in LANGUAGES},
-    **{f"{language}, bare": bare(seed_to_words(SEED, language)) for language in LANGUAGES},
+    **{f"{language}, bare": to_plain_capitals(seed_to_words(SEED, language)) for language in LANGUAGES},
     **{
         f"{language}, four letters": " ".join(w[:4] for w in seed_to_words(SEED, language).split())
         for language in LANGUAGES

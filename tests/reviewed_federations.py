@@ -6,11 +6,11 @@ from protocol.council.federation.reviews import list_open_questions
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.reviews import compute_question_id
 
-from .attacks.councils import again
-from .endorsing_federations import WINDOW, Assembly, assembly, hamlet
-from .operation_delivery import portrait
+from .attacks.councils import copy_council
+from .endorsing_federations import WINDOW, TieredWorld, found_commune, found_federation
+from .operation_delivery import comparable_state
 
-__all__ = ["SPAN", "Checked"]
+__all__ = ["SPAN", "ReviewedFederation"]
 
 SPAN: Final = 2 * WINDOW
 """The minimum time, in seconds, that member councils have when they are asked again to endorse a text that a coalition
@@ -18,14 +18,14 @@ has reviewed.
 """
 
 
-class Checked:
+class ReviewedFederation:
     """A federation of two communes and a coalition, which may ask two questions about each text that it reviews."""
 
     def __init__(self, **more: Any) -> None:
-        self.coalition = hamlet("civic")
+        self.coalition = found_commune("civic")
         check = {"council": format_operation_id(self.coalition.id), "stay": SPAN, "questions": 2}
-        communes = (hamlet("mill"), hamlet("barn"))
-        self.top: Assembly = assembly(*communes, self.coalition, **{"check": check, **more})
+        communes = (found_commune("mill"), found_commune("barn"))
+        self.top: TieredWorld = found_federation(*communes, self.coalition, **{"check": check, **more})
 
     @property
     def seat(self) -> Membership:
@@ -35,7 +35,7 @@ class Checked:
     def state(self) -> Any:
         """The federation's state, which must be the same for every node that receives its log."""
         council = self.top.world.council
-        assert portrait(again(self.top.world)) == portrait(council)
+        assert comparable_state(copy_council(self.top.world)) == comparable_state(council)
         return council.head
 
     def says(self, kind: str, subject: bytes, text: str) -> dict[str, Any]:

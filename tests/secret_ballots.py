@@ -10,11 +10,11 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.log.operation import Content
 from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
-from tests.attacks.councils import Hall, membership
+from tests.attacks.councils import QuorumWorld, membership
 from tests.small_councils import Person, Teller, World, small_charter
-from tests.vectors.council_histories import OnTime
+from tests.vectors.council_histories import PunctualWitness
 
-__all__ = ["CHANCE", "RULES", "MemoryKeys", "SecretCouncil", "sealed"]
+__all__ = ["CHANCE", "RULES", "MemoryKeys", "SecretCouncil", "encrypt_vote"]
 
 RULES: Final = [FIRST_RULES, SECRET_RULES]
 CHANCE: Final = Random("secret ballots").randrange
@@ -48,7 +48,7 @@ class MemoryKeys:
         return not self.alone
 
 
-def sealed(ballot: Ballot, voter: bytes, choice: Any, chance: Any = CHANCE) -> bytes:
+def encrypt_vote(ballot: Ballot, voter: bytes, choice: Any, chance: Any = CHANCE) -> bytes:
     """Return an encrypted vote, as a voter's program creates it. voter: her membership.
 
     chance: the source of randomness.
@@ -71,7 +71,7 @@ class SecretCouncil:
         self.chance = chance
         halls = tuple(Teller(f"hall {number}") for number in range(TELLER_PROFILES[profile].n))
         terms = {"durations": {"discussion": 0, "notice": 0}, "tellers": profile, "rules": rules, **charter}
-        self.world: World = Hall(charter=small_charter(**terms), tellers=halls)
+        self.world: World = QuorumWorld(charter=small_charter(**terms), tellers=halls)
         self.people = [self.world.founder, *map(Person, others)]
         if others:
             invitation = self.world.invite(self.people[0], uses=len(others))
@@ -90,7 +90,7 @@ class SecretCouncil:
 
     def start(self, number: int) -> TellerTasks:
         """Return the tasks of the teller with this number, as if its node had just started."""
-        return TellerTasks(self.council, self.world.tellers[number].seed, OnTime(), keys=self.keys[number])
+        return TellerTasks(self.council, self.world.tellers[number].seed, PunctualWitness(), keys=self.keys[number])
 
     def run(self, seconds: int, *tellers: int, until: str = "") -> None:
         """Let the tellers with these numbers, or all of them, do their tasks for this many seconds.
@@ -136,7 +136,7 @@ class SecretCouncil:
 
     def vote(self, ballot: Ballot, who: Person, choice: Any, **more: Any) -> bytes:
         """Encrypt a vote and cast it as `who`; return the operation's id. more: other fields of the vote."""
-        part = sealed(ballot, membership(self.world, who), choice, self.chance)
+        part = encrypt_vote(ballot, membership(self.world, who), choice, self.chance)
         return self.hand_in(ballot, who, part, **more)
 
     def hand_in(self, ballot: Ballot, who: Person, part: bytes, **more: Any) -> bytes:

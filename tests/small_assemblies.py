@@ -9,17 +9,17 @@ from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership
 from tests.attacks.councils import membership
-from tests.pages.halls import admitted
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
-from tests.vectors.council_histories import OnTime, tell
+from tests.vectors.council_histories import PunctualWitness, run_tellers
 
-__all__ = ["ADA", "BEN", "CYD", "DAY", "DOV", "MINUTE", "GathersNow"]
+__all__ = ["ADA", "BEN", "CYD", "DAY", "DOV", "MINUTE", "AssemblyCouncil"]
 
 ADA, BEN, CYD, DOV = Person("Ada"), Person("Ben"), Person("Cyd"), Person("Dov")
 MINUTE, DAY = 60_000, 86_400_000
 
 
-class GathersNow:
+class AssemblyCouncil:
     """A council of four with an assembly. Its clock stands just before the beginning."""
 
     def __init__(self, kind: str = "coop-de", counts: Counted = "heads", **changed: Any) -> None:
@@ -30,8 +30,8 @@ class GathersNow:
         charter = small_charter("Mill House", durations=durations, rules=known, assembly=rules, **shares)
         self.world = World(ADA, charter, named=True)
         for who in (BEN, CYD, DOV):
-            admitted(self.world, who, [ADA, BEN][: len(self.world.council.head.members)])
-        self.tellers = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+            admit_member(self.world, who, [ADA, BEN][: len(self.world.council.head.members)])
+        self.tellers = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness())]
 
     def member(self, who: Person) -> Membership:
         return Membership(membership(self.world, who))
@@ -59,7 +59,7 @@ class GathersNow:
 
     def wait(self, span: int) -> None:
         """Let some ms pass, in which the teller does what is due."""
-        tell(self.world, self.tellers, -(-span // 1000))
+        run_tellers(self.world, self.tellers, -(-span // 1000))
 
     def reach(self, call: bytes) -> None:
         """Move the clock to the beginning of an assembly."""

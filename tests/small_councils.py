@@ -81,10 +81,10 @@ class Teller:
         time: in ms.
         """
         signatures = [(self.key, sign_epoch(self.seed, record.digest))]
-        return carry(council, record, signatures, self.seed, deps, time)
+        return build_epoch_operation(council, record, signatures, self.seed, deps, time)
 
 
-def carry(
+def build_epoch_operation(
     council: Council,
     record: ComposedEpoch,
     signatures: list[tuple[bytes, bytes]],
@@ -329,7 +329,7 @@ class World:
         return self.say(who, "proposal.open", {"title": 0, "text": 1}, texts=(title, text))
 
 
-def refused(outcome: object) -> str:
+def broken_rule(outcome: object) -> str:
     """Return the rule that a refused operation broke. outcome: a `Refusal`, or something that has one."""
     refusal = getattr(outcome, "refusal", outcome)
     assert isinstance(refusal, Refusal), outcome

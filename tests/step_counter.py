@@ -7,20 +7,20 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
-__all__ = ["Effort", "effort"]
+__all__ = ["InstructionCount", "count_instructions"]
 
 
 @dataclass
-class Effort:
+class InstructionCount:
     """The number of bytecode instructions that the interpreter has executed in a block."""
 
     steps: int = 0
 
 
 @contextmanager
-def effort() -> Iterator[Effort]:
+def count_instructions() -> Iterator[InstructionCount]:
     """Count the bytecode instructions of all functions that are called within the block."""
-    counter = Effort()
+    counter = InstructionCount()
 
     def trace(frame: FrameType, event: str, _: Any) -> Any:
         frame.f_trace_lines, frame.f_trace_opcodes = False, True

@@ -5,9 +5,9 @@ from typing import Any
 from hypothesis import settings
 from hypothesis import strategies as st
 
-from .council_steps import STEPS, play
+from .council_steps import STEPS, play_steps
 
-__all__ = ["at_most", "letters", "orders", "steps", "texts", "values", "villages"]
+__all__ = ["letters", "limit_examples", "orders", "steps", "texts", "values", "villages"]
 
 letters = st.characters(exclude_categories=["Cs"])
 """All characters that UTF-8 can encode.
@@ -19,7 +19,7 @@ texts = st.text(letters, max_size=12)
 """Text that UTF-8 can encode."""
 
 
-def at_most(examples: int) -> settings:
+def limit_examples(examples: int) -> settings:
     """Limit a slow test to this many examples, even if the profile asks for more."""
     return settings(max_examples=min(examples, settings.default.max_examples))
 
@@ -42,5 +42,5 @@ steps = st.lists(
 )
 """Steps of a random council, as `tests.council_steps` describes them."""
 
-villages = steps.map(play)
+villages = steps.map(play_steps)
 """Random councils of the tests, each with every operation that was ever written in it."""

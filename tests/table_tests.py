@@ -9,10 +9,12 @@ from typing import Any
 
 import pytest
 
-__all__ = ["holds_for"]
+__all__ = ["for_each_row"]
 
 
-def holds_for(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Callable[..., None]], Callable[[], None]]:
+def for_each_row(
+    names: str | tuple[str, ...], rows: Iterable[Any]
+) -> Callable[[Callable[..., None]], Callable[[], None]]:
     """Turn a function into one test that calls it for each row of values. names: as in `pytest.mark.parametrize`.
 
     All rows run, even if some fail.

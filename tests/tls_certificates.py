@@ -3,10 +3,10 @@
 import subprocess
 from pathlib import Path
 
-__all__ = ["certified"]
+__all__ = ["create_certificate"]
 
 
-def certified(folder: Path, name: str) -> str:
+def create_certificate(folder: Path, name: str) -> str:
     """Create a self-signed certificate for a domain name in `folder`, and return it as PEM.
 
     If this is the folder in which a council's web server keeps its certificate, the server requests no other one.

@@ -10,17 +10,17 @@ from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, Verified
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import Envelope
 
-from .attacks.councils import founded
+from .attacks.councils import found_with_members
 from .federation_ballots import SIMPLE, YES
-from .federations import apply, carry_up, decide, mandate, shown
+from .federations import build_mandate, decide, deliver_epochs, epochs_from, submit_application
 from .small_councils import Person, Teller
-from .vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from .vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
-__all__ = ["Floor", "Tower", "followed"]
+__all__ = ["ChainLevel", "CouncilChain", "require_valid_trace"]
 
 
-class Floor:
-    """One council of a `Tower`: three people, its tellers, and the id under which the council below is a member of it.
+class ChainLevel:
+    """One council of a `CouncilChain`: three people, its tellers, and the id under which the council below is a member of it.
 
     halls: how many tellers.
     """
@@ -31,7 +31,7 @@ class Floor:
         low = {"admission": ["at_least", 1, 2], "adoption": ["at_least", 1, 2]}
         terms: dict[str, Any] = {"name": f"The {name}", "durations": {"notice": 0, "discussion": 0}, "thresholds": low}
         self.name = name
-        self.world, self.people = founded(*others, founder=Person(first), halls=tellers, **terms)
+        self.world, self.people = found_with_members(*others, founder=Person(first), halls=tellers, **terms)
         self.seat = b""
         """The seat of the council below."""
 
@@ -43,7 +43,7 @@ class Floor:
     @property
     def duties(self) -> list[TellerTasks]:
         """The tasks of the council's tellers, as if their nodes had just started."""
-        return [TellerTasks(self.world.council, teller.seed, OnTime()) for teller in self.world.tellers]
+        return [TellerTasks(self.world.council, teller.seed, PunctualWitness()) for teller in self.world.tellers]
 
     def load(self, id: bytes) -> Envelope:
         """Return the operation with this id in the council's log."""
@@ -54,26 +54,26 @@ class Floor:
         return (envelope for envelope in self.world.said if envelope.operation.id in step.voices)
 
 
-class Tower:
+class CouncilChain:
     """Several councils from the top down. Each is a member of the one above it, where Ben is its delegate."""
 
-    def __init__(self, *floors: Floor) -> None:
+    def __init__(self, *floors: ChainLevel) -> None:
         self.floors = floors
         for above, below in pairwise(floors):
             join = {"kind": "join", "parent": above.id}
             decide(below.world, below.people, join)
-            decide(below.world, below.people, mandate(below.world, above.world, below.people[1]))
-            above.seat = apply(above.world, above.people[0], below.world)
+            decide(below.world, below.people, build_mandate(below.world, above.world, below.people[1]))
+            above.seat = submit_application(above.world, above.people[0], below.world)
             effect = decide(above.world, above.people, {"kind": "seat", "application": above.seat}, above.seat)
             assert effect["kind"] == "seat", effect
 
-    def bring(self, above: Floor, below: Floor) -> None:
+    def bring(self, above: ChainLevel, below: ChainLevel) -> None:
         """Deliver the new signed decisions of the council `below` to the one above, and apply them there."""
         last_epoch = above.world.council.head.seats[above.seat].number
-        carry_up(above.world, above.people[0].device_seed(), above.seat, shown(below.world, last_epoch + 1))
+        deliver_epochs(above.world, above.people[0].device_seed(), above.seat, epochs_from(below.world, last_epoch + 1))
         assert above.world.epoch() is not None
 
-    def tells(self, above: Floor, ballot: bytes) -> None:
+    def tells(self, above: ChainLevel, ballot: bytes) -> None:
         """Report to a ballot in the council `above` how the council below it votes."""
         body = {"ballot": ballot, "seat": above.seat}
         above.world.insert(above.world.draft(above.people[0].device_seed(), "seat.tell", body, (ballot,)))
@@ -99,8 +99,8 @@ class Tower:
         """Let the people of the council `floors[place]` vote yes, and let its tellers count the ballot."""
         floor = self.floors[place]
         for person in floor.people:
-            cast_in(floor.world, ballot, person, "yes")
-        tell(floor.world, floor.duties, 1000)
+            cast_in_ballot(floor.world, ballot, person, "yes")
+        run_tellers(floor.world, floor.duties, 1000)
         assert floor.world.council.box.ballots[ballot].certified
 
     def legs(self, ballot: bytes) -> list[TraceLeg]:
@@ -142,7 +142,7 @@ class Tower:
         return Trace(1, TRACE_FORMAT, legs, own_vote.bare().encode())
 
 
-def followed(trace: Trace) -> VerifiedTrace:
+def require_valid_trace(trace: Trace) -> VerifiedTrace:
     """Return the verified form of a trace, the chain of votes that led to a decision; fail if it is not valid."""
     verified = verify_trace(trace)
     assert isinstance(verified, VerifiedTrace), verified

@@ -10,10 +10,20 @@ from pathlib import Path
 from typing import Any
 
 from node.api.schemas import CouncilLine
-from tests.clocks import Clock, moving
-from tests.homes import PASSPHRASE, PATIENCE, Done, Home, running
+from tests.clocks import Clock, use_clock
+from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 
-__all__ = ["MILL", "RUNS", "SECONDS", "SPANS", "WAIT", "Valley", "sits", "until", "valley_of"]
+__all__ = [
+    "MILL",
+    "RUNS",
+    "SECONDS",
+    "SPANS",
+    "WAIT",
+    "TwoComputers",
+    "join_federation",
+    "start_two_computers",
+    "wait_until",
+]
 
 SECONDS = ("--seconds", PATIENCE)
 WAIT = ("--wait", *SECONDS)
@@ -22,11 +32,11 @@ MILL = ("ana", "ben", "cleo")
 RUNS = "60s"
 """How long a ballot is open whose result a test waits for.
 
-No test waits that long: `Valley.look` makes time pass quickly.
+No test waits that long: `TwoComputers.look` makes time pass quickly.
 """
 
 
-class Valley:
+class TwoComputers:
     """The Mill, a council of Ana, Ben and Cleo at one computer, and two federations that Vera founded at another."""
 
     def __init__(self, mill: Home, above: Home, clock: Clock) -> None:
@@ -36,11 +46,11 @@ class Valley:
         """Return the data folder that belongs to someone's computer."""
         return self.above if who.startswith("vera") else self.mill
 
-    def moot(self, who: str, *words: str) -> Done:
+    def moot(self, who: str, *words: str) -> CommandResult:
         """Run a `moot` command as this person. It signs something, and may fail."""
         return self.home(who).moot("--as", who, *words, passphrase=PASSPHRASE)
 
-    def sign(self, who: str, *words: str) -> Done:
+    def sign(self, who: str, *words: str) -> CommandResult:
         """Run a `moot` command as this person. It signs something, and must succeed."""
         done = self.moot(who, *words)
         assert done.code == 0, done.err
@@ -99,7 +109,7 @@ class Valley:
         """Wait until both computers show that the federation has received the latest decisions of the council Mill."""
         number = self.mill.moot("council", "show", "-c", "mill", "--json").json["epoch"]
         for home in (self.above, self.mill):
-            until(home, lambda home=home: self.seat(home)["epoch"] >= number)  # type: ignore[misc]  # mypy rejects lambda defaults
+            wait_until(home, lambda home=home: self.seat(home)["epoch"] >= number)  # type: ignore[misc]  # mypy rejects lambda defaults
 
     def seat(self, home: Home) -> Any:
         """Return the membership of the council Mill in the federation, as the computer with this data folder knows it."""
@@ -128,7 +138,7 @@ class Valley:
         return stands
 
 
-def until(home: Home, condition: Callable[[], bool]) -> None:
+def wait_until(home: Home, condition: Callable[[], bool]) -> None:
     """Wait until `condition`, which depends on operations that a node receives, returns True.
 
     home: the data folder of that node.
@@ -140,10 +150,10 @@ def until(home: Home, condition: Callable[[], bool]) -> None:
 def _wait_for_motion(home: Home, council: str, motion: str) -> None:
     """Wait until a motion of a council arrives at a computer, given by its data folder."""
     motions = ("motion", "list", "-c", council, "--all", "--json")
-    until(home, lambda: any(one["motion"] == motion for one in home.moot(*motions).json["motions"]))
+    wait_until(home, lambda: any(one["motion"] == motion for one in home.moot(*motions).json["motions"]))
 
 
-def sits(valley: Valley, child: str, parent: str, folder: Path, *who: str) -> None:
+def join_federation(valley: TwoComputers, child: str, parent: str, folder: Path, *who: str) -> None:
     """Make the council `child` a member of `parent`, one of Vera's federations.
 
     folder: where a file for the application is put. who: the child's members at Vera's computer; if there are none, the
@@ -158,20 +168,24 @@ def sits(valley: Valley, child: str, parent: str, folder: Path, *who: str) -> No
         if motion:  # otherwise the next member would make a second motion, and each would have one yes
             _wait_for_motion(valley.home(member), child, motion)
         motion = valley.sign(member, "seat", "join", invitation, "-c", child, "--json").json["motion"]
-    until(home, lambda: bool(home.moot("seat", "list", "-c", child, "--json").json["parents"]))
+    wait_until(home, lambda: bool(home.moot("seat", "list", "-c", child, "--json").json["parents"]))
     assert home.moot("seat", "apply", str(file), "-c", child).code == 0
     valley.sign("vera", "seat", "bring", str(file), "-c", parent)
     valley.sign("vera", "seat", "grant", child, "-c", parent, *WAIT)
 
 
 @contextmanager
-def valley_of(folder: Path, *charter: str) -> Iterator[Valley]:
+def start_two_computers(folder: Path, *charter: str) -> Iterator[TwoComputers]:
     """Start both computers, and make the council Mill a member of the federation The valley, but not of The region.
 
     charter: more options for founding these two federations.
     """
-    with moving() as clock, running(folder / "mill", clock) as mill, running(folder / "above", clock) as above:
-        valley = Valley(mill.home, above.home, clock)
+    with (
+        use_clock() as clock,
+        run_in_thread(folder / "mill", clock) as mill,
+        run_in_thread(folder / "above", clock) as above,
+    ):
+        valley = TwoComputers(mill.home, above.home, clock)
         above.home.person("vera")
         for name in (*MILL, "dora"):
             mill.home.person(name)
@@ -198,6 +212,6 @@ def valley_of(folder: Path, *charter: str) -> Iterator[Valley]:
                 *SPANS,
                 *charter,
             )
-        sits(valley, "mill", "valley", folder)
-        until(mill.home, lambda: len(mill.home.client().get("/v1/councils", list[CouncilLine])) == 2)
+        join_federation(valley, "mill", "valley", folder)
+        wait_until(mill.home, lambda: len(mill.home.client().get("/v1/councils", list[CouncilLine])) == 2)
         yield valley

@@ -6,7 +6,7 @@ from io import BytesIO
 from xml.sax.saxutils import escape
 from zipfile import ZIP_DEFLATED, ZipFile
 
-__all__ = ["ods", "packed", "sheet", "table", "xlsx"]
+__all__ = ["build_ods", "build_xlsx", "build_zip", "ods_sheet", "xlsx_sheet"]
 
 _MAIN = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
 _OFFICE = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
@@ -14,7 +14,7 @@ _PACKAGE = "http://schemas.openxmlformats.org/package/2006"
 _ODF = "urn:oasis:names:tc:opendocument:xmlns"
 
 
-def packed(parts: dict[str, str]) -> bytes:
+def build_zip(parts: dict[str, str]) -> bytes:
     """Return a ZIP archive of these texts, given by their paths in it."""
     data = BytesIO()
     with ZipFile(data, "w", ZIP_DEFLATED) as file:
@@ -23,7 +23,7 @@ def packed(parts: dict[str, str]) -> bytes:
     return data.getvalue()
 
 
-def sheet(rows: list[list[str | float]]) -> str:
+def xlsx_sheet(rows: list[list[str | float]]) -> str:
     """Return the XML of the rows of an .xlsx sheet, whose cells are numbers or texts."""
     lines = []
     for number, row in enumerate(rows, 1):
@@ -40,8 +40,8 @@ def sheet(rows: list[list[str | float]]) -> str:
     return "".join(lines)
 
 
-def xlsx(*sheets: str, hidden: tuple[int, ...] = (), before: str = "") -> bytes:
-    """Return an .xlsx file with these sheets, as written by `sheet`.
+def build_xlsx(*sheets: str, hidden: tuple[int, ...] = (), before: str = "") -> bytes:
+    """Return an .xlsx file with these sheets, as written by `xlsx_sheet`.
 
     hidden: the numbers of the hidden sheets, counted from 1.
     before: text to put before the XML of the first sheet.
@@ -75,10 +75,10 @@ def xlsx(*sheets: str, hidden: tuple[int, ...] = (), before: str = "") -> bytes:
         parts[f"xl/worksheets/sheet{number}.xml"] = (
             f'{head}<worksheet xmlns="{_MAIN}"><sheetData>{rows}</sheetData></worksheet>'
         )
-    return packed(parts)
+    return build_zip(parts)
 
 
-def table(rows: list[list[str | float]]) -> str:
+def ods_sheet(rows: list[list[str | float]]) -> str:
     """Return the XML of an .ods sheet's rows, followed by the empty rows that LibreOffice adds."""
     lines = []
     for row in rows:
@@ -101,11 +101,11 @@ def table(rows: list[list[str | float]]) -> str:
     return "".join(lines) + f'<table:table-row table:number-rows-repeated="1048000">{empty}</table:table-row>'
 
 
-def ods(*sheets: str) -> bytes:
-    """Return an .ods file with these sheets, as written by `table`."""
+def build_ods(*sheets: str) -> bytes:
+    """Return an .ods file with these sheets, as written by `ods_sheet`."""
     tables = "".join(f'<table:table table:name="Sheet{n}">{rows}</table:table>' for n, rows in enumerate(sheets, 1))
     kind = "application/vnd.oasis.opendocument.spreadsheet"
-    return packed(
+    return build_zip(
         {
             "mimetype": kind,
             "META-INF/manifest.xml": f'<manifest:manifest xmlns:manifest="{_ODF}:manifest:1.0">'

@@ -17,22 +17,22 @@ from protocol.ids import Membership
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from tests import small_councils
-from tests.operation_delivery import meet, portrait
-from tests.small_councils import Person, Teller, World, carry
+from tests.operation_delivery import build_replica, comparable_state
+from tests.small_councils import Person, Teller, World, build_epoch_operation
 
 __all__ = [
-    "Hall",
-    "again",
+    "QuorumWorld",
     "compare_orders",
-    "forge",
-    "founded",
+    "copy_council",
+    "forge_epoch",
+    "found_with_members",
+    "insert_signed_epoch",
     "leave",
     "membership",
     "new_tellers",
     "remove",
     "revoke",
     "sign_new_teller",
-    "signed",
 ]
 
 
@@ -42,7 +42,7 @@ versions pass other `rules` to it.
 """
 
 
-class Hall(World):
+class QuorumWorld(World):
     """A test council whose epochs are signed by exactly a quorum of its tellers."""
 
     def epoch(self) -> ComposedEpoch | None:
@@ -50,12 +50,14 @@ class Hall(World):
         if record is not None:
             serving = {teller.key for teller in self.council.head.tellers}
             quorum = TELLER_PROFILES[self.council.head.profile].q
-            outcome = signed(self, record, *[teller for teller in self.tellers if teller.key in serving][:quorum])
+            outcome = insert_signed_epoch(
+                self, record, *[teller for teller in self.tellers if teller.key in serving][:quorum]
+            )
             assert isinstance(outcome, InsertedOperation), outcome
         return record
 
 
-def founded(
+def found_with_members(
     *others: str,
     founder: Person = Person("Ada"),  # noqa: B008  # never mutated
     halls: tuple[Teller, ...] = (Teller("hall"),),
@@ -67,7 +69,7 @@ def founded(
     charter: terms of its charter.
     """
     profile = {1: "1", 3: "3-absence", 4: "4"}[len(halls)]
-    world = Hall(founder=founder, charter=small_charter(tellers=profile, **charter), tellers=halls)
+    world = QuorumWorld(founder=founder, charter=small_charter(tellers=profile, **charter), tellers=halls)
     people = [world.founder]
     for name in others:
         person = Person(name)
@@ -81,7 +83,7 @@ def membership(world: World, person: Person) -> Membership:
     return world.council.head.persons()[person.key]
 
 
-def again(world: World, said: list[Envelope] | None = None) -> Council:
+def copy_council(world: World, said: list[Envelope] | None = None) -> Council:
     """Return a second copy of the council, created from the same operations, or only from those in `said`."""
     council = Council.found(world.said[0])
     assert isinstance(council, Council)
@@ -90,7 +92,7 @@ def again(world: World, said: list[Envelope] | None = None) -> Council:
     return council
 
 
-def forge(
+def forge_epoch(
     world: World,
     effects: list[dict[str, Any]],
     after: EpochState | None = None,
@@ -110,7 +112,7 @@ def forge(
     return seal_epoch(state, heads, effects, state if after is None else after)
 
 
-def signed(world: World, record: ComposedEpoch, *tellers: Teller, round: int = 0) -> InsertOutcome:
+def insert_signed_epoch(world: World, record: ComposedEpoch, *tellers: Teller, round: int = 0) -> InsertOutcome:
     """Insert an epoch with the signatures of these tellers, and return the outcome.
 
     tellers: the signers, by default the council's first teller. The first of them writes the operation.
@@ -118,7 +120,7 @@ def signed(world: World, record: ComposedEpoch, *tellers: Teller, round: int = 0
     """
     by = tellers or (world.teller,)
     signatures = [(teller.key, sign_epoch(teller.seed, record.digest, round)) for teller in by]
-    return world.insert(carry(world.council, record, signatures, by[0].seed))
+    return world.insert(build_epoch_operation(world.council, record, signatures, by[0].seed))
 
 
 def new_tellers(council: Council, *tellers: Teller, profile: str = "1") -> TellersChange:
@@ -135,7 +137,7 @@ def sign_new_teller(world: World, *people: Person) -> Envelope:
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
     signatures = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
-    return carry(world.council, record, signatures, people[0].device_seed())
+    return build_epoch_operation(world.council, record, signatures, people[0].device_seed())
 
 
 def compare_orders(world: World, before: int, replacement: Envelope) -> set[str]:
@@ -147,11 +149,11 @@ def compare_orders(world: World, before: int, replacement: Envelope) -> set[str]
     """
     base = world.said[1:before]
     envelopes = list(takewhile(lambda envelope: envelope.operation.kind != "council.epoch", world.said[before:]))
-    expected = portrait(meet(world.said[0], [*base, replacement]))
+    expected = comparable_state(build_replica(world.said[0], [*base, replacement]))
     for count in range(1, len(envelopes) + 1):
-        council = meet(world.said[0], [*base, *envelopes[:count], replacement])
+        council = build_replica(world.said[0], [*base, *envelopes[:count], replacement])
         assert replacement.operation.id in council
-        assert portrait(council) == expected, envelopes[count - 1].operation.kind
+        assert comparable_state(council) == expected, envelopes[count - 1].operation.kind
     return {envelope.operation.kind.removeprefix("teller.") for envelope in envelopes}
 
 

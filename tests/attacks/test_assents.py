@@ -13,7 +13,7 @@ from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.small_councils import Person, World
 from tests.vectors.council_histories import decide
 
-from .councils import founded, leave, membership, remove, revoke
+from .councils import found_with_members, leave, membership, remove, revoke
 
 CHARTER = {"purpose": "something else"}
 
@@ -50,7 +50,7 @@ def second_device(world: World, who: Person) -> None:
 
 def test_a_motion_takes_effect_once() -> None:
     """A member is removed and admitted again. The same assents do not remove her a second time."""
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov")
     motion = remove(world, dov, ada, ben, cyd)
     first = world.epoch()
     assert first is not None
@@ -64,7 +64,7 @@ def test_a_motion_takes_effect_once() -> None:
 
 
 def test_assents_do_not_count_for_a_second_motion() -> None:
-    world, (ada, ben, cyd, _dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, _dov) = found_with_members("Ben", "Cyd", "Dov")
     one = amend(world, ada, purpose="one")
     two = amend(world, ben, purpose="two")
     for person in (ben, cyd):
@@ -78,7 +78,7 @@ def test_assents_do_not_count_for_a_second_motion() -> None:
 
 def test_a_removal_names_a_membership_not_a_person() -> None:
     """Two motions ask to remove a member. One succeeds, she is admitted again, and the other has no effect on her."""
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov")
     second_motion = world.move(ben, {"kind": "remove", "membership": membership(world, dov)})
     remove(world, dov, ada, ben, cyd)
     assert world.epoch() is not None
@@ -94,7 +94,7 @@ def test_a_removal_names_a_membership_not_a_person() -> None:
 
 def test_an_assent_does_not_count_for_a_later_membership() -> None:
     """A member agrees to a motion, is removed, and is admitted again. Her old agreement does not count."""
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov")
     motion = amend(world, ada, **CHARTER)
     world.assent(dov, motion)
     remove(world, dov, ada, ben, cyd)
@@ -104,7 +104,7 @@ def test_an_assent_does_not_count_for_a_later_membership() -> None:
 
 
 def test_assents_from_two_devices_count_once() -> None:
-    world, (ada, ben, _cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, _cyd) = found_with_members("Ben", "Cyd")
     second_device(world, ada)
     assert world.epoch() is not None
     motion = amend(world, ada, **CHARTER)
@@ -132,7 +132,7 @@ def test_assents_withheld_until_members_leave_are_too_old() -> None:
     """Two of five want a new charter. They keep the motion and their agreement to it secret until three members have
     left.
     """
-    world, (ada, ben, *others) = founded("Ben", "Cyd", "Dov", "Eva", durations={"motion_epochs": 3})
+    world, (ada, ben, *others) = found_with_members("Ben", "Cyd", "Dov", "Eva", durations={"motion_epochs": 3})
     old = tuple(world.council.heads())
     effect = {"kind": "charter", "charter": world.council.charter.data(), "replaces": world.council.charter.digest()}
     motion = world.draft(ada.device_seed(), "motion.move", {"effect": effect}, deps=old)
@@ -157,7 +157,7 @@ def test_assents_withheld_until_members_leave_are_too_old() -> None:
 
 def test_a_motion_lapses_after_the_number_of_epochs_in_the_charter() -> None:
     for epochs, met in ((2, True), (3, False)):
-        world, (ada, ben) = founded("Ben", durations={"motion_epochs": 3})
+        world, (ada, ben) = found_with_members("Ben", durations={"motion_epochs": 3})
         motion = amend(world, ada, **CHARTER)
         for n in range(epochs):
             assert elect(world, n, ada, ben) is not None
@@ -169,7 +169,7 @@ def test_one_member_cannot_make_a_motion_lapse() -> None:
     """A member who should be removed causes many changes of the council, but these do not shorten the time that the
     others have to agree.
     """
-    world, (ada, ben, eve) = founded("Ben", "Eve", durations={"motion_epochs": 3})
+    world, (ada, ben, eve) = found_with_members("Ben", "Eve", durations={"motion_epochs": 3})
     motion = remove(world, eve, ada)
     for n in range(9):
         world.say(eve, "member.return" if n % 2 else "member.absent", {})
@@ -183,7 +183,7 @@ def test_many_old_motions_lapse_over_several_epochs() -> None:
     """One member writes more motions than can lapse with one signed change of the council; the rest lapse with later
     ones.
     """
-    world, (ada, ben, _cyd) = founded("Ben", "Cyd", durations={"motion_epochs": 1})
+    world, (ada, ben, _cyd) = found_with_members("Ben", "Cyd", durations={"motion_epochs": 1})
     for _ in range(MAX_LAPSES + 50):
         amend(world, ben, **CHARTER)
     lapsed = []
@@ -198,7 +198,7 @@ def test_many_old_motions_lapse_over_several_epochs() -> None:
 
 
 def test_an_assent_by_a_device_that_was_revoked_does_not_count() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     second_device(world, ben)
     assert world.epoch() is not None
     motion = amend(world, ada, **CHARTER)
@@ -219,7 +219,7 @@ def test_an_assent_by_a_device_that_was_revoked_does_not_count() -> None:
 
 
 def test_a_backdated_assent_by_a_revoked_device_does_not_count() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     second_device(world, ben)
     assert world.epoch() is not None
     old = tuple(world.council.heads())
@@ -244,7 +244,7 @@ def test_a_backdated_assent_by_a_revoked_device_does_not_count() -> None:
 
 
 def test_withdrawn_assent_does_not_count_and_only_its_author_can_withdraw_it() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     motion = amend(world, ada, **CHARTER)
     assent = world.assent(ben, motion)
     world.say(cyd, "motion.withdraw", {"assent": assent}, (assent,))
@@ -262,7 +262,7 @@ def test_withdrawn_assent_does_not_count_and_only_its_author_can_withdraw_it() -
 
 
 def test_restoring_a_charter_does_not_revive_decided_motions() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     a = world.council.charter
     to_b = amend(world, ada, purpose="B")
     waiting = amend(world, ada, purpose="C")

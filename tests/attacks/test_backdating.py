@@ -5,9 +5,9 @@ from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
 from protocol.keys import derive_public_key
 from tests.operation_delivery import deliver
-from tests.small_councils import Invitation, Person, Teller, World, carry, refused, seed
+from tests.small_councils import Invitation, Person, Teller, World, broken_rule, build_epoch_operation, seed
 
-from .councils import again, forge, founded, membership, new_tellers, remove
+from .councils import copy_council, forge_epoch, found_with_members, membership, new_tellers, remove
 
 NAMES = ("Ben", "Cyd", "Dov", "Eva", "Fay", "Gus", "Hal")
 
@@ -34,7 +34,7 @@ def move_to_admit_puppets(world: World, count: int) -> list[bytes]:
 
 
 def test_a_founder_cannot_admit_fake_members_by_backdated_motions() -> None:
-    world, people = founded(*NAMES)
+    world, people = found_with_members(*NAMES)
     roll = set(world.council.head.members)
     motions = move_to_admit_puppets(world, 10)
     # All motions are valid: their author was in standing at epoch 0, where her assent was enough.
@@ -53,8 +53,8 @@ def test_a_backdated_epoch_that_admits_a_fake_member_is_a_rival() -> None:
 
     Nodes that have received the real one do not follow it.
     """
-    world, _ = founded(*NAMES)
-    early = again(world, world.said[:1])
+    world, _ = found_with_members(*NAMES)
+    early = copy_council(world, world.said[:1])
     before = world.council.digest()
     private_copy = World(charter=world.charter)  # the founder's own copy, as it was at the start
     puppet = Person("puppet")
@@ -81,14 +81,14 @@ def test_a_backdated_replacement_of_tellers_by_the_founder_is_a_rival() -> None:
 
     Her signature alone was enough then. Nodes that have received a later state of the council do not follow this one.
     """
-    world, _ = founded(*NAMES)
-    early = again(world, world.said[:1])
+    world, _ = found_with_members(*NAMES)
+    early = copy_council(world, world.said[:1])
     mine = Teller("mine")
     record = early.compose_replacement(new_tellers(early, mine))
     assert isinstance(record, ComposedEpoch)
     ada = world.founder
     signatures = [(ada.device(), sign_replacement(ada.device_seed(), record.digest))]
-    envelope = carry(world.council, record, signatures, ada.device_seed())
+    envelope = build_epoch_operation(world.council, record, signatures, ada.device_seed())
     assert isinstance(world.insert(envelope), RivalEpoch)
     assert [teller.key for teller in world.council.head.tellers] == [world.teller.key]
     # It would have been valid at its time, and still is for a node that has received nothing later.
@@ -100,8 +100,8 @@ def test_later_operations_do_not_make_a_node_follow_a_rival_epoch() -> None:
     """The tellers have signed two states of the council with the same number. Members who signed the second one write
     more operations. Each node still follows the state that it received first.
     """
-    world, people = founded(*NAMES)
-    at_seven = again(world)
+    world, people = found_with_members(*NAMES)
+    at_seven = copy_council(world)
     world.say(people[1], "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("on",))
     remove(world, people[7], *people[:6])
     epoch = world.epoch()
@@ -110,7 +110,7 @@ def test_later_operations_do_not_make_a_node_follow_a_rival_epoch() -> None:
     record = at_seven.compose_replacement(new_tellers(at_seven, Teller("rival")))
     assert isinstance(record, ComposedEpoch)
     signatures = [(p.device(), sign_replacement(p.device_seed(), record.digest)) for p in people[:6]]
-    rival = carry(at_seven, record, signatures, people[0].device_seed())
+    rival = build_epoch_operation(at_seven, record, signatures, people[0].device_seed())
     assert isinstance(world.insert(rival), RivalEpoch)
     for person in people[:7]:
         world.say(person, "merge", {})  # This builds on the epoch, even for those who signed its rival.
@@ -121,18 +121,18 @@ def test_later_operations_do_not_make_a_node_follow_a_rival_epoch() -> None:
 
 
 def test_an_accepted_operation_stays_after_its_author_is_removed() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     operation = world.say(cyd, "merge", {})
     world.say(ben, "merge", {})  # This builds on Cyd's operation.
     remove(world, cyd, ada, ben)
     assert world.epoch() is not None
     assert operation in world.council
     assert world.council.dag.is_kept(world.council.dag.rows[operation])
-    assert operation in again(world, [*world.said[:1], *sorted(world.said[1:], key=lambda e: e.operation.depth)])
+    assert operation in copy_council(world, [*world.said[:1], *sorted(world.said[1:], key=lambda e: e.operation.depth)])
 
 
 def test_a_backdated_assent_by_a_removed_member_does_not_count() -> None:
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov")
     old = tuple(world.council.heads())
     gone = membership(world, dov)
     motion = world.move(ada, {"kind": "remove", "membership": membership(world, cyd)})
@@ -156,8 +156,8 @@ def test_a_backdated_assent_by_a_removed_member_does_not_count() -> None:
 
 def test_an_epoch_that_restores_an_earlier_state_is_refused() -> None:
     """The teller signs a next state of the council that restores the first one, when the founder was the only member."""
-    world, _ = founded(*NAMES)
-    past = again(world, world.said[:1]).head
-    forged = forge(world, [], past, of=world.council.head)
+    world, _ = found_with_members(*NAMES)
+    past = copy_council(world, world.said[:1]).head
+    forged = forge_epoch(world, [], past, of=world.council.head)
     outcome = world.insert(world.teller.seal(world.council, forged))
-    assert refused(outcome) == "epoch-reasons"
+    assert broken_rule(outcome) == "epoch-reasons"

@@ -13,10 +13,10 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Malformed
 from protocol.keys import OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Content
-from tests.small_councils import Person, Teller, World, carry, refused
-from tests.table_tests import holds_for
+from tests.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
+from tests.table_tests import for_each_row
 
-from .councils import founded
+from .councils import found_with_members
 
 FOUR = (Teller("hall"), Teller("barn"), Teller("mill"), Teller("forge"))
 
@@ -32,7 +32,7 @@ def found_with_four_tellers() -> tuple[World, list[Person], ComposedEpoch]:
 
     Return it, its people, and the epoch (its next numbered state) that the tellers must sign.
     """
-    world, people = founded("Ben", halls=FOUR)
+    world, people = found_with_members("Ben", halls=FOUR)
     world.say(people[1], "member.absent", {})
     return world, people, compose_epoch(world)
 
@@ -53,7 +53,7 @@ def sign_record(record: ComposedEpoch, *tellers: Teller, round: int = 0) -> list
 
 def test_a_quorum_must_sign_in_one_round() -> None:
     world, _, record = found_with_four_tellers()
-    assert refused(insert_epoch(world, record, sign_record(record, *FOUR[:2]))) == "epoch-signatures"
+    assert broken_rule(insert_epoch(world, record, sign_record(record, *FOUR[:2]))) == "epoch-signatures"
     assert isinstance(insert_epoch(world, record, sign_record(record, *FOUR[:3], round=7), round=7), InsertedOperation)
 
 
@@ -64,10 +64,10 @@ def test_signatures_from_different_rounds_do_not_form_a_quorum() -> None:
     world, _, record = found_with_four_tellers()
     mixed = [pair for n, teller in enumerate(FOUR[:3]) for pair in sign_record(record, teller, round=n)]
     for round in range(4):
-        assert refused(insert_epoch(world, record, mixed, round=round)) == "epoch-signatures"
+        assert broken_rule(insert_epoch(world, record, mixed, round=round)) == "epoch-signatures"
     two = [*sign_record(record, *FOUR[:2], round=1), *sign_record(record, *FOUR[2:], round=2)]
     for round in (1, 2):
-        assert refused(insert_epoch(world, record, two, round=round)) == "epoch-signatures"
+        assert broken_rule(insert_epoch(world, record, two, round=round)) == "epoch-signatures"
 
 
 def test_a_teller_who_signs_twice_does_not_complete_a_quorum() -> None:
@@ -77,7 +77,7 @@ def test_a_teller_who_signs_twice_does_not_complete_a_quorum() -> None:
     parts = (Content(b"", record.data), Content(b"", twice))
     body = {"number": record.number, "record": 0, "signatures": 1}
     envelope = world.draft(FOUR[0].seed, "council.epoch", body, deps=record.basis, contents=parts)
-    assert refused(world.insert(envelope)) == "epoch-signatures"
+    assert broken_rule(world.insert(envelope)) == "epoch-signatures"
 
 
 def test_signatures_of_strangers_and_members_do_not_count() -> None:
@@ -85,7 +85,7 @@ def test_signatures_of_strangers_and_members_do_not_count() -> None:
     strangers = sign_record(record, Teller("stranger"), Teller("passer-by"))
     members = [(person.device(), sign_epoch(person.device_seed(), record.digest)) for person in people]
     assert (
-        refused(insert_epoch(world, record, [*sign_record(record, *FOUR[:2]), *strangers, *members]))
+        broken_rule(insert_epoch(world, record, [*sign_record(record, *FOUR[:2]), *strangers, *members]))
         == "epoch-signatures"
     )
     # Extra signatures are harmless if a quorum of tellers has signed.
@@ -106,12 +106,12 @@ def test_signatures_of_other_data_are_refused() -> None:
         bytes(64),
         b"",
     ):
-        assert refused(insert_epoch(world, record, [*good, (FOUR[2].key, last)])) == "epoch-signatures"
+        assert broken_rule(insert_epoch(world, record, [*good, (FOUR[2].key, last)])) == "epoch-signatures"
 
 
 def test_signatures_of_a_former_teller_are_refused() -> None:
     """The council has replaced its teller. The old one continues to sign states of the council."""
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     barn = Teller("barn")
     effect = {
         "kind": "tellers",
@@ -125,12 +125,16 @@ def test_signatures_of_a_former_teller_are_refused() -> None:
     record = compose_epoch(world)
     hall = sign_record(record, world.teller)
     for author in (ada.device_seed(), barn.seed):
-        assert refused(world.insert(carry(world.council, record, hall, author))) == "epoch-signatures"
-    assert refused(world.insert(carry(world.council, record, hall, world.teller.seed))) == "standing"
+        assert (
+            broken_rule(world.insert(build_epoch_operation(world.council, record, hall, author))) == "epoch-signatures"
+        )
+    assert (
+        broken_rule(world.insert(build_epoch_operation(world.council, record, hall, world.teller.seed))) == "standing"
+    )
     assert isinstance(world.insert(barn.seal(world.council, record)), InsertedOperation)
 
 
-@holds_for(
+@for_each_row(
     "data",
     [
         b"",

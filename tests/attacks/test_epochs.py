@@ -18,13 +18,13 @@ from protocol.council.membership.roll import Member
 from protocol.council.operation_outcomes import EpochEntered, InsertedOperation, RefusedOperation, WaitingOperation
 from protocol.ids import Membership
 from protocol.log.operation import Content, Draft, Envelope
-from tests.operation_delivery import deliver, portrait
-from tests.small_councils import Person, Teller, World, carry, refused
+from tests.operation_delivery import comparable_state, deliver
+from tests.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
 
-from .councils import again, forge, founded, remove, signed
+from .councils import copy_council, forge_epoch, found_with_members, insert_signed_epoch, remove
 
 
-def due(world: World) -> ComposedEpoch:
+def get_due_epoch(world: World) -> ComposedEpoch:
     """Return the epoch (the next numbered state of the council) that its teller should sign now."""
     record = world.council.compose()
     assert isinstance(record, ComposedEpoch)
@@ -33,10 +33,10 @@ def due(world: World) -> ComposedEpoch:
 
 def found_with_two_changes() -> tuple[World, list[Person]]:
     """Found a council whose tellers must sign two changes: a motion removes Dov, and Cyd has declared herself absent."""
-    world, people = founded("Ben", "Cyd", "Dov")
+    world, people = found_with_members("Ben", "Cyd", "Dov")
     world.say(people[2], "member.absent", {})
     remove(world, people[3], *people[:3])
-    assert len(due(world).effects) == 2
+    assert len(get_due_epoch(world).effects) == 2
     return world, people
 
 
@@ -44,17 +44,17 @@ def found_with_two_changes() -> tuple[World, list[Person]]:
 
 
 def test_an_epoch_without_any_reason_is_refused() -> None:
-    world, _ = founded("Ben")
-    before = portrait(world.council)
-    assert refused(signed(world, forge(world, []))) == "epoch-reasons"
-    assert portrait(world.council) == before
+    world, _ = found_with_members("Ben")
+    before = comparable_state(world.council)
+    assert broken_rule(insert_signed_epoch(world, forge_epoch(world, []))) == "epoch-reasons"
+    assert comparable_state(world.council) == before
 
 
 def test_an_admission_without_a_valid_reason_is_refused() -> None:
     """The only teller adds someone to the list of members, for an invented reason, for one that was already used, and
     for none.
     """
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     head = world.council.head
     eve = Person("Eve")
     member = Member(Membership(bytes(32)), eve.key, head.number + 1, frozenset({eve.device()}))
@@ -62,19 +62,22 @@ def test_an_admission_without_a_valid_reason_is_refused() -> None:
     used = next(effect for effect in world.council.branch.links[1].effects)
     effect = {"kind": "admit", "membership": member.membership, "person": eve.key, "device": eve.device()}
     for reason in ({}, {"reason": bytes(32)}, {"reason": used["reason"], "assents": used["assents"]}):
-        assert refused(signed(world, forge(world, [{**effect, **reason}], stuffed))) == "epoch-reasons"
-    assert refused(signed(world, forge(world, [], stuffed))) == "epoch-reasons"
+        assert (
+            broken_rule(insert_signed_epoch(world, forge_epoch(world, [{**effect, **reason}], stuffed)))
+            == "epoch-reasons"
+        )
+    assert broken_rule(insert_signed_epoch(world, forge_epoch(world, [], stuffed))) == "epoch-reasons"
     assert world.council.head == head
 
 
 def test_an_epoch_that_omits_a_reason_is_refused() -> None:
     world, _ = found_with_two_changes()
-    complete = due(world)
+    complete = get_due_epoch(world)
     for omitted in range(2):
         effects = [dict(effect) for n, effect in enumerate(complete.effects) if n != omitted]
-        assert refused(signed(world, forge(world, effects, complete.state))) == "epoch-reasons"
-        assert refused(signed(world, forge(world, effects))) == "epoch-reasons"
-    assert isinstance(signed(world, complete), InsertedOperation)
+        assert broken_rule(insert_signed_epoch(world, forge_epoch(world, effects, complete.state))) == "epoch-reasons"
+        assert broken_rule(insert_signed_epoch(world, forge_epoch(world, effects))) == "epoch-reasons"
+    assert isinstance(insert_signed_epoch(world, complete), InsertedOperation)
 
 
 @pytest.mark.parametrize(
@@ -90,50 +93,53 @@ def test_an_epoch_that_omits_a_reason_is_refused() -> None:
 )
 def test_an_epoch_with_changed_effects_is_refused(change: Callable[[list[dict[str, Any]]], None]) -> None:
     world, _ = found_with_two_changes()
-    whole = due(world)
+    whole = get_due_epoch(world)
     effects = [dict(effect) for effect in whole.effects]
     change(effects)
-    assert refused(signed(world, forge(world, effects, whole.state))) == "epoch-reasons"
+    assert broken_rule(insert_signed_epoch(world, forge_epoch(world, effects, whole.state))) == "epoch-reasons"
 
 
 @pytest.mark.parametrize("field", ["roll", "charter", "tellers", "council", "version", "more"])
 def test_a_record_with_a_changed_field_is_refused(field: str) -> None:
     world, _ = found_with_two_changes()
-    record = due(world)
+    record = get_due_epoch(world)
     data = decode(record.data, len(record.data))
     data[field] = 2 if field == "version" else bytes(32)
     changed = replace(record, data=encode(data))
-    assert refused(signed(world, changed)) in {"epoch-reasons", "epoch-record"}
+    assert broken_rule(insert_signed_epoch(world, changed)) in {"epoch-reasons", "epoch-record"}
 
 
 def test_an_epoch_with_a_reason_outside_its_basis_is_refused() -> None:
     """An epoch (a signed state of the council) may only apply operations on which it builds. Later ones wait for the
     next epoch.
     """
-    world, people = founded("Ben", "Cyd")
+    world, people = found_with_members("Ben", "Cyd")
     world.say(people[2], "member.absent", {})
-    early = due(world)
+    early = get_due_epoch(world)
     world.say(people[1], "member.absent", {})
-    whole = due(world)
+    whole = get_due_epoch(world)
     effects = [dict(effect) for effect in whole.effects]
-    assert refused(signed(world, forge(world, effects, whole.state, basis=early.basis))) == "epoch-reasons"
-    assert isinstance(signed(world, early), InsertedOperation)
-    assert [effect["kind"] for effect in due(world).effects] == ["absent"]
+    assert (
+        broken_rule(insert_signed_epoch(world, forge_epoch(world, effects, whole.state, basis=early.basis)))
+        == "epoch-reasons"
+    )
+    assert isinstance(insert_signed_epoch(world, early), InsertedOperation)
+    assert [effect["kind"] for effect in get_due_epoch(world).effects] == ["absent"]
 
 
 def test_a_lying_teller_can_delay_a_decision_but_not_omit_it() -> None:
     """A teller can ignore the newest operations for a while, but a decision takes effect as soon as a signed state
     builds on it.
     """
-    world, people = founded("Ben", "Cyd")
+    world, people = found_with_members("Ben", "Cyd")
     old = tuple(world.council.heads())
     motion = remove(world, people[2], *people[:2])
     aside = world.say(people[1], "member.absent", {}, deps=old)
     delayed = world.council.compose([aside])
     assert isinstance(delayed, ComposedEpoch)
-    assert isinstance(signed(world, delayed), InsertedOperation)
+    assert isinstance(insert_signed_epoch(world, delayed), InsertedOperation)
     assert motion in world.council.pending().motions
-    assert [effect["kind"] for effect in due(world).effects] == ["remove"]
+    assert [effect["kind"] for effect in get_due_epoch(world).effects] == ["remove"]
 
 
 # --- position in the log ----------------------------------------------------------------------
@@ -141,52 +147,52 @@ def test_a_lying_teller_can_delay_a_decision_but_not_omit_it() -> None:
 
 def test_an_epoch_that_does_not_follow_the_latest_is_refused() -> None:
     world, _ = found_with_two_changes()
-    record = due(world)
+    record = get_due_epoch(world)
     head = world.council.head
     skipped = seal_epoch(replace(head, number=head.number + 1), record.basis, list(record.effects), record.state)
-    assert refused(signed(world, skipped)) == "epoch-previous"
+    assert broken_rule(insert_signed_epoch(world, skipped)) == "epoch-previous"
     other = seal_epoch(replace(head, digest=world.council.branch.links[1].digest), record.basis, [], record.state)
-    assert refused(signed(world, other)) == "epoch-previous"
+    assert broken_rule(insert_signed_epoch(world, other)) == "epoch-previous"
 
 
 def test_an_epoch_whose_basis_lacks_the_latest_epoch_is_refused() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     aside = world.say(ada, "member.absent", {}, deps=(world.council.id,))
     record = world.council.compose([aside])
     assert isinstance(record, ComposedEpoch)
-    assert refused(signed(world, record)) == "epoch-basis"
+    assert broken_rule(insert_signed_epoch(world, record)) == "epoch-basis"
 
 
 def test_an_epoch_whose_basis_differs_from_its_deps_is_refused() -> None:
     world, people = found_with_two_changes()
-    record = due(world)
+    record = get_due_epoch(world)
     more = world.say(people[0], "merge", {}, deps=(world.council.id,))
     signatures = [(world.teller.key, sign_epoch(world.teller.seed, record.digest))]
     for deps in ((*record.basis, more), (world.council.id,)):
-        envelope = carry(world.council, record, signatures, world.teller.seed, deps)
-        assert refused(world.insert(envelope)) == "epoch-basis"
+        envelope = build_epoch_operation(world.council, record, signatures, world.teller.seed, deps)
+        assert broken_rule(world.insert(envelope)) == "epoch-basis"
     doubled = seal_epoch(world.council.head, (*record.basis, *record.basis), list(record.effects), record.state)
-    envelope = carry(world.council, doubled, signatures, world.teller.seed, record.basis)
-    assert refused(world.insert(envelope)) == "epoch-basis"
+    envelope = build_epoch_operation(world.council, doubled, signatures, world.teller.seed, record.basis)
+    assert broken_rule(world.insert(envelope)) == "epoch-basis"
 
 
 def test_an_epoch_waits_for_its_missing_dependencies() -> None:
     world, _ = found_with_two_changes()
     count = len(world.said)
-    assert isinstance(signed(world, due(world)), InsertedOperation)
-    other = again(world, world.said[: count - 1])
+    assert isinstance(insert_signed_epoch(world, get_due_epoch(world)), InsertedOperation)
+    other = copy_council(world, world.said[: count - 1])
     outcome = other.insert(world.said[-1])
     assert isinstance(outcome, WaitingOperation)
     assert outcome.missing == (world.said[count - 1].operation.id,)
     deliver(other, world.said)
-    assert portrait(other) == portrait(world.council)
+    assert comparable_state(other) == comparable_state(world.council)
 
 
 def test_an_epoch_restores_dropped_operations_in_its_basis() -> None:
     """After her removal, a member writes an operation that builds on older ones, and the log drops it. The council's
     next signed state builds on it nevertheless, so the log must keep it again.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     old = tuple(world.council.heads())
     remove(world, cyd, ada, ben)
     assert world.epoch() is not None
@@ -200,11 +206,11 @@ def test_an_epoch_restores_dropped_operations_in_its_basis() -> None:
     world.say(ada, "member.absent", {})
     record = world.council.compose([*world.council.heads(), late.operation.id])
     assert isinstance(record, ComposedEpoch)
-    forged = forge(world, [], basis=record.basis)
-    before = portrait(world.council)
-    assert refused(signed(world, forged)) == "epoch-reasons"
-    assert portrait(world.council) == before  # a refused epoch leaves nothing behind
-    assert isinstance(signed(world, record), InsertedOperation)
+    forged = forge_epoch(world, [], basis=record.basis)
+    before = comparable_state(world.council)
+    assert broken_rule(insert_signed_epoch(world, forged)) == "epoch-reasons"
+    assert comparable_state(world.council) == before  # a refused epoch leaves nothing behind
+    assert isinstance(insert_signed_epoch(world, record), InsertedOperation)
     assert late.operation.id in world.council.talk.proposals
 
 
@@ -222,14 +228,14 @@ def wrap_epoch(world: World, record: ComposedEpoch, *authors: bytes) -> list[Env
     for n, author in enumerate(authors):
         by = [THREE[n % 3], THREE[(n + 1) % 3]]
         signatures = [(teller.key, sign_epoch(teller.seed, record.digest)) for teller in by]
-        envelopes.append(carry(world.council, record, signatures, author))
+        envelopes.append(build_epoch_operation(world.council, record, signatures, author))
     return envelopes
 
 
 def test_one_record_in_two_operations_is_one_epoch() -> None:
-    world, (ada, ben) = founded("Ben", halls=THREE)
+    world, (ada, ben) = found_with_members("Ben", halls=THREE)
     world.say(ben, "member.absent", {})
-    record = due(world)
+    record = get_due_epoch(world)
     envelopes = wrap_epoch(world, record, THREE[0].seed, THREE[1].seed, ada.device_seed())
     first, *others = [world.insert(envelope) for envelope in envelopes]
     assert isinstance(first, InsertedOperation)
@@ -245,27 +251,33 @@ def test_one_record_in_two_operations_is_one_epoch() -> None:
         operation = world.say(ada, "merge", {}, deps=(envelope.operation.id,))
         assert world.council.dag.epoch[world.council.dag.rows[operation]] == record.number
     # A node that received them in another order has the same council.
-    other_way = again(world, [*world.said[:-5], *reversed(world.said[-5:])])
+    other_way = copy_council(world, [*world.said[:-5], *reversed(world.said[-5:])])
     deliver(other_way, world.said)
-    assert portrait(other_way) == portrait(world.council)
+    assert comparable_state(other_way) == comparable_state(world.council)
 
 
 def test_a_second_copy_of_an_epoch_needs_a_quorum_too() -> None:
-    world, (ada, ben) = founded("Ben", halls=THREE)
+    world, (ada, ben) = found_with_members("Ben", halls=THREE)
     world.say(ben, "member.absent", {})
-    record = due(world)
+    record = get_due_epoch(world)
     good = wrap_epoch(world, record, THREE[0].seed)[0]
     assert isinstance(world.insert(good), InsertedOperation)
     one = [(THREE[0].key, sign_epoch(THREE[0].seed, record.digest))]
-    assert refused(world.insert(carry(world.council, record, one, THREE[0].seed))) == "epoch-signatures"
-    assert refused(world.insert(carry(world.council, record, [], ada.device_seed()))) == "epoch-signatures"
+    assert (
+        broken_rule(world.insert(build_epoch_operation(world.council, record, one, THREE[0].seed)))
+        == "epoch-signatures"
+    )
+    assert (
+        broken_rule(world.insert(build_epoch_operation(world.council, record, [], ada.device_seed())))
+        == "epoch-signatures"
+    )
 
 
 def test_a_removed_member_cannot_grow_the_log_by_copying_an_old_epoch() -> None:
     """A removed member publishes an old signed state of the council again, in operations that build on what she wrote
     after her removal.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     world.say(ada, "member.absent", {})
     assert world.epoch() is not None
     carrier = world.said[-1]
@@ -279,7 +291,7 @@ def test_a_removed_member_cannot_grow_the_log_by_copying_an_old_epoch() -> None:
         assert isinstance(world.insert(envelope), InsertedOperation)
     deps = tuple({*old, *[envelope.operation.id for envelope in junk]})
     wrapped = world.draft(cyd.device_seed(), "council.epoch", body, deps=deps, contents=contents)
-    assert refused(world.insert(wrapped)) == "epoch-basis"
+    assert broken_rule(world.insert(wrapped)) == "epoch-basis"
     assert len(world.council) == size
     # Exact copies are valid. However many she makes, at most one is kept: the one with the lowest id.
     copies = [world.draft(cyd.device_seed(), "council.epoch", body, deps=old, contents=contents) for _ in range(12)]
@@ -289,16 +301,16 @@ def test_a_removed_member_cannot_grow_the_log_by_copying_an_old_epoch() -> None:
     assert world.council.branch.links[carrier.operation.body["number"]].operation == lowest
     kept = [e for e in copies if world.council.dag.is_kept(world.council.dag.rows[e.operation.id])]
     assert [envelope.operation.id for envelope in kept] == ([] if lowest == carrier.operation.id else [lowest])
-    backwards = again(world, [])
+    backwards = copy_council(world, [])
     deliver(backwards, reversed([*world.said, *copies]))
-    assert portrait(backwards) == portrait(world.council)
+    assert comparable_state(backwards) == comparable_state(world.council)
 
 
 def test_the_epoch_that_ends_a_tellers_term_is_kept() -> None:
     """The epoch (the council's signed state) that replaces a teller was published by that teller, and no one has built
     on it yet.
     """
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     barn = Teller("barn")
     effect = {
         "kind": "tellers",
@@ -322,22 +334,22 @@ def test_the_epoch_that_ends_a_tellers_term_is_kept() -> None:
     tellers_own = {carrier, world.said[-1].operation.id}
     assert world.said[-2].operation.id in kept
     assert len(kept & tellers_own) == (1 if min(e.operation.id for e in world.said[-3:]) in tellers_own else 0)
-    other = again(world, [*world.said[:-3], *reversed(world.said[-3:])])
-    assert portrait(other) == portrait(world.council)
+    other = copy_council(world, [*world.said[:-3], *reversed(world.said[-3:])])
+    assert comparable_state(other) == comparable_state(world.council)
 
 
 # --- rules that this program does not know ----------------------------------------------------
 
 
-def newer(monkeypatch: pytest.MonkeyPatch) -> None:
+def add_rules_version(monkeypatch: pytest.MonkeyPatch) -> None:
     """Make this program know one more version of the council's rules, as a newer program would."""
     monkeypatch.setattr(charters, "KNOWN_RULES", charters.KNOWN_RULES | {"folkmoot/9"})
 
 
 def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytest.MonkeyPatch) -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     count = len(world.said)
-    before = again(world)
+    before = copy_council(world)
     effect = {
         "kind": "charter",
         "charter": {**world.council.charter.data(), "rules": ["folkmoot/9"]},
@@ -346,7 +358,7 @@ def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytes
     world.assent(ben, world.move(ada, effect))
     with pytest.raises(UnknownRules, match="folkmoot/9"):
         world.council.compose()
-    newer(monkeypatch)
+    add_rules_version(monkeypatch)
     assert world.epoch() is not None
     after = world.say(ada, "member.absent", {})
     assert world.epoch() is not None
@@ -364,9 +376,9 @@ def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytes
         assert before.insert(world.said[count + 2]) == WaitingOperation((), "folkmoot/9")
     assert snapshot_log(before) == snapshot
     # After an update of the program, it continues where it stopped.
-    newer(monkeypatch)
+    add_rules_version(monkeypatch)
     deliver(before, world.said)
-    assert portrait(before) == portrait(world.council)
+    assert comparable_state(before) == comparable_state(world.council)
 
 
 def snapshot_log(council: Council) -> dict[str, Any]:
@@ -375,7 +387,7 @@ def snapshot_log(council: Council) -> dict[str, Any]:
 
 
 def test_a_motion_for_unknown_rules_does_not_stop_a_council() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     effect = {
         "kind": "charter",
         "charter": {**world.council.charter.data(), "rules": ["folkmoot/9"]},
@@ -388,7 +400,7 @@ def test_a_motion_for_unknown_rules_does_not_stop_a_council() -> None:
 
 
 def test_a_council_founded_with_unknown_rules_cannot_be_opened() -> None:
-    world, _ = founded()
+    world, _ = found_with_members()
     operation = world.said[0].operation
     body = {**operation.body, "charter": {**operation.body["charter"], "rules": ["folkmoot/1", "folkmoot/9"]}}
     draft = Draft(b"", operation.author, 0, (), 0, "council.found", body)
@@ -413,7 +425,7 @@ def test_a_council_founded_with_unknown_rules_cannot_be_opened() -> None:
 )
 def test_malformed_epochs_are_refused(parts: tuple[bytes | None, ...], body: dict[str, Any], rule: str) -> None:
     world, _ = found_with_two_changes()
-    record = due(world)
+    record = get_due_epoch(world)
     signatures = [(world.teller.key, sign_epoch(world.teller.seed, record.digest))]
     good = (record.data, pack_signatures(0, signatures))
     contents = tuple(Content(b"", own if own is not None else usual) for own, usual in zip(parts, good, strict=True))
@@ -426,10 +438,10 @@ def test_malformed_epochs_are_refused(parts: tuple[bytes | None, ...], body: dic
 
 def test_an_epoch_without_its_contents_is_refused() -> None:
     world, _ = found_with_two_changes()
-    record = due(world)
+    record = get_due_epoch(world)
     envelope = world.teller.seal(world.council, record)
     bare = Envelope(envelope.operation, (None, None))
-    assert refused(world.insert(bare)) == "epoch-parts"
+    assert broken_rule(world.insert(bare)) == "epoch-parts"
     half = Envelope(envelope.operation, (envelope.contents[0], None))
-    assert refused(world.insert(half)) == "epoch-parts"
+    assert broken_rule(world.insert(half)) == "epoch-parts"
     assert isinstance(world.insert(envelope), InsertedOperation)

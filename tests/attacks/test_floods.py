@@ -11,9 +11,9 @@ from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
 from protocol.log.operation import MAX_DEPS, Content, Envelope
 from tests.small_councils import Person, Teller, World
-from tests.step_counter import effort
+from tests.step_counter import count_instructions
 
-from .councils import again, founded, leave, membership
+from .councils import copy_council, found_with_members, leave, membership
 
 EVE = Person("Eve")
 Flood = Callable[[World, int], list[Envelope]]
@@ -56,26 +56,26 @@ def draft_copies(world: World, count: int, kind: str, body: dict[str, Any], dep:
     return [world.draft(EVE.device_seed(), kind, body, deps=(dep,)) for _ in range(count)]
 
 
-def erasures(world: World, count: int) -> list[Envelope]:
+def make_erasures(world: World, count: int) -> list[Envelope]:
     """Return operations in which Eve erases the same comment again and again, each time with all possible attachments."""
     (on,) = world.council.heads()
     comment = world.say(EVE, "comment.write", {"on": on, "text": 0}, texts=("well",))
     return draft_copies(world, count, "talk.erase", {"operation": comment, "attachments": [*range(64)]}, comment)
 
 
-def casts(world: World, count: int) -> list[Envelope]:
+def make_casts(world: World, count: int) -> list[Envelope]:
     """Return operations in which Eve votes again and again in the same ballot, each time as if it were her first vote."""
     ballot = open_ballot(world, EVE, world.clock + 10**9)
     return draft_copies(world, count, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
 
 
-@pytest.mark.parametrize("flood", [erasures, casts])
+@pytest.mark.parametrize("flood", [make_erasures, make_casts])
 def test_work_grows_linearly_with_repeated_operations(flood: Flood) -> None:
     def count_steps(count: int) -> int:
-        world, _ = founded("Eve")
+        world, _ = found_with_members("Eve")
         envelopes = flood(world, count)
-        council = again(world)
-        with effort() as work:
+        council = copy_council(world)
+        with count_instructions() as work:
             outcomes = [council.insert(envelope, verified=True) for envelope in envelopes]
         assert {type(outcome) for outcome in outcomes} == {InsertedOperation}
         assert not council.without_effect
@@ -86,7 +86,7 @@ def test_work_grows_linearly_with_repeated_operations(flood: Flood) -> None:
 
 def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> None:
     def count_steps(count: int) -> int:
-        world, _ = founded("Eve")
+        world, _ = found_with_members("Eve")
         (since,) = world.council.heads()
         last = [open_ballot(world, EVE, world.clock + 10**9) for _ in range(count)][-1]
         for n in range(count):
@@ -94,7 +94,7 @@ def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> No
         record = world.council.compose([leave(world, EVE, deps=(since,))])
         assert record is not None
         envelope = world.teller.seal(world.council, record)
-        with effort() as work:
+        with count_instructions() as work:
             assert isinstance(world.insert(envelope), InsertedOperation)
         assert last not in world.council.box.ballots
         return work.steps
@@ -109,7 +109,7 @@ def test_many_parallel_operations_do_not_prevent_a_decision() -> None:
     """An operation can build on a limited number of the latest ones, the deepest in the log. Eve makes sure that these
     are always her own.
     """
-    world, (ada, ben, cyd, _, _) = founded("Ben", "Cyd", "Dov", "Eve")
+    world, (ada, ben, cyd, _, _) = found_with_members("Ben", "Cyd", "Dov", "Eve")
     teller = TellerTasks(world.council, world.teller.seed, StubTellerEnvironment())
     eve_id = membership(world, EVE)
     tip: bytes = world.council.heads()[0]
@@ -139,7 +139,9 @@ def test_many_parallel_operations_do_not_prevent_a_decision() -> None:
 def test_assents_beyond_the_dependency_limit_are_merged_before_the_epoch(halls: int) -> None:
     thresholds = {"admission": ["at_least", 1, 500], "adoption": ["at_least", 1, 1]}
     tellers = tuple(Teller(f"hall {n}") for n in range(halls))
-    world, (ada,) = founded(halls=tellers, size={"min": 1, "max": 500, "reason": "a town"}, thresholds=thresholds)
+    world, (ada,) = found_with_members(
+        halls=tellers, size={"min": 1, "max": 500, "reason": "a town"}, thresholds=thresholds
+    )
     people = [Person(f"{n}") for n in range(MAX_DEPS + 2)]
     for who in people:
         request = world.request(world.invite(ada), who)
@@ -160,7 +162,7 @@ def test_assents_beyond_the_dependency_limit_are_merged_before_the_epoch(halls: 
 
 
 def test_a_member_with_too_many_ballots_does_not_delay_others() -> None:
-    world, (ada, _) = founded("Eve", durations={"notice": 0, "discussion": 0})
+    world, (ada, _) = found_with_members("Eve", durations={"notice": 0, "discussion": 0})
     teller = TellerTasks(world.council, world.teller.seed, StubTellerEnvironment())
     eves_ballots = {open_ballot(world, EVE, world.clock + 10**8) for _ in range(MAX_MEMBER_BALLOTS + 3)}
     adas_ballot = open_ballot(world, ada, world.clock + 10**9)

@@ -14,7 +14,7 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.ids import parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas
-from tests.life.commune import Shelf
+from tests.life.commune import MemoryService
 from tests.small_councils import Person, World, seed
 from tests.unit.council.membership.test_program_keys import enrol
 
@@ -31,7 +31,7 @@ them.
 FRIENDS = 8
 
 
-class NewPhone(Person):
+class ReturningMember(Person):
     """Someone who has returned with a new phone."""
 
     def device_seed(self, n: int = 0) -> bytes:
@@ -39,7 +39,7 @@ class NewPhone(Person):
 
 
 @dataclass
-class Lane:
+class IdeaScenario:
     """Forty people, and a question to which two of them have added ideas."""
 
     world: World
@@ -58,7 +58,7 @@ class Lane:
     def read(self, who: Person | None = None) -> IdeaQuestionAnswer:
         """Return the question as someone's page shows it."""
         me = membership(self.world, who or self.people[0])
-        return queries.build_question(Shelf(self.world), self.world.council, self.ask, me, self.world.clock)
+        return queries.build_question(MemoryService(self.world), self.world.council, self.ask, me, self.world.clock)
 
     def add(self, who: Person, title: str, *sources: bytes) -> bytes:
         self.ideas[title] = add_idea(self.world, who, self.ask, title, *sources)
@@ -88,22 +88,22 @@ class Lane:
         return [id for title, id in self.ideas.items() if title != PUSHED]
 
 
-def create_lane() -> Lane:
+def create_lane() -> IdeaScenario:
     world, people = found_village(40, rules=["folkmoot/5"])
-    created = Lane(world, people, ask_for_ideas(world, people[0], "What do we do about the noise?"))
+    created = IdeaScenario(world, people, ask_for_ideas(world, people[0], "What do we do about the noise?"))
     for who, title in zip(people, (BEST, "Quiet after ten"), strict=False):
         created.add(who, title)
     return created
 
 
-def push_late(lane: Lane) -> None:
+def push_late(lane: IdeaScenario) -> None:
     """Attack: eight friends add an idea after all others have answered. They like it, and reject all other ideas."""
     lane.answer(lane.others)
     lane.add(lane.friends[0], PUSHED)
     lane.push(against=lane.rivals())
 
 
-def push_after_the_end(lane: Lane) -> None:
+def push_after_the_end(lane: IdeaScenario) -> None:
     """Attack: eight friends add an idea after the end of the question, when no one else can answer on their page any
     more.
     """
@@ -113,14 +113,14 @@ def push_after_the_end(lane: Lane) -> None:
     lane.push(against=lane.rivals())
 
 
-def push_early(lane: Lane) -> None:
+def push_early(lane: IdeaScenario) -> None:
     """Attack: eight friends add an idea, and judge it and its rivals before everyone else does."""
     lane.add(lane.friends[0], PUSHED)
     lane.push(against=lane.rivals())
     lane.answer(lane.others)
 
 
-def flood(lane: Lane) -> None:
+def flood(lane: IdeaScenario) -> None:
     """Attack: add forty more ideas before anyone else answers, so that phones do not ask about the ideas of honest
     people.
     """
@@ -132,7 +132,7 @@ def flood(lane: Lane) -> None:
     lane.answer(lane.others)
 
 
-def copy_the_best(lane: Lane) -> None:
+def copy_the_best(lane: IdeaScenario) -> None:
     """Attack: add an idea with the words of the best one, so that people who like it divide their answers between the
     two.
     """
@@ -143,7 +143,7 @@ def copy_the_best(lane: Lane) -> None:
     lane.answer(lane.others)
 
 
-def reword(lane: Lane) -> None:
+def reword(lane: IdeaScenario) -> None:
     """Attack: reword an idea of the friends that many have rejected, so that it counts as a new one."""
     first = lane.add(lane.friends[0], "Close the lane")
     lane.answer(lane.others)
@@ -151,7 +151,7 @@ def reword(lane: Lane) -> None:
     lane.push(against=lane.rivals()[:2])
 
 
-def take_over(lane: Lane) -> None:
+def take_over(lane: IdeaScenario) -> None:
     """Attack: write an idea that everyone likes, collect their answers, and then turn it into another idea."""
     bait = lane.add(lane.friends[0], "Cake for everyone")
     for who in lane.others:
@@ -161,7 +161,7 @@ def take_over(lane: Lane) -> None:
     lane.push(against=lane.rivals()[:2])
 
 
-def hide_rivals(lane: Lane) -> None:
+def hide_rivals(lane: IdeaScenario) -> None:
     """Attack: let the friends hide the ideas of all others, which takes one press for each idea."""
     lane.add(lane.friends[0], PUSHED)
     lane.answer(lane.others)
@@ -171,7 +171,7 @@ def hide_rivals(lane: Lane) -> None:
             lane.world.say(who, "topic.hide", {"on": idea, "hidden": True, "reason": 0}, (idea,), texts=("Rude.",))
 
 
-def use_programs(lane: Lane) -> None:
+def use_programs(lane: IdeaScenario) -> None:
     """Attack: give each friend three programs that answer in the friend's name. Their answers build on old operations,
     as those of an offline phone do.
     """
@@ -187,7 +187,7 @@ def use_programs(lane: Lane) -> None:
             assert isinstance(lane.world.insert(envelope), InsertedOperation)
 
 
-def return_again(lane: Lane) -> None:
+def return_again(lane: IdeaScenario) -> None:
     """Attack: friends who like the same idea leave the council, return with new phones, and judge the ideas again."""
     lane.add(lane.friends[0], PUSHED)
     lane.push()
@@ -195,13 +195,13 @@ def return_again(lane: Lane) -> None:
     for index in range(-4, -1):
         leave(lane.world, lane.people[index])
         lane.world.epoch()
-        lane.people[index] = NewPhone(lane.people[index].name)
+        lane.people[index] = ReturningMember(lane.people[index].name)
         lane.world.admit(lane.people[index], *lane.others)
     lane.push()
 
 
 @pytest.mark.parametrize("trick", [push_late, push_after_the_end, push_early, flood, copy_the_best, reword, take_over, hide_rivals, use_programs, return_again])  # fmt: skip
-def test_eight_of_forty_members_cannot_push_their_idea_to_the_top(trick: Callable[[Lane], None]) -> None:
+def test_eight_of_forty_members_cannot_push_their_idea_to_the_top(trick: Callable[[IdeaScenario], None]) -> None:
     lane = create_lane()
     trick(lane)
     question = lane.read()

@@ -8,9 +8,9 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message, node_message
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, derive_public_key, sign
-from tests.small_councils import Person, Teller, World, attachment, refused, seed
+from tests.small_councils import Person, Teller, World, attachment, broken_rule, seed
 
-from .councils import founded, leave, membership, new_tellers, remove, revoke
+from .councils import found_with_members, leave, membership, new_tellers, remove, revoke
 
 
 def enrol(world: World, who: Person, secret: bytes, *, carrier: Person | None = None) -> bytes:
@@ -34,13 +34,13 @@ def rekey(world: World, who: Person, fresh: Person) -> dict[str, object]:
     return {"kind": "rekey", "membership": member, "replaces": who.key, **fresh.enrolment(member)}
 
 
-def kinds(world: World) -> list[str]:
+def sign_due_changes(world: World) -> list[str]:
     """Let the council's teller sign all changes that are due, and return their kinds."""
     record = world.epoch()
     return [] if record is None else [effect["kind"] for effect in record.effects]
 
 
-def why(world: World) -> str:
+def sign_lapse(world: World) -> str:
     """Let the teller sign the only change that is due, the lapse of a motion, and return the reason for it."""
     record = world.epoch()
     assert record is not None
@@ -54,18 +54,18 @@ def why(world: World) -> str:
 
 
 def test_a_device_is_enrolled_under_one_membership_only() -> None:
-    world, (_ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (_ada, ben, cyd) = found_with_members("Ben", "Cyd")
     enrol(world, ben, cyd.device_seed())
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     leave(world, cyd)
-    assert kinds(world) == ["leave"]
+    assert sign_due_changes(world) == ["leave"]
     enrol(world, ben, cyd.device_seed())  # The key stays blocked after Cyd has left.
     enrol(world, ben, world.teller.seed)  # A teller's key is blocked too.
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
 
 
 def test_a_key_renewal_needs_new_and_proven_keys() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     message = enrolment_message(membership(world, cyd), ben.key, Person("Cyd", 1).device())
     bens = {
         **rekey(world, cyd, Person("Cyd", 1)),
@@ -74,30 +74,30 @@ def test_a_key_renewal_needs_new_and_proven_keys() -> None:
         "possession": sign(Person("Cyd", 1).device_seed(), POSSESSION_DOMAIN, message),
     }
     world.assent(ben, world.move(ada, bens))
-    assert why(world) == "the new keys are in use already, or were"
+    assert sign_lapse(world) == "the new keys are in use already, or were"
     unproven = {**rekey(world, cyd, Person("Cyd", 1)), "possession": bytes(64)}
     world.assent(ben, world.move(ada, unproven))
-    assert why(world) == "the new keys are not proven"
+    assert sign_lapse(world) == "the new keys are not proven"
     stale = {**rekey(world, cyd, Person("Cyd", 1)), "replaces": ben.key}
     world.assent(ben, world.move(ada, stale))
-    assert why(world) == "the membership does not have the key that was to be replaced"
+    assert sign_lapse(world) == "the membership does not have the key that was to be replaced"
 
 
 def test_a_key_renewal_revokes_all_old_devices_and_keeps_the_membership() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     enrol(world, cyd, cyd.device_seed(1))
-    assert kinds(world) == ["enrol-device"]
+    assert sign_due_changes(world) == ["enrol-device"]
     who = membership(world, cyd)
     fresh = Person("Cyd", 1)
     motion = world.move(ada, rekey(world, cyd, fresh))
     world.assent(cyd, motion)  # A thief with Cyd's device is not counted, since the motion concerns Cyd.
     assert world.council.count(world.council.pending().motions[motion]).of == 2
     world.assent(ben, motion)
-    assert kinds(world) == ["rekey"]
+    assert sign_due_changes(world) == ["rekey"]
     member = world.council.head.members[who]
     assert (member.person, member.devices) == (fresh.key, frozenset({fresh.device()}))
     for n in range(2):
-        assert refused(world.insert(world.draft(cyd.device_seed(n), "merge", {}))) == "standing"
+        assert broken_rule(world.insert(world.draft(cyd.device_seed(n), "merge", {}))) == "standing"
     assert world.say(fresh, "merge", {}) in world.council
     # Signatures by the old person key are no longer valid.
     enrol(world, ben, ben.device_seed(1))
@@ -105,26 +105,26 @@ def test_a_key_renewal_revokes_all_old_devices_and_keeps_the_membership() -> Non
     body = {"membership": who, "device": cyd.device(2), "grant": body_grant}
     possession = sign(cyd.device_seed(2), POSSESSION_DOMAIN, enrolment_message(who, cyd.key, cyd.device(2)))
     world.say(ben, "device.enrol", {**body, "possession": possession})
-    assert kinds(world) == ["enrol-device"]
+    assert sign_due_changes(world) == ["enrol-device"]
 
 
 def test_a_device_revoked_together_with_its_enrolment_is_not_enrolled() -> None:
     """A device is registered and revoked before the tellers sign either, and must not be registered later."""
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     enrol(world, ben, ben.device_seed(1))
     revoke(world, ben, 1)
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     world.say(ada, "member.absent", {})
-    assert kinds(world) == ["absent"]
+    assert sign_due_changes(world) == ["absent"]
     # The device stays revoked if the enrolment is written again later.
     enrol(world, ben, ben.device_seed(1))
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     enrol(world, ben, ben.device_seed(2))
-    assert kinds(world) == ["enrol-device"]
+    assert sign_due_changes(world) == ["enrol-device"]
 
 
 def test_a_member_cannot_revoke_the_device_of_another() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     device = ben.device(1)
     body = {"membership": membership(world, ben), "device": device, "grant": bytes(64)}
     world.say(ada, "device.revoke", body)
@@ -132,19 +132,19 @@ def test_a_member_cannot_revoke_the_device_of_another() -> None:
     grant = sign(ada.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, membership(world, ada), device))
     world.say(ada, "device.revoke", {**body, "membership": membership(world, ada), "grant": grant})
     enrol(world, ben, ben.device_seed(1))
-    assert kinds(world) == ["enrol-device"]
+    assert sign_due_changes(world) == ["enrol-device"]
 
 
 def test_a_member_can_leave_and_revoke_her_device_at_once() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     leave(world, ben)
     revoke(world, ben)
-    assert kinds(world) == ["revoke-device", "leave"]
+    assert sign_due_changes(world) == ["revoke-device", "leave"]
     assert len(world.council.head.members) == 1
 
 
 def test_a_members_device_key_cannot_become_a_teller_key() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
 
     class Twin(Teller):
         @property
@@ -152,13 +152,13 @@ def test_a_members_device_key_cannot_become_a_teller_key() -> None:
             return ben.device_seed()
 
     effect = new_tellers(world.council, Twin("twin"))
-    assert refused(world.council.compose_replacement(effect)) == "tellers"
+    assert broken_rule(world.council.compose_replacement(effect)) == "tellers"
     world.assent(ben, world.move(ada, effect.data() | {"kind": "tellers"}))
-    assert why(world) == "a teller's key is a member's device"
+    assert sign_lapse(world) == "a teller's key is a member's device"
 
 
 def test_devices_and_nodes_beyond_the_charters_limits_are_not_enrolled() -> None:
-    world, (ada, _ben) = founded("Ben", limits={"devices": 2, "nodes": 2})
+    world, (ada, _ben) = found_with_members("Ben", limits={"devices": 2, "nodes": 2})
     for n in range(1, 4):
         enrol(world, ada, ada.device_seed(n))
     who = membership(world, ada)
@@ -174,7 +174,7 @@ def test_devices_and_nodes_beyond_the_charters_limits_are_not_enrolled() -> None
 
 
 def test_a_teller_key_cannot_vote_or_propose() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     motion = remove(world, ben, ada)
     for kind, body in (
         ("motion.assent", {"motion": motion}),
@@ -191,18 +191,18 @@ def test_a_teller_key_cannot_vote_or_propose() -> None:
 
 
 def test_a_member_is_not_counted_in_her_own_removal() -> None:
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov")
     motion = remove(world, dov, ada)
     world.assent(dov, motion)  # Dov is not counted even if she agrees.
     count = world.council.count(world.council.pending().motions[motion])
     assert (set(count.yes), count.of, count.needed, count.met) == ({membership(world, ada)}, 3, 2, False)
     world.assent(ben, motion)
-    assert kinds(world) == ["remove"]
+    assert sign_due_changes(world) == ["remove"]
     assert membership(world, cyd) in world.council.head.members
 
 
 def test_a_motion_cannot_remove_two_members() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     both = [membership(world, ben), membership(world, cyd)]
     for effect in (
         {"kind": "remove", "membership": both},
@@ -217,7 +217,7 @@ def test_a_motion_cannot_remove_two_members() -> None:
 
 
 def test_only_one_of_two_mutual_removals_takes_effect() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     remove(world, ben, ada)
     remove(world, ada, ben)
     record = world.epoch()
@@ -228,7 +228,7 @@ def test_only_one_of_two_mutual_removals_takes_effect() -> None:
 
 
 def test_operations_after_a_members_removal_are_not_kept() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     before = world.say(cyd, "proposal.open", {"title": 0, "text": 1}, texts=("a", "b"))
     old = tuple(world.council.heads())
     remove(world, cyd, ada, ben)
@@ -240,18 +240,18 @@ def test_operations_after_a_members_removal_are_not_kept() -> None:
         assert not outcome.kept
     assert (len(world.council), world.council.digest()) == (size, digest)
     assert before in world.council.talk.proposals  # what she wrote as a member stays
-    assert refused(world.insert(world.draft(cyd.device_seed(), "merge", {}))) == "standing"
+    assert broken_rule(world.insert(world.draft(cyd.device_seed(), "merge", {}))) == "standing"
 
 
 def test_a_readmitted_member_has_a_new_membership() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     first = membership(world, cyd)
     remove(world, cyd, ada, ben)
-    assert kinds(world) == ["remove"]
+    assert sign_due_changes(world) == ["remove"]
     back = Person("Cyd", 1)  # another device; the person's key may be the same
     second = world.admit(back, ada, ben)
     assert second != first
-    assert refused(world.insert(world.draft(cyd.device_seed(), "merge", {}))) == "standing"
+    assert broken_rule(world.insert(world.draft(cyd.device_seed(), "merge", {}))) == "standing"
     assert world.say(back, "merge", {}) in world.council
 
 
@@ -259,7 +259,7 @@ def test_a_readmitted_member_has_a_new_membership() -> None:
 
 
 def test_a_forming_council_postpones_most_decisions() -> None:
-    world, (ada, ben) = founded("Ben", size={"min": 3})
+    world, (ada, ben) = found_with_members("Ben", size={"min": 3})
     assert world.council.head.forming
     proposal = world.proposal(ada)
     charter = {"kind": "charter", "charter": world.council.charter.data(), "replaces": world.council.charter.digest()}
@@ -273,15 +273,15 @@ def test_a_forming_council_postpones_most_decisions() -> None:
     for motion in waiting:
         world.assent(ben, motion)
     world.say(ben, "member.absent", {})
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     # While a council forms, only members' own devices, new tellers and admissions take effect.
     enrol(world, ben, ben.device_seed(1))
-    assert kinds(world) == ["enrol-device"]
+    assert sign_due_changes(world) == ["enrol-device"]
     revoke(world, ben, 1)
-    assert kinds(world) == ["revoke-device"]
+    assert sign_due_changes(world) == ["revoke-device"]
     tellers = new_tellers(world.council, Teller("barn")).data() | {"kind": "tellers"}
     world.assent(ben, world.move(ada, tellers))
-    assert kinds(world) == ["tellers"]
+    assert sign_due_changes(world) == ["tellers"]
     world.tellers = (Teller("barn"),)
     cyd = Person("Cyd")
     world.admit(cyd, ada, ben)
@@ -293,24 +293,24 @@ def test_a_forming_council_postpones_most_decisions() -> None:
 
 
 def test_a_council_below_its_minimum_size_is_forming_again() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", size={"min": 3})
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", size={"min": 3})
     leave(world, cyd)
-    assert kinds(world) == ["leave"]
+    assert sign_due_changes(world) == ["leave"]
     assert world.council.head.forming
     remove(world, ben, ada)
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     leave(world, ben)
-    assert kinds(world) == ["leave"]
+    assert sign_due_changes(world) == ["leave"]
     assert len(world.council.head.members) == 1
 
 
 @pytest.mark.parametrize("who", ["Ben", "Cyd"])
 def test_absent_members_are_counted_once_they_assent(who: str) -> None:
-    world, people = founded("Ben", "Cyd", "Dov", "Eva")
+    world, people = found_with_members("Ben", "Cyd", "Dov", "Eva")
     ada, _ben, cyd, dov, eva = people
     for person in (cyd, dov, eva):
         world.say(person, "member.absent", {})
-    assert kinds(world) == ["absent"] * 3
+    assert sign_due_changes(world) == ["absent"] * 3
     effect = {"kind": "charter", "charter": world.council.charter.data(), "replaces": world.council.charter.digest()}
     motion = world.move(ada, effect)
     count = world.council.count(world.council.pending().motions[motion])
@@ -320,4 +320,4 @@ def test_absent_members_are_counted_once_they_assent(who: str) -> None:
     assert (len(count.yes), count.of, count.needed) == ((2, 2, 2) if who == "Ben" else (2, 3, 2))
     assert count.met
     world.say(dov, "member.return", {})
-    assert kinds(world) == ["return", "charter"]
+    assert sign_due_changes(world) == ["return", "charter"]

@@ -7,9 +7,9 @@ import pytest
 from protocol.council.charter import FIRST_RULES, FLOOR_RULES
 from protocol.council.epoch.motions import FLOORED_MATTERS
 from tests.small_councils import Person, World
-from tests.vectors.rules_v2 import matters
+from tests.vectors.rules_v2 import effects_needing_minimum
 
-from .councils import founded, leave, membership
+from .councils import found_with_members, leave, membership
 
 RULES_V2 = [FLOOR_RULES]
 
@@ -31,7 +31,7 @@ def test_a_lone_active_member_cannot_admit_fake_members() -> None:
     She tries to admit five people whom she invented, which would give her a majority.
     """
     for rules, done in ((FIRST_RULES, ["admit"] * 5), (FLOOR_RULES, [])):
-        world, (ada, *others) = founded("Ben", "Cyd", "Dov", "Eva", rules=[rules])
+        world, (ada, *others) = found_with_members("Ben", "Cyd", "Dov", "Eva", rules=[rules])
         mark_absent(world, *others)
         puppets = [Person(f"puppet {number}") for number in range(5)]
         invitation = world.invite(ada, uses=5)
@@ -44,9 +44,9 @@ def test_a_lone_active_member_cannot_admit_fake_members() -> None:
 
 @pytest.mark.parametrize("matter", sorted(FLOORED_MATTERS))
 def test_each_matter_waits_for_more_than_half_of_the_whole_roll(matter: str) -> None:
-    world, (ada, ben, cyd, dov, eva) = founded("Ben", "Cyd", "Dov", "Eva", rules=RULES_V2)
+    world, (ada, ben, cyd, dov, eva) = found_with_members("Ben", "Cyd", "Dov", "Eva", rules=RULES_V2)
     mark_absent(world, ben, cyd, dov, eva)
-    effect, needs = matters(world, eva)[matter]
+    effect, needs = effects_needing_minimum(world, eva)[matter]
     motion = world.move(ada, effect, needs)
     assert sign_due_effects(world) == []
     world.assent(ben, motion)
@@ -58,7 +58,7 @@ def test_each_matter_waits_for_more_than_half_of_the_whole_roll(matter: str) -> 
 
 
 def test_texts_and_offices_can_be_decided_while_people_are_away() -> None:
-    world, (ada, *others) = founded("Ben", "Cyd", "Dov", "Eva", rules=RULES_V2)
+    world, (ada, *others) = found_with_members("Ben", "Cyd", "Dov", "Eva", rules=RULES_V2)
     mark_absent(world, *others)
     proposal = world.proposal(ada)
     world.move(ada, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
@@ -67,7 +67,7 @@ def test_texts_and_offices_can_be_decided_while_people_are_away() -> None:
 
 
 def test_two_people_cannot_remove_each_other() -> None:
-    world, (ada, ben) = founded("Ben", rules=RULES_V2)
+    world, (ada, ben) = found_with_members("Ben", rules=RULES_V2)
     for one, other in ((ada, ben), (ben, ada)):
         world.move(one, {"kind": "remove", "membership": membership(world, other)})
     assert sign_due_effects(world) == []
@@ -77,9 +77,9 @@ def test_two_people_cannot_remove_each_other() -> None:
 
 def test_a_low_admission_threshold_refers_to_the_whole_roll() -> None:
     thresholds = {"admission": ["at_least", 2, 5]}
-    world, (ada, *others) = founded("Ben", "Cyd", "Dov", "Eva", thresholds=thresholds, rules=RULES_V2)
+    world, (ada, *others) = found_with_members("Ben", "Cyd", "Dov", "Eva", thresholds=thresholds, rules=RULES_V2)
     mark_absent(world, *others)
-    effect, needs = matters(world, others[0])["admission"]
+    effect, needs = effects_needing_minimum(world, others[0])["admission"]
     motion = world.move(ada, effect, needs)
     assert sign_due_effects(world) == []
     world.assent(others[0], motion)
@@ -87,7 +87,7 @@ def test_a_low_admission_threshold_refers_to_the_whole_roll() -> None:
 
 
 def test_a_lone_founder_can_admit_people() -> None:
-    world = founded(rules=RULES_V2)[0]
+    world = found_with_members(rules=RULES_V2)[0]
     invitation = world.invite(world.founder, uses=3)
     for number in range(3):
         request = world.request(invitation, Person(f"neighbour {number}"))

@@ -11,22 +11,22 @@ from protocol.light_client.epoch_link import MAX_PARENTS, EpochLink
 from protocol.light_client.mandate import MAX_DELEGATES
 from protocol.light_client.roll import MAX_PEOPLE, read_roll
 from protocol.log.operation import MAX_PARTS
-from tests.attacks.councils import forge
+from tests.attacks.councils import forge_epoch
 from tests.federations import (
     VALLEY,
-    application,
-    begun,
-    carry_up,
-    commune,
+    build_application,
+    build_mandate,
     decide,
-    delegate,
+    deliver_epochs,
+    epochs_from,
     epochs_of,
-    mandate,
-    parent_of,
+    found_parent,
+    found_test_commune,
+    make_delegate,
+    new_light_client,
+    pack_seals,
     roll_bytes,
-    seals,
-    seat,
-    shown,
+    seat_council,
 )
 from tests.small_councils import Person, World, seed
 
@@ -38,23 +38,23 @@ def seat_child() -> tuple[World, World, list[Person], bytes]:
     """Return a parent council, a child council that is its member, the child's people, and the id of the child's
     membership.
     """
-    parent = parent_of()
-    child, people = commune("mill")
-    return parent, child, people, seat(parent, child, people)
+    parent = found_parent()
+    child, people = found_test_commune("mill")
+    return parent, child, people, seat_council(parent, child, people)
 
 
-def lie(child: World, *effects: dict[str, Any], roll: bytes | None = None) -> Epoch:
+def forge_child_epoch(child: World, *effects: dict[str, Any], roll: bytes | None = None) -> Epoch:
     """Return an epoch of the child council, signed by its tellers, with the invented changes `effects`.
 
     roll: an invented list of members, or None for the true one.
     """
-    record = forge(child, list(effects)).data
+    record = forge_epoch(child, list(effects)).data
     if roll is not None:
         record = encode({**decode(record, MAX_PARTS), "roll": digest(roll)})
-    return record, seals(record, *child.tellers), roll
+    return record, pack_seals(record, *child.tellers), roll
 
 
-def claiming(*people: int) -> bytes:
+def encode_claimed_roll(*people: int) -> bytes:
     """Return the encoded list of members of a council whose members are councils, which claim to have these numbers of
     people.
     """
@@ -68,7 +68,7 @@ def claiming(*people: int) -> bytes:
 @pytest.mark.parametrize("claim", [-5, MAX_PEOPLE + 1, (1 << 64) - 1])
 def test_a_child_with_an_impossible_number_of_people_is_ignored(claim: int) -> None:
     parent, child, _, seat_id = seat_child()
-    carried = carry_up(parent, NODE, seat_id, [lie(child, roll=claiming(claim))])
+    carried = deliver_epochs(parent, NODE, seat_id, [forge_child_epoch(child, roll=encode_claimed_roll(claim))])
     assert parent.council.without_effect[carried].rule == "seat-roll"
 
 
@@ -77,7 +77,7 @@ def test_the_sum_of_claimed_people_is_capped() -> None:
     council could make the numbers of its parent council invalid, and so exclude that from its own federation.
     """
     parent, child, _, seat_id = seat_child()
-    carry_up(parent, NODE, seat_id, [lie(child, roll=claiming(MAX_PEOPLE, MAX_PEOPLE))])
+    deliver_epochs(parent, NODE, seat_id, [forge_child_epoch(child, roll=encode_claimed_roll(MAX_PEOPLE, MAX_PEOPLE))])
     parent.say(VALLEY[0], "member.absent", {})
     parent.epoch()
     assert parent.council.head.seats[seat_id].people == MAX_PEOPLE
@@ -89,11 +89,11 @@ def test_the_sum_of_claimed_people_is_capped() -> None:
 
 def test_an_old_application_does_not_restore_a_seat() -> None:
     parent, child, people, seat_id = seat_child()
-    decide(child, people, mandate(child, parent, people[1]))
-    old = application(child)
+    decide(child, people, build_mandate(child, parent, people[1]))
+    old = build_application(child)
     decide(child, people, {"kind": "recall", "parent": parent.council.id, "person": people[1].key})
     decide(child, people, {"kind": "part", "parent": parent.council.id})
-    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    deliver_epochs(parent, NODE, seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1))
     parent.epoch()
     left = child.council.head
     assert parent.council.data()["gone"] == [[child.council.id, left.number, left.digest]]
@@ -105,7 +105,7 @@ def test_an_old_application_does_not_restore_a_seat() -> None:
 
     assert reapply(old)["why"] == "the council has not decided to belong to this one"
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    granted = reapply(application(child))
+    granted = reapply(build_application(child))
     assert (granted["kind"], granted["number"]) == ("seat", left.number + 1)
     assert not parent.council.head.members[Membership(granted["seat"])].devices
     assert "gone" not in parent.council.data()
@@ -117,9 +117,9 @@ def test_a_removed_council_returns_with_its_latest_known_epoch() -> None:
     Its former tellers therefore cannot regain its seat in the other council.
     """
     parent, child, people, seat_id = seat_child()
-    old = application(child)
-    decide(child, people, mandate(child, parent, people[2]))
-    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    old = build_application(child)
+    decide(child, people, build_mandate(child, parent, people[2]))
+    deliver_epochs(parent, NODE, seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1))
     parent.epoch()
     decide(parent, VALLEY, {"kind": "remove", "membership": seat_id})
     envelope = parent.draft(VALLEY[0].device_seed(), "seat.apply", old["body"], contents=old["contents"])
@@ -129,17 +129,17 @@ def test_a_removed_council_returns_with_its_latest_known_epoch() -> None:
 
 
 def test_a_childs_parents_and_delegates_are_limited() -> None:
-    child, people = commune("mill")
-    chain = begun(child.said[0])
+    child, people = found_test_commune("mill")
+    chain = new_light_client(child.said[0])
     for record, signatures in epochs_of(child.council, child.said):
         chain.take(record, signatures)
     parents = [seed("a parent", number) for number in range(MAX_PARENTS + 2)]
-    mandates = [mandate(child, child, people[1]) | {"parent": parent} for parent in parents]
+    mandates = [build_mandate(child, child, people[1]) | {"parent": parent} for parent in parents]
     for effect in mandates:
         effect["delegates"] = [_describe_delegate(people[1], child, effect["parent"])]
     crowd = [_describe_delegate(Person("Eve", number), child, parents[0]) for number in range(MAX_DELEGATES + 1)]
     effects = [*({"kind": "join", "parent": parent} for parent in [b"", *parents]), *mandates]
-    record, signatures, _ = lie(child, *effects, {**mandates[0], "delegates": crowd}, mandates[1])
+    record, signatures, _ = forge_child_epoch(child, *effects, {**mandates[0], "delegates": crowd}, mandates[1])
     link = chain.take(record, signatures)
     assert isinstance(link, EpochLink)
     assert link.parents == frozenset(parents[:MAX_PARENTS])
@@ -148,7 +148,7 @@ def test_a_childs_parents_and_delegates_are_limited() -> None:
 
 
 def _describe_delegate(who: Person, child: World, parent: bytes) -> dict[str, bytes]:
-    enrolled = delegate(who, child.council.id, parent)
+    enrolled = make_delegate(who, child.council.id, parent)
     return {
         "person": enrolled.person,
         "device": enrolled.device,
@@ -158,7 +158,7 @@ def _describe_delegate(who: Person, child: World, parent: bytes) -> dict[str, by
 
 
 def test_a_council_cannot_join_too_many_parents() -> None:
-    child, people = commune("mill", "Ada")
+    child, people = found_test_commune("mill", "Ada")
     for number in range(MAX_PARENTS):
         decide(child, people, {"kind": "join", "parent": seed("a parent", number)})
     lapse = decide(child, people, {"kind": "join", "parent": seed("one more")})
@@ -170,13 +170,13 @@ def test_a_childs_frequent_epochs_do_not_make_a_motion_lapse() -> None:
 
     This causes many signed changes in the parent, but its motion does not run out of time.
     """
-    parent = parent_of(durations={"notice": 0, "discussion": 0, "motion_epochs": 2})
-    child, people = commune("mill")
-    seat_id = seat(parent, child, people)
+    parent = found_parent(durations={"notice": 0, "discussion": 0, "motion_epochs": 2})
+    child, people = found_test_commune("mill")
+    seat_id = seat_council(parent, child, people)
     motion = parent.move(VALLEY[0], {"kind": "remove", "membership": seat_id})
     for number in range(4):
-        decide(child, people, mandate(child, parent, people[number % 3], device=5 + number))
-        carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+        decide(child, people, build_mandate(child, parent, people[number % 3], device=5 + number))
+        deliver_epochs(parent, NODE, seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1))
         assert parent.epoch() is not None
     for other in VALLEY[1:]:
         parent.assent(other, motion)

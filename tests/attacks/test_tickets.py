@@ -8,9 +8,9 @@ from protocol.council.operation_outcomes import InsertedOperation, KnownOperatio
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Draft, Envelope
-from tests.small_councils import Invitation, Person, World, refused, seed
+from tests.small_councils import Invitation, Person, World, broken_rule, seed
 
-from .councils import again, founded, leave, remove
+from .councils import copy_council, found_with_members, leave, remove
 
 
 def draft_request(world: World, invitation: Invitation, body: dict[str, Any], **changes: Any) -> Envelope:
@@ -57,7 +57,7 @@ def list_members(world: World) -> list[Person]:
 
 
 def test_a_ticket_admits_no_more_people_than_it_allows() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     invitation = world.invite(ada, uses=2)
     requests = [world.request(invitation, Person(name)) for name in ("Ben", "Cyd", "Dov")]
     assert decide_admission(world, requests[0])["kind"] == "admit"
@@ -68,7 +68,7 @@ def test_a_ticket_admits_no_more_people_than_it_allows() -> None:
 
 
 def test_only_one_of_two_simultaneous_uses_of_a_ticket_succeeds() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     invitation = world.invite(ada, uses=1)
     for name in ("Ben", "Cyd"):
         request = world.request(invitation, Person(name))
@@ -81,7 +81,7 @@ def test_only_one_of_two_simultaneous_uses_of_a_ticket_succeeds() -> None:
 
 def test_a_request_cannot_be_used_twice() -> None:
     """A member leaves the council, and a second motion tries to admit her again with her old request to join."""
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     ben = Person("Ben")
     request = world.request(world.invite(ada, uses=5), ben)
     assert decide_admission(world, request)["kind"] == "admit"
@@ -97,7 +97,7 @@ def test_a_request_cannot_be_used_twice() -> None:
 
 
 def test_a_person_cannot_be_on_the_roll_twice() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     ben = Person("Ben")
     invitation = world.invite(ada, uses=5)
     first = world.request(invitation, ben)
@@ -111,7 +111,7 @@ def test_copied_proofs_in_a_new_request_are_refused() -> None:
     """Someone copies the signatures in Ben's request to join into one of her own, once while he is a member and once
     after he has left.
     """
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     ben = Person("Ben")
     invitation = world.invite(ada, uses=5)
     body = {**ben.enrolment(invitation.id), **ben.listing(invitation.id)}
@@ -137,7 +137,7 @@ def test_copied_proofs_in_a_new_request_are_refused() -> None:
     ],
 )
 def test_a_request_with_an_unproven_key_is_refused(change: dict[str, bytes]) -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     ben = Person("Ben")
     invitation = world.invite(ada)
     body = {**ben.enrolment(invitation.id), **ben.listing(invitation.id), **change}
@@ -147,7 +147,7 @@ def test_a_request_with_an_unproven_key_is_refused(change: dict[str, bytes]) -> 
 
 
 def test_proofs_for_another_invitation_are_refused() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     ben = Person("Ben")
     one, other = world.invite(ada), world.invite(ada, uses=2)
     request = insert_request(world, other, {**ben.enrolment(one.id), **ben.listing(one.id)})
@@ -157,7 +157,7 @@ def test_proofs_for_another_invitation_are_refused() -> None:
 
 
 def test_a_request_with_an_unproven_node_is_refused() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     ben = Person("Ben")
     invitation = world.invite(ada)
     request = insert_request(world, invitation, {**ben.enrolment(invitation.id), "node": ben.node})
@@ -167,7 +167,7 @@ def test_a_request_with_an_unproven_node_is_refused() -> None:
 
 
 def test_a_request_without_a_ticket_is_refused() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     eve = Person("Eve")
     invitation = world.invite(ada)
     body = {**eve.enrolment(invitation.id), **eve.listing(invitation.id)}
@@ -178,18 +178,18 @@ def test_a_request_without_a_ticket_is_refused() -> None:
         draft_request(world, invitation, body, deps=(world.council.id,), depth=1),
         draft_request(world, invitation, body, deps=tuple({head, world.council.id}), depth=invitation.depth + 1),
     ):
-        assert refused(world.insert(envelope)) == "standing"
+        assert broken_rule(world.insert(envelope)) == "standing"
 
 
 def test_a_ticket_key_can_sign_only_a_request() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     invitation = world.invite(ada)
     for kind, body in (("merge", {}), ("motion.assent", {"motion": invitation.id}), ("comment.write", {})):
-        assert refused(world.insert(draft_request(world, invitation, body, kind=kind))) == "standing"
+        assert broken_rule(world.insert(draft_request(world, invitation, body, kind=kind))) == "standing"
 
 
 def test_an_invitation_by_a_teller_key_has_no_effect() -> None:
-    world, _ = founded()
+    world, _ = found_with_members()
     secret = seed("a teller's")
     envelope = world.draft(world.teller.seed, "council.invite", {"key": derive_public_key(secret), "uses": 9})
     assert isinstance(world.insert(envelope), InsertedOperation)
@@ -197,11 +197,11 @@ def test_an_invitation_by_a_teller_key_has_no_effect() -> None:
     assert world.council.without_effect[operation.id].rule == "voice"
     invitation = Invitation(operation.id, secret, operation.depth)
     eve = Person("Eve")
-    assert refused(world.insert(draft_request(world, invitation, {**eve.enrolment(operation.id)}))) == "standing"
+    assert broken_rule(world.insert(draft_request(world, invitation, {**eve.enrolment(operation.id)}))) == "standing"
 
 
 def test_a_request_after_the_ticket_expired_is_refused() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     invitation = world.invite(ada, uses=2, expires=world.clock + 10_000)
     in_time = world.request(invitation, Person("Ben"), time=world.clock + 9_000)
     late = world.request(invitation, Person("Cyd"), time=world.clock + 12_000)
@@ -210,7 +210,7 @@ def test_a_request_after_the_ticket_expired_is_refused() -> None:
 
 
 def test_a_withdrawn_invitation_admits_no_one() -> None:
-    world, (ada, *_) = founded()
+    world, (ada, *_) = found_with_members()
     invitation = world.invite(ada)
     request = world.request(invitation, Person("Ben"))
     world.say(ada, "council.uninvite", {"invitation": invitation.id}, (invitation.id,))
@@ -220,7 +220,7 @@ def test_a_withdrawn_invitation_admits_no_one() -> None:
 
 
 def test_a_full_council_admits_no_one() -> None:
-    world, (ada, *_) = founded("Ben", size={"max": 3})
+    world, (ada, *_) = found_with_members("Ben", size={"max": 3})
     invitation = world.invite(ada, uses=5)
     one, two = world.request(invitation, Person("Cyd")), world.request(invitation, Person("Dov"))
     assert decide_admission(world, one)["kind"] == "admit"
@@ -231,7 +231,7 @@ def test_a_device_key_cannot_be_used_for_a_second_membership() -> None:
     """The device of another member, the device of a former member, and the key of a teller are all refused in a request
     to join.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     invitation = world.invite(ada, uses=9)
     leave(world, cyd)
     assert world.epoch() is not None
@@ -255,12 +255,12 @@ def test_only_the_requests_with_the_lowest_ids_are_kept() -> None:
     """Twenty people use an invitation for two: every log keeps the same two requests to join, in whatever order they
     arrive.
     """
-    world, (ada, *_) = founded("Ben")
+    world, (ada, *_) = found_with_members("Ben")
     invitation = world.invite(ada, uses=2)
     requests = [world.request(invitation, Person("Eve", n)) for n in range(20)]
     kept = [request for request in requests if world.council.dag.is_kept(world.council.dag.rows[request])]
     assert sorted(kept) == sorted(requests)[:2]
-    other = again(world, [*world.said[:-20], *reversed(world.said[-20:])])
+    other = copy_council(world, [*world.said[:-20], *reversed(world.said[-20:])])
     assert other.digest() == world.council.digest()
     # A request to which a member refers is kept for that reason.
     wanted = max(requests)
@@ -271,7 +271,7 @@ def test_only_the_requests_with_the_lowest_ids_are_kept() -> None:
 
 def test_backdated_tickets_of_a_removed_member_add_nothing_to_the_log() -> None:
     """After her removal, a member publishes backdated invitations, and many requests that use them."""
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     old = tuple(world.council.heads())
     honest = world.invite(cyd, uses=2)
     remove(world, cyd, ada, ben)
@@ -294,7 +294,7 @@ def test_backdated_tickets_of_a_removed_member_add_nothing_to_the_log() -> None:
 
 
 def test_requests_on_a_removed_members_late_invitation_are_released() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     old = tuple(world.council.heads())
     remove(world, cyd, ada, ben)
     record = world.council.compose()

@@ -14,7 +14,7 @@ import sys
 import time
 import traceback
 
-from .run import TARGETS, Found, run, try_one
+from .run import TARGETS, FuzzResult, run, try_one
 
 _SHARES = sum(target.share for target in TARGETS)
 
@@ -38,9 +38,9 @@ def main() -> int:
         print(try_one(chosen[0], bytes.fromhex(options.input)))
         return 0
     shares = sum(target.share for target in chosen)
-    results: list[Found] = []
+    results: list[FuzzResult] = []
 
-    def show_progress(result: Found) -> None:
+    def show_progress(result: FuzzResult) -> None:
         if sys.stderr.isatty():
             print(
                 f"\r{result.target:14} {result.inputs:9,} inputs, {len(result.outcomes)} outcomes ",

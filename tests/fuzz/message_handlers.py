@@ -51,7 +51,16 @@ from protocol.ids import format_did_key, format_node_key, format_operation_id
 from protocol.log.reconciliation import Reconciliation
 from protocol.log.sorted_items import SortedItems
 from tests.network.councils import keys_of
-from tests.network.libp2p_hosts import ECHO, ask, echo, hosts, intruder, line, raw, settings
+from tests.network.libp2p_hosts import (
+    ECHO,
+    connect_intruder,
+    echo,
+    encode_multistream,
+    host_settings,
+    open_tcp,
+    request_echo,
+    run_hosts,
+)
 from tests.small_councils import World, seed, small_charter
 
 from . import samples
@@ -63,7 +72,7 @@ STRANGER = seed("stranger")
 _TOKEN = "fuzz"
 
 
-class Faults(logging.Handler):
+class FaultCollector(logging.Handler):
     """A log handler that collects errors, since each of them is a fault that the fuzzer found."""
 
     def __init__(self) -> None:
@@ -80,8 +89,8 @@ class Faults(logging.Handler):
 
 
 @asynccontextmanager
-async def _watch_faults() -> AsyncIterator[Faults]:
-    faults, log = Faults(), logging.getLogger("folkmoot")
+async def _watch_faults() -> AsyncIterator[FaultCollector]:
+    faults, log = FaultCollector(), logging.getLogger("folkmoot")
     log.addHandler(faults)
     try:
         yield faults
@@ -123,7 +132,7 @@ def _frame_input(data: bytes) -> bytes:
 # A node with a council, and the messages of its peers
 
 
-class Village:
+class FuzzedNode:
     """Ada's node with a council, and a copy of that council from which the messages of simulated peers are made."""
 
     def __init__(self, node: Node, world: World) -> None:
@@ -133,11 +142,11 @@ class Village:
 
 
 @asynccontextmanager
-async def _open_village(folder: Path) -> AsyncIterator[Village]:
+async def _open_village(folder: Path) -> AsyncIterator[FuzzedNode]:
     world = _create_world()
     async with node_at(folder, keys=keys_of(samples.ADA)) as node:
-        await node.service.submit(samples.said(world))
-        yield Village(node, world)
+        await node.service.submit(samples.encode_operations(world))
+        yield FuzzedNode(node, world)
 
 
 def _create_world() -> World:
@@ -151,10 +160,10 @@ def _sample_sync_requests() -> list[bytes]:
     """Return valid conversations, each as an encoded list of the frames that a peer sends when it asks this node for
     data.
     """
-    world, encoded = _create_world(), samples.said(_create_world())
+    world, encoded = _create_world(), samples.encode_operations(_create_world())
     hello = encode_frame(Hello(world.council.id, 1, 0, (world.council.id,)))
     items = SortedItems(list(world.council.items)[:5])
-    last = samples.said(world)[-1]
+    last = samples.encode_operations(world)[-1]
     comment = world.draft(samples.BEN.device_seed(), "merge", {}).encode()
     conversations: list[list[bytes]] = [
         [hello, encode_frame(OperationRangeRequest(0, b"")), encode_frame(AttachmentRequest(world.council.heads()[0], 0)), encode_frame(AttachmentRequest(world.council.heads()[0], 0, 4))],
@@ -213,7 +222,7 @@ def _sample_join_requests() -> list[bytes]:
     ]
 
 
-Conversing = Callable[[Village, Stream], Awaitable[Any]]
+Conversing = Callable[[FuzzedNode, Stream], Awaitable[Any]]
 
 
 def _make_stream_target(
@@ -254,25 +263,25 @@ def _make_stream_target(
     return Target(name, share, seeds, open_target)
 
 
-async def _respond_to_sync(village: Village, stream: Stream) -> str:
+async def _respond_to_sync(village: FuzzedNode, stream: Stream) -> str:
     return str((await SyncResponder(village.node.service, stream).run()).refused)
 
 
-async def _ask(village: Village, stream: Stream) -> str:
+async def _ask(village: FuzzedNode, stream: Stream) -> str:
     return str((await SyncInitiator(village.node.service, stream).run(village.id)).refused)
 
 
-async def _receive_push(village: Village, stream: Stream) -> None:
+async def _receive_push(village: FuzzedNode, stream: Stream) -> None:
     await village.node.gossip._listen(stream)
 
 
-async def _serve_relay(village: Village, stream: Stream) -> None:
+async def _serve_relay(village: FuzzedNode, stream: Stream) -> None:
     relay = village.node.peer_connections._relay
     assert relay is not None
     await relay._serve(stream)
 
 
-async def _receive_join(village: Village, stream: Stream) -> None:
+async def _receive_join(village: FuzzedNode, stream: Stream) -> None:
     await receive_request(village.node.service, stream)
 
 
@@ -297,22 +306,27 @@ async def _open_topic_target(folder: Path) -> AsyncIterator[Try]:
 
 
 def _sample_handshakes() -> list[bytes]:
-    hello = line("/multistream/1.0.0")
-    return [hello + line("/noise") + b"\0\x20" + bytes(32), hello + line("na"), hello + line("ls"), hello * 3]
+    hello = encode_multistream("/multistream/1.0.0")
+    return [
+        hello + encode_multistream("/noise") + b"\0\x20" + bytes(32),
+        hello + encode_multistream("na"),
+        hello + encode_multistream("ls"),
+        hello * 3,
+    ]
 
 
 @asynccontextmanager
 async def _open_handshake_target(_: Path) -> AsyncIterator[Try]:
     """Prepare a node that receives each input as a stranger's connection, from the first byte on."""
     async with (
-        hosts(settings(1, handshake_rate=1e9), settings(2), limit=float("inf")) as (server, client),
+        run_hosts(host_settings(1, handshake_rate=1e9), host_settings(2), limit=float("inf")) as (server, client),
         _watch_faults() as faults,
     ):
         server.handle(ECHO, echo)
         await client.dial(server.addresses[0])
 
         async def try_input(data: bytes) -> str:
-            async with await raw(server) as stream:
+            async with await open_tcp(server) as stream:
                 with suppress(trio.BrokenResourceError):
                     await stream.send_all(data)
                     await stream.send_eof()
@@ -322,14 +336,14 @@ async def _open_handshake_target(_: Path) -> AsyncIterator[Try]:
             return ""
 
         yield try_input
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
 
 
 def _muxed() -> list[bytes]:
     from tests.network.test_malformed_traffic import header
 
     streams = [
-        header(1, 1, 1, 0) + header(0, 0, 1, 20) + line("/multistream/1.0.0"),
+        header(1, 1, 1, 0) + header(0, 0, 1, 20) + encode_multistream("/multistream/1.0.0"),
         header(2, 1, 0, 7),
         header(3, 0, 0, 1),
     ]
@@ -342,14 +356,14 @@ async def _open_mux_target(_: Path) -> AsyncIterator[Try]:
     its streams.
     """
     async with (
-        hosts(settings(1, handshake_rate=1e9), settings(2), limit=float("inf")) as (server, client),
+        run_hosts(host_settings(1, handshake_rate=1e9), host_settings(2), limit=float("inf")) as (server, client),
         _watch_faults() as faults,
     ):
         server.handle(ECHO, echo)
         await client.dial(server.addresses[0])
 
         async def try_input(data: bytes) -> str:
-            async with intruder(server) as muxer:
+            async with connect_intruder(server) as muxer:
                 with suppress(RawConnError, ConnectionClosedError):
                     for begin in range(0, len(data), 60_000):
                         await muxer.secured_conn.write(data[begin : begin + 60_000])
@@ -357,7 +371,7 @@ async def _open_mux_target(_: Path) -> AsyncIterator[Try]:
             return ""
 
         yield try_input
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
 
 
 def _sample_rpcs() -> list[bytes]:
@@ -382,7 +396,7 @@ async def _gossip(_: Path) -> AsyncIterator[Try]:
         return False
 
     async with (
-        hosts(settings(1, gossip=True), settings(2, gossip=True), limit=float("inf")) as (server, client),
+        run_hosts(host_settings(1, gossip=True), host_settings(2, gossip=True), limit=float("inf")) as (server, client),
         _watch_faults() as faults,
     ):
         server.handle(ECHO, echo)
@@ -405,7 +419,7 @@ async def _gossip(_: Path) -> AsyncIterator[Try]:
             return outcome
 
         yield try_input
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
 
 
 # The local API
@@ -416,7 +430,7 @@ def _sample_api_calls() -> list[bytes]:
     import json
 
     world = _create_world()
-    id, encoded = format_operation_id(world.council.id), samples.said(world)
+    id, encoded = format_operation_id(world.council.id), samples.encode_operations(world)
     heads = format_operation_id(world.council.heads()[0])
     base = f"/v1/councils/{id}"
     reads = [

@@ -14,7 +14,7 @@ import cbor2
 from protocol.codec import encode
 from protocol.errors import Misuse
 
-__all__ = ["Mutation"]
+__all__ = ["Mutator"]
 
 _NUMBERS: Final = (0, 1, 2, 23, 24, 255, 256, 65535, 65536, 2**31, 2**32 - 1, 2**53, 2**63 - 1, 2**63, 2**64 - 1, -1)
 _TEXTS: Final = ("", "\0", "a", "ä", "\u202e", "\ud7ff", "𝔸", "x" * 300, "council.found", "teller.propose", "null")
@@ -23,7 +23,7 @@ _MAX_BYTES: Final = 1 << 18
 _MAX_DEPTH: Final = 12
 
 
-class Mutation:
+class Mutator:
     """Random changes of the fuzzer's inputs; the same `chance` and the same calls give the same inputs."""
 
     def __init__(self, chance: Random) -> None:

@@ -10,12 +10,12 @@ import trio
 
 from .decoders import DECODERS
 from .message_handlers import ANSWERERS
-from .mutation import Mutation
+from .mutation import Mutator
 from .signed_operations import SIGNED
 from .target import Target
 from .whole_node import WHOLE
 
-__all__ = ["TARGETS", "Found", "corpus", "run", "try_one"]
+__all__ = ["TARGETS", "FuzzResult", "load_corpus", "run", "try_one"]
 
 TARGETS = (*DECODERS, *SIGNED, *ANSWERERS, *WHOLE)
 _FOLDER = Path(__file__).parent / "corpus"
@@ -24,7 +24,7 @@ _REOPEN_AFTER = 20_000  # number of inputs after which a target is opened again
 
 
 @dataclass
-class Found:
+class FuzzResult:
     """The result of running a fuzz target: the number of inputs, and how often each outcome occurred.
 
     fault: the first input that caused a fault.
@@ -38,7 +38,7 @@ class Found:
     error: BaseException | None = None
 
 
-def corpus(target: Target) -> list[bytes]:
+def load_corpus(target: Target) -> list[bytes]:
     """Return the inputs that are kept for a target because they once caused faults.
 
     The file has one per line, in hexadecimal.
@@ -49,8 +49,8 @@ def corpus(target: Target) -> list[bytes]:
 
 
 def run(
-    target: Target, inputs: int, begin: int, tell: Callable[[Found], None] = lambda _: None, *, kept: bool = True
-) -> Found:
+    target: Target, inputs: int, begin: int, tell: Callable[[FuzzResult], None] = lambda _: None, *, kept: bool = True
+) -> FuzzResult:
     """Try the inputs that are kept in the corpus, the target's valid samples, and then inputs made from them; stop at
     the first fault.
 
@@ -58,11 +58,11 @@ def run(
     tell: called now and then with the result so far.
     kept: whether to try the corpus and the samples unchanged.
     """
-    result = Found(target.name)
+    result = FuzzResult(target.name)
     seeds = target.seeds()
-    pool = [*seeds, *corpus(target)]
-    first = [*corpus(target), *seeds] if kept else []
-    mutation = Mutation(Random(f"{target.name} {begin}"))
+    pool = [*seeds, *load_corpus(target)]
+    first = [*load_corpus(target), *seeds] if kept else []
+    mutation = Mutator(Random(f"{target.name} {begin}"))
 
     def supply() -> Iterable[bytes]:
         yield from first
@@ -91,8 +91,8 @@ async def _run_round(
     count: int,
     supplied: Iterable[bytes],
     pool: list[bytes],
-    result: Found,
-    report: Callable[[Found], None],
+    result: FuzzResult,
+    report: Callable[[FuzzResult], None],
 ) -> None:
     async with target.open(folder / "home") as try_input:
         for data, _ in zip(supplied, range(count), strict=False):

@@ -9,13 +9,23 @@ from protocol.errors import Malformed
 from protocol.log.operation import decode_envelope
 from tests.small_councils import Person, World, wire
 
-__all__ = ["ADA", "BEN", "CLEO", "VECTORS", "council", "envelopes", "found", "said", "whole"]
+__all__ = [
+    "ADA",
+    "BEN",
+    "CLEO",
+    "VECTORS",
+    "encode_operations",
+    "is_valid_operation",
+    "read_vector_bytes",
+    "sample_council",
+    "sample_envelopes",
+]
 
 VECTORS = Path(__file__).parents[1] / "vectors"
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 
 
-def found(name: str, *fields: str) -> list[bytes]:
+def read_vector_bytes(name: str, *fields: str) -> list[bytes]:
     """Return every byte string that the file of test vectors `name` has in one of these fields."""
     out: dict[bytes, None] = {}
     todo: list[Any] = [json.loads((VECTORS / f"{name}.json").read_text())]
@@ -32,7 +42,7 @@ def found(name: str, *fields: str) -> list[bytes]:
 
 
 @cache
-def envelopes() -> list[bytes]:
+def sample_envelopes() -> list[bytes]:
     """Return signed operations of every kind and with every change to a council in the test vectors, and some of the
     others.
     """
@@ -42,7 +52,7 @@ def envelopes() -> list[bytes]:
         "operations",
         *sorted(path.stem for pattern in ("council*", "federation*") for path in VECTORS.glob(f"{pattern}.json")),
     ):
-        for number, data in enumerate(found(name, "envelope")):
+        for number, data in enumerate(read_vector_bytes(name, "envelope")):
             category = _classify(data)
             if category not in seen or number % 4 == 0:
                 selected[data] = None
@@ -50,7 +60,7 @@ def envelopes() -> list[bytes]:
     return list(selected)
 
 
-def whole(data: bytes) -> bool:
+def is_valid_operation(data: bytes) -> bool:
     """Whether these bytes are a valid encoded operation."""
     try:
         decode_envelope(data)
@@ -61,14 +71,14 @@ def whole(data: bytes) -> bool:
 
 def _classify(data: bytes) -> tuple[object, ...]:
     """Return the kind of an operation, and the kind of change that it proposes, if any, to group similar operations."""
-    if not whole(data):
+    if not is_valid_operation(data):
         return ()
     operation = decode_envelope(data).operation
     effect = operation.body.get("effect")
     return operation.kind, effect.get("kind") if isinstance(effect, dict) else None
 
 
-def council() -> World:
+def sample_council() -> World:
     """Create a council of Ada and Ben with a comment and a pending decision."""
     world = World(founder=ADA)
     world.admit(BEN, ADA)
@@ -79,6 +89,6 @@ def council() -> World:
     return world
 
 
-def said(world: World) -> list[bytes]:
+def encode_operations(world: World) -> list[bytes]:
     """Return all operations of a test's council, encoded for transport."""
     return [wire(one) for one in world.said]

@@ -18,9 +18,9 @@ from protocol.ids import digest
 from protocol.keys import OPERATION_DOMAIN, derive_public_key, sign
 from protocol.light_client.epoch_link import EpochLink, follow_epoch
 from protocol.log.operation import Envelope, decode_envelope
-from tests.attacks.councils import again, forge
-from tests.federations import VALLEY, epochs_of, mandate, seals
-from tests.reviewed_federations import Checked
+from tests.attacks.councils import copy_council, forge_epoch
+from tests.federations import VALLEY, build_mandate, epochs_of, pack_seals
+from tests.reviewed_federations import ReviewedFederation
 from tests.small_councils import Person, Teller, World, seed
 
 from . import samples
@@ -45,7 +45,7 @@ class _OperationFuzzer:
 
     def _rebuild(self) -> None:
         world, self._authors = self._create()
-        self._council = again(world)
+        self._council = copy_council(world)
         self._count = 0
 
     def take(self, data: bytes) -> str:
@@ -103,12 +103,12 @@ def _filter_attachments(value: Any) -> list[list[Any]]:
 
 
 def _create_small_council() -> tuple[World, Authors]:
-    return samples.council(), (samples.ADA.device_seed(), samples.BEN.device_seed(), Teller("hall").seed)
+    return samples.sample_council(), (samples.ADA.device_seed(), samples.BEN.device_seed(), Teller("hall").seed)
 
 
 def _signed() -> list[bytes]:
-    envelopes = [decode_envelope(data) for data in samples.envelopes() if samples.whole(data)]
-    world = samples.council()
+    envelopes = [decode_envelope(data) for data in samples.sample_envelopes() if samples.is_valid_operation(data)]
+    world = samples.sample_council()
     operations = [envelope.operation for envelope in world.said]
     inputs = list(_acts(0, envelopes))
     for operation in operations[1:]:
@@ -142,13 +142,13 @@ class _Valley:
     """
 
     def __init__(self) -> None:
-        checked = Checked()
+        checked = ReviewedFederation()
         self.top, self.coalition = checked.top, checked.coalition
         mill, barn = self.top.below[:2]
         matter = {"kind": "hand-up", "parent": self.top.id, "matter": "Roads", "handed": True}
         mill.decide(matter)
         ben, cyd = mill.people[1:]
-        mill.decide(mandate(mill.world, self.top.world, ben, cyd))
+        mill.decide(build_mandate(mill.world, self.top.world, ben, cyd))
         self.top.bring(0)
         _, version = self.top.adopt()
         checked.says("ask", version, "Who pays?")
@@ -209,7 +209,7 @@ class _EpochFuzzer:
         self._first = EpochLink(
             head.council, head.number, head.digest, b"", head.roll_digest(), charter, head.profile, tellers
         )
-        self._record = cbor2.loads(forge(self._child, []).data)
+        self._record = cbor2.loads(forge_epoch(self._child, []).data)
         self._tip, self._count = self._first, 0
 
     def take(self, data: bytes) -> str:
@@ -229,7 +229,7 @@ class _EpochFuzzer:
             encoded = encode(record)
         except Misuse:
             return "no value"
-        step = follow_epoch(self._tip, encoded, seals(encoded, *self._child.tellers))
+        step = follow_epoch(self._tip, encoded, pack_seals(encoded, *self._child.tellers))
         if isinstance(step, Refusal):
             return step.rule
         assert step.digest == digest(encoded)

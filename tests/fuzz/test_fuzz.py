@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from .mutation import Mutation
+from .mutation import Mutator
 from .run import TARGETS, run
 from .target import Target
 
@@ -44,7 +44,7 @@ def test_inputs_cause_no_fault(target: Target) -> None:
 
 def test_same_start_number_gives_the_same_inputs() -> None:
     pool = [bytes(20), b"\x82\x01\x02", b"a text"]
-    one, same, other = (Mutation(Random(seed)) for seed in (1, 1, 2))
+    one, same, other = (Mutator(Random(seed)) for seed in (1, 1, 2))
     inputs = [one.make(pool) for _ in range(200)]
     assert inputs == [same.make(pool) for _ in range(200)]
     assert inputs != [other.make(pool) for _ in range(200)]

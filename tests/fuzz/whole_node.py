@@ -75,7 +75,7 @@ def _build_node_enrolment(addresses: list[str], who: Person, world: World) -> di
 
 
 def _sample_operations() -> list[bytes]:
-    world = samples.council()
+    world = samples.sample_council()
     enrolled = [_build_node_enrolment([address], samples.ADA, world) for address in _ADDRESSES]
     enrolled.append(_build_node_enrolment(list(_ADDRESSES), samples.ADA, world))
     return [*(encode([0, "node.enrol", body, []]) for body in enrolled), *_signed()]
@@ -116,10 +116,10 @@ async def _open_member_target(folder: Path) -> AsyncIterator[Try]:
     """Prepare a node that is the council's teller. Each input is an operation, whose consequences the teller then
     signs.
     """
-    world = samples.council()
+    world = samples.sample_council()
     with _refuse_connections():
         async with node_at(folder, keys=keys_of(HALL)) as node:
-            await node.service.submit(samples.said(world))
+            await node.service.submit(samples.encode_operations(world))
 
             async def try_input(data: bytes) -> str:
                 encoded = _sign_input(node, world.council.id, _value(data))
@@ -147,10 +147,10 @@ async def _search(folder: Path) -> AsyncIterator[Try]:
     """Prepare a node that looks for Ben's node on the local network; each input is the text record of an answer by
     multicast DNS.
     """
-    world = samples.council()
+    world = samples.sample_council()
     with _refuse_connections():
         async with node_at(folder, keys=keys_of(HALL)) as node:
-            await node.service.submit(samples.said(world))
+            await node.service.submit(samples.encode_operations(world))
 
             async def try_input(data: bytes) -> str:
                 discovered: list[Discovered] = []

@@ -25,12 +25,12 @@ from protocol.errors import FolkmootError, Misuse
 from protocol.log.reconciliation import Reconciliation
 from protocol.log.sorted_items import SortedItems
 
-__all__ = ["answers"]
+__all__ = ["answer_commands"]
 
 _ANY_SIZE = 1 << 62  # the harness trusts the program that starts it
 
 
-def answers(lines: Iterable[bytes], frame_limit: int) -> Iterator[list[str]]:
+def answer_commands(lines: Iterable[bytes], frame_limit: int) -> Iterator[list[str]]:
     """Yield the words of each line that our Negentropy answers to the commands in `lines`.
 
     frame_limit: the largest message to send, in bytes. Raises `ValueError` or `FolkmootError` for a violation of the
@@ -74,7 +74,7 @@ def _encode_within_limit(message: bytes, frame_limit: int) -> str:
 def main() -> int:
     """Answer the commands on standard input for our Negentropy until the input ends; return the exit code."""
     try:
-        for lines in answers(sys.stdin.buffer, int(os.environ.get("FRAMESIZELIMIT") or 0)):
+        for lines in answer_commands(sys.stdin.buffer, int(os.environ.get("FRAMESIZELIMIT") or 0)):
             sys.stdout.write("\n".join(lines) + "\n")
             sys.stdout.flush()
     except (FolkmootError, ValueError) as error:

@@ -18,7 +18,7 @@ from typing import Any, Self
 
 from protocol.log.sorted_items import encode_item_key
 
-__all__ = ["LARGEST_TIMESTAMP", "PACKAGE", "Missing", "Reference", "Replay", "install"]
+__all__ = ["LARGEST_TIMESTAMP", "PACKAGE", "Reference", "ReferenceUnavailable", "Replay", "install"]
 
 PACKAGE = "applesauce-relay@6.2.1"
 LARGEST_TIMESTAMP = 2**31 - 2
@@ -27,15 +27,15 @@ _HERE = Path(__file__).resolve().parent
 _CACHE = _HERE.parents[1] / "build" / "negentropy-reference"
 
 
-class Missing(Exception):
+class ReferenceUnavailable(Exception):
     """Raised if the reference implementation is not available; the message says why."""
 
 
 def install() -> Path:
-    """Return the folder with the npm packages that `Reference` needs, installing them if necessary, or raise `Missing`."""
+    """Return the folder with the npm packages that `Reference` needs, installing them if necessary, or raise `ReferenceUnavailable`."""
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
-        raise Missing("the JavaScript reference needs Node and npm, which are not installed here")
+        raise ReferenceUnavailable("the JavaScript reference needs Node and npm, which are not installed here")
     target = _CACHE / PACKAGE.replace("@", "-")
     if not target.exists():
         _CACHE.mkdir(parents=True, exist_ok=True)
@@ -46,7 +46,7 @@ def install() -> Path:
             fetched = subprocess.run(command, capture_output=True, text=True, check=False)
             if fetched.returncode:
                 reason = (fetched.stderr.strip() or "it does not say why").splitlines()[-1]
-                raise Missing(f"npm could not fetch {PACKAGE}: {reason}")
+                raise ReferenceUnavailable(f"npm could not fetch {PACKAGE}: {reason}")
             try:
                 fresh.rename(target)
             except OSError:

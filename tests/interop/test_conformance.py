@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.vectors.conform import check, main
+from tests.vectors.conform import check_program, main
 from tests.vectors.conformance_questions import Question, list_questions
 
 ANSWER = Path(__file__).parent / "client" / "answer.mjs"
@@ -57,7 +57,7 @@ def select_questions(*, whole: bool) -> list[Question]:
 def test_client_written_from_the_specification_conforms(whole: bool) -> None:
     questions, out = select_questions(whole=whole), io.StringIO()
     with subprocess.Popen(["node", ANSWER], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:
-        assert check(program, questions, out), out.getvalue()
+        assert check_program(program, questions, out), out.getvalue()
     totals = [line.split()[-3:] for line in out.getvalue().splitlines()[1:-1]]
     assert sum(int(right) for right, *_ in totals) == len(questions)
 
@@ -68,7 +68,7 @@ def test_client_that_verifies_no_signatures_fails_the_check() -> None:
     with subprocess.Popen(
         [sys.executable, "-c", CARELESS], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as program:
-        assert not check(program, questions, out)
+        assert not check_program(program, questions, out)
     output = out.getvalue()
     assert "WRONG, chapter 4" in output
     assert '(3: the signature is that of another operation): expected "refused", got "inserted"' in output

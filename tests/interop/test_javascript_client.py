@@ -17,20 +17,26 @@ import pytest
 from node.serialization.log_export import LogHead, pack_content, pack_log
 from protocol.council.council import Council
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
-from tests.assembly_evenings import Evening
+from tests.assembly_evenings import AssemblyEvening
 from tests.conflicting_decisions import RIVALS
-from tests.council_steps import STEPS, play
-from tests.operation_delivery import meet
-from tests.unit.council.assembly.test_random_evenings import invent
-from tests.vectors.annotations import beside
-from tests.vectors.chosen_people import group
-from tests.vectors.committees import committees
-from tests.vectors.council_histories import balloting, changes, lapses, turnover, withdrawals
-from tests.vectors.council_vectors import told
-from tests.vectors.counting import at_random
+from tests.council_steps import STEPS, play_steps
+from tests.operation_delivery import build_replica
+from tests.unit.council.assembly.test_random_evenings import random_events
+from tests.vectors.annotations import annotations_history
+from tests.vectors.chosen_people import group_history
+from tests.vectors.committees import committees_history
+from tests.vectors.council_histories import (
+    ballots_history,
+    changes_history,
+    lapses_history,
+    teller_change_history,
+    withdrawals_history,
+)
+from tests.vectors.council_vectors import build_council_vector
+from tests.vectors.counting import random_counts
 from tests.vectors.make import FOLDER
-from tests.vectors.member_classes import divisions
-from tests.vectors.rules_v2 import floored
+from tests.vectors.member_classes import member_classes_history
+from tests.vectors.rules_v2 import rules_v2_history
 
 NODE = shutil.which("node")
 CHECK = Path(__file__).parent / "client" / "check.mjs"
@@ -84,11 +90,20 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "story",
     [
-        turnover,  # the vectors contain the other councils as well
-        group,
+        teller_change_history,  # the vectors contain the other councils as well
+        group_history,
         *(
             pytest.param(story, marks=pytest.mark.long)
-            for story in (changes, beside, lapses, balloting, divisions, committees, floored, withdrawals)
+            for story in (
+                changes_history,
+                annotations_history,
+                lapses_history,
+                ballots_history,
+                member_classes_history,
+                committees_history,
+                rules_v2_history,
+                withdrawals_history,
+            )
         ),
     ],
 )
@@ -96,15 +111,15 @@ def test_exported_log_is_verified_in_javascript(
     story: Callable[[], tuple[Envelope, list[Envelope]]], tmp_path: Path
 ) -> None:
     founding, envelopes = story()
-    council = meet(founding, envelopes)
+    council = build_replica(founding, envelopes)
     log = tmp_path / "council.log"
     export(council, [founding, *envelopes], log)
     assert f"epochs {council.head.number}," in run_client("--log", log)
 
 
 def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
-    founding, envelopes = withdrawals()
-    council = meet(founding, envelopes)
+    founding, envelopes = withdrawals_history()
+    council = build_replica(founding, envelopes)
     log = tmp_path / "council.log"
     export(council, [founding, *envelopes], log, bytes(32))
     with pytest.raises(AssertionError, match="state digest"):
@@ -136,8 +151,8 @@ def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds
         rng = Random(number)
         numbers = [[rng.randrange(256) for _ in range(3)] for _ in range(length)]
         steps = [(rng.randrange(len(choices)), rng.randrange(4) % 3, who, what, how) for who, what, how in numbers]
-        village = play(steps, rules, choices)
-        vector = told("at random", village.founding, village.pool.values())
+        village = play_steps(steps, rules, choices)
+        vector = build_council_vector("at random", village.founding, village.pool.values())
         (tmp_path / f"council-{number}-{rules[-1]}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
 
@@ -145,9 +160,9 @@ def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed in seeds:
-        evening = Evening(invent(Random(seed)), "4", seed)
+        evening = AssemblyEvening(random_events(Random(seed)), "4", seed)
         founding, *envelopes = map(decode_envelope, evening["street"].log)
-        vector = told("at random", founding, envelopes)
+        vector = build_council_vector("at random", founding, envelopes)
         (tmp_path / f"council-{seed}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
 
@@ -158,5 +173,5 @@ def test_random_counts_have_the_same_result_in_javascript(tmp_path: Path, seeds:
     without costs.
     """
     for number in seeds:
-        (tmp_path / f"counting-{number}.json").write_text(json.dumps({"version": 1, **at_random(number)}))
+        (tmp_path / f"counting-{number}.json").write_text(json.dumps({"version": 1, **random_counts(number)}))
     assert "left 0" in run_client(tmp_path)

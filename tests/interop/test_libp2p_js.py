@@ -15,8 +15,8 @@ import trio
 
 from node.testing import address
 from node.transport import Connected, Host
-from tests.network.councils import everything, home, people, submit
-from tests.network.libp2p_hosts import ECHO, ask, echo, hosts, settings, until
+from tests.network.councils import all_envelopes, make_people, run_node_of, submit
+from tests.network.libp2p_hosts import ECHO, echo, host_settings, request_echo, run_hosts, wait_for_peer_event
 from tests.small_councils import World, small_charter
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.oracle]
@@ -78,16 +78,16 @@ async def run_exchanges(host: Host, script: Script) -> None:
     assert isinstance(address, str)
     assert isinstance((await script.hears("pinged"))["milliseconds"], int | float)
     (peer,) = host.list_connected_peers()
-    await until(host.events(), Connected, peer)
+    await wait_for_peer_event(host.events(), Connected, peer)
     assert (await script.hears("echoed"))["same"] is True
-    assert await ask(host, peer, bytes(100_000)) == bytes(100_000), "and the other way round"
+    assert await request_echo(host, peer, bytes(100_000)) == bytes(100_000), "and the other way round"
     await host.wait_for_subscriber(TOPIC, peer)
     await host.publish(TOPIC, b"from Python")
     assert (await script.hears("heard"))["text"] == "from Python"
     assert await anext(messages) == (peer, b"from JavaScript")
     await host.disconnect(peer)
     assert await host.dial(address) == peer, "and it can be dialled"
-    assert await ask(host, peer) == b"are you there?"
+    assert await request_echo(host, peer) == b"are you there?"
 
 
 async def accept_all(publisher: bytes, data: bytes) -> bool:
@@ -97,7 +97,7 @@ async def accept_all(publisher: bytes, data: bytes) -> bool:
 @pytest.mark.trio
 async def test_ping_streams_and_gossip_work_with_js_libp2p() -> None:
     node = find_node_with_libp2p()
-    async with hosts(settings(1, gossip=True), limit=LIMIT) as (host,), trio.open_nursery() as nursery:
+    async with run_hosts(host_settings(1, gossip=True), limit=LIMIT) as (host,), trio.open_nursery() as nursery:
         command = [node, str(PEER / "peer.mjs"), host.addresses[0]]
         process = await trio.lowlevel.open_process(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         script = Script(process)
@@ -118,7 +118,7 @@ async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
     The log arrives in several frames.
     """
     node = find_node_with_libp2p()
-    ada, ben = people(2)
+    ada, ben = make_people(2)
     world = World(founder=ada, charter=small_charter(visibility="public"))
     world.admit(ben, ada)
     for number in range(200):
@@ -126,8 +126,8 @@ async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
             ben, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{number} " * 60,)
         )
     council = world.council
-    async with home(tmp_path, ada) as server:
-        await submit(server, everything(world))
+    async with run_node_of(tmp_path, ada) as server:
+        await submit(server, all_envelopes(world))
         command = [node, str(PEER / "sync.mjs"), address(server), council.id.hex()]
         done = await trio.run_process(command, capture_stdout=True, capture_stderr=True, check=False)
     assert done.returncode == 0, done.stderr.decode()

@@ -10,9 +10,9 @@ import pytest
 
 from protocol.log.reconciliation import MIN_FRAME, Reconciliation
 from protocol.log.sorted_items import SortedItems
-from tests.unit.log.test_reconciliation import NOTHING, VECTORS, full_frame, made, named
+from tests.unit.log.test_reconciliation import NOTHING, VECTORS, full_frame, vector_items, vector_name
 
-from .negentropy_reference import LARGEST_TIMESTAMP, Missing, Reference, install
+from .negentropy_reference import LARGEST_TIMESTAMP, Reference, ReferenceUnavailable, install
 
 pytestmark = [pytest.mark.oracle, pytest.mark.xdist_group("negentropy")]  # the reference is started once
 
@@ -23,7 +23,7 @@ Pair = tuple[int, bytes]
 def reference() -> Iterator[Reference]:
     try:
         packages = install()
-    except Missing as missing:
+    except ReferenceUnavailable as missing:
         pytest.skip(str(missing))
     with Reference(packages) as running:
         yield running
@@ -113,11 +113,15 @@ def has_small_timestamps(vector: dict[str, Any]) -> bool:
 
 
 @pytest.mark.parametrize(
-    "vector", [vector for vector in VECTORS["exchanges"] if has_small_timestamps(vector)], ids=named
+    "vector", [vector for vector in VECTORS["exchanges"] if has_small_timestamps(vector)], ids=vector_name
 )
 def test_reference_sends_the_same_bytes_for_the_vectors(reference: Reference, vector: dict[str, Any]) -> None:
     one, other = vector["initiator"], vector["responder"]
-    exchange(reference, (made(one["items"]), made(other["items"])), (one["frame_limit"], other["frame_limit"]))
+    exchange(
+        reference,
+        (vector_items(one["items"]), vector_items(other["items"])),
+        (one["frame_limit"], other["frame_limit"]),
+    )
 
 
 def test_only_the_last_fingerprint_of_a_full_frame_differs_from_the_reference(reference: Reference) -> None:

@@ -37,7 +37,7 @@ def scripts(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
-def seal(scripts: Path, *votes: tuple[Any, dict[str, Any]]) -> list[dict[str, Any]]:
+def encrypt_votes(scripts: Path, *votes: tuple[Any, dict[str, Any]]) -> list[dict[str, Any]]:
     """Let the script of the voting page encrypt votes; return what it answers for each.
 
     votes: for each vote, the choice and the question that it answers.
@@ -69,7 +69,7 @@ def test_vote_sealed_on_a_page_is_valid_only_for_its_voter(scripts: Path) -> Non
     vectors = json.loads((FOLDER / "secret.json").read_text())
     sums = [bytes.fromhex(key) for key in vectors["sums"]]
     voters = [bytes.fromhex(vote["context"]) for vote in vectors["votes"]]
-    results = seal(scripts, *[("no", describe_question(sums, voter)) for voter in voters])
+    results = encrypt_votes(scripts, *[("no", describe_question(sums, voter)) for voter in voters])
     sealed = [bytes.fromhex(result["sealed"]) for result in results]
     for voter, vote in zip(voters, sealed, strict=True):
         assert len(verify_sealed_vote(vote, sums, 1, voter)) == len(sums)
@@ -83,7 +83,7 @@ def test_page_draws_a_new_random_number_each_time(scripts: Path) -> None:
     """Encrypting a vote needs a random number. If one is used twice, anyone who has the log can read the vote."""
     sums = [multiply_base(5), multiply_base(6), multiply_base(7)]
     asked = {**describe_question(sums, b"me"), "sort": "approvals", "answers": [], "options": 40}
-    one, other = (bytes.fromhex(seal(scripts, ([0], asked))[0]["sealed"]) for _ in range(2))
+    one, other = (bytes.fromhex(encrypt_votes(scripts, ([0], asked))[0]["sealed"]) for _ in range(2))
     assert numbers_of_its_own(one, 6)
     assert not {one[at : at + 32] for at in range(0, len(one), 32)} & {
         other[at : at + 32] for at in range(0, len(other), 32)
@@ -93,7 +93,7 @@ def test_page_draws_a_new_random_number_each_time(scripts: Path) -> None:
 def test_sealing_time_does_not_reveal_the_answer(scripts: Path) -> None:
     """Computing the curve point for the vote `yes` would otherwise take half as long as that for `no`."""
     asked = [(answer, describe_question([multiply_base(5)], b"me")) for answer in ("yes", "no", "abstain") * 4]
-    spans = [one["spans"] for one in seal(scripts, *asked)]
+    spans = [one["spans"] for one in encrypt_votes(scripts, *asked)]
     assert all(len(span) == 1 and span[0] > 0 and span[0] % 1000 == 0 for span in spans), spans
 
 
@@ -104,7 +104,7 @@ def test_page_refuses_keys_outside_the_group(scripts: Path) -> None:
     uncanonical = (2**255 - 19 + 3).to_bytes(32, "little").hex()
     good = describe_question([multiply_base(5), multiply_base(6), multiply_base(7)], b"")
     for bad in (*outside, neutral, uncanonical):
-        (answer,) = seal(scripts, ("yes", {**good, "keys": [*good["keys"][:2], bad]}))
+        (answer,) = encrypt_votes(scripts, ("yes", {**good, "keys": [*good["keys"][:2], bad]}))
         assert "refused" in answer, bad
 
 
@@ -132,7 +132,7 @@ def test_tellers_open_choices_under_every_rule(scripts: Path) -> None:
     for ballot, choice in cases:
         kind, answers, options = get_choice_format(ballot)
         votes.append((choice, {**describe_question(sums, b"me"), "sort": kind, "answers": answers, "options": options}))
-    for (ballot, choice), answer in zip(cases, seal(scripts, *votes), strict=True):
+    for (ballot, choice), answer in zip(cases, encrypt_votes(scripts, *votes), strict=True):
         form = get_choice_format(ballot)
         rows = verify_sealed_vote(bytes.fromhex(answer["sealed"]), sums, count_points(form[2]), b"me")
         for x, row in zip(secrets, rows, strict=True):

@@ -10,12 +10,14 @@ from pathlib import Path
 import pytest
 
 from scripts.npm import assemble
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 
 @pytest.mark.long
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the client is for it")
-def test_client_written_from_the_docs_founds_a_council_and_holds_votes(tmp_path: Path, warm_moot: Warm) -> None:
+def test_client_written_from_the_docs_founds_a_council_and_holds_votes(
+    tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
     home = tmp_path / "home"
     home.mkdir(mode=0o700)
     (home / "settings.toml").write_text(

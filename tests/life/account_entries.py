@@ -10,17 +10,17 @@ from node.accounting.common_fund import find_movement
 from node.features.money.debts_queries import group_debts_by_currency, list_debts, list_settlement_payments
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.ids import Membership, format_operation_id, parse_operation_id
-from tests.life.commune import Commune, No, begin_with_sign
-from tests.life.feature import Can, Deed, Feature, Known, Settle
+from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, Settle
 
-__all__ = ["Paying"]
+__all__ = ["AccountsFeature"]
 
 
 def _entry(
     c: Commune, who: str, unit: str, up: list[object], down: list[object], amount: int, on: bytes = b"", **more: object
 ) -> bytes:
     if c.member(who) is None:
-        raise No("not here")
+        raise ImpossibleAction("not here")
     lines = sorted([[*up, amount], [*down, -amount]])
     body = {"day": c.day.isoformat(), "unit": unit, "lines": lines, **({"on": on} if on else {}), **more}
     return c.say(who, "book.entry", body, *([on] if on else []))
@@ -30,15 +30,15 @@ def pay(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """paid 60 euros for everyone, and records it"""
     me = c.member(who)
     if me is None:
-        raise No("not here")
+        raise ImpossibleAction("not here")
     members = {format_operation_id(one): one for one in c.council.head.members}
     if len(members) == 1:
-        raise No("nobody else has a part in it")
+        raise ImpossibleAction("nobody else has a part in it")
     bill = c.say(
         who,
         "book.bill",
         {"day": c.day.isoformat(), "unit": "EUR", "paid": 6000, "by": me, "text": 0},
-        texts=(begin_with_sign("supper", how),),
+        texts=(prefix_with_markup("supper", how),),
     )
     for whom, part in split_bill(6000, format_operation_id(me), set(members)).items():
         if members[whom] != me:
@@ -65,10 +65,10 @@ def give_back(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """pays a member back from the common fund"""
     entry = c.council.book.entry(on)
     if entry is None or (movement := find_movement(entry.body)) is None or movement.member is None:
-        raise No("it is nothing that somebody bought")
+        raise ImpossibleAction("it is nothing that somebody bought")
     if not c.council.book.counts(on):
         if all(one.id != on for one in c.council.book.asked(Membership(c.member(who) or b""))):
-            raise No("somebody else has to say yes to it")
+            raise ImpossibleAction("somebody else has to say yes to it")
         yes(c, who, on, how)
     return _entry(c, who, "EUR", ["place", b"till"], ["member", movement.member], movement.amount, on)
 
@@ -116,7 +116,7 @@ def keep_even(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """saves the suggested payments that settle all debts"""
     payments = list_settlement_payments(c.council, recordable=True)
     if not payments:
-        raise No("there are not several")
+        raise ImpossibleAction("there are not several")
     gives = [
         [parse_operation_id(payment.who), parse_operation_id(payment.whom), payment.amount] for payment in payments
     ]
@@ -127,7 +127,7 @@ def repay(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """pays back their debts"""
     debts = [one for one in list_debts(c.council) if one[0] == c.member(who)]
     if not debts:
-        raise No("they owe nothing")
+        raise ImpossibleAction("they owe nothing")
     me, whom, unit, amount = debts[how % len(debts)]
     plan = next(
         (
@@ -150,7 +150,7 @@ def settle(c: Commune, name: str, who: bytes, whom: bytes, unit: str, amount: in
     _entry(c, name, unit, ["member", who], ["member", whom], amount)
 
 
-class Paying(Feature):
+class AccountsFeature(Feature):
     """The simulated accounts: members record, confirm and dispute entries, and settle debts."""
 
     of = (
@@ -168,49 +168,51 @@ class Paying(Feature):
     back: ClassVar[Mapping[Deed, Deed]] = {pay: pay_back, help_: no, help_all: no, buy: no, give_back: take_from}
     settle: ClassVar[Mapping[str, Settle]] = {"EUR": settle}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         me = c.member(who)
         if me is None:
             return
-        yield Can(pay, often=3)
-        yield Can(help_all)
-        yield Can(buy, often=2)
+        yield OfferedAction(pay, often=3)
+        yield OfferedAction(help_all)
+        yield OfferedAction(buy, often=2)
         if list_settlement_payments(c.council, recordable=True):
-            yield Can(keep_even)
+            yield OfferedAction(keep_even)
         if any(who_ == me for who_, *_ in list_debts(c.council)):
-            yield Can(repay, often=3)
+            yield OfferedAction(repay, often=3)
         for one in c.council.head.members:
             if one != me:
-                yield Can(help_, one)
+                yield OfferedAction(help_, one)
         bills = {one.id for one in c.council.book.bills()}
         for one in c.council.book.asked(me):
             on = one.body.on if one.body.on in bills else one.id
-            yield Can(yes, on or b"", 3)
-            yield Can(no, on or b"")
+            yield OfferedAction(yes, on or b"", 3)
+            yield OfferedAction(no, on or b"")
         if me in c.council.book.keepers():
             for one in c.council.book.entries():
                 movement = find_movement(one.body)
                 if movement is not None and movement.sort == "bought" and not self._is_refunded(c, one.id):
-                    yield Can(give_back, one.id, 3)
+                    yield OfferedAction(give_back, one.id, 3)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for entry in c.council.book.waiting():
             if not c.council.book.said(entry.id, no=True) and c.called(entry.author) in c.here():
                 names = ", ".join(
                     c.called(line[1]) if line[0] == MEMBER_ACCOUNT else "all" for line in entry.body.lines
                 )
                 kind = "hours" if entry.body.unit == "min" else "money"
-                yield Known(frozenset({entry.id}), f"{kind} of {c.called(entry.author)} that wait for a yes ({names})")
+                yield ExpectedItem(
+                    frozenset({entry.id}), f"{kind} of {c.called(entry.author)} that wait for a yes ({names})"
+                )
 
-    def waits(self, c: Commune, who: str) -> Iterator[Known]:
+    def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
         returned = frozenset[bytes]().union(*(debts.returned for debts in group_debts_by_currency(c.council).values()))
         for entry in c.council.book.asked(Membership(c.member(who) or b"")):
             if entry.author in c.council.head.members and entry.id not in returned:
-                yield Known(frozenset({entry.id}), f"whether what {c.called(entry.author)} wrote down was so")
+                yield ExpectedItem(frozenset({entry.id}), f"whether what {c.called(entry.author)} wrote down was so")
         for entry in c.council.book.waiting():
             denied = c.council.book.said(entry.id, no=True)
             if denied and entry.author == c.member(who) and entry.author not in denied:
-                yield Known(frozenset({entry.id}), "that somebody says that what they wrote down was not so")
+                yield ExpectedItem(frozenset({entry.id}), "that somebody says that what they wrote down was not so")
 
     def _is_refunded(self, c: Commune, entry: bytes) -> bool:
         return any(one.body.on == entry for one in c.council.book.entries())

@@ -5,9 +5,9 @@ from typing import ClassVar
 
 from node.features.app.queries import list_app_entries
 from tests.life.commune import Commune
-from tests.life.feature import Can, Deed, Feature
+from tests.life.feature import Deed, Feature, OfferedAction
 
-__all__ = ["UsingApps"]
+__all__ = ["AppsFeature"]
 
 
 def bring_cake(c: Commune, who: str, on: bytes, how: int) -> bytes:
@@ -21,7 +21,7 @@ def erase_cake(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "talk.erase", {"operation": on, "attachments": [0]}, on)
 
 
-class UsingApps(Feature):
+class AppsFeature(Feature):
     """The simulated use of apps that are attached to proposals: members write and delete entries in them."""
 
     of = ("node.features.app",)
@@ -31,10 +31,10 @@ class UsingApps(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {bring_cake: erase_cake}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         for proposal in c.council.talk.proposals.values():
             if not c.council.withdrawn(proposal.id):
-                yield Can(bring_cake, proposal.id)
+                yield OfferedAction(bring_cake, proposal.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         for proposal in c.council.talk.proposals:

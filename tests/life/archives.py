@@ -6,9 +6,9 @@ from typing import ClassVar
 from node.features.archive.queries import list_archives, list_entries, sort_entries
 from protocol.council.household.archives import Archive
 from tests.life.commune import Commune
-from tests.life.feature import Can, Deed, Feature
+from tests.life.feature import Deed, Feature, OfferedAction
 
-__all__ = ["KeepingArchives"]
+__all__ = ["ArchivesFeature"]
 
 
 def archive_minutes(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -32,18 +32,18 @@ def _write_page(c: Commune, who: str, archive: bytes, text: str) -> None:
     c.say(who, "archive.add", body, archive, texts=(text,))
 
 
-class KeepingArchives(Feature):
+class ArchivesFeature(Feature):
     """The simulated archives of old texts: one member adds texts to them and removes them again."""
 
     of = ("node.features.archive",)
     usual = ("Ada archive_minutes; Ada clear_minutes 1",)
     back: ClassVar[Mapping[Deed, Deed]] = {archive_minutes: clear_minutes}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(archive_minutes)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(archive_minutes)
         for archive in c.council.archives.all():
             if archive.by == c.member(who) and self._list_titles(c, archive):
-                yield Can(clear_minutes, archive.id)
+                yield OfferedAction(clear_minutes, archive.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         for one in list_archives(c.shelf, c.council):

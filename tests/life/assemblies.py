@@ -11,10 +11,10 @@ from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.charter import ASSEMBLY_RULES
 from protocol.ids import Membership
-from tests.life.commune import DAY, Commune, No
-from tests.life.feature import Can, Counted, Feature, Known
+from tests.life.commune import DAY, Commune, ImpossibleAction
+from tests.life.feature import ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["Assembling"]
+__all__ = ["AssembliesFeature"]
 
 _MINUTE = 60_000
 
@@ -23,7 +23,7 @@ def allow_assemblies(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """proposes rules for assemblies"""
     old = c.council.coming().charter
     if not old.lasting or old.ballots.classes is not None:
-        raise No("these rules do not allow it")
+        raise ImpossibleAction("these rules do not allow it")
     kind = ("other", "coop-es")[how % 2]
     rules = build_assembly_rules(SUGGESTED_RULES[kind]._replace(notice=1))
     names = [*(rule for rule in old.rules if rule != ASSEMBLY_RULES), ASSEMBLY_RULES]
@@ -51,7 +51,7 @@ def gather(c: Commune, who: str, _: bytes, how: int) -> bytes:
 def want_assembly(c: Commune, who: str, on: bytes, _: int) -> None:
     """supports the assembly"""
     if c.member(who) in queries.list_callers(c.council, _get_assembly(c, on)):
-        raise No("they do already")
+        raise ImpossibleAction("they do already")
     c.say(who, "ballot.support", {"proposal": on}, on)
 
 
@@ -65,7 +65,7 @@ def call_assembly_off(c: Commune, who: str, on: bytes, _: int) -> None:
         or assembly.cancelled
         or c.world.clock >= assembly.body.begins
     ):
-        raise No("only its caller can, before it begins")
+        raise ImpossibleAction("only its caller can, before it begins")
     c.say(who, "ballot.withdraw", {"ballot": on}, on)
 
 
@@ -90,9 +90,9 @@ def open_item(c: Commune, who: str, on: bytes, how: int) -> bytes:
     assembly, notice = _get_assembly(c, on), queries.build_notice(c.council, _get_assembly(c, on))
     items = [item for item in queries.list_items(c.shelf, c.council, assembly) if queries.can_open(c.council, item)]
     if queries.get_stage(assembly, c.world.clock) != "on":
-        raise No("the page has no button for that")
+        raise ImpossibleAction("the page has no button for that")
     if c.member(who) not in queries.list_chairs(c.council, assembly) or not items or not notice.ids:
-        raise No("nothing can be opened")
+        raise ImpossibleAction("nothing can be opened")
     item = items[how % len(items)]
     people = [(name, c.member(name) or Membership(b"")) for name in c.here()]
     terms = queries.build_terms(c.council, item.item, people, 1, "None of them")
@@ -108,11 +108,11 @@ def vote_for(c: Commune, who: str, on: bytes, how: int) -> None:
     """votes for everyone who asked them to"""
     ballot, me = c.council.box.ballots.get(on), c.member(who)
     if not isinstance(ballot, ItemBallot) or me is None or not is_open(c.shelf, c.council, ballot):
-        raise No("nobody can vote")
+        raise ImpossibleAction("nobody can vote")
     assembly, choice = c.council.assemblies[ballot.body.call], [0] if ballot.body.question.options else "no"
     owners = [owner for owner in proxies.list_owners(c.council, assembly, me) if owner in ballot.roll]
     if not owners:
-        raise No("nobody asked them")
+        raise ImpossibleAction("nobody asked them")
     for owner in owners:
         proxy, last = (
             proxies.find_given_proxy(c.council, assembly, owner),
@@ -127,7 +127,7 @@ def vote_for(c: Commune, who: str, on: bytes, how: int) -> None:
 def _get_assembly(c: Commune, on: bytes) -> Assembly:
     assembly = c.council.assemblies.get(on)
     if assembly is None:
-        raise No("there is no such assembly")
+        raise ImpossibleAction("there is no such assembly")
     return assembly
 
 
@@ -141,7 +141,7 @@ def a_vote_ends(c: Commune, _: str, __: bytes, ___: int) -> None:
     c.pass_by(3 * _MINUTE)
 
 
-class Assembling(Feature):
+class AssembliesFeature(Feature):
     """The simulated general assemblies: members call them, name proxies, and vote on the agenda."""
 
     of = ("node.features.assembly.pending",)
@@ -154,36 +154,36 @@ class Assembling(Feature):
     )
     outside = (begin_evening, a_vote_ends)
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         if c.council.charter.assembly is None:
-            yield Can(allow_assemblies)
+            yield OfferedAction(allow_assemblies)
             return
-        yield Can(gather)
+        yield OfferedAction(gather)
         for assembly in queries.list_assemblies(c.council):
             if queries.is_over(assembly, c.world.clock):
                 continue
-            yield Can(name_proxy, assembly.id, 2)
-            yield Can(call_assembly_off, assembly.id)
+            yield OfferedAction(name_proxy, assembly.id, 2)
+            yield OfferedAction(call_assembly_off, assembly.id)
             if queries.needs_support(c.council, assembly):
-                yield Can(want_assembly, assembly.id, 3)
+                yield OfferedAction(want_assembly, assembly.id, 3)
             if queries.get_stage(assembly, c.world.clock) == "called":
-                yield Can(begin_evening, assembly.id)
+                yield OfferedAction(begin_evening, assembly.id)
             elif c.member(who) in assembly.body.chairs:
-                yield Can(open_item, assembly.id, 4)
+                yield OfferedAction(open_item, assembly.id, 4)
             for ballot in assembly.votes:
-                yield Can(vote_for, ballot)
-        yield Can(a_vote_ends)
+                yield OfferedAction(vote_for, ballot)
+        yield OfferedAction(a_vote_ends)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for assembly in queries.list_assemblies(c.council):
             if not assembly.cancelled and c.world.clock < assembly.body.begins + DAY:
-                yield Known(
+                yield ExpectedItem(
                     frozenset({assembly.id, *assembly.votes}), f"the assembly that {c.called(assembly.caller)} called"
                 )
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for assembly in queries.list_assemblies(c.council):
             if queries.is_over(assembly, c.world.clock):
                 continue
             for _, proxy in proxies.list_proxies(c.council, assembly):
-                yield Counted(proxy, "they vote for someone else at an assembly")
+                yield PlannedMember(proxy, "they vote for someone else at an assembly")

@@ -8,19 +8,19 @@ from node.api.queries.assignments import get_assignment, list_assigned_decisions
 from node.api.queries.rules_and_tasks import find_subject, is_rule
 from node.parsing.dates import day_start
 from protocol.council.operations.annotations import Undertake
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Deed, Feature, Known
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 
-__all__ = ["Promising"]
+__all__ = ["AssignmentsFeature"]
 
 
 def _get_decision(c: Commune, on: bytes) -> bytes:
     """Return the id of the version that is in force if `on` is a proposal, and `on` itself if it is a ballot. Raise
-    `No` if nothing is decided.
+    `ImpossibleAction` if nothing is decided.
     """
     in_force = c.council.head.in_force(on) if on in c.council.talk.proposals else None
     if in_force is None and on not in c.council.box.ballots:
-        raise No("nothing is decided there")
+        raise ImpossibleAction("nothing is decided there")
     return on if in_force is None else in_force.version
 
 
@@ -58,7 +58,7 @@ def call_task(c: Commune, who: str, on: bytes, how: int) -> None:
     c.say(who, "talk.rule", {"on": on, "rule": False}, on)
 
 
-class Promising(Feature):
+class AssignmentsFeature(Feature):
     """The simulated assignments: members take on decided tasks, give them up, or report that they are done."""
 
     of = ("node.pending.assignments",)
@@ -68,17 +68,17 @@ class Promising(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {take_on: give_up}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         for subject in [*c.council.talk.proposals, *c.council.box.ballots]:
-            yield Can(call_rule, subject)
-            yield Can(call_task, subject)
+            yield OfferedAction(call_rule, subject)
+            yield OfferedAction(call_task, subject)
         for decision in list_assigned_decisions(c.council):
             on = c.council.talk.proposal_of.get(decision, decision)
             assignment = get_assignment(c.council, decision)
-            yield Can(done if c.member(who) in assignment.people else take_on, on, 2)
-            yield Can(give_up if c.member(who) in assignment.people else look_again, on)
+            yield OfferedAction(done if c.member(who) in assignment.people else take_on, on, 2)
+            yield OfferedAction(give_up if c.member(who) in assignment.people else look_again, on)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for decision in list_assigned_decisions(c.council):
             word = get_assignment(c.council, decision).word
             if word is None or not isinstance(word.body, Undertake) or word.body.by is None:
@@ -87,4 +87,4 @@ class Promising(Feature):
                 continue
             if word.body.stands != "done" and day_start(word.body.by, None) <= c.world.clock:
                 on = c.council.talk.proposal_of.get(decision, decision)
-                yield Known(frozenset({on}), f"what {c.called(word.author)} took on")
+                yield ExpectedItem(frozenset({on}), f"what {c.called(word.author)} took on")

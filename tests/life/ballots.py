@@ -18,12 +18,12 @@ from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.household.rota_draft import prepare_rota_draft
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.life.commune import DAY, Commune, No
-from tests.life.feature import Can, Counted, Feature, Known
+from tests.life.commune import DAY, Commune, ImpossibleAction
+from tests.life.feature import ExpectedItem, Feature, OfferedAction, PlannedMember
 from tests.life.motions import other_rules
 from tests.life.rota import propose_list
 
-__all__ = ["Asking", "open_vote"]
+__all__ = ["BallotsFeature", "open_vote"]
 
 
 def ask(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -56,7 +56,7 @@ def ask_whom(c: Commune, who: str, _: bytes, how: int) -> bytes:
 def ask_hours(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks everyone how many hours they give in the week after next"""
     if c.council.charter.ballots.classes is not None:
-        raise No("votes do not all count alike")
+        raise ImpossibleAction("votes do not all count alike")
     first = c.day + timedelta(days=7)
     days = (first, first + timedelta(days=6))
     return open_vote(
@@ -84,7 +84,7 @@ def vote(c: Commune, who: str, on: bytes, how: int) -> None:
     """votes"""
     ballot = c.council.box.ballots.get(on)
     if ballot is None or not is_open(c.shelf, c.council, ballot):
-        raise No("nobody can vote")
+        raise ImpossibleAction("nobody can vote")
     choice: object = ("yes", "no")[how % 2]
     if read_pledge_question(get_ballot_question(ballot.body, ballot.charter)):
         choice = [2 + how % 3, 2, 2]
@@ -93,7 +93,7 @@ def vote(c: Commune, who: str, on: bytes, how: int) -> None:
     try:
         draft = build_vote_draft(c.shelf, c.council, ballot, c.member(who) or b"", None)
     except Refused as error:
-        raise No(str(error)) from error
+        raise ImpossibleAction(str(error)) from error
     before = {} if draft.replaces is None else {"replaces": parse_operation_id(draft.replaces)}
     c.say(
         who, "ballot.cast", {"ballot": on, "revision": draft.revision, "choice": choice, **before}, on, *before.values()
@@ -104,7 +104,7 @@ def end_early(c: Commune, who: str, on: bytes, _: int) -> None:
     """asks to end the vote once everyone has voted"""
     ballot = c.council.box.ballots.get(on)
     if ballot is None or ballot.opener != c.member(who) or ballot.votes_of_others():
-        raise No("its opener says so, before others vote")
+        raise ImpossibleAction("its opener says so, before others vote")
     c.say(who, "ballot.early", {"ballot": on}, on)
 
 
@@ -112,7 +112,7 @@ def stop_vote(c: Commune, who: str, on: bytes, _: int) -> None:
     """asks to cancel the vote"""
     ballot = c.council.box.ballots.get(on)
     if ballot is None or c.member(who) in ballot.withdrawals:
-        raise No("she has said so")
+        raise ImpossibleAction("she has said so")
     c.say(who, "ballot.withdraw", {"ballot": on}, on)
 
 
@@ -120,7 +120,7 @@ def list_month(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """makes the list from the hours that everyone offers"""
     ballot = find_ballot_without_list(c.council, c.day)
     if ballot is None or c.member(who) is None:
-        raise No("nothing is to be listed")
+        raise ImpossibleAction("nothing is to be listed")
     first, last = next(days for one, _, days in list_hours_ballots(c.council) if one is ballot)
     draft = prepare_rota_draft(
         c.council, first, (last - first).days + 1, find_pledged_hours(c.shelf, c.council, first, last)
@@ -128,7 +128,7 @@ def list_month(c: Commune, who: str, _: bytes, how: int) -> bytes:
     return propose_list(c, who, draft)
 
 
-class Asking(Feature):
+class BallotsFeature(Feature):
     """The simulated ballots: members open, cancel and end them, and vote."""
 
     of = ("node.pending.ballots", "node.features.month.pending")
@@ -141,36 +141,36 @@ class Asking(Feature):
         "Ada task; Ada ask_hours; Ada vote 2; Ben vote 2; Cyd vote 2; Dov vote 2; Ada a_day - 2; Ada list_month; Ben agree 8; Cyd agree 8",
     )
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(ask)
-        yield Can(ask_rules)
-        yield Can(ask_whom)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(ask)
+        yield OfferedAction(ask_rules)
+        yield OfferedAction(ask_whom)
         for proposal in c.council.talk.proposals.values():
             latest = {one.id for one in proposal.latest()}
             adopted = c.council.adopted(proposal.id)
             if not c.council.withdrawn(proposal.id) and (adopted is None or adopted.version not in latest):
-                yield Can(ask_text, proposal.id)
+                yield OfferedAction(ask_text, proposal.id)
         if c.council.rota.tasks():
-            yield Can(ask_hours, often=2)
+            yield OfferedAction(ask_hours, often=2)
         if find_ballot_without_list(c.council, c.day) is not None:
-            yield Can(list_month, often=9)
+            yield OfferedAction(list_month, often=9)
         for ballot in c.council.box.running.values():
             if is_open(c.shelf, c.council, ballot):
-                yield Can(vote, ballot.id, 5)
-                yield Can(stop_vote, ballot.id)
+                yield OfferedAction(vote, ballot.id, 5)
+                yield OfferedAction(stop_vote, ballot.id)
                 if ballot.opener == c.member(who) and not ballot.votes_of_others():
-                    yield Can(end_early, ballot.id)
+                    yield OfferedAction(end_early, ballot.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for ballot in c.council.box.running.values():
             end = ballot.get_end(ballot.current, c.world.clock)  # the teller may have started with a wrong date
             # It is counted once the teller is on again.
             if ballot.refused() and end + 7 * DAY > c.world.clock:
-                yield Known(frozenset({ballot.id}), f"that the vote of {c.called(ballot.opener)} was not opened")
+                yield ExpectedItem(frozenset({ballot.id}), f"that the vote of {c.called(ballot.opener)} was not opened")
             elif self._is_superseded(c, ballot):
                 continue  # another text or other rules have been adopted since
             elif not ballot.refused() and end > c.world.clock and ballot.accepted():
-                yield Known(frozenset({ballot.id}), f"a vote that {c.called(ballot.opener)} opened")
+                yield ExpectedItem(frozenset({ballot.id}), f"a vote that {c.called(ballot.opener)} opened")
         hours_ballots = [one for one in list_hours_ballots(c.council) if one[2][1] >= c.day]
         first, last = hours_ballots[-1][2] if hours_ballots else (c.day, c.day)
         has_shifts = any(count_needed_shifts(c.council, first, (last - first).days + 1).values())
@@ -186,9 +186,9 @@ class Asking(Feature):
                 if (body.day, body.days) == self._get_start_and_length(hours_ballots[-1][2])
             ):
                 what = f"the list of the hours for which {c.called(ballot.opener)} asked"
-                yield Known(frozenset({ballot.id}), what)
+                yield ExpectedItem(frozenset({ballot.id}), what)
 
-    def waits(self, c: Commune, who: str) -> Iterator[Known]:
+    def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
         me = c.member(who)
         for ballot in c.council.box.running.values():
             if isinstance(ballot, ItemBallot) and me in list_represented_voters(c.council, ballot):
@@ -196,7 +196,7 @@ class Asking(Feature):
             if is_open(c.shelf, c.council, ballot) and not ballot.own(me or b""):
                 with suppress(Refused):
                     build_vote_draft(c.shelf, c.council, ballot, me or b"", None)
-                    yield Known(frozenset({ballot.id}), f"a vote that {c.called(ballot.opener)} opened")
+                    yield ExpectedItem(frozenset({ballot.id}), f"a vote that {c.called(ballot.opener)} opened")
 
     def _is_superseded(self, c: Commune, ballot: Ballot) -> bool:
         if ballot.epoch < c.council.head.replaced:
@@ -222,11 +222,11 @@ class Asking(Feature):
         first, last = days
         return first.isoformat(), (last - first).days + 1
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for ballot, _, (first, last) in list_hours_ballots(c.council):
             pledged = find_pledged_hours(c.shelf, c.council, first, last)
             if last < c.day or pledged is None or find_ballot_without_list(c.council, c.day) is not ballot:
                 continue
             for who, hours in pledged.parts.items():
                 if hours:
-                    yield Counted(who, "their hours count for the month that is to be listed")
+                    yield PlannedMember(who, "their hours count for the month that is to be listed")

@@ -10,11 +10,11 @@ from node.features.year.bank_queries import compare_statement
 from node.features.year.queries import build_closing, build_reversal, get_period_sums
 from protocol.council.accounting.units import is_money
 from protocol.ids import parse_operation_id
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Deed, Feature
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, Feature, OfferedAction
 from tests.life.motions import take_back
 
-__all__ = ["Banking"]
+__all__ = ["BankFeature"]
 
 
 def _build_statement(c: Commune) -> Statement:
@@ -26,10 +26,10 @@ def _build_statement(c: Commune) -> Statement:
 def read_file(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """imports a payment from the bank's file"""
     if c.member(who) not in c.council.book.keepers():
-        raise No("she does not look after the money")
+        raise ImpossibleAction("she does not look after the money")
     new = compare_statement(c.shelf, c.council, PeopleNames(c.shelf, c.council), _build_statement(c), "bank").lines
     if not new:
-        raise No("all of it is in the book")
+        raise ImpossibleAction("all of it is in the book")
     payment = new[how % len(new)]
     guess = payment.guess if payment.sort is None else None
     kind, name = (payment.sort, payment.account) if guess is None else (guess.sort, guess.account)
@@ -48,9 +48,9 @@ def put_right(c: Commune, who: str, on: bytes, _: int) -> None:
     try:
         reversal = build_reversal(c.council, on)
     except Refused as why:
-        raise No(str(why)) from why
+        raise ImpossibleAction(str(why)) from why
     if reversal.undone is not None or reversal.undoes is not None:
-        raise No("it was put right already")
+        raise ImpossibleAction("it was put right already")
     lines = [[kind, bytes.fromhex(name), amount] for kind, name, amount in reversal.lines]
     c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": reversal.unit, "lines": lines, "on": on}, on)
 
@@ -74,7 +74,7 @@ def close_year(c: Commune, who: str, _: bytes, how: int) -> bytes:
     return proposal
 
 
-class Banking(Feature):
+class BankFeature(Feature):
     """The simulated bank statements and yearly reports: members import payments, correct them, and close the accounts."""
 
     of = ("node.features.year.pending",)
@@ -84,13 +84,13 @@ class Banking(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {read_file: undo, close_year: take_back}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(close_year)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(close_year)
         if c.member(who) in c.council.book.keepers():
-            yield Can(read_file, often=2)
+            yield OfferedAction(read_file, often=2)
             for entry in c.council.book.entries():
                 if entry.body.mark is not None:
-                    yield Can(put_right, entry.id)
+                    yield OfferedAction(put_right, entry.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         names = PeopleNames(c.shelf, c.council)

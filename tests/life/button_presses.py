@@ -12,10 +12,10 @@ from node.pending.feature import PendingItem
 from node.pending.registry import list_pending_items
 from protocol.ids import parse_operation_id
 from tests.life import assignments, ballots, comments, idea_questions, meetings, motions, orders, quick_questions, rota
-from tests.life.commune import Commune, No, tried
+from tests.life.commune import Commune, ImpossibleAction, dry_run
 from tests.life.feature import Deed
 
-__all__ = ["in_vain"]
+__all__ = ["find_broken_button"]
 
 
 def _confirm_entry(c: Commune, who: str, on: bytes, _: int) -> None:
@@ -98,7 +98,7 @@ def _list_buttons(c: Commune) -> Iterator[_Button]:
                     yield _Button(item, deed, deeds[deed], names[who], asked)
 
 
-def in_vain(c: Commune) -> str | None:
+def find_broken_button(c: Commune) -> str | None:
     """Press one of the buttons that members are offered, and return what is wrong with it, or None.
 
     Each call tries another button, on a copy of the commune.
@@ -107,7 +107,7 @@ def in_vain(c: Commune) -> str | None:
     if not buttons or c.off:
         return None
     button = buttons[len(c.world.said) * 7919 % len(buttons)]
-    problem = tried(partial(_press_button, c, button))
+    problem = dry_run(partial(_press_button, c, button))
     return problem and f"{button.who} can press a button ({button.deed}), and {problem}"
 
 
@@ -115,7 +115,7 @@ def _press_button(c: Commune, button: _Button) -> str | None:
     c.apart = {}
     try:
         button.do(c, button.who, parse_operation_id(button.about.id), 0)
-    except No as error:
+    except ImpossibleAction as error:
         return f"nothing comes of it: {error}"
     c.epoch()
     me, repeated = c.member(button.who), frozenset[str]()

@@ -4,20 +4,20 @@ from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
 from node.api.queries.hidden_comments import list_appeals
-from tests.life.commune import Commune, begin_with_sign
-from tests.life.feature import Can, Deed, Feature, Known
+from tests.life.commune import Commune, prefix_with_markup
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 
-__all__ = ["Speaking"]
+__all__ = ["CommentsFeature"]
 
 
 def remark(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """comments on a proposal, a vote or another comment"""
-    return c.say(who, "comment.write", {"on": on, "text": 0}, on, texts=(begin_with_sign(f"Word {how}.", how),))
+    return c.say(who, "comment.write", {"on": on, "text": 0}, on, texts=(prefix_with_markup(f"Word {how}.", how),))
 
 
 def edit_words(c: Commune, who: str, on: bytes, how: int) -> None:
     """edits their comment"""
-    c.say(who, "talk.edit", {"on": on, "text": 0}, on, texts=(begin_with_sign(f"Better word {how}.", how),))
+    c.say(who, "talk.edit", {"on": on, "text": 0}, on, texts=(prefix_with_markup(f"Better word {how}.", how),))
 
 
 def erase_words(c: Commune, who: str, on: bytes, _: int) -> None:
@@ -46,7 +46,7 @@ def untouch(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "talk.touch", {"on": on, "touched": False}, on)
 
 
-class Speaking(Feature):
+class CommentsFeature(Feature):
     """The simulated discussions: members write, delete and hide comments, and say that a vote affects them strongly."""
 
     of = ("node.pending.assignments", "node.pending.ballots")
@@ -58,24 +58,24 @@ class Speaking(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {fold: unfold, touch: untouch}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         for proposal in c.council.talk.proposals.values():
-            yield Can(remark, proposal.id)
+            yield OfferedAction(remark, proposal.id)
             if proposal.author == c.member(who):
-                yield Can(erase_words, proposal.id)
+                yield OfferedAction(erase_words, proposal.id)
         for comment_id, comment in c.council.talk.remarks.items():
             if comment.author == c.member(who):
-                yield Can(erase_words, comment_id)
-                yield Can(edit_words, comment_id)
-            yield Can(fold, comment_id)
-            yield Can(unfold, comment_id)
+                yield OfferedAction(erase_words, comment_id)
+                yield OfferedAction(edit_words, comment_id)
+            yield OfferedAction(fold, comment_id)
+            yield OfferedAction(unfold, comment_id)
         for ballot in c.council.box.running.values():
-            yield Can(touch, ballot.id)
+            yield OfferedAction(touch, ballot.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for appeal, answered in list_appeals(c.council):
             if c.council.head.members.keys() <= answered:
                 continue  # everyone has answered, and the majority decides
-            yield Known(
+            yield ExpectedItem(
                 frozenset({appeal.body.on}), "words that are folded, and whoever said them would rather have them shown"
             )

@@ -5,11 +5,11 @@ from typing import ClassVar
 
 from node.api.queries.ballot_results import is_decision_in_force
 from tests.life.ballots import open_vote
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Counted, Deed, Feature
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember
 from tests.life.motions import disagree
 
-__all__ = ["Entrusting"]
+__all__ = ["CommitteesFeature"]
 
 _GARDEN = "Garden"
 
@@ -34,7 +34,7 @@ def all_decide(c: Commune, who: str, _: bytes, __: int) -> bytes:
 def ask_some(c: Commune, who: str, _: bytes, __: int) -> bytes:
     """asks the garden committee"""
     if c.member(who) not in _list_gardeners(c):
-        raise No("she is none of them")
+        raise ImpossibleAction("she is none of them")
     return open_vote(c, who, {"rule": "majority-simple/1"}, "Roses?", committee=_GARDEN)
 
 
@@ -63,7 +63,7 @@ def _list_gardeners(c: Commune) -> tuple[bytes, ...]:
     return () if committee is None else committee.members
 
 
-class Entrusting(Feature):
+class CommitteesFeature(Feature):
     """The simulated committees, and ballots on admitting or removing people."""
 
     usual = (
@@ -74,24 +74,24 @@ class Entrusting(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {some_decide: disagree, set_aside: disagree, all_decide: disagree}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         me, committee = c.member(who), _list_gardeners(c)
         for member in c.council.head.members:
             if member != me:
-                yield Can(others_decide if committee else some_decide, member)
-                yield Can(ask_out, member)
+                yield OfferedAction(others_decide if committee else some_decide, member)
+                yield OfferedAction(ask_out, member)
         for request in c.council.pending().requests:
-            yield Can(ask_in, request)
-        yield Can(nobody_keeps)
+            yield OfferedAction(ask_in, request)
+        yield OfferedAction(nobody_keeps)
         if committee:
-            yield Can(all_decide)
+            yield OfferedAction(all_decide)
         if me in committee:
-            yield Can(ask_some, often=5)
+            yield OfferedAction(ask_some, often=5)
         for ballot in c.council.box.ballots.values():
             if ballot.body.committee is not None and is_decision_in_force(c.council, ballot):
-                yield Can(set_aside, ballot.id, 5)
+                yield OfferedAction(set_aside, ballot.id, 5)
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for name, committee in c.council.head.committees.items():
             for member in committee.members:
-                yield Counted(member, f"they decide about this for all: {name}")
+                yield PlannedMember(member, f"they decide about this for all: {name}")

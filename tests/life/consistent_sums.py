@@ -17,10 +17,10 @@ from protocol.council.household.rota_draft import prepare_rota_draft
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
 
-__all__ = ["unequal"]
+__all__ = ["find_unequal_sums"]
 
 
-def unequal(c: Commune) -> Iterator[str]:
+def find_unequal_sums(c: Commune) -> Iterator[str]:
     """Yield a message for each pair of totals on the commune's pages that should be equal and are not."""
     names = PeopleNames(c.shelf, c.council)
     yield from _check_waiting_entries(c, names)

@@ -11,17 +11,17 @@ from node.features.year.queries import find_request_to_repeat, get_last_contribu
 from node.parsing.pledges import build_pledge_question
 from protocol.ids import parse_operation_id
 from tests.life.ballots import open_vote
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Counted, Deed, Feature
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember
 from tests.life.treasurer import _keeps, till_back
 
-__all__ = ["Giving"]
+__all__ = ["ContributionsFeature"]
 
 
 def ask_money(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks everyone how much money they give each month"""
     if c.council.charter.ballots.classes is not None:
-        raise No("votes do not all count alike")
+        raise ImpossibleAction("votes do not all count alike")
     return open_vote(
         c,
         who,
@@ -47,7 +47,7 @@ def ask_promised(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks each household for the amount that it offered"""
     pledges = list_pledges(c.shelf, c.council, PeopleNames(c.shelf, c.council), "EUR")
     if not pledges:
-        raise No("nobody said what they give")
+        raise ImpossibleAction("nobody said what they give")
     return _ask(
         c,
         who,
@@ -62,11 +62,11 @@ def ask_as_before(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks each household for this month's contribution, as last time"""
     asked = get_next_contributions(c.council, PeopleNames(c.shelf, c.council))
     if find_request_to_repeat(c.council, c.day) is None:
-        raise No("they were asked this month")
+        raise ImpossibleAction("they were asked this month")
     return _ask(c, who, asked.unit or "", asked.towards, [(one.name, one.amount) for one in asked.homes])
 
 
-class Giving(Feature):
+class ContributionsFeature(Feature):
     """The simulated monthly contributions: members offer amounts, and the treasurer asks for them."""
 
     usual = (
@@ -74,15 +74,15 @@ class Giving(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {ask_promised: till_back, ask_as_before: till_back}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(ask_money)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(ask_money)
         if c.member(who) in c.council.book.keepers():
             if list_pledges(c.shelf, c.council, PeopleNames(c.shelf, c.council), "EUR"):
-                yield Can(ask_promised, often=9)
+                yield OfferedAction(ask_promised, often=9)
             if find_request_to_repeat(c.council, c.day) is not None:
-                yield Can(ask_as_before, often=3)
+                yield OfferedAction(ask_as_before, often=3)
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         homes = {one.name for one in get_next_contributions(c.council, PeopleNames(c.shelf, c.council)).homes}
         homes |= {
             name
@@ -92,4 +92,4 @@ class Giving(Feature):
         here = set(c.here())
         for id, name in c._known.items():
             if name in homes and name not in here:
-                yield Counted(id, "they are asked for a contribution")
+                yield PlannedMember(id, "they are asked for a contribution")

@@ -9,13 +9,13 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.keys import LEAVE_DOMAIN, sign
 from protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers
-from tests.life.commune import DAY, Commune, No, Who
-from tests.life.feature import Can, Feature
+from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
+from tests.life.feature import Feature, OfferedAction
 from tests.life.life_events import enrol, has_phone
-from tests.operation_delivery import meet
-from tests.small_councils import Person, Teller, carry, public_key
+from tests.operation_delivery import build_replica
+from tests.small_councils import Person, Teller, build_epoch_operation, public_key
 
-__all__ = ["Computing"]
+__all__ = ["TellerEvents"]
 
 
 HOUR = DAY // 24
@@ -28,10 +28,10 @@ _UNUSED_DEVICE = 9
 def let_count(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """proposes another counting computer"""
     if c.valley is not None:
-        raise No("the valley knows this one")
+        raise ImpossibleAction("the valley knows this one")
     other = Teller(f"inn {how % 2}")
     if other.key in {one.key for one in c.council.head.tellers}:
-        raise No("it counts already")
+        raise ImpossibleAction("it counts already")
     if all(one.key != other.key for one in c.computers):
         c.computers.append(other)
     return c.say(who, "motion.move", {"effect": {"kind": "tellers", **new_tellers(c.council, other).data()}})
@@ -40,12 +40,12 @@ def let_count(c: Commune, who: str, _: bytes, how: int) -> bytes:
 def burn(c: Commune, _: str, __: bytes, how: int) -> None:
     """(the hall's computer breaks, and is restored from a backup that lacks the latest changes)"""
     if c.valley is not None or c.apart or not c.copied:
-        raise No("others have newer copies")
+        raise ImpossibleAction("others have newer copies")
     log_length = c.copied[-1 - how % min(4, len(c.copied))]
     kept, lost = c.world.said[:log_length], c.world.said[log_length:]
-    council = meet(kept[0], kept[1:])
+    council = build_replica(kept[0], kept[1:])
     if len({one.person.key for one in c.people.values()} & council.head.persons().keys()) < 2:
-        raise No("nobody could help")
+        raise ImpossibleAction("nobody could help")
     c.copied = [one for one in c.copied if one <= log_length]
     former_members = [name for name in c.people if c.member(name) is None]
     c.world.council, c.world.said = council, kept
@@ -53,13 +53,13 @@ def burn(c: Commune, _: str, __: bytes, how: int) -> None:
         person, persons = c.people[name].person, council.head.persons()
         before = [Person(name, number) for number in range(person.number) if Person(name, number).key in persons]
         if person.key not in persons and before:
-            c.people[name], c.asking[name] = Who(before[-1], _UNUSED_DEVICE), person
-            c.people[name] = Who(before[-1], _find_latest_device(c, name))
+            c.people[name], c.asking[name] = Actor(before[-1], _UNUSED_DEVICE), person
+            c.people[name] = Actor(before[-1], _find_latest_device(c, name))
     c.asking = {name: who for name, who in c.asking.items() if any(_is_request_for_key(one, who.key) for one in kept)}
     for name in former_members:  # a phone remembers that its owner has left, and reports it again
         me, person = c.member(name), c.people[name].person
         if me is not None and any(one.operation.body.get("grant") == _sign_leave_grant(c, name) for one in lost):
-            c.people[name] = Who(person, _find_latest_device(c, name))
+            c.people[name] = Actor(person, _find_latest_device(c, name))
             c.say(name, "member.leave", {"grant": _sign_leave_grant(c, name)})
     for one in lost:  # phones also repeat their revocations of other phones
         by, body = next(name for name in c.here() if has_phone(c, name)), one.operation.body
@@ -83,14 +83,14 @@ def evening_a_week(c: Commune, _: str, __: bytes, ___: int) -> None:
 def sleep_in_room(c: Commune, _: str, __: bytes, ___: int) -> None:
     """(the counting computer is on a host from now on, and sleeps while nobody is there and no vote ends)"""
     if any(len(ballot.instances) > 1 for ballot in c.council.box.running.values()):
-        raise No("a vote was extended before that")
+        raise ImpossibleAction("a vote was extended before that")
     c.hours, c.hosted, c.off = None, c.world.clock, False
 
 
 def wrong_start(c: Commune, _: str, __: bytes, how: int) -> None:
     """(the counting computer starts with a wrong date, which is corrected within an hour)"""
     if c.hosted is not None:
-        raise No("its clock is right")
+        raise ImpossibleAction("its clock is right")
     c.start_computer(_CLOCK_ERRORS[how % len(_CLOCK_ERRORS)])
     c.pass_by(HOUR)
 
@@ -98,20 +98,20 @@ def wrong_start(c: Commune, _: str, __: bytes, how: int) -> None:
 def sign_for_other(c: Commune, _: str, __: bytes, how: int) -> None:
     """signs with neighbours for another counting computer, and one signature is missing"""
     if c.valley is not None:
-        raise No("the valley knows this one")
+        raise ImpossibleAction("the valley knows this one")
     other = Teller(f"barn {how % 2}")
     composed = c.council.compose_replacement(new_tellers(c.council, other))
     if not isinstance(composed, ComposedEpoch):
-        raise No(str(composed))
+        raise ImpossibleAction(str(composed))
     seeds = [c.people[name].person.device_seed(c.people[name].device) for name in c.here()]
     signatures = [(public_key(seed), sign_replacement(seed, composed.digest)) for seed in seeds]
-    c.unfinished = other, carry(c.council, composed, signatures, seeds[0])
+    c.unfinished = other, build_epoch_operation(c.council, composed, signatures, seeds[0])
 
 
 def sign_last(c: Commune, _: str, __: bytes, ___: int) -> None:
     """adds the missing signature, on a computer that was offline in the meantime"""
     if c.unfinished is None:
-        raise No("nobody has signed")
+        raise ImpossibleAction("nobody has signed")
     (other, late), before, c.unfinished = c.unfinished, c.council.head.digest, None
     if isinstance(c.world.insert(late), InsertedOperation):
         c.computers.append(other)
@@ -136,20 +136,20 @@ def _find_latest_device(c: Commune, name: str) -> int:
     return next((one for one in range(device, -1, -1) if person.device(one) in devices), device)
 
 
-class Computing(Feature):
+class TellerEvents(Feature):
     """Simulated events of the counting computer: it breaks, is replaced, is rarely on, or has a wrong clock."""
 
     outside = (burn, hour_a_day, evening_a_week, sleep_in_room, wrong_start, sign_for_other, sign_last)
     usual = ("Ada let_count; Ben agree 1; Cyd agree 1; Ada propose; Ben agree 4; Cyd agree 4",)
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         if c.valley is None:
-            yield Can(let_count)
-            yield Can(burn)
-            yield Can(sign_for_other)
+            yield OfferedAction(let_count)
+            yield OfferedAction(burn)
+            yield OfferedAction(sign_for_other)
         if c.unfinished is not None:
-            yield Can(sign_last, often=3)
-        yield Can(hour_a_day)
-        yield Can(evening_a_week)
-        yield Can(sleep_in_room)
-        yield Can(wrong_start)
+            yield OfferedAction(sign_last, often=3)
+        yield OfferedAction(hour_a_day)
+        yield OfferedAction(evening_a_week)
+        yield OfferedAction(sleep_in_room)
+        yield OfferedAction(wrong_start)

@@ -11,7 +11,7 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.base import LATEST
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.log.operation import MAX_CONTENTS, Content
-from tests.life.commune import Commune, No
+from tests.life.commune import Commune, ImpossibleAction
 from tests.small_councils import attachment
 
 __all__ = ["SIGNING_TIMES", "Author"]
@@ -53,7 +53,7 @@ class Author:
                 exact = {"lines": sorted([["member", ours, amount], ["member", theirs, -amount]])}
             try:
                 self.sign(person.device_seed(device), kind, **exact)
-            except No:
+            except ImpossibleAction:
                 continue
             return True
         return False
@@ -68,7 +68,7 @@ class Author:
             world.clock = before + 1000
 
     def sign(self, seed: bytes, kind: str, *needs: bytes, alone: bool = False, **exact: Any) -> bytes:
-        """Sign one operation with the seed of a key, and return its id; raise `No` if it is refused or has no effect.
+        """Sign one operation with the seed of a key, and return its id; raise `ImpossibleAction` if it is refused or has no effect.
 
         needs: the operations on which it builds.
         alone: whether it builds on no other operations.
@@ -85,7 +85,7 @@ class Author:
         envelope = world.draft(seed, kind, body, deps, contents=tuple(self.contents), deps=deps if alone else None)
         outcome, id = world.insert(envelope), envelope.operation.id
         if not isinstance(outcome, InsertedOperation) or id in world.council.without_effect:
-            raise No(f"{kind}: {world.council.without_effect.get(id, outcome)}")
+            raise ImpossibleAction(f"{kind}: {world.council.without_effect.get(id, outcome)}")
         return id
 
     def make(self, type_info: Any, *without: str) -> Any:

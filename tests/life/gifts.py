@@ -9,10 +9,10 @@ from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
 from protocol.ids import format_operation_id
 from tests.life.account_entries import _entry
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Deed, Feature
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, Feature, OfferedAction
 
-__all__ = ["Handing"]
+__all__ = ["TransfersFeature"]
 
 
 def lend(c: Commune, who: str, on: bytes, how: int) -> bytes:
@@ -31,14 +31,14 @@ def money_back(c: Commune, who: str, on: bytes, _: int) -> None:
     page = build_money(c.shelf, c.council, names, me)
     entry = next((entry for entry in page.given if entry.entry == format_operation_id(on)), None)
     if entry is None or on in list_corrected_entries(c.council):
-        raise No("it is not on the page, or taken back")
+        raise ImpossibleAction("it is not on the page, or taken back")
     if entry.state == "counts" and format_operation_id(me) in (entry.gave.membership, entry.author.membership):
         lines = [[kind, name, -amount] for kind, name, amount in c.council.book.entry(on).body.lines]
         c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": entry.unit, "lines": lines, "on": on}, on)
     elif entry.state != "counts" and entry.author.membership == format_operation_id(me):
         c.say(who, "book.sign", {"entries": [on], "no": True}, on)
     else:
-        raise No("the page has no button for it")
+        raise ImpossibleAction("the page has no button for it")
 
 
 def was_helped(c: Commune, who: str, on: bytes, how: int) -> bytes:
@@ -49,7 +49,7 @@ def was_helped(c: Commune, who: str, on: bytes, how: int) -> bytes:
 def gift(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """gives half an hour away"""
     if build_hours(c.shelf, c.council, PeopleNames(c.shelf, c.council), c.member(who)).balance < 30:
-        raise No("they have none")
+        raise ImpossibleAction("they have none")
     note = c.say(who, "book.gift", {})
     return _entry(c, who, "min", ["member", on], ["member", c.member(who)], 30, note)
 
@@ -63,16 +63,16 @@ def hours_back(c: Commune, who: str, on: bytes, _: int) -> None:
     )
     entry = next((entry for entry in entries if entry.entry == format_operation_id(on)), None)
     if entry is None or on in list_corrected_entries(c.council):
-        raise No("it is not on the page, or taken back")
+        raise ImpossibleAction("it is not on the page, or taken back")
     if entry.waits or entry.anybody:
         if entry.author.membership != my_id:
-            raise No("somebody else wrote it")
+            raise ImpossibleAction("somebody else wrote it")
         c.say(who, "book.sign", {"entries": [on], "no": True}, on)
     elif my_id in (entry.gave.membership, entry.author.membership) and entry.had and not (entry.on or entry.undone):
         lines = [[kind, name, -amount] for kind, name, amount in c.council.book.entry(on).body.lines]
         c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": "min", "lines": lines, "on": on}, on)
     else:
-        raise No("the page has no button for it")
+        raise ImpossibleAction("the page has no button for it")
 
 
 def agreed_back(c: Commune, who: str, on: bytes, how: int) -> None:
@@ -84,19 +84,19 @@ def agreed_back(c: Commune, who: str, on: bytes, how: int) -> None:
                 c.say(name, "book.sign", {"entries": [entry.id]}, entry.id)
 
 
-class Handing(Feature):
+class TransfersFeature(Feature):
     """The simulated transfers between two people: money, hours of help, and hours as a gift."""
 
     usual = ("Ada lend Ben; Ben yes 1; Ben got Ada; Ben money_back 3; Cyd was_helped Ada",)
     back: ClassVar[Mapping[Deed, Deed]] = {lend: money_back, got: agreed_back, was_helped: agreed_back}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         for one in c.council.head.members:
             if one != c.member(who):
-                yield Can(lend, one)
-                yield Can(got, one)
-                yield Can(was_helped, one)
-                yield Can(gift, one)
+                yield OfferedAction(lend, one)
+                yield OfferedAction(got, one)
+                yield OfferedAction(was_helped, one)
+                yield OfferedAction(gift, one)
         for one in c.council.book.entries():
             if one.author == c.member(who) and len([line for line in one.body.lines if line[0] == "member"]) == 2:
-                yield Can(hours_back if one.body.unit == "min" else money_back, one.id)
+                yield OfferedAction(hours_back if one.body.unit == "min" else money_back, one.id)

@@ -3,17 +3,17 @@
 from collections.abc import Iterator
 
 from protocol.council.operations.kinds import Choose
-from tests.life.commune import NAMES, Commune, No
-from tests.life.feature import Can, Feature
+from tests.life.commune import NAMES, Commune, ImpossibleAction
+from tests.life.feature import Feature, OfferedAction
 
-__all__ = ["Grouping"]
+__all__ = ["GroupsFeature"]
 
 
 def choose(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks a neighbour to join the group"""
     free = [name for name in NAMES if c.member(name) is None and name not in c.asking]
     if not c.council.charter.chooses or not free:
-        raise No("there is nobody to ask")
+        raise ImpossibleAction("there is nobody to ask")
     return c.chooses(who, free[how % len(free)])
 
 
@@ -27,7 +27,7 @@ def ask_no_more(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "council.uninvite", {"invitation": on}, on)
 
 
-class Grouping(Feature):
+class GroupsFeature(Feature):
     """A simulated group whose members choose neighbours. Those who accept join once enough members agree."""
 
     of = ("node.features.group.pages",)
@@ -37,11 +37,11 @@ class Grouping(Feature):
     )
     outside = (accept,)
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         if not c.council.charter.chooses:
             return
-        yield Can(choose, often=2)
+        yield OfferedAction(choose, often=2)
         for id, invitation in c.council.pending().invitations.items():
             if isinstance(c.council.invitations.invites[id], Choose) and not (invitation.used or invitation.withdrawn):
-                yield Can(accept, id, 2)
-                yield Can(ask_no_more, id)
+                yield OfferedAction(accept, id, 2)
+                yield OfferedAction(ask_no_more, id)

@@ -9,15 +9,15 @@ from protocol.council.household.idea_questions import IdeaQuestion
 from protocol.ids import parse_operation_id
 from tests.life.ballots import open_vote
 from tests.life.comments import erase_words
-from tests.life.commune import DAY, Commune, No, begin_with_sign
-from tests.life.feature import Can, Counted, Deed, Feature, Known
+from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["FindingIdeas"]
+__all__ = ["IdeasFeature"]
 
 
 def seek(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks for everyone's ideas until tomorrow"""
-    title = begin_with_sign("What do we do about the noise?", how)
+    title = prefix_with_markup("What do we do about the noise?", how)
     return c.say(who, "topic.ask", {"title": 0, "until": c.world.clock + DAY}, texts=(title,))
 
 
@@ -28,14 +28,14 @@ def seek_no_more(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def suggest(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """adds an idea"""
-    return c.say(who, "topic.idea", {"ask": on, "title": 0}, on, texts=(begin_with_sign(f"Idea {how}", how),))
+    return c.say(who, "topic.idea", {"ask": on, "title": 0}, on, texts=(prefix_with_markup(f"Idea {how}", how),))
 
 
 def merge(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """makes one idea from all the others"""
     ideas = sorted(parse_operation_id(idea.idea) for idea in _load_question(c, who, on).ideas)[:8]
     if len(ideas) < 2:
-        raise No("there are not enough ideas")
+        raise ImpossibleAction("there are not enough ideas")
     return c.say(who, "topic.idea", {"ask": on, "title": 0, "from": ideas}, on, *ideas, texts=("All of it",))
 
 
@@ -43,7 +43,7 @@ def judge_ideas(c: Commune, who: str, on: bytes, how: int) -> None:
     """says which of the new ideas they could accept"""
     ideas = sorted(parse_operation_id(one) for one in _load_question(c, who, on).to_mark)
     if not ideas:
-        raise No("there is nothing new")
+        raise ImpossibleAction("there is nothing new")
     marks = [[idea, ("yes", "no", "if need be")[(index + how) % 3]] for index, idea in enumerate(ideas)]
     c.say(who, "topic.mark", {"ask": on, "marks": marks}, on, *ideas)
 
@@ -67,7 +67,7 @@ def propose_idea(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """proposes the idea that meets the least resistance"""
     first = next((one for one in _load_question(c, who, on).ideas if one.title), None)
     if first is None:
-        raise No("there are no ideas")
+        raise ImpossibleAction("there are no ideas")
     reasons = f"{len(first.marks.no)} said no."
     sources = on, parse_operation_id(first.idea)
     proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, *sources, texts=(first.title or "", reasons))
@@ -79,21 +79,21 @@ def vote_on_ideas(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """puts the ideas to a vote"""
     options = list(dict.fromkeys(one.title for one in _load_question(c, who, on).ideas if one.title))
     if len(options) < 2:
-        raise No("there are not enough ideas")
+        raise ImpossibleAction("there are not enough ideas")
     return open_vote(c, who, {"rule": "approval/1", "options": options}, "Which one?")
 
 
 def _load_question(c: Commune, who: str, on: bytes) -> IdeaQuestionAnswer:
     me = c.member(who)
     if me is None or c.council.ideas.question(on) is None:
-        raise No("there is no such question")
+        raise ImpossibleAction("there is no such question")
     question = build_question(c.shelf, c.council, on, me, c.world.clock)
     if question.back:
-        raise No("it was withdrawn")
+        raise ImpossibleAction("it was withdrawn")
     return question
 
 
-class FindingIdeas(Feature):
+class IdeasFeature(Feature):
     """The simulated idea questions: members add, judge, merge and hide ideas, and propose the best one."""
 
     of = ("node.features.ideas.pending",)
@@ -104,21 +104,21 @@ class FindingIdeas(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {seek: seek_no_more, suggest: erase_words, fold_idea: unfold_idea}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(seek)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(seek)
         for question in self._list_open_questions(c):
-            yield Can(suggest, question.id, 3)
-            yield Can(judge_ideas, question.id, 4)
-            yield Can(merge, question.id)
-            yield Can(propose_idea, question.id)
-            yield Can(vote_on_ideas, question.id)
+            yield OfferedAction(suggest, question.id, 3)
+            yield OfferedAction(judge_ideas, question.id, 4)
+            yield OfferedAction(merge, question.id)
+            yield OfferedAction(propose_idea, question.id)
+            yield OfferedAction(vote_on_ideas, question.id)
             for idea in question.ideas.values():
-                yield Can(erase_words if idea.by == c.member(who) else fold_idea, idea.id)
+                yield OfferedAction(erase_words if idea.by == c.member(who) else fold_idea, idea.id)
             if question.by == c.member(who):
-                yield Can(found_enough, question.id)
-                yield Can(seek_no_more, question.id)
+                yield OfferedAction(found_enough, question.id)
+                yield OfferedAction(seek_no_more, question.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         present = {who for who, member in c.council.head.members.items() if not member.absent}
         for question in self._list_open_questions(c):
             others = {
@@ -126,18 +126,20 @@ class FindingIdeas(Feature):
                 for who in present
             }
             if any(others[who] and who not in question.marks for who in present):
-                yield Known(frozenset({question.id}), f"a question of {c.called(question.by)} for ideas")
+                yield ExpectedItem(frozenset({question.id}), f"a question of {c.called(question.by)} for ideas")
 
     def _list_open_questions(self, c: Commune) -> Iterator[IdeaQuestion]:
         return (one for one in c.council.ideas.all() if not one.back and one.until > c.world.clock)
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for question in self._list_shown_questions(c):
             for who in question.missing:
-                yield Counted(parse_operation_id(who.membership or ""), "a question for ideas waits for them")
+                yield PlannedMember(parse_operation_id(who.membership or ""), "a question for ideas waits for them")
             for marks in (question.unchanged, *(idea.marks for idea in question.ideas)):
                 for who in (*marks.yes, *marks.if_need_be, *marks.no):
-                    yield Counted(parse_operation_id(who.membership or ""), "what they think of an idea is counted")
+                    yield PlannedMember(
+                        parse_operation_id(who.membership or ""), "what they think of an idea is counted"
+                    )
 
     def shows(self, c: Commune) -> Iterator[str]:
         for question in self._list_shown_questions(c):
@@ -148,5 +150,5 @@ class FindingIdeas(Feature):
     def _list_shown_questions(self, c: Commune) -> list[IdeaQuestionAnswer]:
         me = next((c.member(name) for name in c.here()), None)
         if me is None:
-            raise No("nobody is here")
+            raise ImpossibleAction("nobody is here")
         return list_questions(c.shelf, c.council, me, c.world.clock)

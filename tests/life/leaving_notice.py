@@ -5,16 +5,16 @@ from functools import partial
 from node import features as node_features
 from node.pending.feature import CouncilSnapshot
 from node.pending.registry import list_pending_items, load_features
-from tests.life.commune import DAY, Commune, tried
+from tests.life.commune import DAY, Commune, dry_run
 from tests.life.life_events import leave
 
-__all__ = ["unread"]
+__all__ = ["find_omitted_requests"]
 
 _ACCOUNTING_MODULES = frozenset({"node.pending.account_entries", "node.pending.motions"})
 """The modules that warn a leaving member of unconfirmed entries in any account, and of her office as treasurer."""
 
 
-def unread(c: Commune, name: str) -> list[str]:
+def find_omitted_requests(c: Commune, name: str) -> list[str]:
     """Return the kinds of request that others get because `name` leaves, and that her page for leaving omits.
 
     Only the features in `node/features/` are checked: for votes and texts, the page names each agreement that is lost.
@@ -38,7 +38,7 @@ def unread(c: Commune, name: str) -> list[str]:
             and not (_ACCOUNTING_MODULES & announced and "book.entry" in feature.undo_operations)
         ):
             unannounced |= feature.item_kinds.keys()
-    return sorted(unannounced & tried(partial(_list_requests_after_leaving, c, name))) if unannounced else []
+    return sorted(unannounced & dry_run(partial(_list_requests_after_leaving, c, name))) if unannounced else []
 
 
 def _list_requests(c: Commune, moment: int) -> set[tuple[str, str]]:

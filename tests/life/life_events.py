@@ -6,18 +6,18 @@ from typing import ClassVar
 from protocol.council.epoch.transition import leave_message, revocation_message
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, LEAVE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
-from tests.life.commune import DAY, Commune, No, Who
-from tests.life.feature import Can, Deed, Feature
+from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
+from tests.life.feature import Deed, Feature, OfferedAction
 from tests.small_councils import Person
 
-__all__ = ["Living"]
+__all__ = ["LifeEvents"]
 
 
 def leave(c: Commune, who: str, _: bytes, __: int) -> None:
     """leaves"""
     me = c.member(who)
     if me is None or len(c.here()) <= 1:
-        raise No("nobody would be left")
+        raise ImpossibleAction("nobody would be left")
     c.say(
         who, "member.leave", {"grant": sign(c.people[who].person.seed, LEAVE_DOMAIN, leave_message(c.council.id, me))}
     )
@@ -32,7 +32,7 @@ def away(c: Commune, who: str, _: bytes, __: int) -> None:
     """goes away for a while"""
     me = c.council.head.members.get(c.member(who) or b"")
     if me is None or me.absent:
-        raise No("away already")
+        raise ImpossibleAction("away already")
     c.say(who, "member.absent", {})
 
 
@@ -45,11 +45,11 @@ def new_phone(c: Commune, who: str, _: bytes, how: int) -> None:
     """loses their phone, and gets a new one"""
     me = c.member(who)
     if me is None:
-        raise No("not here")
+        raise ImpossibleAction("not here")
     person, device = c.people[who]
     helper = next((one for one in c.here() if one != who), None)
     if helper is None:
-        raise No("nobody could help")
+        raise ImpossibleAction("nobody could help")
     lost = person.device(device)
     grant = sign(person.seed, REVOCATION_DOMAIN, revocation_message(c.council.id, me, lost))
     c.say(helper, "device.revoke", {"membership": me, "device": lost, "grant": grant})
@@ -65,28 +65,28 @@ def has_phone(c: Commune, name: str) -> bool:
 def second_phone(c: Commune, who: str, _: bytes, how: int) -> None:
     """adds a second phone"""
     if c.member(who) is None or len(c.here()) < 2:
-        raise No("nobody could help")
+        raise ImpossibleAction("nobody could help")
     person, device = c.people[who]
     enrol(c, who, device + 1)
-    c.people[who] = Who(person, device)
+    c.people[who] = Actor(person, device)
 
 
 def other_phone(c: Commune, who: str, _: bytes, how: int) -> None:
     """uses their other phone"""
     me = c.member(who)
     if me is None:
-        raise No("not here")
+        raise ImpossibleAction("not here")
     (person, device), listed = c.people[who], c.council.head.members[me].devices
     others = [number for number in (device - 1, device + 1) if number >= 0 and person.device(number) in listed]
     if not others:
-        raise No("there is none")
-    c.people[who] = Who(person, others[0])
+        raise ImpossibleAction("there is none")
+    c.people[who] = Actor(person, others[0])
 
 
 def enrol(c: Commune, name: str, device: int) -> None:
     helper = next((one for one in c.here() if one != name and has_phone(c, one)), None)
     if helper is None:
-        raise No("nobody could help")
+        raise ImpossibleAction("nobody could help")
     me, person = c.member(name), c.people[name].person
     assert me is not None, name
     new = person.device(device)
@@ -96,14 +96,14 @@ def enrol(c: Commune, name: str, device: int) -> None:
         "possession": sign(person.device_seed(device), POSSESSION_DOMAIN, message),
     }
     c.say(helper, "device.enrol", {"membership": me, "device": new, **proofs})
-    c.people[name] = Who(person, device)
+    c.people[name] = Actor(person, device)
 
 
 def new_keys(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """asks for new keys for a neighbour who has lost phone and recovery words"""
     name = c.called(on)
     if name in c.asking or name not in c.people or c.member(name) != on:
-        raise No("not here")
+        raise ImpossibleAction("not here")
     fresh, old = Person(name, c.people[name].person.number + 1), c.people[name].person
     effect = {"kind": "rekey", "membership": on, **fresh.enrolment(on), "replaces": old.key}
     motion = c.say(who, "motion.move", {"effect": effect})
@@ -136,7 +136,7 @@ def on(c: Commune, _: str, __: bytes, ___: int) -> None:
     c.off, c.hours, c.hosted = False, None, None
 
 
-class Living(Feature):
+class LifeEvents(Feature):
     """Simulated events in people's lives: they leave, are away, are offline, or lose a phone."""
 
     of = ("node.pending.key_renewals",)
@@ -148,22 +148,22 @@ class Living(Feature):
 
     back: ClassVar[Mapping[Deed, Deed]] = {away: back}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         member = c.council.head.members.get(c.member(who) or b"")
         if member is None:
             return
-        yield Can(leave, often=2)
-        yield Can(a_day, often=4)
+        yield OfferedAction(leave, often=2)
+        yield OfferedAction(a_day, often=4)
         if who in c.apart:
-            yield Can(meet, often=9)
+            yield OfferedAction(meet, often=9)
             return
-        yield Can(new_phone)
-        yield Can(second_phone)
-        yield Can(other_phone)
-        yield Can(wrong_clock)
-        yield Can(part, often=2)
+        yield OfferedAction(new_phone)
+        yield OfferedAction(second_phone)
+        yield OfferedAction(other_phone)
+        yield OfferedAction(wrong_clock)
+        yield OfferedAction(part, often=2)
         for one in c.council.head.members:
             if one != c.member(who):
-                yield Can(new_keys, one)
-        yield Can(on, often=4) if c.off else Can(off)
-        yield Can(back if member.absent else away)
+                yield OfferedAction(new_keys, one)
+        yield OfferedAction(on, often=4) if c.off else OfferedAction(off)
+        yield OfferedAction(back if member.absent else away)

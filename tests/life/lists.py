@@ -8,9 +8,9 @@ from node.features.lists.messages import LISTS
 from node.features.lists.queries import ListedItem, list_items
 from protocol.ids import Membership, parse_operation_id
 from tests.life.commune import Commune
-from tests.life.feature import Can, Counted, Deed, Feature
+from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember
 
-__all__ = ["KeepingLists"]
+__all__ = ["ListsFeature"]
 
 
 def need(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -33,25 +33,25 @@ def clear(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "list.mark", {"item": on, "state": "gone"}, on)
 
 
-class KeepingLists(Feature):
+class ListsFeature(Feature):
     """The simulated ready-made lists, such as the shopping list: members add, take, give back and remove items."""
 
     of = ("node.features.lists",)
     usual = ("Ada need; Ben tick_off 1; Cyd clear 1", "Ada need - 3; Ben tick_off 1; Ben put_back 1; Cyd tick_off 1")
     back: ClassVar[Mapping[Deed, Deed]] = {need: clear, tick_off: put_back}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(need)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(need)
         for _, item in self._list_shown_items(c, c.member(who)):
             if item.mark is not None:
-                yield Can(
+                yield OfferedAction(
                     {"taken": tick_off, "free": put_back, "gone": clear}[item.mark], parse_operation_id(item.item)
                 )
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for list_name, item in self._list_shown_items(c):
             if list_name in ("watering", "bringing") and item.who is not None:
-                yield Counted(parse_operation_id(item.who.membership or ""), "they promised something on a list")
+                yield PlannedMember(parse_operation_id(item.who.membership or ""), "they promised something on a list")
 
     def shows(self, c: Commune) -> Iterator[str]:
         for list_name, item in self._list_shown_items(c):

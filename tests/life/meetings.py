@@ -8,10 +8,10 @@ from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.council.operations.meetings import Hold
-from tests.life.commune import DAY, Commune, No, begin_with_sign
-from tests.life.feature import Can, Counted, Feature, Known
+from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
+from tests.life.feature import ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["Gathering"]
+__all__ = ["MeetingsFeature"]
 
 
 def call_us(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -33,7 +33,7 @@ def come(c: Commune, who: str, on: bytes, how: int) -> None:
     """says whether they come to the meeting"""
     at = c.council.meetings.meeting(on).at
     if at <= c.world.clock:
-        raise No("it has begun")
+        raise ImpossibleAction("it has begun")
     c.say(who, "meet.say", {"on": on, "at": at, "says": ("yes", "from home", "no")[how % 3]}, on)
 
 
@@ -58,7 +58,7 @@ def note(c: Commune, who: str, on: bytes, how: int) -> bytes:
         body,
         on,
         *([] if about is None else [about]),
-        texts=(begin_with_sign("Quiet after ten.", how),),
+        texts=(prefix_with_markup("Quiet after ten.", how),),
     )
 
 
@@ -66,7 +66,7 @@ def end(c: Commune, who: str, on: bytes, how: int) -> None:
     """ends the meeting"""
     begun = c.council.meetings.meeting(on).begun
     if not begun or not isinstance(begun[0].body, Hold):
-        raise No("it has not begun")
+        raise ImpossibleAction("it has not begun")
     people = [1, how % len(c.here())]
     c.say(who, "meet.hold", {"on": on, "begun": begun[0].body.begun, "ended": c.world.clock, "people": people}, on)
 
@@ -81,7 +81,7 @@ def so_it_was(c: Commune, who: str, on: bytes, _: int) -> None:
     """attended, and confirms the minutes"""
     meeting = c.council.meetings.meeting(on)
     if meeting.held is None:
-        raise No("nobody has ended it")
+        raise ImpossibleAction("nobody has ended it")
     c.say(
         who,
         "meet.attest",
@@ -91,7 +91,7 @@ def so_it_was(c: Commune, who: str, on: bytes, _: int) -> None:
     )
 
 
-class Gathering(Feature):
+class MeetingsFeature(Feature):
     """The simulated meetings: members call, postpone, hold and cancel them, and confirm the minutes."""
 
     of = ("node.features.meeting.pending",)
@@ -100,43 +100,45 @@ class Gathering(Feature):
         "Ada call_us - 2; Ben come 1; Cyd come 1 1; Ada put_off 1 1; Ben come 1 2; Ada cancel 1",
     )
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(call_us)
-        yield Can(bring_up)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(call_us)
+        yield OfferedAction(bring_up)
         for meeting in c.council.meetings.all():
             stage = queries.get_stage(meeting, c.world.clock)
             if stage in ("called", "off") and (meeting.by == c.member(who) or meeting.by not in c.council.head.members):
-                yield Can(put_off, meeting.id)
-                yield Can(cancel, meeting.id)
+                yield OfferedAction(put_off, meeting.id)
+                yield OfferedAction(cancel, meeting.id)
             if stage == "called":
-                yield Can(begin, meeting.id, 3)
-                yield Can(come, meeting.id, 3)
+                yield OfferedAction(begin, meeting.id, 3)
+                yield OfferedAction(come, meeting.id, 3)
             elif stage == "missed":
-                yield Can(write_minutes, meeting.id)
+                yield OfferedAction(write_minutes, meeting.id)
             elif stage == "on":
-                yield Can(note, meeting.id, 2)
-                yield Can(end, meeting.id, 2)
+                yield OfferedAction(note, meeting.id, 2)
+                yield OfferedAction(end, meeting.id, 2)
             elif stage == "held":
-                yield Can(so_it_was, meeting.id)
+                yield OfferedAction(so_it_was, meeting.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for meeting in c.council.meetings.all():
             if queries.get_stage(meeting, c.world.clock) in ("called", "on"):
-                yield Known(frozenset({meeting.id, meeting.said.id}), f"the meeting that {c.called(meeting.by)} called")
+                yield ExpectedItem(
+                    frozenset({meeting.id, meeting.said.id}), f"the meeting that {c.called(meeting.by)} called"
+                )
 
-    def waits(self, c: Commune, who: str) -> Iterator[Known]:
+    def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
         me = c.member(who)
         if me in list_absent_members(c.council):
             return
         for meeting in c.council.meetings.all():
             is_ahead = queries.get_stage(meeting, c.world.clock) == "called" and meeting.at > c.world.clock
             if is_ahead and me != meeting.said.author and me not in {reply.author for reply in meeting.replies}:
-                yield Known(frozenset({meeting.id, meeting.said.id}), "whether they come to a meeting")
+                yield ExpectedItem(frozenset({meeting.id, meeting.said.id}), "whether they come to a meeting")
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for meeting in queries.list_upcoming_meetings(c.council, c.world.clock):
             for who in frozenset().union(*queries.collect_replies(c.council, meeting)):
-                yield Counted(who, "a meeting expects them, or asks whether they come")
+                yield PlannedMember(who, "a meeting expects them, or asks whether they come")
 
     def shows(self, c: Commune) -> Iterator[str]:
         for point in build_agenda(c.shelf, c.council, c.world.clock, Reader(c.world.clock)):

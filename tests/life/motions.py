@@ -12,16 +12,16 @@ from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.life.commune import NAMES, Commune, No, begin_with_sign
-from tests.life.feature import Can, Counted, Deed, Feature, Known
+from tests.life.commune import NAMES, Commune, ImpossibleAction, prefix_with_markup
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["Deciding"]
+__all__ = ["MotionsFeature"]
 
 
 def propose(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """proposes a text"""
     proposal = c.say(
-        who, "proposal.open", {"title": 0, "text": 1}, texts=(f"Text {how}", begin_with_sign("Let us.", how))
+        who, "proposal.open", {"title": 0, "text": 1}, texts=(f"Text {how}", prefix_with_markup("Let us.", how))
     )
     c.agree(who, proposal)
     return proposal
@@ -32,7 +32,9 @@ def change(c: Commune, who: str, on: bytes, how: int) -> bytes:
     proposal = c.council.talk.proposals[c.council.talk.proposal_of[on]]
     last = proposal.latest()[-1].id
     body = {"proposal": proposal.id, "replaces": last, "text": 0}
-    version = c.say(who, "proposal.amend", body, *{proposal.id, last}, texts=(begin_with_sign(f"Let us {how}.", how),))
+    version = c.say(
+        who, "proposal.amend", body, *{proposal.id, last}, texts=(prefix_with_markup(f"Let us {how}.", how),)
+    )
     c.agree(who, version)
     return version
 
@@ -51,7 +53,7 @@ def agree(c: Commune, who: str, on: bytes, _: int) -> None:
     """agrees"""
     motion = c.council.pending().motions.get(on)
     if motion is not None and getattr(motion.effect, "membership", None) == c.member(who):
-        raise No("it is about them")
+        raise ImpossibleAction("it is about them")
     c.agree(who, on)
 
 
@@ -75,7 +77,7 @@ def invite(c: Commune, who: str, _: bytes, how: int) -> bytes:
     free = [name for name in NAMES if name not in c.people and name not in c.asking]
     former = [name for name in c.people if c.member(name) is None and name not in c.asking]
     if not free + former:
-        raise No("everybody is here")
+        raise ImpossibleAction("everybody is here")
     return c.asks((former + free[:1])[how % len(former + free[:1])], who, own=how < 6)
 
 
@@ -83,7 +85,7 @@ def invite_again(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """gives another invitation to someone who is waiting to be admitted, and who asks again"""
     waiting = [name for name in c.phones if name in c.asking]
     if not waiting:
-        raise No("nobody waits")
+        raise ImpossibleAction("nobody waits")
     return c.asks(waiting[how % len(waiting)], who)
 
 
@@ -91,14 +93,14 @@ def invite_namesake(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """invites someone with the same name as a member"""
     free = [name for name in NAMES if name not in c.people and name not in c.asking]
     if not free:
-        raise No("everybody is here")
+        raise ImpossibleAction("everybody is here")
     return c.asks(free[0], who, called=c.called(on))
 
 
 def remove(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """proposes to remove someone"""
     if on == c.member(who):
-        raise No("they leave")
+        raise ImpossibleAction("they leave")
     return c.say(who, "motion.move", {"effect": {"kind": "remove", "membership": on}}, on)
 
 
@@ -144,7 +146,7 @@ def rules(c: Commune, who: str, _: bytes, how: int) -> bytes:
     return c.say(who, "motion.move", {"effect": other_rules(c, how)})
 
 
-class Deciding(Feature):
+class MotionsFeature(Feature):
     """The simulated proposals, motions and requests to join: members write them, agree, object and withdraw."""
 
     of = ("node.pending.proposals", "node.pending.motions", "node.pending.join_requests")
@@ -164,33 +166,33 @@ class Deciding(Feature):
         rules: disagree,
     }
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         me, council = c.member(who), c.council
-        yield Can(propose, often=2)
-        yield Can(invite)
+        yield OfferedAction(propose, often=2)
+        yield OfferedAction(invite)
         if c.asking:
-            yield Can(invite_again)
-        yield Can(rules)
+            yield OfferedAction(invite_again)
+        yield OfferedAction(rules)
         for one in council.head.members:
             if one != me:
-                yield Can(remove, one)
-                yield Can(invite_namesake, one)
-            yield Can(office, one)
+                yield OfferedAction(remove, one)
+                yield OfferedAction(invite_namesake, one)
+            yield OfferedAction(office, one)
         for one in self.open(c):
             (on,) = one.ids
             if who not in one.answered:
-                yield Can(agree, on, 3)
-                yield Can(refuse, on)
-                yield Can(question, on)
+                yield OfferedAction(agree, on, 3)
+                yield OfferedAction(refuse, on)
+                yield OfferedAction(question, on)
             else:
-                yield Can(disagree, on)
+                yield OfferedAction(disagree, on)
         for proposal in council.talk.proposals.values():
             if not council.withdrawn(proposal.id):
-                yield Can(change, proposal.id)
+                yield OfferedAction(change, proposal.id)
                 if proposal.versions[proposal.id].author == me and council.adopted(proposal.id) is None:
-                    yield Can(take_back, proposal.id)
+                    yield OfferedAction(take_back, proposal.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         shelf, council = c.shelf, c.council
         here, pending = c.here(), council.pending()
         standings = ProposalStatuses(shelf, council, PeopleNames(shelf, council))
@@ -208,7 +210,7 @@ class Deciding(Feature):
             idle = best is not None and best.idle  # one more agreement decides it, no matter from whom
             answered = self._list_answered(c, here, latest, set() if best is None or idle else best.yes)
             if not self._is_abandoned(c, proposal.versions[proposal.id].author, best, latest, answered):
-                yield Known(frozenset({proposal.id}), "a text", agree, answered)
+                yield ExpectedItem(frozenset({proposal.id}), "a text", agree, answered)
         for applicant in councils.list_join_requests(shelf, council):
             request = parse_operation_id(applicant.request)
             counts = [council.count(pending.motions[parse_operation_id(motion)]) for motion in applicant.motions]
@@ -216,7 +218,7 @@ class Deciding(Feature):
             yes = frozenset() if best is None or best.idle else best.yes
             voted = self._list_voters(c, {"kind": "admit", "request": request}, request)
             answered = self._list_answered(c, here, [request], yes | voted)
-            yield Known(frozenset({request}), f"that {applicant.name} joins", agree, answered)
+            yield ExpectedItem(frozenset({request}), f"that {applicant.name} joins", agree, answered)
         for motion in pending.motions.values():
             count = council.count(motion)
             if (
@@ -233,7 +235,9 @@ class Deciding(Feature):
                 (set() if count.idle else count.yes) | self._list_voters(c, motion.effect.data(), motion.id),
             )
             what = f"a motion ({type(motion.effect).__name__.lower()})"
-            yield Known(frozenset({motion.id}), what, agree, answered | ({c.called(concerned)} if concerned else set()))
+            yield ExpectedItem(
+                frozenset({motion.id}), what, agree, answered | ({c.called(concerned)} if concerned else set())
+            )
 
     def _lost(self, c: Commune, motion: Motion) -> bool:
         """Return whether a member agreed to the motion with a phone that she has since lost.
@@ -274,7 +278,7 @@ class Deciding(Feature):
         answered |= {cast.voter for ballot in ballots for cast in ballot.casts.values()}
         return frozenset(name for name in here if c.member(name) in answered)
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for name, holders in c.council.head.offices.items():
             for holder in holders:
-                yield Counted(holder, f"they are {name}")
+                yield PlannedMember(holder, f"they are {name}")

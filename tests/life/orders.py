@@ -6,10 +6,10 @@ from typing import ClassVar
 from node.features.order import queries
 from protocol.council.operations.orders import Wants
 from protocol.ids import parse_operation_id
-from tests.life.commune import DAY, Commune, No
-from tests.life.feature import Can, Counted, Deed, Feature, Known
+from tests.life.commune import DAY, Commune, ImpossibleAction
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["Ordering"]
+__all__ = ["OrdersFeature"]
 
 
 def offer(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -54,7 +54,7 @@ def prolong(c: Commune, who: str, on: bytes, how: int) -> None:
 def came(c: Commune, who: str, on: bytes, _: int) -> None:
     """records that only a part of the order arrived"""
     if any(one.state for one in queries.get_order(c.shelf, c.council, on).parts):
-        raise No("the bill is written")
+        raise ImpossibleAction("the bill is written")
     c.say(who, "order.came", {"order": on, "came": [[0, 2, 2000]]}, on)
 
 
@@ -62,7 +62,7 @@ def bill(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """records who pays how much of the order"""
     order, me = queries.get_order(c.shelf, c.council, on), c.member(who)
     if not order.left or me is None:
-        raise No("nothing is left")
+        raise ImpossibleAction("nothing is left")
     day = c.day.isoformat()
     bill = c.say(who, "book.bill", {"day": day, "unit": order.money, "paid": order.whole, "by": me, "on": on}, on)
     for share in order.left:
@@ -78,11 +78,11 @@ def bill_back(c: Commune, who: str, on: bytes, _: int) -> None:
     order = queries.get_order(c.shelf, c.council, on)
     entries = [parse_operation_id(one.entry) for one in order.parts if one.entry is not None]
     if any(one.state == "counts" for one in order.parts) or not entries:
-        raise No("somebody has said yes")
+        raise ImpossibleAction("somebody has said yes")
     c.say(who, "book.sign", {"entries": entries, "no": True}, *entries)
 
 
-class Ordering(Feature):
+class OrdersFeature(Feature):
     """The simulated group orders: members start, join, extend, send and cancel them, and share the bill."""
 
     of = ("node.features.order.pending",)
@@ -92,46 +92,46 @@ class Ordering(Feature):
 
     back: ClassVar[Mapping[Deed, Deed]] = {offer: drop, join: want_none, bill: bill_back}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         me = c.member(who)
-        yield Can(offer, often=2)
+        yield OfferedAction(offer, often=2)
         for order in c.council.orders.all():
             if order.sent is None:
                 if me in order.wants:
-                    yield Can(want, order.id)
-                    yield Can(want_none, order.id)
+                    yield OfferedAction(want, order.id)
+                    yield OfferedAction(want_none, order.id)
                 else:
-                    yield Can(join, order.id, 4)
+                    yield OfferedAction(join, order.id, 4)
                 if order.by == me:
-                    yield Can(drop, order.id)
-                    yield Can(prolong, order.id)
+                    yield OfferedAction(drop, order.id)
+                    yield OfferedAction(prolong, order.id)
                     if order.wants:
-                        yield Can(send, order.id, 3)
+                        yield OfferedAction(send, order.id, 3)
             elif (shown := queries.get_order(c.shelf, c.council, order.id)).left and me == parse_operation_id(
                 shown.by.membership or ""
             ):
-                yield Can(bill, order.id, 4)
+                yield OfferedAction(bill, order.id, 4)
                 if order.by == me:
-                    yield Can(came, order.id)
+                    yield OfferedAction(came, order.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for order in c.council.orders.all():
             here = {c.member(name) for name in c.here()}
             wanted = [wish for who, wish in order.wants.items() if isinstance(wish.body, Wants) and wish.body.wants and who in here]  # fmt: skip
             if order.sent is None and wanted and (order.by in here or order.until > c.world.clock):
-                yield Known(frozenset({order.id}), f"the order that {c.called(order.by)} opened")
+                yield ExpectedItem(frozenset({order.id}), f"the order that {c.called(order.by)} opened")
             elif (
                 order.sent is not None
                 and (shown := queries.get_order(c.shelf, c.council, order.id)).left
                 and not shown.by_left
             ):
-                yield Known(frozenset({order.id}), f"who pays what of what {c.called(order.by)} ordered")
+                yield ExpectedItem(frozenset({order.id}), f"who pays what of what {c.called(order.by)} ordered")
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for order in c.council.orders.all():
             shown = queries.get_order(c.shelf, c.council, order.id)
             for part in shown.parts if order.sent is None else ():
                 if any(part.gets):
-                    yield Counted(
+                    yield PlannedMember(
                         parse_operation_id(part.who.membership), f"{sum(part.gets)} kg would be ordered for them"
                     )

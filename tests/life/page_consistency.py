@@ -19,10 +19,10 @@ from protocol.council.accounting.units import MINUTES
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
 
-__all__ = ["differing"]
+__all__ = ["find_page_differences"]
 
 
-def differing(c: Commune) -> Iterator[str]:
+def find_page_differences(c: Commune) -> Iterator[str]:
     """Yield a message for each difference between two pages of the simulated commune."""
     yield from _compare_counts(c)
     yield from _sums(c)

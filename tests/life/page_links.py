@@ -8,10 +8,10 @@ from pathlib import Path
 
 from protocol.ids import format_operation_id
 from tests.life.commune import Commune
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import wire
 
-__all__ = ["reached", "the_hall"]
+__all__ = ["find_broken_pages", "serve_pages"]
 
 _LINK = re.compile(r'href="(/c/[^"#]+)')
 _UNFILLED = re.compile(r"%\(\w+\)|>\s*None\s*<|\bNone,|<Undefined")
@@ -19,16 +19,16 @@ _UNFILLED = re.compile(r"%\(\w+\)|>\s*None\s*<|\bNone,|<Undefined")
 
 
 @asynccontextmanager
-async def the_hall(home: Path, c: Commune) -> AsyncIterator[Opened]:
+async def serve_pages(home: Path, c: Commune) -> AsyncIterator[PageClient]:
     """Serve the pages of a simulated commune, and of the federation that it has joined, until the block ends."""
-    async with opened(home, c.world) as hall:
+    async with open_pages(home, c.world) as hall:
         if c.valley is not None:
             await hall.node.service.submit([wire(one) for one in c.valley.world.said])
         yield hall
 
 
-async def reached(
-    hall: Opened, c: Commune, name: str, language: str, limit: int, pages: list[str] | None = None
+async def find_broken_pages(
+    hall: PageClient, c: Commune, name: str, language: str, limit: int, pages: list[str] | None = None
 ) -> list[str]:
     """Follow links from the home page of the member `name`; return a message for each missing or incomplete page.
 

@@ -9,12 +9,12 @@ from node.api.queries.matter_motions import draft_matter_motion
 from node.api.queries.matters import list_matter_periods
 from node.errors import Refused
 from protocol.ids import parse_operation_id
-from tests.federations import mandate
-from tests.life.commune import DAY, Commune, No
-from tests.life.feature import Can, Feature, Known
+from tests.federations import build_mandate
+from tests.life.commune import DAY, Commune, ImpossibleAction
+from tests.life.feature import ExpectedItem, Feature, OfferedAction
 from tests.small_councils import World
 
-__all__ = ["Above", "list_misreported"]
+__all__ = ["ParentCouncilFeature", "list_misreported"]
 
 _MATTERS = ("roads", "night bus")
 
@@ -22,7 +22,7 @@ _MATTERS = ("roads", "night bus")
 def asks(c: Commune, _: str, __: bytes, how: int) -> bytes:
     """(the valley asks its communes something, for three days)"""
     if c.valley is None:
-        raise No("there is no valley")
+        raise ImpossibleAction("there is no valley")
     world = c.valley.world
     world.clock = max(world.clock, c.world.clock)
     if how % 2:
@@ -42,15 +42,15 @@ def tell(c: Commune, who: str, on: bytes, how: int) -> None:
     """proposes an answer to the valley"""
     me = c.member(who)
     if me is None or c.valley is None:
-        raise No("not here")
+        raise ImpossibleAction("not here")
     parent = c.valley.world.council
     ballot = parent.box.ballots.get(on)
     if ballot is None:
-        raise No("the valley asks nothing that holds already")
+        raise ImpossibleAction("the valley asks nothing that holds already")
     try:
         plan = build_instruction_plan(c.council, parent, ballot, me, "no" if how % 4 == 1 else "yes", "")
     except Refused as error:
-        raise No(str(error)) from error
+        raise ImpossibleAction(str(error)) from error
     for one in map(parse_operation_id, plan.back):
         c.say(who, "motion.withdraw", {"assent": one}, one)
     for one in map(parse_operation_id, plan.assent):
@@ -59,7 +59,7 @@ def tell(c: Commune, who: str, on: bytes, how: int) -> None:
         effect = {**plan.effect, "parent": parent.id, "ballot": on}
         c.say(who, "motion.move", {"effect": effect})
     elif not plan.assent:
-        raise No("she says so already")
+        raise ImpossibleAction("she says so already")
 
 
 def tell_the_same(c: Commune, who: str, on: bytes, _: int) -> None:
@@ -75,7 +75,7 @@ def leave_valley(c: Commune, who: str, _: bytes, __: int) -> bytes:
 
 def speak_in_valley(c: Commune, who: str, _: bytes, __: int) -> bytes:
     """offers to represent us in the valley"""
-    effect = mandate(c.world, _get_valley(c), c.people[who].person, device=len(c.world.said))
+    effect = build_mandate(c.world, _get_valley(c), c.people[who].person, device=len(c.world.said))
     return c.say(who, "motion.move", {"effect": effect})
 
 
@@ -102,7 +102,7 @@ def _move_matter(c: Commune, who: str, typed: str, *, handed: bool) -> bytes:
     try:
         draft = draft_matter_motion(c.council, parent.id, parent, typed, handed=handed)
     except Refused as error:
-        raise No(str(error)) from error
+        raise ImpossibleAction(str(error)) from error
     if draft.motion is not None:
         c.agree(who, parse_operation_id(draft.motion))
         return parse_operation_id(draft.motion)
@@ -116,11 +116,11 @@ def delegate_votes(c: Commune, _: str, on: bytes, how: int) -> None:
     seat, ballot = c.valley.seats[0], world.council.box.running.get(on)
     member = world.council.head.members.get(seat)
     if ballot is None or ballot.endorsing or ballot.current.deadline <= c.world.clock or member is None:
-        raise No("there is no such vote for our delegate")
+        raise ImpossibleAction("there is no such vote for our delegate")
     keys = ((who.person, number) for who in c.people.values() for number in range(len(c.world.said) + 1))
     key = next((one for one in keys if one[0].device(one[1]) in member.devices), None) if member.devices else None
     if key is None:
-        raise No("we have no delegate there")
+        raise ImpossibleAction("we have no delegate there")
     body = {"ballot": on, "revision": 0, "choice": "no" if how % 2 else "yes"}
     for earlier in ballot.latest(seat):
         body |= {"revision": earlier.revision + 1, "replaces": earlier.id}
@@ -156,11 +156,11 @@ def list_misreported(c: Commune) -> Iterator[str]:
 
 def _get_valley(c: Commune) -> World:
     if c.valley is None or c.valley.world.council.id not in c.council.head.parents:
-        raise No("they do not belong to it")
+        raise ImpossibleAction("they do not belong to it")
     return c.valley.world
 
 
-class Above(Feature):
+class ParentCouncilFeature(Feature):
     """The simulated federation ("the valley"): it asks questions, and the commune decides its answers and its delegate."""
 
     of = ("node.pending.parent_councils",)
@@ -176,25 +176,25 @@ class Above(Feature):
         "Ada asks; Ben delegate_votes 1; Ada recall Ben; Cyd agree 3; Dov agree 3",
     )
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         if c.valley is not None:
-            yield Can(asks)
-            yield Can(leave_valley)
-            yield Can(speak_in_valley)
-            yield Can(hand_up)
+            yield OfferedAction(asks)
+            yield OfferedAction(leave_valley)
+            yield OfferedAction(speak_in_valley)
+            yield OfferedAction(hand_up)
             if c.council.head.matters:
-                yield Can(take_matter_back)
+                yield OfferedAction(take_matter_back)
             for ballot in c.valley.world.council.box.running.values():
                 if not ballot.endorsing:
-                    yield Can(delegate_votes, ballot.id)
+                    yield OfferedAction(delegate_votes, ballot.id)
             for one in c.council.head.members:
                 if any(list_delegate_seats(c.shelf, c.council, one)):
-                    yield Can(recall, one)
+                    yield OfferedAction(recall, one)
             for one in self.open(c):
                 if one.yes is not None and who not in one.answered:
-                    yield Can(tell, next(iter(one.ids)), 4)
+                    yield OfferedAction(tell, next(iter(one.ids)), 4)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         if c.valley is None or c.valley.world.council.id not in c.council.head.parents:
             return
         parent, members = c.valley.world.council, c.here()
@@ -205,4 +205,4 @@ class Above(Feature):
             answered = [name for name in members if c.member(name) in yes]
             # Our delegates are asked in the valley itself, by a vote.
             answered += [name for name in members if any(list_delegate_seats(c.shelf, c.council, c.member(name)))]
-            yield Known(frozenset({ballot.id}), "what the valley asks us", tell_the_same, frozenset(answered))
+            yield ExpectedItem(frozenset({ballot.id}), "what the valley asks us", tell_the_same, frozenset(answered))

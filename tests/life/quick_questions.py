@@ -6,10 +6,10 @@ from typing import ClassVar
 from node.features.quick.queries import list_questions
 from protocol.council.household.quick_questions import QuickQuestion
 from protocol.ids import parse_operation_id
-from tests.life.commune import DAY, Commune, No
-from tests.life.feature import Can, Counted, Deed, Feature, Known
+from tests.life.commune import DAY, Commune, ImpossibleAction
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["AskingQuickly"]
+__all__ = ["QuickQuestionsFeature"]
 
 
 def wonder(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -33,7 +33,7 @@ def know_enough(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "quick.end", {"ask": on}, on)
 
 
-class AskingQuickly(Feature):
+class QuickQuestionsFeature(Feature):
     """The simulated quick questions: members ask, answer, end and withdraw them."""
 
     of = ("node.features.quick.pending",)
@@ -43,17 +43,17 @@ class AskingQuickly(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {wonder: wonder_again}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(wonder)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(wonder)
         for question in self._list_unanswered(c):
-            yield Can(reply, question.id, 4)
+            yield OfferedAction(reply, question.id, 4)
             if question.by == c.member(who):
-                yield Can(know_enough, question.id)
-                yield Can(wonder_again, question.id)
+                yield OfferedAction(know_enough, question.id)
+                yield OfferedAction(wonder_again, question.id)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for one in self._list_unanswered(c):
-            yield Known(frozenset({one.id}), f"a quick question of {c.called(one.by)}")
+            yield ExpectedItem(frozenset({one.id}), f"a quick question of {c.called(one.by)}")
 
     def _list_unanswered(self, c: Commune) -> Iterator[QuickQuestion]:
         """Yield the open questions that at least one present member has not answered."""
@@ -62,13 +62,13 @@ class AskingQuickly(Feature):
             if not question.back and question.until > c.world.clock and present - set(question.says):
                 yield question
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for question in self._list_shown_questions(c):
             for who in question.missing:
-                yield Counted(parse_operation_id(who.membership or ""), "a quick question waits for them")
+                yield PlannedMember(parse_operation_id(who.membership or ""), "a quick question waits for them")
             for choice in question.choices:
                 for who in (*choice.yes, *choice.if_need_be, *choice.no):
-                    yield Counted(
+                    yield PlannedMember(
                         parse_operation_id(who.membership or ""), "what they said to a quick question is counted"
                     )
 
@@ -79,5 +79,5 @@ class AskingQuickly(Feature):
     def _list_shown_questions(self, c: Commune) -> list[object]:
         me = next((c.member(name) for name in c.here()), None)
         if me is None:
-            raise No("nobody is here")
+            raise ImpossibleAction("nobody is here")
         return list_questions(c.shelf, c.council, me, c.world.clock)

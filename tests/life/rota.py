@@ -8,17 +8,17 @@ from node.features.rota.queries import count_needed_shifts, find_next_start, lis
 from protocol.council.household.rota_draft import RotaDraft, prepare_rota_draft
 from protocol.council.household.rota_lists import list_shifts
 from tests.life.account_entries import no
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Deed, Feature, Known
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 from tests.life.motions import take_back
 
-__all__ = ["Working"]
+__all__ = ["RotaFeature"]
 
 
 def task(c: Commune, who: str, _: bytes, how: int) -> None:
     """adds cooking as a daily task"""
     if c.council.rota.tasks():
-        raise No("somebody does already")
+        raise ImpossibleAction("somebody does already")
     c.say(who, "rota.task", {"task": "Cooking", "days": list(range(7))})
 
 
@@ -36,14 +36,14 @@ def not_there(c: Commune, who: str, _: bytes, how: int) -> None:
 def list_(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """proposes a rota for next week"""
     if not c.council.rota.tasks():
-        raise No("there is nothing to do")
+        raise ImpossibleAction("there is nothing to do")
     return propose_list(c, who, prepare_rota_draft(c.council, find_next_start(c.council, c.world.clock), 7)())
 
 
 def propose_list(c: Commune, who: str, draft: RotaDraft) -> bytes:
     """Propose a draft as the rota, and agree to it as its proposer `who`; return the id of the proposal."""
     if not draft.shifts or not draft.people:
-        raise No("there is nothing to do, or nobody does it")
+        raise ImpossibleAction("there is nothing to do, or nobody does it")
     proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, texts=("Rota", "As listed."))
     c.say(who, "rota.list", draft.body(proposal), proposal)
     c.agree(who, proposal)
@@ -58,7 +58,7 @@ def swap(c: Commune, who: str, _: bytes, how: int) -> None:
         if shift.day >= c.day and shift.who == c.member(who) and shift.offer is None
     ]
     if not mine:
-        raise No("they do nothing")
+        raise ImpossibleAction("they do nothing")
     shift = mine[how % len(mine)]
     c.say(who, "rota.swap", {"list": shift.of, "shift": shift.number}, shift.of)
 
@@ -67,7 +67,7 @@ def swap_back(c: Commune, who: str, _: bytes, how: int) -> None:
     """takes their shift back"""
     mine = [one.offer for one in list_shifts(c.council) if one.who == c.member(who) and one.offer and one.day >= c.day]
     if not mine:
-        raise No("they look for nobody")
+        raise ImpossibleAction("they look for nobody")
     c.say(who, "rota.take", {"swap": mine[-1].id}, mine[-1].id)
 
 
@@ -79,7 +79,7 @@ def take(c: Commune, who: str, _: bytes, how: int) -> None:
         if shift.day >= c.day and (shift.offer or shift.who not in c.council.head.members)
     ]
     if not free:
-        raise No("nobody is looked for")
+        raise ImpossibleAction("nobody is looked for")
     shift = free[how % len(free)]
     offer = (
         shift.offer.id if shift.offer else c.say(who, "rota.swap", {"list": shift.of, "shift": shift.number}, shift.of)
@@ -91,13 +91,13 @@ def write_hours(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """did their task, and records the hours"""
     mine = list_done_tasks(c.shelf, c.council, c.member(who) or b"", c.day)
     if not mine:
-        raise No("they did nothing that is not written down")
+        raise ImpossibleAction("they did nothing that is not written down")
     done = mine[how % len(mine)]
     lines = [["member", c.member(who), done.minutes], ["ours", b"", -done.minutes]]
     return c.say(who, "book.entry", {"day": done.day, "unit": "min", "lines": lines, "text": 0}, texts=(done.task,))
 
 
-class Working(Feature):
+class RotaFeature(Feature):
     """The simulated rota: members propose it, swap shifts, and record their hours."""
 
     of = ("node.features.rota.pending",)
@@ -108,20 +108,20 @@ class Working(Feature):
 
     back: ClassVar[Mapping[Deed, Deed]] = {list_: take_back, task: drop_task, write_hours: no}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         if not c.council.rota.tasks():
-            yield Can(task, often=3)
+            yield OfferedAction(task, often=3)
             return
-        yield Can(list_, often=2)
-        yield Can(not_there)
-        yield Can(drop_task)
+        yield OfferedAction(list_, often=2)
+        yield OfferedAction(not_there)
+        yield OfferedAction(drop_task)
         if list_shifts(c.council):
-            yield Can(swap, often=2)
-            yield Can(swap_back)
-            yield Can(take)
-            yield Can(write_hours)
+            yield OfferedAction(swap, often=2)
+            yield OfferedAction(swap_back)
+            yield OfferedAction(take)
+            yield OfferedAction(write_hours)
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         members = c.council.head.members
         free = [
             one
@@ -132,7 +132,7 @@ class Working(Feature):
             whose = "nobody" if one.who is None else c.called(one.who)
             when = "this evening" if one.day == c.day else "soon"
             ids = {other.of for other in free} | {other.offer.id for other in free if other.offer}
-            yield Known(frozenset(ids), f"that {whose} cooks {when}")
+            yield ExpectedItem(frozenset(ids), f"that {whose} cooks {when}")
         lists = [body for _, body in list_proposed_lists(c.council)]
         for index, body in enumerate(lists):
             is_replaced = any((one.day, one.days) == (body.day, body.days) for one in lists[index + 1 :])
@@ -140,7 +140,7 @@ class Working(Feature):
             has_shifts = any(count_needed_shifts(c.council, date.fromisoformat(body.day), body.days).values())
             if has_shifts and not is_replaced and not is_over and any(who not in members for who, _ in body.people):
                 on = c.council.talk.proposal_of[body.on]
-                yield Known(frozenset({on}), "a list that is proposed and has tasks for who has left")
+                yield ExpectedItem(frozenset({on}), "a list that is proposed and has tasks for who has left")
 
     def shows(self, c: Commune) -> Iterator[str]:
         for name in c.here():

@@ -7,17 +7,17 @@ from typing import ClassVar
 from node.features.signup.offer import LoadedSignupList
 from node.features.signup.queries import list_coming_offers
 from protocol.council.operations.signup import SignupOffer
-from tests.life.commune import Commune, No, begin_with_sign
-from tests.life.feature import Can, Counted, Deed, Feature, Known
+from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
+from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
-__all__ = ["SigningUp"]
+__all__ = ["SignupFeature"]
 
 
 def offer_places(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """offers places for next week"""
     body = {"title": 0, "day": (c.day + timedelta(days=7)).isoformat(), "places": [2]}
     more = {"places": [1, 2], "names": 1} if how % 2 else {}
-    return c.say(who, "signup.offer", body | more, texts=(begin_with_sign("The lake", how), "Morning\nEvening"))
+    return c.say(who, "signup.offer", body | more, texts=(prefix_with_markup("The lake", how), "Morning\nEvening"))
 
 
 def sign_up(c: Commune, who: str, on: bytes, how: int) -> None:
@@ -26,7 +26,7 @@ def sign_up(c: Commune, who: str, on: bytes, how: int) -> None:
     number = how % len(offer.slots)
     slot, own = offer.slots[number], [one.status for one in offer.list_signups(c.member(who)) if one.slot == number]
     if not own and offer.state != "open":
-        raise No("the list is not open")
+        raise ImpossibleAction("the list is not open")
     status = own[0] if own else "place" if len(slot.placed) < slot.places else "wait"
     c.say(who, "signup.answer", {"on": on, "slot": number, "says": status if status in ("place", "wait") else "no"}, on)
 
@@ -44,7 +44,7 @@ def change_places(c: Commune, who: str, on: bytes, how: int) -> None:
 def close_signups(c: Commune, who: str, on: bytes, _: int) -> None:
     """closes the sign-up list"""
     if _get_offer(c, on).state != "open":
-        raise No("it is not open")
+        raise ImpossibleAction("it is not open")
     c.say(who, "signup.change", {"on": on, "state": "closed"}, on)
 
 
@@ -58,7 +58,7 @@ def cancel_places(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "signup.change", {"on": on, "state": "cancelled"}, on)
 
 
-class SigningUp(Feature):
+class SignupFeature(Feature):
     """The simulated sign-up lists."""
 
     of = ("node.features.signup.pending",)
@@ -68,30 +68,30 @@ class SigningUp(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {offer_places: cancel_places, close_signups: reopen_signups}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(offer_places)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(offer_places)
         for offer in _list_offers(c):
             id = offer.source.id
-            yield Can(sign_up, id, 4)
-            yield Can(give_up_place, id)
+            yield OfferedAction(sign_up, id, 4)
+            yield OfferedAction(give_up_place, id)
             if offer.source.by == c.member(who) and offer.state != "cancelled":
                 toggle = close_signups if offer.state == "open" else reopen_signups
-                yield from (Can(change, id) for change in (change_places, toggle, cancel_places))
+                yield from (OfferedAction(change, id) for change in (change_places, toggle, cancel_places))
 
-    def open(self, c: Commune) -> Iterator[Known]:
+    def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for id, posting in c.council.signups.said.items():
             if isinstance(posting.body, SignupOffer) and posting.body.day >= c.day.isoformat():
-                yield Known(frozenset({id}), f"a sign-up list of {c.called(posting.author)}")
+                yield ExpectedItem(frozenset({id}), f"a sign-up list of {c.called(posting.author)}")
 
-    def waits(self, c: Commune, who: str) -> Iterator[Known]:
+    def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
         for offer in _list_offers(c):
             if offer.source.by != c.member(who) and any(one.is_news for one in offer.list_signups(c.member(who))):
-                yield Known(frozenset({offer.source.id}), "a sign-up that has changed")
+                yield ExpectedItem(frozenset({offer.source.id}), "a sign-up that has changed")
 
-    def counted(self, c: Commune) -> Iterator[Counted]:
+    def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for offer in _list_offers(c):
             for one in offer.list_signups():
-                yield Counted(one.entrant.member, f"they are on a sign-up list ({one.status} {one.position})")
+                yield PlannedMember(one.entrant.member, f"they are on a sign-up list ({one.status} {one.position})")
 
     def shows(self, c: Commune) -> Iterator[str]:
         for offer in _list_offers(c):
@@ -106,5 +106,5 @@ def _list_offers(c: Commune) -> list[LoadedSignupList]:
 def _get_offer(c: Commune, id: bytes) -> LoadedSignupList:
     offer = next((one for one in _list_offers(c) if one.source.id == id), None)
     if offer is None:
-        raise No("it is over")
+        raise ImpossibleAction("it is over")
     return offer

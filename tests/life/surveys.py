@@ -5,9 +5,9 @@ from typing import ClassVar
 
 from node.features.survey.queries import list_surveys
 from tests.life.commune import DAY, Commune
-from tests.life.feature import Can, Deed, Feature
+from tests.life.feature import Deed, Feature, OfferedAction
 
-__all__ = ["AskingCommunes"]
+__all__ = ["SurveysFeature"]
 
 
 def survey(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -21,18 +21,18 @@ def survey_no_more(c: Commune, who: str, on: bytes, _: int) -> None:
     c.say(who, "survey.end", {"ask": on, "back": True}, on)
 
 
-class AskingCommunes(Feature):
+class SurveysFeature(Feature):
     """The simulated surveys of member communes. The simulated council has none, so no one answers."""
 
     of = ("node.features.survey.queries",)
     usual = ("Ada survey; Ada survey_no_more 1",)
     back: ClassVar[Mapping[Deed, Deed]] = {survey: survey_no_more}
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(survey)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(survey)
         for one in c.council.surveys.all():
             if one.by == c.member(who) and not one.back:
-                yield Can(survey_no_more, one.id)
+                yield OfferedAction(survey_no_more, one.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         for one in list_surveys(c.shelf, c.council):

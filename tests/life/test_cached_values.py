@@ -37,10 +37,10 @@ from protocol.council.accounting.units import is_money
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import WaitingOperation
 from protocol.log.operation import decode_envelope
-from tests.life.commune import DAY, Commune, Shelf, Spoken
-from tests.life.page_links import the_hall
-from tests.life.stories import Start, _choose, _do, read
-from tests.operation_delivery import kept_true, meet
+from tests.life.commune import DAY, Commune, MemoryService, TranslatedService
+from tests.life.page_links import serve_pages
+from tests.life.stories import Start, _choose, _do, parse_steps
+from tests.operation_delivery import assert_consistent, build_replica
 from tests.vectors.make import FOLDER
 
 
@@ -111,7 +111,8 @@ def check_cache_expiry(c: Commune, chance: Random) -> None:
     for _ in range(2):
         for language in (None, load_language("de")):
             services = [
-                service if language is None else Spoken(service, language) for service in (shelf, Shelf(c.world))
+                service if language is None else TranslatedService(service, language)
+                for service in (shelf, MemoryService(c.world))
             ]
             assert list_all_pending(services[0], c.council) == list_all_pending(services[1], c.council)
         c.world.clock += chance.choice((DAY // 24, DAY // 3, DAY, 3 * DAY))
@@ -124,7 +125,7 @@ def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.
     c = Start(4).begin()
     for number in range(1, 30 if seed else 15):
         if _do(c, _choose(c, number, chance)):
-            kept_true(c.council)
+            assert_consistent(c.council)
             check_cache_expiry(c, later)
             items = list(pending_proposals._list_items(CouncilSnapshot(c.shelf, c.council)))
             with monkeypatch.context() as patch:
@@ -153,7 +154,7 @@ def test_cached_values_are_right_after_every_kind_of_operation(log: str) -> None
     founding, *todo = [
         decode_envelope(bytes.fromhex(step["envelope"])) for step in json.loads(LOGS[log].read_text())["steps"]
     ]
-    council, inserted, kinds = meet(founding), [founding], set[str]()
+    council, inserted, kinds = build_replica(founding), [founding], set[str]()
     clock = max(envelope.operation.time for envelope in todo if envelope.operation.time < 2 * founding.operation.time)
     chance.shuffle(todo)
     while todo:
@@ -166,10 +167,10 @@ def test_cached_values_are_right_after_every_kind_of_operation(log: str) -> None
             if envelope.operation.kind in kinds:
                 continue
             kinds.add(envelope.operation.kind)
-            kept_true(council)
-            fresh = meet(founding, inserted[1:])
+            assert_consistent(council)
+            fresh = build_replica(founding, inserted[1:])
             pairs = [(SimpleNamespace(council=here, said=inserted, clock=clock), here) for here in (council, fresh)]
-            cached, recomputed = (compute_page_values(Shelf(world), here) for world, here in pairs)
+            cached, recomputed = (compute_page_values(MemoryService(world), here) for world, here in pairs)
             assert cached == recomputed
             assert read_cached_values(council, council) == read_cached_values(fresh, council)
         if len(rest) == len(todo):
@@ -184,10 +185,10 @@ PAGES = ("", "/proposals", "/decided", "/month")
 async def test_no_page_shows_outdated_content(tmp_path: Path) -> None:
     c, steps = (
         Start(4).begin(),
-        read("Ada propose; Ada call_us; Cyd agree 1; Ada ask; Ben vote 4; Dov agree 1; Ada a_day"),
+        parse_steps("Ada propose; Ada call_us; Cyd agree 1; Ada ask; Ben vote 4; Dov agree 1; Ada a_day"),
     )
     assert all(_do(c, step) for step in steps[:4])
-    async with the_hall(tmp_path / "hall", c) as hall:
+    async with serve_pages(tmp_path / "hall", c) as hall:
         who = c.people["Ben"].person
         for page in PAGES:
             await hall.page(who, page)
@@ -196,7 +197,7 @@ async def test_no_page_shows_outdated_content(tmp_path: Path) -> None:
             assert step is None or _do(c, step)
             if len(c.world.said) > log_length:
                 await hall.hears()
-            async with the_hall(tmp_path / str(number), c) as another:
+            async with serve_pages(tmp_path / str(number), c) as another:
                 for page in PAGES:
                     assert _strip_start_time(await hall.page(who, page, language)) == _strip_start_time(
                         await another.page(who, page, language)

@@ -20,21 +20,21 @@ from protocol.council.teller_tasks.base import TellerAction
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content
-from tests.account_entries import write
-from tests.attacks.councils import founded, leave, membership, new_tellers, revoke
-from tests.federations import application, mandate, pack, shown
-from tests.life.commune import DAY, Commune, No, Who
+from tests.account_entries import write_entry
+from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
+from tests.federations import build_application, build_mandate, epochs_from, pack_epochs
+from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
 from tests.life.extreme_values import SIGNING_TIMES, Author
-from tests.life.page_links import reached, the_hall
-from tests.life.stories import after
+from tests.life.page_links import find_broken_pages, serve_pages
+from tests.life.stories import commune_after
 from tests.repetitions import repetitions
-from tests.secret_ballots import MemoryKeys, sealed
-from tests.small_assemblies import ADA, BEN, CYD, DOV, GathersNow
+from tests.secret_ballots import MemoryKeys, encrypt_vote
+from tests.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
 from tests.small_councils import Person, Teller, attachment
 from tests.small_councils import seed as derive_seed
 from tests.unit.council.membership.test_program_keys import enrol
-from tests.vectors.chosen_people import answer, choose, found_group
-from tests.vectors.council_histories import OnTime, cast_in, charter_change, decide, tell
+from tests.vectors.chosen_people import choose, found_group, sign_acceptance
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -88,18 +88,18 @@ class Liar(TellerTasks):
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=10))
 async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> None:
-    c = after(BEGUN[seed % len(BEGUN)])
+    c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
     accepted = {kind for kind in KINDS if author.say("Ben", kind)}
     assert len(accepted) > 0.7 * len(KINDS)
-    async with the_hall(tmp_path, c) as hall:
-        assert not await reached(hall, c, "Cyd", "en", 60)
+    async with serve_pages(tmp_path, c) as hall:
+        assert not await find_broken_pages(hall, c, "Cyd", "en", 60)
         assert not hall.node.arrival_counts.faults.latest
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=5))
 async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed: int, tmp_path: Path) -> None:
-    c = after(BEGUN[seed % len(BEGUN)])
+    c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
     for time in SIGNING_TIMES:
         accepted = {kind for kind in KINDS if author.say_at(time, "Ben", kind)}
@@ -107,22 +107,22 @@ async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed:
     ballot = c.say("Ada", "ballot.open", {"epoch": c.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0, "deadline": c.world.clock + DAY}, texts=("Soup?",))  # fmt: skip
     for motion in c.council.pending().motions:
         for who in ("Ada", "Cyd", "Dov"):
-            with suppress(No):
+            with suppress(ImpossibleAction):
                 c.say(who, "motion.assent", {"motion": motion}, motion)
     before = c.council.head.number
     c.pass_by(2 * DAY)
     c.pass_by(5 * DAY)
     assert c.council.head.number > before
     assert c.council.box.ballots[ballot].certified
-    async with the_hall(tmp_path, c) as hall:
-        assert not await reached(hall, c, c.here()[-1], "en", 60)
+    async with serve_pages(tmp_path, c) as hall:
+        assert not await find_broken_pages(hall, c, c.here()[-1], "en", 60)
         assert not hall.node.arrival_counts.faults.latest
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=7))
 async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path: Path) -> None:
     """The signed operations register devices, nodes, members and tellers, or are those of tellers about ballots."""
-    c, chance = after(BEGUN[seed % len(BEGUN)]), Random(seed)
+    c, chance = commune_after(BEGUN[seed % len(BEGUN)]), Random(seed)
     author, world, council, hall = Author(c, chance), c.world, c.council, c.world.teller.seed
     people = ada, ben, _, dov = [c.people[name].person for name in ("Ada", "Ben", "Cyd", "Dov")]
     member = membership(world, ben)
@@ -140,8 +140,8 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     decide(world, people, {"kind": "form", "committee": committee, "remit": remit, "members": [member]})
     rules = sorted([*council.charter.rules, SECRET_RULES])
     decide(world, people, charter_change(world, name=name, purpose=purpose, rules=rules))
-    teller = Liar(council, hall, OnTime(), keys=MemoryKeys(chance.randrange))
-    tell(world, [teller], 0)
+    teller = Liar(council, hall, PunctualWitness(), keys=MemoryKeys(chance.randrange))
+    run_tellers(world, [teller], 0)
     assert request in council.head.members
     assert (council.charter.name, *council.head.offices, *council.head.committees) == (name, office, committee)
     revoke(world, ben, 1)
@@ -160,39 +160,39 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     )
     author.sign(hall, "teller.decline", declined, ballot=declined)
     world.say(ada, "ballot.early", {"ballot": missed}, (missed,))
-    tell(world, [teller], 0)
+    run_tellers(world, [teller], 0)
     for person in people:
-        vote = sealed(council.box.ballots[secret], membership(world, person), "yes", chance.randrange)
+        vote = encrypt_vote(council.box.ballots[secret], membership(world, person), "yes", chance.randrange)
         body = {"ballot": secret, "revision": 0, "choice": None, "sealed": 0}
         contents = (Content(b"", vote),)
         world.insert(world.draft(person.device_seed(), "ballot.cast", body, (secret,), contents=contents))
-    cast = cast_in(world, missed, ada, "yes")
+    cast = cast_in_ballot(world, missed, ada, "yes")
     author.sign(hall, "teller.seen", missed, cast, ballot=missed, casts=Content(b"", encode([cast])))
     teller.missed = missed
-    tell(world, [teller], 2000)
+    run_tellers(world, [teller], 2000)
     assert council.box.ballots[secret].certified
     assert council.box.ballots[missed].current.deadline > LATEST
-    helped = write(world, ada, (ada, 60), (ben, -60))
+    helped = write_entry(world, ada, (ada, 60), (ben, -60))
     author.sign(hall, "teller.entries", helped, entries=[helped], at=LATEST)
     trip = world.say(ada, "signup.offer", {"title": 0, "day": "2999-12-31", "places": [0]}, texts=("A trip",))
     author.sign(hall, "teller.signups", trip, on=trip, seen=[trip])
     leave(world, dov)
-    tell(world, [teller], 0)
+    run_tellers(world, [teller], 0)
 
     kinds = {one.operation.kind for one in world.said}
     assert OPERATION_KINDS.keys() - KINDS - kinds == BETWEEN_COUNCILS | IN_GROUPS | ASSEMBLY_KINDS.keys()
-    async with the_hall(tmp_path, c) as pages:
-        assert not await reached(pages, c, "Cyd", "en", 100)
+    async with serve_pages(tmp_path, c) as pages:
+        assert not await find_broken_pages(pages, c, "Cyd", "en", 100)
         assert not pages.node.arrival_counts.faults.latest
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=7))
 async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path: Path) -> None:
     """The signed operations are about membership in a federation, delegates, and how a commune votes there."""
-    c, chance = after("Ada asks", above=True), Random(seed)
+    c, chance = commune_after("Ada asks", above=True), Random(seed)
     assert c.valley is not None
     world, valley, (seat,), people = c.world, c.valley.world, c.valley.seats, [who.person for who in c.people.values()]
-    above, node = Commune(valley, {"Ada": Who(valley.founder)}), derive_seed("node", world.teller.name)
+    above, node = Commune(valley, {"Ada": Actor(valley.founder)}), derive_seed("node", world.teller.name)
     commune_author, valley_author = Author(c, chance), Author(above, chance)
     (ballot,), parent = valley.council.box.running, {"parent": valley.council.id}
 
@@ -206,34 +206,34 @@ async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path:
             **parent,
         },
         {"kind": "hand-up", "matter": commune_author.make_name(80), "handed": True, **parent},
-        mandate(world, valley, people[2], since=0, until=LATEST),
+        build_mandate(world, valley, people[2], since=0, until=LATEST),
     ]
     for effect in effects:
         decide(world, people, effect)
-    tell(world, [TellerTasks(world.council, world.teller.seed, OnTime())], 0)
-    news = shown(world, valley.council.head.seats[seat].number + 1)
-    valley_author.sign(node, "seat.carry", seat=seat, epochs=Content(b"", pack(news)), after=None)
+    run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 0)
+    news = epochs_from(world, valley.council.head.seats[seat].number + 1)
+    valley_author.sign(node, "seat.carry", seat=seat, epochs=Content(b"", pack_epochs(news)), after=None)
     valley.epoch()
     assert valley.council.head.seats[seat].number == world.council.head.number
     valley_author.sign(node, "seat.tell", ballot, ballot=ballot, seat=seat)
 
-    other, others = founded("Gul", founder=Person("Finn"), name=valley_author.make_name(80))
+    other, others = found_with_members("Gul", founder=Person("Finn"), name=valley_author.make_name(80))
     decide(other, others, {"kind": "join", **parent})
     other.epoch()
-    founding, epochs = application(other)["contents"]
+    founding, epochs = build_application(other)["contents"]
     valley_author.sign(valley.founder.device_seed(), "seat.apply", founding=founding, epochs=epochs)
     commune_author.sign(world.teller.seed, "trace.bring", ballot=ballot, trace=Content(b"", b"no trace"))
-    async with the_hall(tmp_path, c) as pages:
-        assert not await reached(pages, c, "Cyd", "en", 100)
-        assert not await reached(pages, above, "Ada", "en", 100)
+    async with serve_pages(tmp_path, c) as pages:
+        assert not await find_broken_pages(pages, c, "Cyd", "en", 100)
+        assert not await find_broken_pages(pages, above, "Ada", "en", 100)
         assert not pages.node.arrival_counts.faults.latest
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 4), quick=1, long=2))
 async def test_pages_open_whatever_is_signed_for_an_assembly(seed: int, tmp_path: Path) -> None:
-    house = GathersNow()
+    house = AssemblyCouncil()
     world, council = house.world, house.world.council
-    c = Commune(world, {who.name: Who(who) for who in (ADA, BEN, CYD, DOV)})
+    c = Commune(world, {who.name: Actor(who) for who in (ADA, BEN, CYD, DOV)})
     author, ben, dov = Author(c, Random(seed)), house.member(BEN), house.member(DOV)
     majority = council.charter.assembly.majorities[0].name
     item = (author.make_name(200), majority, None, None, False)
@@ -249,35 +249,35 @@ async def test_pages_open_whatever_is_signed_for_an_assembly(seed: int, tmp_path
     house.wait(DAY // 24)
     assert council.box.ballots[vote].certified
     assert ASSEMBLY_KINDS.keys() <= {one.operation.kind for one in world.said}
-    async with the_hall(tmp_path, c) as pages:
-        assert not await reached(pages, c, "Cyd", "en", 100)
+    async with serve_pages(tmp_path, c) as pages:
+        assert not await find_broken_pages(pages, c, "Cyd", "en", 100)
         assert not pages.node.arrival_counts.faults.latest
 
 
 async def test_pages_of_a_group_open_with_any_chosen_person(tmp_path: Path) -> None:
     world = found_group()
-    c = Commune(world, {"Ada": Who(ADA)})
+    c = Commune(world, {"Ada": Actor(ADA)})
     author = Author(c, Random(1))
     assert author.say_at(LATEST - 10**6, "Ada", "council.choose")
     author.sign(ADA.device_seed(), "council.choose", person=bytes(32))
     for who in (BEN, Person(author.make_name(80))):
-        world.insert(answer(world, choose(world, ADA, who), who))
+        world.insert(sign_acceptance(world, choose(world, ADA, who), who))
         world.epoch()
     assert {one.operation.kind for one in world.said} >= IN_GROUPS
-    async with the_hall(tmp_path, c) as pages:
-        assert not await reached(pages, c, "Ada", "en", 60)
+    async with serve_pages(tmp_path, c) as pages:
+        assert not await find_broken_pages(pages, c, "Ada", "en", 60)
         assert not pages.node.arrival_counts.faults.latest
 
 
 async def test_a_malformed_operation_breaks_no_page_of_its_author_or_of_comments_on_it(tmp_path: Path) -> None:
-    c = after("Ada ask")
+    c = commune_after("Ada ask")
     ada, ben = c.people["Ada"].person, c.people["Ben"].person
     comments = list[bytes]()
     for kind in sorted(OPERATION_KINDS.keys() - {"council.found", "council.epoch", *REQUEST_KINDS}):
         malformed = c.world.say(ben, kind, {"ballot": [1], "motion": [1], "on": [1], "effect": {"proposal": [1]}})
         assert malformed in c.council.without_effect
         comments.append(c.say("Cyd", "comment.write", {"on": malformed, "text": 0}, malformed, texts=(kind,)))
-    async with the_hall(tmp_path, c) as pages:
+    async with serve_pages(tmp_path, c) as pages:
         for comment in comments:
             own = f"/w/{format_operation_id(comment)}"
             (back,) = re.findall(r'class="above"><a href="([^"#]+)', await pages.page(ada, own))

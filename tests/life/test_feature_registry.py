@@ -6,7 +6,7 @@ from itertools import chain
 from node import features as node_features
 from node.pending.registry import load_features
 from tests.life.feature_registry import FEATURES, list_deeds
-from tests.life.stories import _do, read, usual_start
+from tests.life.stories import _do, parse_steps, usual_start
 
 
 def test_simulated_actions_have_unique_names() -> None:
@@ -25,7 +25,7 @@ def test_every_feature_and_all_its_operations_occur_in_a_story() -> None:
     signed = set[str]()
     for story in chain.from_iterable(feature.usual for feature in FEATURES):
         c = usual_start(story).begin()
-        assert [step for step in read(story) if not _do(c, step)] == [], story
+        assert [step for step in parse_steps(story) if not _do(c, step)] == [], story
         signed |= {one.operation.kind for one in c.world.said}
     assert set(chain.from_iterable(feature.undo_operations for feature in load_features().values())) <= signed, (
         "deeds that nobody does"

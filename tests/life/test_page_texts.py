@@ -7,11 +7,11 @@ import pytest
 
 from node.i18n.languages import list_languages
 from protocol.ids import format_operation_id
-from tests.life.page_links import reached, the_hall
-from tests.life.stories import after, lived
-from tests.page_client import opened
+from tests.life.page_links import find_broken_pages, serve_pages
+from tests.life.stories import commune_after, simulate_unchecked
+from tests.page_client import open_pages
 from tests.repetitions import repetitions
-from tests.unit.web.pages.test_pledge_rounds import plain
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 pytestmark = pytest.mark.trio
 
@@ -37,16 +37,16 @@ pytestmark = pytest.mark.trio
     ],
 )
 async def test_pages_omit_outdated_statements(steps: str, place: str, there: str, gone: str, tmp_path: Path) -> None:
-    c = after(steps)
-    async with opened(tmp_path, c.world) as hall:
-        page = plain(await hall.page(c.people["Dov"].person, f"/{place}/{format_operation_id(c.made[1])}"))
+    c = commune_after(steps)
+    async with open_pages(tmp_path, c.world) as hall:
+        page = plain_page_text(await hall.page(c.people["Dov"].person, f"/{place}/{format_operation_id(c.made[1])}"))
     assert there in page
     assert gone not in page
 
 
 async def test_two_members_are_not_offered_decisions_about_each_other(tmp_path: Path) -> None:
-    c = after("Ada propose", 2)
-    async with opened(tmp_path, c.world) as hall:
+    c = commune_after("Ada propose", 2)
+    async with open_pages(tmp_path, c.world) as hall:
         page = await hall.page(c.people["Ada"].person, f"/us/{format_operation_id(c.member('Ben'))}")
     assert "neither can decide that about the other" in page
     assert 'data-act="remove"' not in page
@@ -54,21 +54,21 @@ async def test_two_members_are_not_offered_decisions_about_each_other(tmp_path: 
 
 
 async def test_a_member_who_rejoins_with_her_recovery_words_keeps_her_debts(tmp_path: Path) -> None:
-    c = after("Ada pay; Ben yes 1; Ben leave; Ada invite; Ada agree 4; Cyd agree 4")
-    async with the_hall(tmp_path, c) as hall:
+    c = commune_after("Ada pay; Ben yes 1; Ben leave; Ada invite; Ada agree 4; Cyd agree 4")
+    async with serve_pages(tmp_path, c) as hall:
         who, device = c.people["Ben"]
-        assert "You owe Ada €15.00." in plain(await hall.page(who, "/money", device=device))
-        assert "Ben owes you €15.00." in plain(await hall.page(c.people["Ada"].person, "/money"))
+        assert "You owe Ada €15.00." in plain_page_text(await hall.page(who, "/money", device=device))
+        assert "Ben owes you €15.00." in plain_page_text(await hall.page(c.people["Ada"].person, "/money"))
 
 
 async def test_special_characters_at_the_start_of_a_text_are_shown(tmp_path: Path) -> None:
     c, pages = (
-        after("Ada propose; Ben propose - 1; Cyd remark 1 2; Dov remark 1 3; Dov pay - 1; Ada remark 1"),
+        commune_after("Ada propose; Ben propose - 1; Cyd remark 1 2; Dov remark 1 3; Dov pay - 1; Ada remark 1"),
         list[str](),
     )
-    async with the_hall(tmp_path, c) as hall:
-        assert await reached(hall, c, "Ben", "en", 30, pages) == []
-    shown = unescape(" ".join(map(plain, pages)))
+    async with serve_pages(tmp_path, c) as hall:
+        assert await find_broken_pages(hall, c, "Ben", "en", 30, pages) == []
+    shown = unescape(" ".join(map(plain_page_text, pages)))
     written = [
         text
         for one in c.world.said
@@ -81,7 +81,7 @@ async def test_special_characters_at_the_start_of_a_text_are_shown(tmp_path: Pat
 
 @pytest.mark.parametrize("seed", repetitions(range(12), quick=1, long=3))
 async def test_every_link_leads_to_a_page_after_a_random_simulation(seed: int, tmp_path: Path) -> None:
-    c, languages = lived(seed, 50), list_languages()
-    async with the_hall(tmp_path, c) as hall:
+    c, languages = simulate_unchecked(seed, 50), list_languages()
+    async with serve_pages(tmp_path, c) as hall:
         for index, name in enumerate(c.here()[:3]):
-            assert await reached(hall, c, name, languages[(seed + index) % len(languages)], 60) == []
+            assert await find_broken_pages(hall, c, name, languages[(seed + index) % len(languages)], 60) == []

@@ -19,7 +19,7 @@ from protocol.council.household.rota_lists import list_shifts
 from tests.life.ballots import ask
 from tests.life.commune import DAY
 from tests.life.life_events import leave
-from tests.life.stories import after
+from tests.life.stories import commune_after
 
 TOLD = {
     "a list has tasks for who has left, and whoever proposed it makes another": (
@@ -102,7 +102,7 @@ An empty kind means that the person finds none.
 
 @pytest.mark.parametrize(("steps", "told"), TOLD.values(), ids=TOLD)
 def test_only_the_right_members_are_asked(steps: str, told: dict[str, str]) -> None:
-    c = after(steps, above=True)
+    c = commune_after(steps, above=True)
     for name, kind in told.items():
         assert ({kind} if kind else set()) <= {one.kind for one in c.now(name)}, name
         assert kind or not {"instruct", "motion", "relist", "list"} & {one.kind for one in c.now(name)}
@@ -122,7 +122,7 @@ def test_only_the_right_members_are_asked(steps: str, told: dict[str, str]) -> N
     ],
 )
 def test_outdated_questions_about_a_parent_council_disappear(steps: str) -> None:
-    c = after(steps, 5, above=True)
+    c = commune_after(steps, 5, above=True)
     assert {one.kind for name in c.here() for one in c.now(name)} <= {"speaker"}
 
 
@@ -135,13 +135,13 @@ def test_outdated_questions_about_a_parent_council_disappear(steps: str) -> None
     ],
 )
 def test_an_ended_mandate_has_the_right_reason(steps: str, why: str) -> None:
-    c = after(steps, above=True)
+    c = commune_after(steps, above=True)
     first = next(one for one in c.council.settled.values() if one[1]["kind"] == "mandate")
     assert find_end_reason(c.council, PeopleNames(c.shelf, c.council), *first) == why
 
 
 def test_members_are_notified_when_their_delegate_is_away() -> None:
-    c = after("Ada asks; Ben away", above=True)
+    c = commune_after("Ada asks; Ben away", above=True)
     (item,) = c.now("Ada")
     assert "our delegate there is away" in status.describe_pending_item(item, Reader(c.world.clock)).words
     me, above = c.member("Ben"), [c.valley.world.council]
@@ -152,7 +152,9 @@ def test_members_are_notified_when_their_delegate_is_away() -> None:
 
 
 def test_status_of_a_rejected_text_reports_the_vote() -> None:
-    c = after("Ada propose; Ben ask_text 1; Ada vote 2 1; Ben vote 2 1; Cyd vote 2 1; Dov vote 2 1; Ada a_day - 2")
+    c = commune_after(
+        "Ada propose; Ben ask_text 1; Ada vote 2 1; Ben vote 2 1; Cyd vote 2 1; Dov vote 2 1; Ada a_day - 2"
+    )
     proposal = c.council.talk.proposals[c.made[1]]
     shown = build_proposal_line(
         c.shelf, c.council, ProposalStatuses(c.shelf, c.council, PeopleNames(c.shelf, c.council)), proposal
@@ -163,7 +165,7 @@ def test_status_of_a_rejected_text_reports_the_vote() -> None:
 
 
 def test_a_member_who_rejoins_keeps_her_vote() -> None:
-    c = after("Ada ask; Ben vote 1; Ben leave; Ada invite; Ada agree 4; Cyd agree 4; Cyd vote 1")
+    c = commune_after("Ada ask; Ben vote 1; Ben leave; Ada invite; Ada agree 4; Cyd agree 4; Cyd vote 1")
     assert c.now("Ben") == []
     c.pass_by(3 * DAY)
     result = build_result_line(c.council, PeopleNames(c.shelf, c.council), c.council.box.ballots[c.made[1]])
@@ -171,7 +173,7 @@ def test_a_member_who_rejoins_keeps_her_vote() -> None:
 
 
 def test_minutes_can_be_written_if_the_hall_was_off_during_the_meeting() -> None:
-    c = after("Ada call_us; Ben off; Ben a_day - 1; Ben on; Cyd write_minutes 1")
+    c = commune_after("Ada call_us; Ben off; Ben a_day - 1; Ben on; Cyd write_minutes 1")
     (meeting,) = c.council.meetings.all()
     assert get_stage(meeting, c.world.clock) == "held"
     assert [turn.kind for name in c.here() for turn in c.now(name)] == [], "nobody is asked any more whether they met"
@@ -179,7 +181,7 @@ def test_minutes_can_be_written_if_the_hall_was_off_during_the_meeting() -> None
 
 def test_texts_decided_before_a_meeting_leave_its_agenda() -> None:
     def list_agenda_kinds(story: str) -> list[str]:
-        c = after(story)
+        c = commune_after(story)
         return [one.sort for one in build_agenda(c.shelf, c.council, c.world.clock, Reader(c.world.clock))]
 
     story = "Ada call_us - 2; Ben propose; Cyd bring_up; Ada a_day; Ada agree 2"
@@ -188,7 +190,7 @@ def test_texts_decided_before_a_meeting_leave_its_agenda() -> None:
 
 
 def test_the_rota_respects_offered_hours_after_members_left() -> None:
-    c = after(
+    c = commune_after(
         "Ada task; Ada ask_hours; Ada vote 2; Ben vote 2; Cyd vote 2; Dov vote 2; Cyd leave; Dov leave; Ada a_day - 2; Ada list_month; Ben agree 10"
     )
     shift_counts = Counter(one.who for one in list_shifts(c.council))
@@ -197,7 +199,7 @@ def test_the_rota_respects_offered_hours_after_members_left() -> None:
 
 
 def test_a_vote_with_an_empty_class_can_be_shown() -> None:
-    c = after("Ada rules - 8; Ben agree 1; Cyd agree 1")
+    c = commune_after("Ada rules - 8; Ben agree 1; Cyd agree 1")
     (alone,) = (one for one in c.here() if c.member(one) == min(c.council.head.members))
     leave(c, alone, b"", 0)
     c.epoch()

@@ -3,7 +3,7 @@
 from node.api.queries.ballot_results import build_ballot_result
 from node.features.money.debts_queries import list_debts
 from tests.life.commune import Commune
-from tests.life.stories import after
+from tests.life.stories import commune_after
 
 PAID = "Ada pay; Ben yes 1; Cyd pay; Dov yes 3; Ben keep_even"
 """The steps of simulated people after which Ben owes Ada €12, and Dov owes Cyd €12. Ben then saves the suggested
@@ -19,19 +19,19 @@ def list_named_debts(c: Commune) -> set[tuple[str, str, int]]:
 
 
 def test_saved_payments_stay_when_a_member_rejoins() -> None:
-    before = list_named_debts(after(PAID, 5))
+    before = list_named_debts(commune_after(PAID, 5))
     assert before == {("Ben", "Cyd", 1200), ("Dov", "Ada", 1200)}
-    assert list_named_debts(after(f"{PAID}; {BACK.format(7)}", 5)) == before
+    assert list_named_debts(commune_after(f"{PAID}; {BACK.format(7)}", 5)) == before
 
 
 def test_a_settled_debt_does_not_return_when_another_member_rejoins() -> None:
     paid = f"{PAID}; Ben repay; Cyd yes 6"
-    assert list_named_debts(after(paid, 5)) == {("Dov", "Ada", 1200)}
-    assert list_named_debts(after(f"{paid}; {BACK.format(9)}", 5)) == {("Dov", "Ada", 1200)}
+    assert list_named_debts(commune_after(paid, 5)) == {("Dov", "Ada", 1200)}
+    assert list_named_debts(commune_after(f"{paid}; {BACK.format(9)}", 5)) == {("Dov", "Ada", 1200)}
 
 
 def test_an_election_says_that_the_elected_member_left_and_rejoined() -> None:
-    c = after(f"{ELECTED}; Ben leave; Ada invite; Ada agree 8; Cyd agree 8")
+    c = commune_after(f"{ELECTED}; Ben leave; Ada invite; Ada agree 8; Cyd agree 8")
     assert "Ben" in c.here()
     answer = build_ballot_result(c.shelf, c.council, c.council.box.ballots[c.made[1]])
     assert answer is not None
@@ -39,7 +39,7 @@ def test_an_election_says_that_the_elected_member_left_and_rejoined() -> None:
 
 
 def test_an_election_says_that_the_elected_member_left() -> None:
-    c = after(f"{ELECTED}; Ben leave")
+    c = commune_after(f"{ELECTED}; Ben leave")
     answer = build_ballot_result(c.shelf, c.council, c.council.box.ballots[c.made[1]])
     assert answer is not None
     assert "Ben is no longer a member" in answer.words

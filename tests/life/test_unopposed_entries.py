@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.life.stories import after
+from tests.life.stories import commune_after
 
 COUNTS = {
     "no one says anything": "Ada help_ Ben; Ada a_day - 3",
@@ -35,6 +35,6 @@ WAITS = {
     ],
 )
 def test_entry_counts_if_no_one_objects(story: str, counts: bool) -> None:
-    c = after(story)
+    c = commune_after(story)
     (entry,) = c.council.book.entries()
     assert c.council.book.counts(entry.id) == counts

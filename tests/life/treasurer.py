@@ -7,17 +7,17 @@ from node.api.messages.people import PeopleNames
 from node.features.till.queries import build_common_fund
 from tests.life.account_entries import _entry, no
 from tests.life.bank_payments import put_right
-from tests.life.commune import Commune, No
-from tests.life.feature import Can, Deed, Feature
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.feature import Deed, Feature, OfferedAction
 
-__all__ = ["Minding"]
+__all__ = ["CommonFundFeature"]
 
 _TILL = ["place", b"till"]
 
 
 def _keeps(c: Commune, who: str) -> None:
     if c.member(who) not in c.council.book.keepers():
-        raise No("they do not look after our money")
+        raise ImpossibleAction("they do not look after our money")
 
 
 def count_till(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -26,7 +26,7 @@ def count_till(c: Commune, who: str, _: bytes, how: int) -> bytes:
     funds = build_common_fund(c.shelf, c.council, PeopleNames(c.shelf, c.council), c.member(who), 0).stands
     difference = 1000 * (1 + how) - next((one.there for one in funds if one.unit == "EUR"), 0)
     if not difference:
-        raise No("it is as it is written")
+        raise ImpossibleAction("it is as it is written")
     up, down = (["ours", b""], _TILL) if difference > 0 else (_TILL, ["ours", b""])
     return _entry(c, who, "EUR", up, down, abs(difference), heading="count")
 
@@ -82,7 +82,7 @@ def till_back(c: Commune, who: str, on: bytes, how: int) -> None:
     return put_right(c, who, on, how)
 
 
-class Minding(Feature):
+class CommonFundFeature(Feature):
     """The simulated common fund: the treasurer counts it, pays from it, reserves money, and keeps deposits."""
 
     usual = (
@@ -93,15 +93,15 @@ class Minding(Feature):
         give_deposit: till_back, ask_homes: till_back,
     }  # fmt: skip
 
-    def can(self, c: Commune, who: str) -> Iterator[Can]:
-        yield Can(put_in)
-        yield Can(buy_for)
+    def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
+        yield OfferedAction(put_in)
+        yield OfferedAction(buy_for)
         if c.member(who) in c.council.book.keepers():
             for one in (count_till, buy_directly, set_apart, hold, give_deposit, ask_homes):
-                yield Can(one)
+                yield OfferedAction(one)
             for one in c.council.book.entries():
                 if any(kind not in ("member", "home") for kind, *_ in one.body.lines) and one.body.unit != "min":
-                    yield Can(till_back, one.id)
+                    yield OfferedAction(till_back, one.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         me = next((c.member(name) for name in c.here()), None)

@@ -10,10 +10,10 @@ import trio
 
 from node.transport import Discovered
 
-from .libp2p_hosts import hosts, settings
+from .libp2p_hosts import host_settings, run_hosts
 
 
-def move() -> None:
+def change_address() -> None:
     """Change the address of this network namespace from 10.77.0.1 to 10.77.0.9."""
     for change in ("del 10.77.0.1/24", "add 10.77.0.9/24"):
         subprocess.run(["ip", "addr", *change.split(), "dev", "line"], check=True)
@@ -21,10 +21,10 @@ def move() -> None:
 
 async def _main() -> None:
     anywhere = {"listen": ("/ip4/0.0.0.0/tcp/0",), "mdns": True, "look_interval": 0.1}
-    async with hosts(settings(1, **anywhere), settings(2, **anywhere)) as (one, two):
+    async with run_hosts(host_settings(1, **anywhere), host_settings(2, **anywhere)) as (one, two):
         assert "/ip4/10.77.0.1/" in one.addresses[0]
         moved = one.addresses_changed
-        move()
+        change_address()
         await moved.wait()
         async for event in two.events():
             if isinstance(event, Discovered) and "/ip4/10.77.0.9/" in event.addresses[0]:

@@ -16,7 +16,18 @@ from protocol.council.council import Council
 from protocol.log.operation import Content, Draft, select_inline_contents
 from tests.small_councils import Person, Teller, World, attachment, seed, wire
 
-__all__ = ["GUARD", "HALL", "council_at", "everything", "hold_the_same", "home", "meet", "people", "say", "submit"]
+__all__ = [
+    "GUARD",
+    "HALL",
+    "all_envelopes",
+    "connect_pairs",
+    "council_at",
+    "make_people",
+    "run_node_of",
+    "submit",
+    "wait_until_in_sync",
+    "write_operation",
+]
 
 GUARD = 120
 """The time in seconds after which a test fails because it is stuck; nothing else depends on it."""
@@ -24,7 +35,7 @@ GUARD = 120
 HALL = Teller("hall")
 
 
-def people(count: int) -> list[Person]:
+def make_people(count: int) -> list[Person]:
     return [Person(name) for name in ("Ada", "Ben", "Cleo", "Dan", "Eve", "Finn")[:count]]
 
 
@@ -36,7 +47,7 @@ def keys_of(who: Person | Teller) -> NodeKeys:
 
 
 @asynccontextmanager
-async def home(folder: Path, who: Person | Teller, **more: Any) -> AsyncIterator[Node]:
+async def run_node_of(folder: Path, who: Person | Teller, **more: Any) -> AsyncIterator[Node]:
     """Run the node of a person or a teller until the block ends. Its data folder remains, in `folder`.
 
     more: as in `node_at`.
@@ -45,7 +56,7 @@ async def home(folder: Path, who: Person | Teller, **more: Any) -> AsyncIterator
         yield node
 
 
-def everything(world: World) -> list[bytes]:
+def all_envelopes(world: World) -> list[bytes]:
     """Return all operations of a test's council, encoded for transport."""
     return list(map(wire, world.said))
 
@@ -56,7 +67,7 @@ async def submit(node: Node, envelopes: Sequence[bytes]) -> None:
     assert all(isinstance(outcome, Accepted | AlreadyStored) for outcome in outcomes), outcomes
 
 
-async def meet(*pairs: tuple[Node, Node]) -> None:
+async def connect_pairs(*pairs: tuple[Node, Node]) -> None:
     """Give the first node of each pair the address of the second, and wait until they are connected."""
     for one, other in pairs:
         await one.peer_connections.add_peer(parse_address(address(other)))
@@ -70,7 +81,7 @@ def council_at(node: Node, council: bytes) -> Council:
     return node.service.get_council(council)
 
 
-async def say(
+async def write_operation(
     node: Node,
     who: Person,
     council: bytes,
@@ -98,7 +109,7 @@ async def say(
     return envelope.operation.id
 
 
-async def hold_the_same(council: bytes, *nodes: Node, operations: int | None = None) -> None:
+async def wait_until_in_sync(council: bytes, *nodes: Node, operations: int | None = None) -> None:
     """Wait until all nodes hold the same operations of a council. operations: how many these must be, if given."""
 
     def is_in_sync() -> bool:

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from tests.homes import PASSPHRASE, PATIENCE, Done, Home
+from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home
 from tests.node_processes import ROOT
 
-__all__ = ["FIRST", "LAST", "SECOND", "WAIT", "Household", "found", "hold_the_same", "program_of"]
+__all__ = ["FIRST", "LAST", "SECOND", "WAIT", "Installation", "extract_release", "found_mill", "wait_until_in_sync"]
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 LAST = {"9f56899": "folkmoot/1", "3744216": "folkmoot/2"}
@@ -23,7 +23,7 @@ version.
 FIRST, SECOND = LAST
 
 
-def program_of(commit: str, folder: Path) -> Path:
+def extract_release(commit: str, folder: Path) -> Path:
     """Extract the program of a commit into `folder`, and return the folder; skip the test if the commit is missing."""
     packed = subprocess.run(
         ["git", "archive", commit, "cli.py", "node", "protocol"], cwd=ROOT, capture_output=True, check=False
@@ -35,7 +35,7 @@ def program_of(commit: str, folder: Path) -> Path:
     return folder
 
 
-class Household:
+class Installation:
     """One person at her own computer, on which a certain version of the program is installed. program: its folder."""
 
     def __init__(self, path: Path, name: str, program: Path | str) -> None:
@@ -44,7 +44,7 @@ class Household:
         settings.write_text(settings.read_text().replace("hall_port = 0\n", ""))  # the first program has no hall
         self.home.person(name)
 
-    def moot(self, *words: str, sign: bool = False) -> Done:
+    def moot(self, *words: str, sign: bool = False) -> CommandResult:
         """Run `moot words` on this person's computer. sign: whether the command signs something."""
         fd_option, reader = [], None
         if sign:
@@ -65,21 +65,21 @@ class Household:
         finally:
             if reader is not None:
                 os.close(reader)
-        return Done(done.returncode, done.stdout, done.stderr)
+        return CommandResult(done.returncode, done.stdout, done.stderr)
 
-    def do(self, *words: str) -> Done:
+    def do(self, *words: str) -> CommandResult:
         """Run a `moot` command that signs nothing; it must succeed."""
         done = self.moot(*words)
         assert done.code == 0, (words, done)
         return done
 
-    def sign(self, *words: str) -> Done:
+    def sign(self, *words: str) -> CommandResult:
         """Run a `moot` command that signs; it must succeed."""
         done = self.moot(*words, sign=True)
         assert done.code == 0, (words, done)
         return done
 
-    def meet(self, other: "Household") -> None:
+    def meet(self, other: "Installation") -> None:
         """Tell this person's node the current address of the other one's node, since its port changes with each start."""
         status = other.do("node", "status", "--json").json
         address = status["addresses"][0].partition("/p2p/")[0]
@@ -90,7 +90,7 @@ class Household:
         return self.do("council", "show", "--json").json
 
 
-def found(ana: Household, *options: str, uses: int = 1) -> str:
+def found_mill(ana: Installation, *options: str, uses: int = 1) -> str:
     """Let Ana found a council named Mill, and return an invitation code with which `uses` people can join.
 
     options: of `moot council found`.
@@ -101,7 +101,7 @@ def found(ana: Household, *options: str, uses: int = 1) -> str:
     return ticket
 
 
-def hold_the_same(*households: Household) -> None:
+def wait_until_in_sync(*households: Installation) -> None:
     """Wait until the nodes of these people have the same state of their council."""
     for _ in range(600):
         states = {one.council()["state_digest"] for one in households}

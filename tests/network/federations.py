@@ -8,37 +8,37 @@ from typing import Any
 from node.run import Node, read_clock
 from node.testing import settled
 from protocol.council.council import Council
-from tests.endorsing_federations import Assembly
+from tests.endorsing_federations import TieredWorld
 from tests.federations import VALLEY
 from tests.small_councils import Teller
 
-from .councils import council_at, everything, home, meet, say, submit
+from .councils import all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
 
-__all__ = ["answer", "answered", "ask", "decide", "halls"]
+__all__ = ["decide", "decide_answer", "list_answered_seats", "open_endorsement", "run_federation_nodes"]
 
 OPEN_FOR = 60_000
 """The time in ms that the communes have to decide and to deliver their decision to the federation."""
 
 
 @asynccontextmanager
-async def halls(folder: Path, above: Assembly) -> AsyncIterator[tuple[Node, list[Node]]]:
+async def run_federation_nodes(folder: Path, above: TieredWorld) -> AsyncIterator[tuple[Node, list[Node]]]:
     """Run the node of the federation's teller and one node for each commune, with all operations; yield them.
 
     above: the federation.
     """
     async with AsyncExitStack() as stack:
-        hall = await stack.enter_async_context(home(folder, Teller("valley 0")))
-        await submit(hall, everything(above.world))
+        hall = await stack.enter_async_context(run_node_of(folder, Teller("valley 0")))
+        await submit(hall, all_envelopes(above.world))
         nodes = []
         for child in above.below:
-            node = await stack.enter_async_context(home(folder, child.world.teller))
-            await submit(node, [*everything(child.world), *everything(above.world)])
+            node = await stack.enter_async_context(run_node_of(folder, child.world.teller))
+            await submit(node, [*all_envelopes(child.world), *all_envelopes(above.world)])
             nodes.append(node)
-        await meet(*((node, hall) for node in nodes))
+        await connect_pairs(*((node, hall) for node in nodes))
         yield hall, nodes
 
 
-async def ask(hall: Node, above: Assembly, subject: bytes) -> bytes:
+async def open_endorsement(hall: Node, above: TieredWorld, subject: bytes) -> bytes:
     """Open a ballot in the federation that asks the communes to endorse a text; return its id.
 
     hall: the node of the federation's teller.
@@ -48,10 +48,12 @@ async def ask(hall: Node, above: Assembly, subject: bytes) -> bytes:
     question = above.question()
     terms: dict[str, Any] = {"question": {"rule": question.rule, "settings": dict(question.settings)}, "title": 0}
     terms |= {"epoch": council_at(hall, above.id).head.digest, "deadline": read_clock() + OPEN_FOR, "endorses": subject}
-    return await say(hall, VALLEY[1], above.id, "ballot.open", terms, texts=("Do we endorse it?",))
+    return await write_operation(hall, VALLEY[1], above.id, "ballot.open", terms, texts=("Do we endorse it?",))
 
 
-async def answer(node: Node, child: Assembly, above: Assembly, ballot: bytes, said: str, why: str = "") -> None:
+async def decide_answer(
+    node: Node, child: TieredWorld, above: TieredWorld, ballot: bytes, said: str, why: str = ""
+) -> None:
     """Let a commune decide its answer to a ballot of the federation, once its node has received the ballot.
 
     child: the commune.
@@ -64,14 +66,14 @@ async def answer(node: Node, child: Assembly, above: Assembly, ballot: bytes, sa
     await decide(node, child, effect | ({"why": why} if why else {}))
 
 
-def answered(parent: Council, ballot: bytes) -> set[bytes]:
+def list_answered_seats(parent: Council, ballot: bytes) -> set[bytes]:
     """Return the member councils whose answers to a ballot have reached the federation, as the ids of their seats."""
     standpoints = parent.box.ballots[ballot].standpoints
     return {standpoints.point(id).seat for id in standpoints.told.values()}
 
 
-async def decide(node: Node, council: Assembly, effect: dict[str, Any]) -> None:
+async def decide(node: Node, council: TieredWorld, effect: dict[str, Any]) -> None:
     """Let all people in a council agree to a change, through this node. effect: the change."""
-    motion = await say(node, council.people[0], council.id, "motion.move", {"effect": effect})
+    motion = await write_operation(node, council.people[0], council.id, "motion.move", {"effect": effect})
     for person in council.people[1:]:
-        await say(node, person, council.id, "motion.assent", {"motion": motion}, (motion,))
+        await write_operation(node, person, council.id, "motion.assent", {"motion": motion}, (motion,))

@@ -14,12 +14,12 @@ from typing import Any
 from node.serialization.log_export import check_log
 from node.storage.store import Store
 from tests.homes import Home
-from tests.network.killed_nodes import said_until_it_ends, started, voice_of
-from tests.network.read_only_disk import worn
-from tests.warm_moot import Warm, warm
+from tests.network.killed_nodes import signer_of, start_node, write_until_stopped
+from tests.network.read_only_disk import run_on_worn_disk
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 
-def run_on_full_disk(mount_point: Path, moot: Warm) -> dict[str, Any]:
+def run_on_full_disk(mount_point: Path, moot: PreloadedMoot) -> dict[str, Any]:
     """Mount a disk of 4 MB on `mount_point`, run a node there, and fill the disk.
 
     Return what the node acknowledged, how it ended, and what its database contains once there is space again.
@@ -30,16 +30,16 @@ def run_on_full_disk(mount_point: Path, moot: Warm) -> dict[str, Any]:
     home = Home(mount_point / "home")
     home.person("ana")
     ballast = mount_point / "ballast"
-    with started(home, moot) as node:
+    with start_node(home, moot) as node:
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
-        signer = voice_of(home, "ana")
+        signer = signer_of(home, "ana")
         ballast.write_bytes(bytes(2_400_000))
-        acknowledged, refusal = said_until_it_ends(signer)
+        acknowledged, refusal = write_until_stopped(signer)
         _, stderr = node.communicate()
         code = node.returncode
         doctor = home.moot("doctor").out
     ballast.unlink()
-    with started(home, moot):
+    with start_node(home, moot):
         log = mount_point / "log"
         exported = home.moot("export", str(log))
     assert exported.code == 0, exported.err
@@ -75,8 +75,8 @@ def main(folder: Path) -> None:
     disk, card, other, own = (folder / name for name in ("disk", "card", "other", "warm"))
     for path in (disk, card, other, own):
         path.mkdir()
-    with warm(own) as moot:
-        print(json.dumps({"full": run_on_full_disk(disk, moot), "worn": worn(card, other, moot)}))  # noqa: T201  # the test reads it
+    with start_preloaded_moot(own) as moot:
+        print(json.dumps({"full": run_on_full_disk(disk, moot), "worn": run_on_worn_disk(card, other, moot)}))  # noqa: T201  # the test reads it
 
 
 if __name__ == "__main__":

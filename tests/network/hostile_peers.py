@@ -23,18 +23,18 @@ from protocol.keys import OPERATION_DOMAIN, sign
 from protocol.log.operation import Draft, Envelope, decode_header
 from tests.small_councils import Person, seed
 
-from .libp2p_hosts import intruder, line, raw
+from .libp2p_hosts import connect_intruder, encode_multistream, open_tcp
 from .test_gossipsub import gossip_as, signed_nonsense
-from .test_impersonation import secure, thief
+from .test_impersonation import make_impostor_keys, try_handshake
 
-__all__ = ["BESIEGERS", "Siege"]
+__all__ = ["BESIEGERS", "AttackTarget"]
 
 _LIMIT: Final = 1 << 20
 _CHANCE: Final = random.Random(20261122)
 
 
 @dataclass
-class Siege:
+class AttackTarget:
     """The address of a node under attack, and one of its councils, some of whose members are the attackers.
 
     strength: the size of a wave.
@@ -74,21 +74,21 @@ class Siege:
         return Draft(council or self.council, who.device(), 1, deps, 0, kind, body).signed(who.device_seed())
 
 
-async def _open_silent_connections(siege: Siege) -> None:
+async def _open_silent_connections(siege: AttackTarget) -> None:
     """Attack a node: open hundreds of connections that send nothing."""
     async with AsyncExitStack() as stack:
         for _ in range(siege.strength):
-            await stack.enter_async_context(await raw(siege))
+            await stack.enter_async_context(await open_tcp(siege))
 
 
-async def _send_garbage(siege: Siege) -> None:
+async def _send_garbage(siege: AttackTarget) -> None:
     for _ in range(siege.strength):
-        async with await raw(siege) as stream:
+        async with await open_tcp(siege) as stream:
             with suppress(trio.BrokenResourceError):
-                await stream.send_all(line("/multistream/1.0.0") + _CHANCE.randbytes(2000))
+                await stream.send_all(encode_multistream("/multistream/1.0.0") + _CHANCE.randbytes(2000))
 
 
-async def _send_partial_frames(siege: Siege) -> None:
+async def _send_partial_frames(siege: AttackTarget) -> None:
     """Attack a node: send large frames without their last byte, on every protocol."""
     for _ in range(1 + siege.strength // 30):
         async with open_host(HostSettings(seed("stranger", siege.count()))) as host:
@@ -99,7 +99,7 @@ async def _send_partial_frames(siege: Siege) -> None:
                     await stream._channel.write(b"\0\3\x40\0" + bytes(200_000))
 
 
-async def _leave_answers_unread(siege: Siege) -> None:
+async def _leave_answers_unread(siege: AttackTarget) -> None:
     """Attack a node: leave answers unread and streams open."""
     async with open_host(HostSettings(siege.member().node_seed)) as host:
         with suppress(HostError):
@@ -113,7 +113,7 @@ async def _leave_answers_unread(siege: Siege) -> None:
                     await stream.reset()
 
 
-async def _push_operations(siege: Siege, who: Person, make_envelope: Callable[[], Envelope]) -> None:
+async def _push_operations(siege: AttackTarget, who: Person, make_envelope: Callable[[], Envelope]) -> None:
     async with open_host(HostSettings(who.node_seed)) as host:
         with suppress(HostError):
             await siege.connect(host)
@@ -124,19 +124,19 @@ async def _push_operations(siege: Siege, who: Person, make_envelope: Callable[[]
                     )
 
 
-async def _send_orphan_operations(siege: Siege) -> None:
+async def _send_orphan_operations(siege: AttackTarget) -> None:
     """Attack a node: send a member's operations that depend on missing ones."""
     who = siege.member()
     await _push_operations(siege, who, lambda: siege.said(who, seed("nothing", siege.count()), words=2000))
 
 
-async def _send_valid_operations(siege: Siege) -> None:
+async def _send_valid_operations(siege: AttackTarget) -> None:
     """Attack a node: send a member's valid operations as fast as it accepts them."""
     who = siege.member()
     await _push_operations(siege, who, lambda: siege.said(who, siege.council))
 
 
-async def _send_forged_operations(siege: Siege) -> None:
+async def _send_forged_operations(siege: AttackTarget) -> None:
     """Attack a node: send operations in another member's name that the attacker signed with their own key."""
     who, victim = siege.member(), siege.member()
 
@@ -147,13 +147,13 @@ async def _send_forged_operations(siege: Siege) -> None:
     await _push_operations(siege, who, forged)
 
 
-async def _replay_other_council(siege: Siege) -> None:
+async def _replay_other_council(siege: AttackTarget) -> None:
     """Attack a node: send valid operations of another council."""
     who, other = siege.member(), seed("another council")
     await _push_operations(siege, who, lambda: siege.said(who, other, council=other))
 
 
-async def _send_false_comparisons(siege: Siege) -> None:
+async def _send_false_comparisons(siege: AttackTarget) -> None:
     """Attack a node: whenever it compares logs with this peer, claim that half of all operations differ."""
 
     async def lie(stream: Stream) -> None:
@@ -172,7 +172,7 @@ async def _send_false_comparisons(siege: Siege) -> None:
                     await lie(stream)
 
 
-async def _run_twin_nodes(siege: Siege) -> None:
+async def _run_twin_nodes(siege: AttackTarget) -> None:
     """Attack a node: run two nodes with the same key that send different data about the same council."""
     key = siege.member().node_seed
     async with open_host(HostSettings(key)) as one, open_host(HostSettings(key)) as other:
@@ -186,22 +186,22 @@ async def _run_twin_nodes(siege: Siege) -> None:
                         await stream.receive(_LIMIT)
 
 
-async def _claim_stolen_key(siege: Siege) -> None:
+async def _claim_stolen_key(siege: AttackTarget) -> None:
     """Attack a node: start handshakes that claim someone else's key."""
-    pair, _ = thief()
+    pair, _ = make_impostor_keys()
     for _ in range(siege.strength // 3):
         with suppress(Exception):  # the library has many exceptions for a refused connection
-            await secure(siege, NOISE, Noise(pair, create_noise_pair().private_key))
+            await try_handshake(siege, NOISE, Noise(pair, create_noise_pair().private_key))
 
 
-async def _gossip(siege: Siege) -> None:
+async def _gossip(siege: AttackTarget) -> None:
     """Attack a node: send invalid GossipSub messages, signed and unsigned, with every possible field."""
-    async with intruder(siege, 100 + siege.count() % 100) as muxer:
+    async with connect_intruder(siege, 100 + siege.count() % 100) as muxer:
         for _ in range(siege.strength // 10):
             await gossip_as(muxer, *signed_nonsense())
 
 
-BESIEGERS: Final[dict[str, Callable[[Siege], Awaitable[None]]]] = {
+BESIEGERS: Final[dict[str, Callable[[AttackTarget], Awaitable[None]]]] = {
     "silent connections": _open_silent_connections,
     "garbage": _send_garbage,
     "frames without an end": _send_partial_frames,

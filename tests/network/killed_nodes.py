@@ -28,17 +28,17 @@ from node.serialization.log_export import check_log
 from node.storage.store import Store
 from protocol.council.operations.kinds import Comment
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.homes import CHEAP, PASSPHRASE, Home, Running, Two, found_together, running
-from tests.warm_moot import Warm
+from tests.homes import CHEAP, PASSPHRASE, Home, MemberPair, RunningNode, found_together, run_in_thread
+from tests.warm_moot import PreloadedMoot
 
-__all__ = ["Killing", "main", "said_until_it_ends", "started", "voice_of"]
+__all__ = ["KillReport", "main", "signer_of", "start_node", "write_until_stopped"]
 
 ROOT = Path(__file__).parents[2]
 _MAX_KILL_DELAY = 0.4  # seconds until a kill
 
 
 @dataclass
-class Killing:
+class KillReport:
     """The results of several rounds of killing a node. faults: the operations that were lost, in sentences."""
 
     kills: int = 0
@@ -47,7 +47,7 @@ class Killing:
 
 
 @contextmanager
-def started(home: Home, warm: Warm | None = None) -> Iterator[subprocess.Popen[str]]:
+def start_node(home: Home, warm: PreloadedMoot | None = None) -> Iterator[subprocess.Popen[str]]:
     """Start the node of a data folder as a separate process; kill it when the block ends.
 
     warm: a `moot` that starts at once. The process is then the small program that asks it to run the node.
@@ -72,7 +72,7 @@ def started(home: Home, warm: Warm | None = None) -> Iterator[subprocess.Popen[s
         node.communicate()
 
 
-def voice_of(home: Home, name: str) -> Signer:
+def signer_of(home: Home, name: str) -> Signer:
     """Unlock a person's keys, and return her signer for the only council of this data folder."""
     os.environ["MOOT_HOME"] = str(home.path)
     caller = CommandContext(name)
@@ -82,7 +82,7 @@ def voice_of(home: Home, name: str) -> Signer:
     return Signer(client, line, own_membership(client, caller, line), name, lambda: secrets)
 
 
-def said_until_it_ends(signer: Signer) -> tuple[list[str], str]:
+def write_until_stopped(signer: Signer) -> tuple[list[str], str]:
     """Write comments until the node stops; return the ids that it acknowledged, and the message of its refusal."""
     ids: list[str] = []
     council = parse_operation_id(signer.council.council)
@@ -97,7 +97,7 @@ def said_until_it_ends(signer: Signer) -> tuple[list[str], str]:
         return ids, refused.message
 
 
-def kept(home: Home) -> set[str]:
+def read_stored_ids(home: Home) -> set[str]:
     """Return the ids of the operations on the disk of a node that was killed."""
     store = Store(home.config.database_path)
     try:
@@ -106,41 +106,41 @@ def kept(home: Home) -> set[str]:
         store.close()
 
 
-def list_received_ids(other: Running) -> set[str]:
+def list_received_ids(other: RunningNode) -> set[str]:
     """Return the ids of the operations that the other member's node has received."""
     return {format_operation_id(id) for council in other.node.service.councils.values() for id in council.dag.ids}
 
 
-def rounds(folder: Path, kills: int, seed: int) -> Killing:
+def run_kill_rounds(folder: Path, kills: int, seed: int) -> KillReport:
     """Kill a node this many times while someone writes through it, and check its disk after each time.
 
     seed: determines the moments at which it is killed.
     """
     chance = random.Random(seed)
-    results = Killing()
+    results = KillReport()
     home = Home(folder / "ana")
     home.person("ana")
-    with running(folder / "ben") as other:
+    with run_in_thread(folder / "ben") as other:
         ben = other.home
         ben.person("ben")
-        with started(home):
-            found_together(Two(home, ben), "--min", "1")
+        with start_node(home):
+            found_together(MemberPair(home, ben), "--min", "1")
         for _ in range(kills):
-            with started(home) as node:
-                signer = voice_of(home, "ana")
+            with start_node(home) as node:
+                signer = signer_of(home, "ana")
                 killer = threading.Timer(_MAX_KILL_DELAY * chance.random(), node.send_signal, (signal.SIGKILL,))
                 killer.start()
-                results.acknowledged += said_until_it_ends(signer)[0]
+                results.acknowledged += write_until_stopped(signer)[0]
                 killer.join()
                 node.wait()
             results.kills += 1
-            on_disk = kept(home)
+            on_disk = read_stored_ids(home)
             for what, ids in (("acknowledged", set(results.acknowledged)), ("passed on", list_received_ids(other))):
                 if ids - on_disk:
                     results.faults.append(
                         f"kill {results.kills}: {len(ids - on_disk)} operations were {what} and are lost"
                     )
-        with started(home):
+        with start_node(home):
             log = folder / "log"
             home.moot("export", str(log))
     with log.open("rb") as file:
@@ -155,7 +155,7 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1)
     args = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
-        results = rounds(Path(folder), args.kills, args.seed)
+        results = run_kill_rounds(Path(folder), args.kills, args.seed)
     print(f"{results.kills} kills, {len(results.acknowledged)} operations acknowledged, {len(results.faults)} faults")  # noqa: T201  # a command
     for fault in results.faults:
         print(fault)  # noqa: T201  # a command

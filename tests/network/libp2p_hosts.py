@@ -18,19 +18,19 @@ LIMIT = 120.0
 """The time in seconds after which a test fails because it is stuck; nothing else depends on it."""
 
 INTRUDER = bytes(SigningKey(bytes([99]) * 32).verify_key)
-"""The public key of the test's own peer, which connects to the node under test through the function `intruder`."""
+"""The public key of the test's own peer, which connects to the node under test through the function `connect_intruder`."""
 
 ECHO = "/test/echo/1"
 LOOPBACK = ("/ip4/127.0.0.1/tcp/0",)
 
 
-def settings(name: int, **changes: Any) -> HostSettings:
+def host_settings(name: int, **changes: Any) -> HostSettings:
     """Return the settings of a host on loopback; the same `name` gives the same key."""
     return HostSettings(bytes([name]) * 32, **{"listen": LOOPBACK, **changes})
 
 
 @asynccontextmanager
-async def hosts(*wanted: HostSettings, limit: float = LIMIT) -> AsyncIterator[list[Host]]:
+async def run_hosts(*wanted: HostSettings, limit: float = LIMIT) -> AsyncIterator[list[Host]]:
     """Run libp2p hosts with these settings until the block ends, with a time limit for the whole test in seconds."""
     with trio.fail_after(limit):
         async with AsyncExitStack() as stack:
@@ -38,15 +38,15 @@ async def hosts(*wanted: HostSettings, limit: float = LIMIT) -> AsyncIterator[li
 
 
 @asynccontextmanager
-async def pair(**changes: Any) -> AsyncIterator[tuple[Host, Host]]:
+async def run_host_pair(**changes: Any) -> AsyncIterator[tuple[Host, Host]]:
     """Run two libp2p hosts: the first serves `ECHO`, and the second has connected to it.
 
     changes: settings of the first host.
     """
-    async with hosts(settings(1, **changes), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1, **changes), host_settings(2)) as (server, client):
         server.handle(ECHO, echo)
         await client.dial(server.addresses[0])
-        await until(server.events(), Connected, client.peer)
+        await wait_for_peer_event(server.events(), Connected, client.peer)
         yield server, client
 
 
@@ -56,7 +56,7 @@ async def echo(stream: Stream) -> None:
         await stream.send(frame)
 
 
-async def ask(host: Host, peer: PeerKey, frame: bytes = b"are you there?") -> bytes | None:
+async def request_echo(host: Host, peer: PeerKey, frame: bytes = b"are you there?") -> bytes | None:
     """Send one frame to a peer that sends back every frame, and return the answer."""
     async with await host.open(peer, ECHO) as stream:
         await stream.send(frame)
@@ -66,7 +66,7 @@ async def ask(host: Host, peer: PeerKey, frame: bytes = b"are you there?") -> by
         return answer
 
 
-async def until(events: EventStream, kind: type[Connected] | type[Disconnected], peer: PeerKey) -> None:
+async def wait_for_peer_event(events: EventStream, kind: type[Connected] | type[Disconnected], peer: PeerKey) -> None:
     """Wait until a host connects to this peer or disconnects from it; fail if the host ends first.
 
     kind: the type of the event.
@@ -77,7 +77,7 @@ async def until(events: EventStream, kind: type[Connected] | type[Disconnected],
     raise AssertionError(f"no {kind.__name__} before the end")
 
 
-class Reached(Protocol):
+class RemoteHost(Protocol):
     """A libp2p host of which only the addresses and the public key are known."""
 
     @property
@@ -87,16 +87,16 @@ class Reached(Protocol):
     def peer(self) -> PeerKey: ...
 
 
-async def raw(host: Reached) -> trio.SocketStream:
+async def open_tcp(host: RemoteHost) -> trio.SocketStream:
     """Open a plain TCP connection to a libp2p host."""
     address = parse_address(host.addresses[0])
     return await trio.open_tcp_stream(address.host, address.port)
 
 
 @asynccontextmanager
-async def intruder(host: Reached, name: int = 99) -> AsyncIterator[Muxer]:
+async def connect_intruder(host: RemoteHost, name: int = 99) -> AsyncIterator[Muxer]:
     """Connect a peer that completes the handshake with `host`, and can then send anything, unlike a real node."""
-    socket = await raw(host)
+    socket = await open_tcp(host)
     network = Libp2pNetwork(bytes([name]) * 32, YamuxTimeouts(3600, 3600, 3600), list)
     muxer = await network.handshake(socket, host.peer, lambda _: None)
     async with trio.open_nursery() as nursery:
@@ -109,14 +109,14 @@ async def intruder(host: Reached, name: int = 99) -> AsyncIterator[Muxer]:
             nursery.cancel_scope.cancel()
 
 
-async def say(muxer: Muxer, protocol: str, data: bytes = b"") -> YamuxStream:
-    """Open a stream as an `intruder`, for a protocol that it does not negotiate first, and send bytes on it."""
+async def send_on_stream(muxer: Muxer, protocol: str, data: bytes = b"") -> YamuxStream:
+    """Open a stream as an `connect_intruder`, for a protocol that it does not negotiate first, and send bytes on it."""
     stream = await muxer.open_stream()
-    await stream.write(line("/multistream/1.0.0") + line(protocol) + data)
+    await stream.write(encode_multistream("/multistream/1.0.0") + encode_multistream(protocol) + data)
     return stream
 
 
-def line(text: str) -> bytes:
+def encode_multistream(text: str) -> bytes:
     """Encode one message of multistream-select, which negotiates the protocol of a stream."""
     return bytes([len(text) + 1]) + text.encode() + b"\n"
 

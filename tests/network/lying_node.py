@@ -17,12 +17,12 @@ from protocol.codec import decode, encode
 from tests.node_processes import ROOT
 from tests.small_councils import seed
 
-__all__ = ["lie"]
+__all__ = ["send_envelopes"]
 
 _LIMIT = 1 << 20
 
 
-async def lie(who: str, council: bytes, envelopes: list[bytes], *nodes: Node) -> list[str]:
+async def send_envelopes(who: str, council: bytes, envelopes: list[bytes], *nodes: Node) -> list[str]:
     """Let the node of `who` send these envelopes to each of the other nodes.
 
     Return a line for each envelope: `taken`, or `no` and the rule that it broke.

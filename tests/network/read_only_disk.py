@@ -11,13 +11,13 @@ from typing import Any
 
 from node.client import process_of
 from tests.homes import Home
-from tests.network.killed_nodes import started
-from tests.warm_moot import Warm
+from tests.network.killed_nodes import start_node
+from tests.warm_moot import PreloadedMoot
 
-__all__ = ["worn"]
+__all__ = ["run_on_worn_disk"]
 
 
-def worn(card: Path, other: Path, moot: Warm) -> dict[str, Any]:
+def run_on_worn_disk(card: Path, other: Path, moot: PreloadedMoot) -> dict[str, Any]:
     """Mount a disk on `card`, run a node there, kill it, and make the disk read-only. other: a folder on another disk.
 
     Return the output of several commands there, and what a backup contains that was made on this disk.
@@ -25,7 +25,7 @@ def worn(card: Path, other: Path, moot: Warm) -> dict[str, Any]:
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=16m,mode=700", "none", str(card)], check=True)
     home = Home(card / "home")
     home.person("ana")
-    with started(home, moot) as node:
+    with start_node(home, moot) as node:
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
         home.sign("propose", "A bench", "--text", "of oak")
         before = home.moot("council", "show", "--json").json["state_digest"]
@@ -38,7 +38,7 @@ def worn(card: Path, other: Path, moot: Warm) -> dict[str, Any]:
     backup = home.moot("backup", str(other / "home.backup"))
     new_home = Home(other / "home")
     restored = new_home.moot("restore", str(other / "home.backup"))
-    with started(new_home, moot):
+    with start_node(new_home, moot):
         after = new_home.moot("council", "show", "--json").json["state_digest"]
     return {
         "said": {name: [done.code, done.out + done.err] for name, done in results.items()},

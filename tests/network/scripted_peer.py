@@ -14,15 +14,15 @@ from node.transport import Host, HostSettings, Stream, open_host
 from protocol.council.charter import Charter
 from tests.small_councils import Person, Teller, World, small_charter
 
-from .councils import GUARD, HALL, everything, home, people, submit
+from .councils import GUARD, HALL, all_envelopes, make_people, run_node_of, submit
 
-__all__ = ["LIMIT", "Stage", "stage"]
+__all__ = ["LIMIT", "PeerSetup", "run_scripted_peer"]
 
-ADA, BEN = people(2)
+ADA, BEN = make_people(2)
 LIMIT = 1 << 20
 
 
-class Stage:
+class PeerSetup:
     """Ada's real node, and a peer with Ben's node key that the test controls. Both are members of the council."""
 
     def __init__(self, world: World, ada: Node, ben: Host) -> None:
@@ -49,15 +49,15 @@ class Stage:
 
 
 @asynccontextmanager
-async def stage(
+async def run_scripted_peer(
     folder: Path, visitor: Person = BEN, teller: Teller = HALL, charter: Charter | None = None
-) -> AsyncIterator[Stage]:
+) -> AsyncIterator[PeerSetup]:
     world = World(founder=ADA, tellers=(teller,), charter=charter or small_charter())
     world.admit(BEN, ADA)
     world.proposal(ADA)
     with trio.fail_after(GUARD):
-        async with home(folder, ADA) as ada, open_host(HostSettings(visitor.node_seed)) as host:
-            await submit(ada, everything(world))
+        async with run_node_of(folder, ADA) as ada, open_host(HostSettings(visitor.node_seed)) as host:
+            await submit(ada, all_envelopes(world))
             await host.dial(ada.host.addresses[0])
             await connected(ada, host.peer)
-            yield Stage(world, ada, host)
+            yield PeerSetup(world, ada, host)

@@ -18,12 +18,12 @@ from node.transport import HostSettings, Stream, StreamReset
 from protocol.log.operation import Content
 from tests.small_councils import Person, World, attachment, wire
 
-from .councils import GUARD, everything, home, meet, people, submit
-from .libp2p_hosts import LOOPBACK, hosts
+from .councils import GUARD, all_envelopes, connect_pairs, make_people, run_node_of, submit
+from .libp2p_hosts import LOOPBACK, run_hosts
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN = people(2)
+ADA, BEN = make_people(2)
 PICTURE = attachment("A larch. " * 30_000)
 RECEIVED_BYTES = 100_000  # bytes that arrive before the connection breaks
 
@@ -74,7 +74,7 @@ async def test_interrupted_attachment_resumes_where_it_stopped(tmp_path: Path, f
     world.admit(BEN, ADA)
     id, came, offsets, begun = world.council.id, trio.Event(), list[int](), dict[AttachmentKey, bytes]()
     comment = world.say(BEN, "comment.write", {"on": id, "text": 0}, (id,), texts=("Look", PICTURE.data.decode()))
-    async with hosts(HostSettings(ADA.node_seed), HostSettings(BEN.node_seed, listen=LOOPBACK)) as (ada, ben):
+    async with run_hosts(HostSettings(ADA.node_seed), HostSettings(BEN.node_seed, listen=LOOPBACK)) as (ada, ben):
         await ada.dial(ben.addresses[0])
         hers = await load_service(tmp_path / "ada", ADA, [wire(envelope) for envelope in world.said])
         his = await load_service(tmp_path / "ben", BEN, [wire(envelope) for envelope in world.said])
@@ -112,7 +112,7 @@ async def test_late_attachment_is_forwarded_at_once(tmp_path: Path) -> None:
     Nodes do not sync periodically in this test, and no one reconnects. The attachment can therefore only reach Ben and
     Cleo through the message that announces its arrival.
     """
-    cleo = people(3)[2]
+    cleo = make_people(3)[2]
     no_periodic_sync = replace(QUICK, every=1e9)
     world = World(founder=ADA)
     world.admit(BEN, ADA)
@@ -120,13 +120,13 @@ async def test_late_attachment_is_forwarded_at_once(tmp_path: Path) -> None:
     id = world.council.id
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, ADA, pace=no_periodic_sync) as hers,
-            home(tmp_path, BEN, pace=no_periodic_sync) as his,
-            home(tmp_path, cleo, pace=no_periodic_sync) as far,
+            run_node_of(tmp_path, ADA, pace=no_periodic_sync) as hers,
+            run_node_of(tmp_path, BEN, pace=no_periodic_sync) as his,
+            run_node_of(tmp_path, cleo, pace=no_periodic_sync) as far,
         ):
             for node in (hers, his, far):
-                await submit(node, everything(world))
-            await meet((hers, his), (his, far))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((hers, his), (his, far))
             missed = {node.host.peer: trio.Event() for node in (hers, his)}
 
             def watch(node: Node) -> None:

@@ -32,7 +32,7 @@ from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
 from protocol.tellers.agreement import order_proposers
 from tests.clocks import Clock
-from tests.small_councils import Person, Teller, World, attachment, carry, seed, small_charter
+from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, seed, small_charter
 
 ROOT = Path(__file__).resolve().parents[2]
 GUARD = 60.0
@@ -48,32 +48,32 @@ It is short because a teller notices after a minute that another node has the sa
 """
 
 
-class Street(World):
+class FourTellerWorld(World):
     """A council of eight people, whose signed states each have the signatures of three of the four tellers."""
 
     def epoch(self) -> ComposedEpoch | None:
         record = self.council.compose()
         assert record is not None
         signatures = [(teller.key, sign_epoch(teller.seed, record.digest)) for teller in self.tellers[:3]]
-        outcome = self.insert(carry(self.council, record, signatures, self.teller.seed))
+        outcome = self.insert(build_epoch_operation(self.council, record, signatures, self.teller.seed))
         assert isinstance(outcome, InsertedOperation), outcome
         return record
 
 
-def street() -> Street:
+def make_world() -> FourTellerWorld:
     durations = {"notice": 0, "discussion": 0, "grace": 1, "extension": 2}
-    world = Street(PEOPLE[0], small_charter(tellers="4", durations=durations), TELLERS)
+    world = FourTellerWorld(PEOPLE[0], small_charter(tellers="4", durations=durations), TELLERS)
     for index, person in enumerate(PEOPLE[1:], start=1):
         world.admit(person, *PEOPLE[: index // 2 + 1])
     return world
 
 
 @dataclass
-class Hall:
+class NodeCluster:
     """Several nodes as separate processes, each with its own data folder, which all hold the council of `world`."""
 
     folder: Path
-    world: Street
+    world: FourTellerWorld
     homes: dict[str, Home] = field(default_factory=dict)
 
     @property
@@ -178,8 +178,8 @@ class Hall:
 
 
 @pytest.fixture
-def hall(tmp_path: Path, village_clock: Clock) -> Iterator[Hall]:
-    hall = Hall(tmp_path, street())
+def hall(tmp_path: Path, village_clock: Clock) -> Iterator[NodeCluster]:
+    hall = NodeCluster(tmp_path, make_world())
     try:
         for teller in TELLERS:
             hall.start(teller.name, NodeKeys(seed("node", teller.name), teller.seed))
@@ -198,7 +198,9 @@ def hall(tmp_path: Path, village_clock: Clock) -> Iterator[Hall]:
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_all_nodes_agree_on_one_result_despite_killed_and_lying_tellers(hall: Hall, village_clock: Clock) -> None:
+def test_all_nodes_agree_on_one_result_despite_killed_and_lying_tellers(
+    hall: NodeCluster, village_clock: Clock
+) -> None:
     assert hall.homes["twin"].peer == format_node_key(derive_public_key(PEOPLE[7].node_seed))
     opening = {"question": {"rule": "majority-simple/1"}, "title": 0, "deadline": now_ms() + OPEN_FOR}
     ballot = hall.say("north", PEOPLE[0], "ballot.open", opening, [], "Heat the hall?")
@@ -214,7 +216,7 @@ def test_all_nodes_agree_on_one_result_despite_killed_and_lying_tellers(hall: Ha
     hals_vote = hall.cast("twin", PEOPLE[7], ballot, "no")
     changed = hall.cast("west", PEOPLE[6], ballot, "yes")
     for name in ("north", "east", "south"):
-        hall.until(name, partial(shows, hall, name, ballot, changed))
+        hall.until(name, partial(shows_cast, hall, name, ballot, changed))
 
     # Kill the teller that would propose first, unless it is the liar. The others wait a few seconds, then continue.
     order, first = order_proposers(
@@ -273,28 +275,28 @@ def test_all_nodes_agree_on_one_result_despite_killed_and_lying_tellers(hall: Ha
     check_certificate_offline(hall, ballot)
 
 
-def is_ballot_open(hall: Hall, at: str, ballot: str) -> bool:
+def is_ballot_open(hall: NodeCluster, at: str, ballot: str) -> bool:
     lines = hall.homes[at].client().get(f"{hall.path}/ballots", list[dict[str, Any]])
     return any(line["ballot"] == ballot and line["state"] == "open" for line in lines)
 
 
-def find_gitas_vote(hall: Hall, at: str, ballot: str) -> str | None:
+def find_gitas_vote(hall: NodeCluster, at: str, ballot: str) -> str | None:
     """Return the id of Gita's vote in a ballot as the node `at` shows it, or None if it has none."""
     votes = {vote.voter.person: vote.cast for vote in hall.ballot(at, ballot).votes}
     cast = votes[format_did_key(PEOPLE[6].key)]
     return None if cast is None else cast.cast
 
 
-def shows(hall: Hall, at: str, ballot: str, cast: str) -> bool:
+def shows_cast(hall: NodeCluster, at: str, ballot: str, cast: str) -> bool:
     return find_gitas_vote(hall, at, ballot) == cast
 
 
-def beyond_recall(hall: Hall, at: str, ballot: str) -> bool:
+def beyond_recall(hall: NodeCluster, at: str, ballot: str) -> bool:
     result = hall.ballot(at, ballot).result
     return result is not None and result.beyond_recall
 
 
-def check_certificate_offline(hall: Hall, ballot: str) -> None:
+def check_certificate_offline(hall: NodeCluster, ballot: str) -> None:
     """Check that `moot` verifies the ballot's certificate on a computer without the council's log."""
     file = hall.folder / "heat.certificate"
     file.write_bytes(hall.certificate("south", ballot, "true"))

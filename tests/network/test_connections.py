@@ -21,28 +21,42 @@ from node.transport import (
 )
 from node.transport.listeners import describe_error
 from protocol.errors import Malformed
-from tests.clocks import moving
+from tests.clocks import use_clock
 
-from .libp2p_hosts import ECHO, INTRUDER, ask, echo, hosts, intruder, pair, raw, say, settings, until
+from .libp2p_hosts import (
+    ECHO,
+    INTRUDER,
+    connect_intruder,
+    echo,
+    host_settings,
+    open_tcp,
+    request_echo,
+    run_host_pair,
+    run_hosts,
+    send_on_stream,
+    wait_for_peer_event,
+)
 
 pytestmark = pytest.mark.trio
 
 
 async def test_dialled_peer_proves_its_key_and_answers() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         assert client.list_connected_peers() == {server.peer}
         assert server.list_connected_peers() == {client.peer}
-        assert await ask(client, server.peer, b"good evening") == b"good evening"
+        assert await request_echo(client, server.peer, b"good evening") == b"good evening"
 
 
 async def test_both_peers_can_open_streams_over_one_connection() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         client.handle(ECHO, echo)
-        assert await ask(server, client.peer, b"from the one who was dialled") == b"from the one who was dialled"
+        assert (
+            await request_echo(server, client.peer, b"from the one who was dialled") == b"from the one who was dialled"
+        )
 
 
 async def test_dial_fails_if_the_peer_has_another_key_than_the_address() -> None:
-    async with hosts(settings(1), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2)) as (server, client):
         wrong = server.addresses[0].replace(peer_id_text(server.peer), peer_id_text(bytes(range(32))))
         with pytest.raises(WrongPeer, match="the node there is not 12D3Koo"):
             await client.dial(wrong)
@@ -51,7 +65,7 @@ async def test_dial_fails_if_the_peer_has_another_key_than_the_address() -> None
 
 async def test_peer_can_be_dialled_again_right_after_a_failed_dial() -> None:
     """Unpatched libp2p blocks such a peer for a minute, and forever blocks an address that once had another key."""
-    async with hosts(settings(1), settings(2), settings(3)) as (server, client, other):
+    async with run_hosts(host_settings(1), host_settings(2), host_settings(3)) as (server, client, other):
         wrong_key = server.addresses[0].replace(peer_id_text(server.peer), peer_id_text(other.peer))
         with pytest.raises(WrongPeer):
             await client.dial(wrong_key)
@@ -63,7 +77,7 @@ async def test_peer_can_be_dialled_again_right_after_a_failed_dial() -> None:
 
 
 async def test_dialling_an_invalid_address_is_refused() -> None:
-    async with hosts(settings(1)) as (host,):
+    async with run_hosts(host_settings(1)) as (host,):
         with pytest.raises(Unreachable, match="own address"):
             await host.dial(host.addresses[0])
         with pytest.raises(Unreachable, match="has no PeerId"):
@@ -79,13 +93,13 @@ async def test_reason_for_a_failed_dial_does_not_repeat_the_address() -> None:
 
 
 async def test_host_name_can_replace_an_ip_address() -> None:
-    async with hosts(settings(1), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2)) as (server, client):
         address = server.addresses[0].replace("/ip4/127.0.0.1/", "/dns4/localhost/")
         assert await client.dial(address) == server.peer
 
 
 async def test_dial_to_a_silent_server_times_out() -> None:
-    async with hosts(settings(1)) as (host,):
+    async with run_hosts(host_settings(1)) as (host,):
         listeners = await trio.open_tcp_listeners(0, host="127.0.0.1")
         async with listeners[0]:
             port = listeners[0].socket.getsockname()[1]
@@ -97,7 +111,7 @@ async def test_dial_to_a_server_that_is_not_a_node_fails() -> None:
     async def answer_http(stream: trio.SocketStream) -> None:
         await stream.send_all(b"HTTP/1.1 400 Bad Request\r\n\r\n")
 
-    async with hosts(settings(1)) as (host,), trio.open_nursery() as nursery:
+    async with run_hosts(host_settings(1)) as (host,), trio.open_nursery() as nursery:
         listeners = await trio.open_tcp_listeners(0, host="127.0.0.1")
         nursery.start_soon(trio.serve_listeners, answer_http, listeners)
         port = listeners[0].socket.getsockname()[1]
@@ -107,7 +121,7 @@ async def test_dial_to_a_server_that_is_not_a_node_fails() -> None:
 
 
 async def test_dialling_a_connected_peer_changes_nothing() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         events = server.events()
         assert isinstance(await anext(events), Connected)
         async with trio.open_nursery() as nursery:
@@ -118,7 +132,7 @@ async def test_dialling_a_connected_peer_changes_nothing() -> None:
 
 
 async def test_many_dials_at_once_make_one_connection() -> None:
-    async with hosts(settings(1), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2)) as (server, client):
         async with trio.open_nursery() as nursery:
             for _ in range(10):
                 nursery.start_soon(client.dial, server.addresses[0])
@@ -128,7 +142,7 @@ async def test_many_dials_at_once_make_one_connection() -> None:
 
 
 async def test_events_report_connections_and_disconnections() -> None:
-    async with hosts(settings(1), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2)) as (server, client):
         events = server.events()
         await client.dial(server.addresses[0])
         first = await anext(events)
@@ -142,13 +156,13 @@ async def test_events_report_connections_and_disconnections() -> None:
 
 
 async def test_opening_a_stream_without_a_connection_fails() -> None:
-    async with hosts(settings(1), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2)) as (server, client):
         with pytest.raises(NotConnected):
             await client.open(server.peer, ECHO)
 
 
 async def test_unsupported_protocol_is_reported() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         with pytest.raises(ProtocolUnsupported, match="does not speak /test/other/1"):
             await client.open(server.peer, "/test/other/1")
         server.stop_handling(ECHO)
@@ -158,16 +172,19 @@ async def test_unsupported_protocol_is_reported() -> None:
 
 async def test_connection_slots_are_limited_and_freed() -> None:
     """Unpatched libp2p never frees the slot of an incoming connection, so it accepts no more after 300."""
-    async with hosts(settings(1, max_connections=2), *(settings(n) for n in range(2, 6))) as (server, *clients):
+    async with run_hosts(host_settings(1, max_connections=2), *(host_settings(n) for n in range(2, 6))) as (
+        server,
+        *clients,
+    ):
         server.handle(ECHO, echo)
         for _ in range(3):
             for client in clients:
                 events = server.events()
                 assert await client.dial(server.addresses[0]) == server.peer
-                await until(events, Connected, client.peer)
-                assert await ask(client, server.peer)
+                await wait_for_peer_event(events, Connected, client.peer)
+                assert await request_echo(client, server.peer)
                 await client.disconnect(server.peer)
-                await until(events, Disconnected, client.peer)
+                await wait_for_peer_event(events, Disconnected, client.peer)
         first, second, third, _ = clients
         await first.dial(server.addresses[0])
         await second.dial(server.addresses[0])
@@ -177,29 +194,33 @@ async def test_connection_slots_are_limited_and_freed() -> None:
 
 
 async def test_connections_per_address_are_limited() -> None:
-    async with hosts(settings(1, max_connections_per_address=1), settings(2), settings(3)) as (server, one, two):
+    async with run_hosts(host_settings(1, max_connections_per_address=1), host_settings(2), host_settings(3)) as (
+        server,
+        one,
+        two,
+    ):
         await one.dial(server.addresses[0])
-        await until(server.events(), Connected, one.peer)
+        await wait_for_peer_event(server.events(), Connected, one.peer)
         with pytest.raises(Unreachable):
             await two.dial(server.addresses[0])
         assert server.list_connected_peers() == {one.peer}
 
 
 async def test_connections_per_peer_are_limited_and_the_newest_stays() -> None:
-    async with hosts(settings(1, max_connections_per_peer=1)) as (server,), intruder(server) as old:
-        assert await (await say(old, ECHO)).read(100), "the first connection works"
-        async with intruder(server) as new:
+    async with run_hosts(host_settings(1, max_connections_per_peer=1)) as (server,), connect_intruder(server) as old:
+        assert await (await send_on_stream(old, ECHO)).read(100), "the first connection works"
+        async with connect_intruder(server) as new:
             await old.event_closed.wait()
-            assert await (await say(new, ECHO)).read(100), "the second one stays"
+            assert await (await send_on_stream(new, ECHO)).read(100), "the second one stays"
             assert server.list_connected_peers() == {INTRUDER}
 
 
 async def test_silent_connections_do_not_keep_an_honest_peer_out() -> None:
-    async with hosts(settings(1, max_handshakes=8), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1, max_handshakes=8), host_settings(2)) as (server, client):
         server.handle(ECHO, echo)
-        silent = [await raw(server) for _ in range(50)]
+        silent = [await open_tcp(server) for _ in range(50)]
         await client.dial(server.addresses[0])
-        assert await ask(client, server.peer)
+        assert await request_echo(client, server.peer)
         for stream in silent[:42]:  # only the last eight may still be waiting
             while await stream.receive_some():
                 pass
@@ -208,18 +229,18 @@ async def test_silent_connections_do_not_keep_an_honest_peer_out() -> None:
 
 
 async def test_unfinished_handshake_times_out() -> None:
-    async with hosts(settings(1, handshake_timeout=0.05)) as (server,):
-        stream = await raw(server)
+    async with run_hosts(host_settings(1, handshake_timeout=0.05)) as (server,):
+        stream = await open_tcp(server)
         async with stream:
             while await stream.receive_some():
                 pass  # its half of the negotiation, then the end of the stream
 
 
 async def test_banned_peer_is_disconnected_and_refused() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         events = client.events()
         server.block(client.peer, 3600)
-        await until(events, Disconnected, server.peer)
+        await wait_for_peer_event(events, Disconnected, server.peer)
         assert server.is_blocked(client.peer)
         with pytest.raises(PeerRejected, match="broke the rules"):
             await server.dial(client.addresses[0])
@@ -231,7 +252,7 @@ async def test_banned_peer_is_disconnected_and_refused() -> None:
 
 
 async def test_peer_refused_during_the_handshake_is_disconnected(monkeypatch: pytest.MonkeyPatch) -> None:
-    async with hosts(settings(1), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2)) as (server, client):
         register = server._connections._register
 
         async def register_then_block(*connection: Any) -> Any:
@@ -243,21 +264,21 @@ async def test_peer_refused_during_the_handshake_is_disconnected(monkeypatch: py
         monkeypatch.setattr(server._connections, "_register", register_then_block)
         events = client.events()
         await client.dial(server.addresses[0])
-        await until(events, Disconnected, server.peer)
+        await wait_for_peer_event(events, Disconnected, server.peer)
 
 
 async def test_ban_is_not_extended_by_a_sleeping_computer() -> None:
-    with moving() as clock:
-        async with pair() as (server, client):
+    with use_clock() as clock:
+        async with run_host_pair() as (server, client):
             events = client.events()
             server.block(client.peer, 3600)
-            await until(events, Disconnected, server.peer)
+            await wait_for_peer_event(events, Disconnected, server.peer)
             clock.reach(clock.wall() // 1_000_000 + 3_600_001)  # trio's clock does not advance
             assert await server.dial(client.addresses[0]) == client.peer
 
 
 async def test_banned_peer_gets_the_reason() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
 
         async def refuse(stream: object) -> None:
             assert stream

@@ -13,28 +13,28 @@ from node.testing import settled
 from protocol.light_client.trace import VerifiedTrace, verify_trace
 from tests.federations import decide
 from tests.small_councils import Teller
-from tests.traced_decisions import Floor, Tower
+from tests.traced_decisions import ChainLevel, CouncilChain
 
-from .councils import GUARD, council_at, everything, home, meet, submit
+from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_of, submit
 
 pytestmark = pytest.mark.trio
 
 
 async def test_decision_is_delivered_down_council_by_council(tmp_path: Path) -> None:
-    tower = Tower(Floor("valley"), Floor("town"), Floor("mill"))
+    tower = CouncilChain(ChainLevel("valley"), ChainLevel("town"), ChainLevel("mill"))
     valley, town, mill = tower.floors
     ballot = tower.decide()[0]
     cyd = mill.people[2]
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, Teller("town 0")) as town_node,
-            home(tmp_path, Teller("mill 0")) as mill_node,
-            home(tmp_path, cyd) as cyds_node,
+            run_node_of(tmp_path, Teller("town 0")) as town_node,
+            run_node_of(tmp_path, Teller("mill 0")) as mill_node,
+            run_node_of(tmp_path, cyd) as cyds_node,
         ):
-            await submit(town_node, [*everything(valley.world), *everything(town.world)])
-            await submit(mill_node, [*everything(town.world), *everything(mill.world)])
-            await submit(cyds_node, everything(mill.world))
-            await meet((mill_node, town_node), (cyds_node, mill_node))
+            await submit(town_node, [*all_envelopes(valley.world), *all_envelopes(town.world)])
+            await submit(mill_node, [*all_envelopes(town.world), *all_envelopes(mill.world)])
+            await submit(cyds_node, all_envelopes(mill.world))
+            await connect_pairs((mill_node, town_node), (cyds_node, mill_node))
             await settled(cyds_node, lambda: ballot in council_at(cyds_node, mill.id).fold.brought.values())
             trace, _ = tracing.list_parent_decisions(cyds_node.service)[ballot]
             assert len(trace.legs) == 2
@@ -46,14 +46,14 @@ async def test_decision_is_delivered_down_council_by_council(tmp_path: Path) -> 
 
 
 async def test_council_whose_log_arrives_last_gets_the_decision(tmp_path: Path) -> None:
-    tower = Tower(Floor("valley"), Floor("town"), Floor("mill"))
+    tower = CouncilChain(ChainLevel("valley"), ChainLevel("town"), ChainLevel("mill"))
     valley, town, _ = tower.floors
     ballot = tower.decide()[0]
     service = CouncilService(Store(tmp_path / "town.db"), lambda: 1_790_000_000_000, bytes(32))
     carrier = DecisionCarrier(service, Teller("town 0").seed, 0.0)
-    envelopes = everything(town.world)
+    envelopes = all_envelopes(town.world)
     epochs = [at for at, envelope in enumerate(town.world.said) if envelope.operation.kind == "council.epoch"]
-    await service.submit([*everything(valley.world), *envelopes[: epochs[-1]]])
+    await service.submit([*all_envelopes(valley.world), *envelopes[: epochs[-1]]])
     carrier._update_errands()
     await carrier._run_due_errands()
     assert ballot not in service.councils[town.id].fold.brought.values()
@@ -64,11 +64,11 @@ async def test_council_whose_log_arrives_last_gets_the_decision(tmp_path: Path) 
 
 
 async def test_delivery_by_a_replaced_teller_is_repeated(tmp_path: Path) -> None:
-    tower = Tower(Floor("valley"), Floor("town", halls=3))
+    tower = CouncilChain(ChainLevel("valley"), ChainLevel("town", halls=3))
     valley, town = tower.floors
     ballot = tower.decide()[0]
     service = CouncilService(Store(tmp_path / "town.db"), lambda: 1_790_000_000_000, bytes(32))
-    await service.submit([*everything(valley.world), *everything(town.world)])
+    await service.submit([*all_envelopes(valley.world), *all_envelopes(town.world)])
     delivered = service.councils[town.id].fold.brought
     first, second = (DecisionCarrier(service, Teller(f"town {number}").seed, 0.0) for number in range(2))
     for carrier in (first, second):
@@ -79,7 +79,7 @@ async def test_delivery_by_a_replaced_teller_is_repeated(tmp_path: Path) -> None
     tellers = [Teller(f"town {number}").keys(town.id) for number in range(1, 4)]
     change = {"kind": "tellers", "profile": "3-absence", "tellers": tellers}
     decide(town.world, town.people, {**change, "replaces": town.world.council.head.tellers_digest()})
-    await service.submit(everything(town.world)[log_length:])
+    await service.submit(all_envelopes(town.world)[log_length:])
     assert not delivered
     second._update_errands()
     await second._run_due_errands()
@@ -88,13 +88,13 @@ async def test_delivery_by_a_replaced_teller_is_repeated(tmp_path: Path) -> None
 
 async def test_decision_restored_with_the_log_is_not_delivered_again(tmp_path: Path) -> None:
     """A council's new computer fetches the log, to which the old one had already delivered the decision."""
-    tower = Tower(Floor("valley"), Floor("town"))
+    tower = CouncilChain(ChainLevel("valley"), ChainLevel("town"))
     valley, town = tower.floors
     ballot = tower.decide()[0]
     old = CouncilService(Store(tmp_path / "old.db"), lambda: 1_790_000_000_000, bytes(32))
     new = CouncilService(Store(tmp_path / "new.db"), lambda: 1_790_000_060_000, bytes(32))
     for service in (old, new):
-        await service.submit([*everything(valley.world), *everything(town.world)])
+        await service.submit([*all_envelopes(valley.world), *all_envelopes(town.world)])
     seed, is_synced = Teller("town 0").seed, False
     first, second = DecisionCarrier(old, seed, 0.0), DecisionCarrier(new, seed, 0.0, waits=lambda _: not is_synced)
     for carrier in (first, second):

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -24,7 +24,7 @@ def run_moot(*words: str, home: Path, program: Sequence[str]) -> "subprocess.Com
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, warm_moot: Warm) -> None:
+def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with warm_moot.clock.hurrying():
         done = run_moot(
             "demo", "--json", "--keep", str(tmp_path / "homes"), home=tmp_path / "own", program=[warm_moot.moot]
@@ -47,7 +47,7 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, w
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_five_nodes_decide_after_a_partition_and_a_killed_node(tmp_path: Path, warm_moot: Warm) -> None:
+def test_five_nodes_decide_after_a_partition_and_a_killed_node(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with warm_moot.clock.hurrying():
         done = run_moot(
             "demo",

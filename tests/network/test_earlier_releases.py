@@ -16,10 +16,10 @@ from tests.homes import PATIENCE
 from tests.node_processes import ROOT, NodeProcess
 from tests.small_councils import World, small_charter
 
-from .councils import GUARD, HALL, everything, keys_of, people
-from .earlier_releases import FIRST, LAST, SECOND, WAIT, Household, found, hold_the_same, program_of
+from .councils import GUARD, HALL, all_envelopes, keys_of, make_people
+from .earlier_releases import FIRST, LAST, SECOND, WAIT, Installation, extract_release, found_mill, wait_until_in_sync
 
-ADA, BEN = people(2)
+ADA, BEN = make_people(2)
 EARLIEST = "3bca4c87"
 """The commit of the first program that ignores unknown data in operations. All later ones must be able to exchange data
 with it.
@@ -29,7 +29,7 @@ with it.
 @pytest.fixture(scope="module")
 def earlier(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Extract the earlier program to a folder, and return it."""
-    return program_of(EARLIEST, tmp_path_factory.mktemp("earlier"))
+    return extract_release(EARLIEST, tmp_path_factory.mktemp("earlier"))
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Wor
     world.admit(BEN, ADA)
     hall, ada = NodeProcess(tmp_path / "hall", keys_of(HALL)), NodeProcess(tmp_path / "ada", keys_of(ADA))
     for node in (hall, ada):
-        node.hold(everything(world))
+        node.hold(all_envelopes(world))
     yield world, hall, ada
     for node in (hall, ada):
         node.end(signal.SIGKILL)
@@ -103,14 +103,14 @@ def test_earlier_and_current_programs_share_a_council(
 
 
 @pytest.fixture
-def both(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Household, Household]]:
+def both(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Installation, Installation]]:
     """Ana, who founds the council, and Ben, one of whom has an earlier program.
 
     The parameter of the fixture says who, and which commit.
     """
     older, commit = request.param
-    program = program_of(commit, tmp_path / "program")
-    ana, ben = (Household(tmp_path / name, name, program if name == older else ROOT) for name in ("ana", "ben"))
+    program = extract_release(commit, tmp_path / "program")
+    ana, ben = (Installation(tmp_path / name, name, program if name == older else ROOT) for name in ("ana", "ben"))
     try:
         for one in (ana, ben):
             one.do("node", "start")
@@ -128,11 +128,11 @@ def both(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[House
     indirect=["both"],
 )
 def test_earlier_and_current_programs_share_a_council_for_all_commands(
-    both: tuple[Household, Household], rules: str
+    both: tuple[Installation, Installation], rules: str
 ) -> None:
     ana, ben = both
     newer, older = (ana, ben) if ana.program == ROOT else (ben, ana)
-    ben.sign("join", found(ana, *(("--rules", rules) if newer is ana else ())))
+    ben.sign("join", found_mill(ana, *(("--rules", rules) if newer is ana else ())))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -163,7 +163,7 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(
     ana.meet(ben)
     for one in both:
         one.sign("comment", "Heat the hall", "--text", f"{one.name} is back.")
-    hold_the_same(*both)
+    wait_until_in_sync(*both)
     assert len(ana.do("show", "Heat the hall", "--json").json["comments"]) == 3
     for one in both:
         one.do("verify")
@@ -185,16 +185,16 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(
     older.program = newer.program
     older.do("node", "start")
     older.meet(newer)
-    hold_the_same(*both)
+    wait_until_in_sync(*both)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("ben", FIRST)], indirect=True)
-def test_first_program_casts_and_counts_pledges(both: tuple[Household, Household]) -> None:
+def test_first_program_casts_and_counts_pledges(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
-    ben.sign("join", found(ana, "--rules", "folkmoot/1"))
+    ben.sign("join", found_mill(ana, "--rules", "folkmoot/1"))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -210,15 +210,15 @@ def test_first_program_casts_and_counts_pledges(both: tuple[Household, Household
         assert shown["result"]["result"]["rounds"] == [{"sums": [110, 20, 10], "cast": 2}]
     (given,) = ana.do("ballot", "show", "Wood for", "--json").json["brief"]["given"]
     assert (given["sums"], given["enough"]) == ([110, 130, 140], 1)
-    hold_the_same(*both)
+    wait_until_in_sync(*both)
 
 
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("ben", FIRST)], indirect=True)
-def test_first_program_reports_that_it_cannot_read_secret_votes(both: tuple[Household, Household]) -> None:
+def test_first_program_reports_that_it_cannot_read_secret_votes(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
-    ben.sign("join", found(ana, "--rules", "folkmoot/1"))
+    ben.sign("join", found_mill(ana, "--rules", "folkmoot/1"))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -239,9 +239,9 @@ def test_first_program_reports_that_it_cannot_read_secret_votes(both: tuple[Hous
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("ben", FIRST), ("ben", SECOND)], indirect=True)
-def test_applicant_with_an_older_program_learns_that_it_is_too_old(both: tuple[Household, Household]) -> None:
+def test_applicant_with_an_older_program_learns_that_it_is_too_old(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
-    refused = ben.moot("join", found(ana), sign=True)
+    refused = ben.moot("join", found_mill(ana), sign=True)
     assert refused.code == 1
     assert "another version of Folkmoot" in refused.err or "a newer Folkmoot" in refused.err
     assert ben.do("council", "list", "--json").json == {"councils": [], "joining": []}
@@ -250,7 +250,7 @@ def test_applicant_with_an_older_program_learns_that_it_is_too_old(both: tuple[H
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("ben", FIRST), ("ben", SECOND)], indirect=True)
-def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Household, Household]) -> None:
+def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
     ana.sign("council", "found", "--template", "federation", "--name", "Bay", "--min", "1", "--reason", "few")
     invited = ana.do("seat", "invite")
@@ -273,9 +273,11 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[House
 @pytest.mark.parametrize(
     "both", [("ana", FIRST), pytest.param(("ana", SECOND), marks=pytest.mark.exhaustive)], indirect=True
 )
-def test_older_program_forwards_accounts_and_reads_them_after_its_update(both: tuple[Household, Household]) -> None:
+def test_older_program_forwards_accounts_and_reads_them_after_its_update(
+    both: tuple[Installation, Installation],
+) -> None:
     ana, ben = both  # ana's node is the teller
-    ben.sign("join", found(ana))
+    ben.sign("join", found_mill(ana))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -283,7 +285,7 @@ def test_older_program_forwards_accounts_and_reads_them_after_its_update(both: t
     (part,) = ben.sign("money", "paid", "10EUR", "supper", "ana", "--json").json["entries"]
     for entry in (hours, part):
         ana.do("show", entry, "--wait", "here", "--seconds", PATIENCE)
-    hold_the_same(ana, ben)
+    wait_until_in_sync(ana, ben)
     ben.sign("propose", "Heat the hall", "--text", "A stove.")
     ana.do("show", "Heat the hall", "--wait", "here", "--seconds", PATIENCE)
     for one in both:
@@ -299,16 +301,16 @@ def test_older_program_forwards_accounts_and_reads_them_after_its_update(both: t
         ben.do("show", operation, "--wait", "here", "--seconds", PATIENCE)
     assert [one.do("hours", "list", "--json").json["balance"] for one in both] == [-120, 120]
     assert [one.do("money", "list", "--json").json["owed"][0]["amount"] for one in both] == [500, 500]
-    hold_the_same(ana, ben)
+    wait_until_in_sync(ana, ben)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("nobody", FIRST)], indirect=True)
-def test_disconnected_nodes_have_equal_accounts_once_they_sync(both: tuple[Household, Household]) -> None:
+def test_disconnected_nodes_have_equal_accounts_once_they_sync(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
-    ben.sign("join", found(ana))
+    ben.sign("join", found_mill(ana))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -322,7 +324,7 @@ def test_disconnected_nodes_have_equal_accounts_once_they_sync(both: tuple[House
     ana.do("node", "start")
     ana.meet(ben)
     ben.do("show", last, "--wait", "here", "--seconds", PATIENCE)
-    hold_the_same(ana, ben)
+    wait_until_in_sync(ana, ben)
     books = [one.do("hours", "list", "--json").json for one in both]
     assert [book["balance"] for book in books] == [-75, 75]
     assert books[0]["entries"] == books[1]["entries"]

@@ -14,17 +14,17 @@ import pytest
 from node.demo.village import free_ports
 from node.home.keystore import Keystore
 from protocol.keys import derive_public_key
-from tests.certificate_authority import authority
+from tests.certificate_authority import run_authority
 from tests.homes import PASSPHRASE, PATIENCE, SETTINGS
-from tests.pages.gateways import NAME, PROGRAM, gate_at, invited
-from tests.pages.raw_requests import ask, signed_in
+from tests.pages.gateways import NAME, PROGRAM, offer_name, run_gateway
+from tests.pages.raw_requests import send_request, sign_in_headers
 
-from .earlier_releases import FIRST, SECOND, WAIT, Household, found, hold_the_same, program_of
+from .earlier_releases import FIRST, SECOND, WAIT, Installation, extract_release, found_mill, wait_until_in_sync
 
 SECONDS = ("--seconds", PATIENCE)
 
 
-def fetch_page(hall: Household, url: str, page: str) -> str:
+def fetch_page(hall: Installation, url: str, page: str) -> str:
     """Return a page of the council as Ana's phone gets it through the gateway.
 
     url: the address of the hall.
@@ -35,7 +35,7 @@ def fetch_page(hall: Household, url: str, page: str) -> str:
         SimpleNamespace(device=lambda: derive_public_key(seed), device_seed=lambda: seed),
         SimpleNamespace(url=url),
     )
-    answer = ask(site, "GET", page, accept="text/html", **signed_in(site, ana))
+    answer = send_request(site, "GET", page, accept="text/html", **sign_in_headers(site, ana))
     assert answer.status == 200, answer.said
     return answer.said.decode()
 
@@ -46,20 +46,23 @@ def fetch_page(hall: Household, url: str, page: str) -> str:
 def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(tmp_path: Path) -> None:
     gateway_port, hall_port = free_ports(2)
     url = f"https://{NAME}:{gateway_port}"
-    ana = Household(tmp_path / "ana", "ana", PROGRAM)
+    ana = Installation(tmp_path / "ana", "ana", PROGRAM)
     ben, cleo = (
-        Household(tmp_path / name, name, program_of(commit, tmp_path / commit))
+        Installation(tmp_path / name, name, extract_release(commit, tmp_path / commit))
         for name, commit in (("ben", FIRST), ("cleo", SECOND))
     )
     households = (ana, ben, cleo)
-    with authority(tmp_path / "authority", gateway_port) as trusted, gate_at(tmp_path / "gate", gateway_port) as gate:
+    with (
+        run_authority(tmp_path / "authority", gateway_port) as trusted,
+        run_gateway(tmp_path / "gate", gateway_port) as gate,
+    ):
         settings = SETTINGS.replace("hall_port = 0", f"hall_port = {hall_port}")
         (ana.home.path / "settings.toml").write_text(f'{settings}hall_authority = "{trusted}"\n')
         try:
             for household in households:
                 household.do("node", "start")
-            ticket = found(ana, "--rules", "folkmoot/1", uses=2)
-            ana.do(*invited(gate, "millstreet"))
+            ticket = found_mill(ana, "--rules", "folkmoot/1", uses=2)
+            ana.do(*offer_name(gate, "millstreet"))
             for household in (ben, cleo):
                 household.sign("join", ticket)
             ana.do("admit", "--wait-for", "2", *SECONDS)
@@ -89,7 +92,7 @@ def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(tmp
 
             gate.end(signal.SIGTERM)
             ben.sign("comment", proposal, "--text", "Or in oak.")
-            hold_the_same(*households)
+            wait_until_in_sync(*households)
             assert len(cleo.do("show", proposal, "--json").json["comments"]) == 2
         finally:
             for household in households:

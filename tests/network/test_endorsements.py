@@ -10,37 +10,39 @@ from node.api.queries.endorsements import find_proposal_endorsement
 from node.run import read_clock
 from node.testing import settled
 from tests.clocks import HASTE, Clock
-from tests.endorsing_federations import MORE_THAN_HALF, Assembly, hamlet
-from tests.federations import VALLEY, parent_of
+from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
+from tests.federations import VALLEY, found_parent
 
 from .councils import GUARD, council_at
-from .federations import answer, answered, ask, halls
+from .federations import decide_answer, list_answered_seats, open_endorsement, run_federation_nodes
 
 pytestmark = [pytest.mark.trio, pytest.mark.long]
 
 
-def build_valley() -> Assembly:
+def build_valley() -> TieredWorld:
     """Return a federation of three communes. All of its operations are an hour old."""
-    below = [hamlet("mill"), hamlet("barn", 4), hamlet("lake")]
-    parent = parent_of(endorsement=MORE_THAN_HALF)
+    below = [found_commune("mill"), found_commune("barn", 4), found_commune("lake")]
+    parent = found_parent(endorsement=MORE_THAN_HALF)
     for world in (parent, *(child.world for child in below)):
         world.clock = read_clock() - 3_600_000
-    return Assembly(parent, VALLEY, below)
+    return TieredWorld(parent, VALLEY, below)
 
 
 async def test_endorsed_text_is_in_force_and_refused_text_is_returned(tmp_path: Path, clock: Clock) -> None:
     above = build_valley()
     (heat, heated), (sold, sale) = above.adopt(), above.adopt()
     with trio.fail_after(HASTE * GUARD):
-        async with halls(tmp_path, above) as (hall, nodes), trio.open_nursery() as nursery:
+        async with run_federation_nodes(tmp_path, above) as (hall, nodes), trio.open_nursery() as nursery:
             council = council_at(hall, above.id)
             assert council.head.in_force(heat) is None
-            ballots = await ask(hall, above, heated), await ask(hall, above, sale)
+            ballots = await open_endorsement(hall, above, heated), await open_endorsement(hall, above, sale)
             yes, no = {"said": "yes"}, {"said": "no", "why": "It is ours."}
             # The lake does not answer about the stove.
             for index, ballot, choice in ((0, 0, yes), (1, 0, yes), (0, 1, no), (1, 1, yes), (2, 1, no)):
-                nursery.start_soon(partial(answer, nodes[index], above.below[index], above, ballots[ballot], **choice))
-            await settled(hall, lambda: [len(answered(council, ballot)) for ballot in ballots] == [2, 3])
+                nursery.start_soon(
+                    partial(decide_answer, nodes[index], above.below[index], above, ballots[ballot], **choice)
+                )
+            await settled(hall, lambda: [len(list_answered_seats(council, ballot)) for ballot in ballots] == [2, 3])
             with clock.hurrying():
                 await settled(hall, lambda: heat not in council.head.referred and council.head.referred[sold].returned)
             adopted = council.head.in_force(heat)

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from node.home.config import load_config
-from tests.node_processes import Broken, NodeProcess
-from tests.warm_moot import Warm
+from tests.node_processes import InvariantError, NodeProcess
+from tests.warm_moot import PreloadedMoot
 
 from .councils import HALL, keys_of
 
@@ -17,7 +17,7 @@ KILLED = "did not stop by itself"
 
 
 @pytest.fixture
-def node(tmp_path: Path, warm_moot: Warm) -> Iterator[NodeProcess]:
+def node(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[NodeProcess]:
     # Child processes inherit the handling of SIGHUP; `nohup`, which may have started the tests, makes them ignore it.
     previous_handler = signal.signal(signal.SIGHUP, signal.SIG_DFL)
     node = NodeProcess(tmp_path / "hall", keys_of(HALL), warm=warm_moot)
@@ -61,7 +61,7 @@ def test_node_that_cannot_start_says_why(node: NodeProcess) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         node.settle(f"/ip4/127.0.0.1/tcp/{taken.getsockname()[1]}")
         node.begin()
-        with pytest.raises(Broken, match="does not start"):
+        with pytest.raises(InvariantError, match="does not start"):
             node.ready()
     assert "ERROR folkmoot: The node ends: " in read_log(node).splitlines()[-1]
     assert "set another one under 'listen'" in read_log(node)

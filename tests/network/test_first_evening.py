@@ -13,8 +13,8 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.clocks import moving
-from tests.homes import running
+from tests.clocks import use_clock
+from tests.homes import run_in_thread
 from tests.local_browser import Browser
 from tests.small_councils import Person, attachment, seed
 
@@ -64,7 +64,7 @@ def test_after_a_day_no_member_admits_anyone_alone(tmp_path: Path) -> None:
     home = tmp_path / "room"
     home.mkdir(mode=0o700)
     save_hosted_room(home, HostedRoom("https://k7fqm2xw9d.valley.test", HostNotice("Valley Federation")))
-    with moving() as clock, running(home, clock) as node:
+    with use_clock() as clock, run_in_thread(home, clock) as node:
         assert Browser.at(node.home.config).begins(ANA, "Larch House").status == 200
         (council,) = node.node.service.councils.values()
         phones, charter = Phones(node.home.client(), council), council.charter

@@ -28,9 +28,9 @@ from node.transport import Host
 from node.transport.errors import HostError, Unreachable, WrongPeer
 from node.web.server.address import load_certificate
 from protocol.codec import encode
-from tests.tls_certificates import certified
+from tests.tls_certificates import create_certificate
 
-from .libp2p_hosts import hosts, settings
+from .libp2p_hosts import host_settings, run_hosts
 
 pytestmark = pytest.mark.trio
 NAME = "mill.gate.test"
@@ -97,8 +97,8 @@ async def run_hall(home: Path, node_settings: Settings = LOOPBACK) -> AsyncItera
 
 async def test_hall_detects_that_phones_reach_a_copy_of_it(tmp_path: Path) -> None:
     first, second = tmp_path / "first", tmp_path / "second"
-    certified(first / "hall" / "gates" / NAME, NAME)
-    async with hosts(settings(1)) as (gate_host,), run_gateway(tmp_path, gate_host) as gateway:
+    create_certificate(first / "hall" / "gates" / NAME, NAME)
+    async with run_hosts(host_settings(1)) as (gate_host,), run_gateway(tmp_path, gate_host) as gateway:
         async with run_hall(first) as (client, _):
             await client.use(gateway.invite("mill")[0])
             assert [seen.answers for seen in await client.look()] == ["hall"]
@@ -111,7 +111,7 @@ async def test_hall_detects_that_phones_reach_a_copy_of_it(tmp_path: Path) -> No
 
 
 async def test_hall_accepts_phones_only_from_its_own_gateway(tmp_path: Path) -> None:
-    async with hosts(settings(1)) as (stranger,), run_hall(tmp_path / "home") as (_, host):
+    async with run_hosts(host_settings(1)) as (stranger,), run_hall(tmp_path / "home") as (_, host):
         await stranger.dial(host.addresses[0])
         async with await stranger.open(host.peer, PHONE_PROTOCOL) as stream:
             await stream.send(encode(["phone", bytes(16)]))
@@ -120,9 +120,9 @@ async def test_hall_accepts_phones_only_from_its_own_gateway(tmp_path: Path) -> 
 
 
 async def test_other_nodes_reach_a_hall_at_the_name_that_its_phones_use(tmp_path: Path) -> None:
-    certified(tmp_path / "home" / "hall" / "gates" / NAME, NAME)
+    create_certificate(tmp_path / "home" / "hall" / "gates" / NAME, NAME)
     async with (
-        hosts(settings(1), settings(2, listen=())) as (gate_host, other),
+        run_hosts(host_settings(1), host_settings(2, listen=())) as (gate_host, other),
         run_gateway(tmp_path, gate_host) as gateway,
     ):
         async with run_hall(tmp_path / "home") as (client, host):
@@ -142,7 +142,7 @@ async def test_other_nodes_reach_a_hall_at_the_name_that_its_phones_use(tmp_path
 async def test_hall_with_a_name_does_not_change_its_gateway_by_mistake(tmp_path: Path) -> None:
     named = Settings(listen=LOOPBACK.listen, mdns=False, hall="hall.test")
     async with (
-        hosts(settings(1)) as (gate_host,),
+        run_hosts(host_settings(1)) as (gate_host,),
         run_gateway(tmp_path, gate_host) as gateway,
         run_hall(tmp_path / "home", named) as (client, _),
     ):

@@ -21,9 +21,9 @@ from node.isolated_tasks import FaultCounter
 from node.storage.store import Store
 from node.transport import Host, Stream
 from protocol.codec import decode
-from tests.unit.gateway.test_tls_client_hello import said
+from tests.unit.gateway.test_tls_client_hello import client_hello
 
-from .libp2p_hosts import hosts, settings
+from .libp2p_hosts import host_settings, run_hosts
 
 pytestmark = pytest.mark.trio
 
@@ -75,7 +75,7 @@ class GatewaySetup:
     async def phone(self, name: str = "mill.gate.test", source: str = "127.0.0.1") -> trio.SocketStream:
         """Connect a phone from the address `source` to the gateway, and name the hall as browsers do in TLS."""
         phone = await trio.open_tcp_stream("127.0.0.1", self.port, local_address=source)
-        await phone.send_all(said(name))
+        await phone.send_all(client_hello(name))
         return phone
 
 
@@ -83,7 +83,7 @@ class GatewaySetup:
 async def run_gateway_with_hall(folder: Path, port: int | None = None) -> AsyncIterator[GatewaySetup]:
     """Run a gateway on `port` (by default any free one), with a hall that answers every phone."""
     listen_port = free_ports(1)[0] if port is None else port
-    async with hosts(settings(1), settings(2)) as (gate_host, hall_host), trio.open_nursery() as nursery:
+    async with run_hosts(host_settings(1), host_settings(2)) as (gate_host, hall_host), trio.open_nursery() as nursery:
         with closing(Store(folder / "folkmoot.db")) as store:
             names = NameRegistry(folder / "gate" / "names.json", store)
             gate = GatewayServer(gate_host, names, "gate.test", (f"/ip4/127.0.0.1/tcp/{listen_port}",), FaultCounter())
@@ -174,7 +174,7 @@ async def test_hall_that_never_connects_does_not_affect_others(home: Path, monke
     async def ignore(stream: Stream) -> None:
         await stream.receive(1024)
 
-    async with run_gateway_with_hall(home) as setup, hosts(settings(3)) as (silent,):
+    async with run_gateway_with_hall(home) as setup, run_hosts(host_settings(3)) as (silent,):
         silent.handle(PHONE_PROTOCOL, ignore)
         await silent.dial(setup.gate._host.addresses[0])
         setup.names.redeem_invitation("ash", setup.names.invite("ash"), silent.peer)

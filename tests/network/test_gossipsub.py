@@ -16,7 +16,18 @@ from node.transport.gossipsub import MAX_MESSAGE, Subscription, TopicGossip, _Pu
 from node.transport.swarm import encode_peer_id
 from node.transport.yamux import Muxer
 
-from .libp2p_hosts import ECHO, INTRUDER, ask, echo, hosts, intruder, pair, say, settings, until
+from .libp2p_hosts import (
+    ECHO,
+    INTRUDER,
+    connect_intruder,
+    echo,
+    host_settings,
+    request_echo,
+    run_host_pair,
+    run_hosts,
+    send_on_stream,
+    wait_for_peer_event,
+)
 
 pytestmark = pytest.mark.trio
 
@@ -24,13 +35,13 @@ TOPIC = "/folkmoot/council/1"
 MESHSUB = "/meshsub/1.1.0"
 
 
-async def anything(publisher: PeerKey, data: bytes) -> bool:
+async def accept_all(publisher: PeerKey, data: bytes) -> bool:
     return True
 
 
 async def subscribe_all(*nodes: Host) -> list[Subscription]:
     """Subscribe all hosts to one topic, and wait until each one knows the subscriptions of its peers."""
-    subscriptions = [await node.subscribe(TOPIC, anything) for node in nodes]
+    subscriptions = [await node.subscribe(TOPIC, accept_all) for node in nodes]
     for node in nodes:
         for other in nodes:
             if other.peer in node.list_connected_peers():
@@ -39,7 +50,7 @@ async def subscribe_all(*nodes: Host) -> list[Subscription]:
 
 
 async def test_message_reaches_subscribers_but_not_its_sender() -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         ours, theirs = await subscribe_all(server, client)
         assert server.list_subscribers(TOPIC) == {client.peer}
         await server.publish(TOPIC, b"the meeting begins")
@@ -56,7 +67,7 @@ async def test_message_from_three_peers_is_delivered_once() -> None:
         await go_on.wait()
         return True
 
-    async with hosts(*(settings(n, gossip=True) for n in (1, 2, 3, 4))) as nodes:
+    async with run_hosts(*(host_settings(n, gossip=True) for n in (1, 2, 3, 4))) as nodes:
         for node in nodes:
             node.handle(ECHO, echo)
             for other in nodes:
@@ -68,7 +79,7 @@ async def test_message_from_three_peers_is_delivered_once() -> None:
         for node, subscription in zip(nodes[1:3], subscriptions[1:], strict=True):
             assert (await anext(subscription))[1] == b"first"
             for _ in range(5):  # a connection keeps the order of messages: by now the copies have arrived
-                assert await ask(node, nodes[3].peer)
+                assert await request_echo(node, nodes[3].peer)
         go_on.set()
         assert (await anext(last))[1] == b"first"
         await nodes[0].publish(TOPIC, b"second")
@@ -81,11 +92,14 @@ async def test_subscription_during_the_greeting_is_announced(monkeypatch: pytest
     Nor does it announce the topic to a peer that has not been greeted yet.
     """
     greeting = _Pubsub.get_hello_packet
-    async with hosts(settings(1, gossip=True), settings(2, gossip=True)) as (one, two), trio.open_nursery() as nursery:
+    async with (
+        run_hosts(host_settings(1, gossip=True), host_settings(2, gossip=True)) as (one, two),
+        trio.open_nursery() as nursery,
+    ):
 
         def subscribing(self: _Pubsub) -> rpc_pb2.RPC:
             for node in (one, two):
-                nursery.start_soon(node.subscribe, TOPIC, anything)
+                nursery.start_soon(node.subscribe, TOPIC, accept_all)
             return greeting(self)
 
         monkeypatch.setattr(_Pubsub, "get_hello_packet", subscribing)
@@ -95,11 +109,11 @@ async def test_subscription_during_the_greeting_is_announced(monkeypatch: pytest
 
 
 async def test_message_reaches_unconnected_nodes_through_others() -> None:
-    async with hosts(*(settings(n, gossip=True) for n in (1, 2, 3))) as (one, two, three):
+    async with run_hosts(*(host_settings(n, gossip=True) for n in (1, 2, 3))) as (one, two, three):
         await one.dial(two.addresses[0])
         await three.dial(two.addresses[0])
-        await until(two.events(), Connected, one.peer)
-        await until(two.events(), Connected, three.peer)
+        await wait_for_peer_event(two.events(), Connected, one.peer)
+        await wait_for_peer_event(two.events(), Connected, three.peer)
         *_, theirs = await subscribe_all(one, two, three)
         await one.publish(TOPIC, b"by way of the middle")
         assert await anext(theirs) == (one.peer, b"by way of the middle")
@@ -115,11 +129,11 @@ async def test_rejected_message_is_neither_delivered_nor_forwarded(caplog: pytes
             raise RuntimeError("a mistake in the check")
         return data.startswith(b"good")
 
-    async with hosts(*(settings(n, gossip=True) for n in (1, 2, 3))) as (one, two, three):
+    async with run_hosts(*(host_settings(n, gossip=True) for n in (1, 2, 3))) as (one, two, three):
         await one.dial(two.addresses[0])
         await three.dial(two.addresses[0])
-        await until(two.events(), Connected, one.peer)
-        await until(two.events(), Connected, three.peer)
+        await wait_for_peer_event(two.events(), Connected, one.peer)
+        await wait_for_peer_event(two.events(), Connected, three.peer)
         _, middle, far = await subscribe_all(one, two, three)
         assert await two.subscribe(TOPIC, picky) is middle, "the newer check replaces the older"
         for data in (b"bad", b"raise", b"good"):
@@ -133,11 +147,11 @@ async def test_rejected_message_is_neither_delivered_nor_forwarded(caplog: pytes
 async def test_the_first_message_after_a_restart_arrives(monkeypatch: pytest.MonkeyPatch) -> None:
     """Unpatched libp2p numbers messages from the current second, so after a restart they may look like old ones."""
     monkeypatch.setattr(time, "time", lambda: 1_700_000_000.0)
-    async with hosts(settings(1, gossip=True)) as (server,):
+    async with run_hosts(host_settings(1, gossip=True)) as (server,):
         for _ in range(3):
-            async with open_host(settings(2, gossip=True)) as client:
+            async with open_host(host_settings(2, gossip=True)) as client:
                 await client.dial(server.addresses[0])
-                await until(server.events(), Connected, client.peer)
+                await wait_for_peer_event(server.events(), Connected, client.peer)
                 theirs, _ = await subscribe_all(server, client)
                 for number in range(5):
                     await client.publish(TOPIC, bytes([number]))
@@ -147,7 +161,7 @@ async def test_the_first_message_after_a_restart_arrives(monkeypatch: pytest.Mon
 
 async def test_a_burst_is_not_dropped() -> None:
     """The unpatched libp2p library has queues of 32 messages and silently drops the others."""
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
         arrived, all_there = 0, trio.Event()
 
@@ -167,7 +181,7 @@ async def test_a_burst_is_not_dropped() -> None:
 
 
 async def test_one_publisher_is_not_limited_to_ten_a_second() -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
         for _ in range(3):
             for number in range(30):
@@ -176,7 +190,7 @@ async def test_one_publisher_is_not_limited_to_ten_a_second() -> None:
 
 
 async def test_messages_for_a_slow_reader_are_dropped_and_counted() -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
         gossip = get_gossip(client)
         assert gossip.count_dropped(TOPIC) == 0
@@ -199,7 +213,7 @@ async def test_messages_for_a_slow_reader_are_dropped_and_counted() -> None:
 
 
 async def test_largest_message_arrives_and_a_larger_one_cannot_be_published() -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
         await server.publish(TOPIC, bytes(MAX_MESSAGE))
         assert await anext(theirs) == (server.peer, bytes(MAX_MESSAGE))
@@ -208,21 +222,23 @@ async def test_largest_message_arrives_and_a_larger_one_cannot_be_published() ->
 
 
 async def test_unsubscribed_node_gets_no_messages_and_can_subscribe_again() -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
         await client.unsubscribe(TOPIC)
         assert [message async for message in theirs] == []
         await server.publish(TOPIC, b"unheard")
-        again = await client.subscribe(TOPIC, anything)
+        again = await client.subscribe(TOPIC, accept_all)
         assert again is not theirs
 
 
 async def test_gossip_can_begin_after_the_connection() -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         assert server.list_subscribers(TOPIC) == set()
-        await server.subscribe(TOPIC, anything)
+        await server.subscribe(TOPIC, accept_all)
         for _ in range(5):
-            assert await ask(client, server.peer)  # meanwhile it has found that the client does not support GossipSub
+            assert await request_echo(
+                client, server.peer
+            )  # meanwhile it has found that the client does not support GossipSub
         ours, theirs = await subscribe_all(server, client)
         await server.publish(TOPIC, b"better late")
         assert await anext(theirs) == (server.peer, b"better late")
@@ -237,7 +253,7 @@ async def test_mesh_is_maintained_every_second(monkeypatch: pytest.MonkeyPatch) 
     """
     beats, twice = 0, trio.Event()
 
-    async with hosts(settings(1, gossip=True)) as (server,):
+    async with run_hosts(host_settings(1, gossip=True)) as (server,):
         router = get_gossip(server)._router
         heartbeat = router.mesh_heartbeat
 
@@ -253,7 +269,7 @@ async def test_mesh_is_maintained_every_second(monkeypatch: pytest.MonkeyPatch) 
 
 
 async def test_only_version_one_point_one_is_offered() -> None:
-    async with pair(gossip=True) as (server, _):
+    async with run_host_pair(gossip=True) as (server, _):
         offered = [name for name in server._network.host.multiselect.handlers if name and "sub" in name]
         assert offered == [MESHSUB]
 
@@ -283,28 +299,28 @@ def signed_nonsense() -> list[rpc_pb2.RPC]:
 
 
 async def gossip_as(muxer: Muxer, *messages: rpc_pb2.RPC) -> None:
-    await say(muxer, MESHSUB, b"".join(encode_varint_prefixed(rpc.SerializeToString()) for rpc in messages))
+    await send_on_stream(muxer, MESHSUB, b"".join(encode_varint_prefixed(rpc.SerializeToString()) for rpc in messages))
 
 
 @pytest.mark.parametrize("rpc", signed_nonsense())
 async def test_malformed_gossip_does_not_stop_the_host(rpc: rpc_pb2.RPC) -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
-        async with intruder(server) as muxer:
+        async with connect_intruder(server) as muxer:
             # A later message on the same stream is received, so the stream survived the earlier one.
             await gossip_as(muxer, rpc, rpc_pb2.RPC(subscriptions=[build_subscription("after")]))
             await get_gossip(server)._pubsub.wait_for_subscription(encode_peer_id(INTRUDER), "after", math.inf)
-            assert await ask(client, server.peer)
+            assert await request_echo(client, server.peer)
         await server.publish(TOPIC, b"and on we go")
         assert await anext(theirs) == (server.peer, b"and on we go")
 
 
 @pytest.mark.parametrize("data", [b"\xff" * 11, b"\x02\xff\xff", encode_varint_prefixed(bytes(2 << 20))[:100]])
 async def test_invalid_message_ends_only_its_stream(data: bytes) -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
-        async with intruder(server) as muxer:
-            stream = await say(muxer, MESHSUB, data)
+        async with connect_intruder(server) as muxer:
+            stream = await send_on_stream(muxer, MESHSUB, data)
             await stream.close()
             (link,) = server._connections._connections[INTRUDER]
             await link.wait_until_idle()
@@ -314,7 +330,7 @@ async def test_invalid_message_ends_only_its_stream(data: bytes) -> None:
 
 
 async def test_a_peer_cannot_fill_our_memory_with_topics() -> None:
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         await subscribe_all(server, client)
         gossip = get_gossip(server)
         router, pubsub = gossip._router, gossip._pubsub
@@ -325,7 +341,7 @@ async def test_a_peer_cannot_fill_our_memory_with_topics() -> None:
             control.ihave.add(topicID=f"invented {number}", messageIDs=[b"m"])
             control.graft.add(topicID=f"invented {number}")
             flood.append(rpc_pb2.RPC(control=control))
-        async with intruder(server) as muxer:
+        async with connect_intruder(server) as muxer:
             many = [build_subscription(f"invented {number}") for number in range(300)]
             await gossip_as(muxer, rpc_pb2.RPC(subscriptions=[build_subscription("after")]), *flood)
             await gossip_as(muxer, rpc_pb2.RPC(subscriptions=many))
@@ -341,13 +357,13 @@ async def test_a_peer_cannot_fill_our_memory_with_topics() -> None:
 
 
 async def test_a_peer_cannot_make_us_dial_others() -> None:
-    async with hosts(settings(1, gossip=True), settings(2), settings(3)) as (server, client, bait):
+    async with run_hosts(host_settings(1, gossip=True), host_settings(2), host_settings(3)) as (server, client, bait):
         await client.dial(server.addresses[0])
-        await server.subscribe(TOPIC, anything)
+        await server.subscribe(TOPIC, accept_all)
         control = rpc_pb2.ControlMessage()
         prune = control.prune.add(topicID=TOPIC, backoff=1)
         prune.peers.add(peerID=encode_peer_id(bait.peer).to_bytes(), signedPeerRecord=build_peer_record(bait))
-        async with intruder(server) as muxer:
+        async with connect_intruder(server) as muxer:
             await gossip_as(
                 muxer, rpc_pb2.RPC(control=control), rpc_pb2.RPC(subscriptions=[build_subscription("after")])
             )
@@ -366,14 +382,14 @@ async def test_flood_of_messages_starts_few_tasks_and_loses_none() -> None:
         await go_on.wait()
         return True
 
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         await subscribe_all(server, client)
         before = trio.lowlevel.current_statistics().tasks_living
         theirs = await client.subscribe(TOPIC, slow)
         for number in range(100):
             await server.publish(TOPIC, bytes([number]))
         await checking.wait()
-        assert await ask(client, server.peer)
+        assert await request_echo(client, server.peer)
         assert trio.lowlevel.current_statistics().tasks_living < before + 20
         go_on.set()
         assert [(await anext(theirs))[1] for _ in range(100)] == [bytes([number]) for number in range(100)]

@@ -8,7 +8,7 @@ import pytest
 from node.p2p.group_move import FOLLOW_PROTOCOL, answer_server, ask_to_follow, save_move_origin
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, verify
-from tests.network.councils import everything, home, meet, people, submit
+from tests.network.councils import all_envelopes, connect_pairs, make_people, run_node_of, submit
 from tests.small_councils import World
 
 pytestmark = pytest.mark.trio
@@ -17,13 +17,17 @@ GROUP, MEMBER = b"g" * 32, b"m" * 32
 
 
 async def test_only_the_server_of_a_moving_council_can_send_groups(tmp_path: Path) -> None:
-    world, (ada, ben) = World(), people(2)
-    async with home(tmp_path, world.teller) as server, home(tmp_path, ada) as destination, home(tmp_path, ben) as other:
-        await submit(destination, everything(world))
+    world, (ada, ben) = World(), make_people(2)
+    async with (
+        run_node_of(tmp_path, world.teller) as server,
+        run_node_of(tmp_path, ada) as destination,
+        run_node_of(tmp_path, ben) as other,
+    ):
+        await submit(destination, all_envelopes(world))
         destination.host.handle(
             FOLLOW_PROTOCOL, partial(answer_server, destination.service, destination.peer_connections, ada.node_seed)
         )
-        await meet((server, destination), (other, destination))
+        await connect_pairs((server, destination), (other, destination))
         assert await ask_to_follow(server.host, ada.node, GROUP, MEMBER) is None, "no council is moving here"
         save_move_origin(destination.service, world.council.id, [(server.host.peer, ())])
         assert await ask_to_follow(other.host, ada.node, GROUP, MEMBER) is None

@@ -18,23 +18,34 @@ from node.transport.swarm import Libp2pNetwork
 from node.transport.yamux import Muxer, YamuxTimeouts
 from protocol.errors import Malformed
 
-from .libp2p_hosts import ECHO, LIMIT, ask, echo, hosts, open_files, pair, raw, settings, until
+from .libp2p_hosts import (
+    ECHO,
+    LIMIT,
+    echo,
+    host_settings,
+    open_files,
+    open_tcp,
+    request_echo,
+    run_host_pair,
+    run_hosts,
+    wait_for_peer_event,
+)
 
 pytestmark = pytest.mark.trio
 
 
 async def test_closed_hosts_leave_no_files_tasks_or_threads() -> None:
-    async with pair(gossip=True):
+    async with run_host_pair(gossip=True):
         pass  # the first run creates what exists only once per process
     gc.collect()
     files, tasks = open_files(), trio.lowlevel.current_statistics().tasks_living
     threads = set(threading.enumerate())
-    async with pair(gossip=True) as (server, client):
-        assert await ask(client, server.peer)
+    async with run_host_pair(gossip=True) as (server, client):
+        assert await request_echo(client, server.peer)
         stream = await client.open(server.peer, ECHO)  # this stream is never closed
         await stream.send(b"x")
         await client.subscribe("topic", _accept_all)
-        half_open = await raw(server)
+        half_open = await open_tcp(server)
         assert open_files() > files
     await half_open.aclose()
     gc.collect()
@@ -53,7 +64,7 @@ async def test_host_ends_quietly_under_load(caplog: pytest.LogCaptureFixture) ->
             await stream.send(bytes(10_000))
 
     for _ in range(3):
-        async with pair(gossip=True) as (server, client), trio.open_nursery() as nursery:
+        async with run_host_pair(gossip=True) as (server, client), trio.open_nursery() as nursery:
             server.handle("/test/flood/1", flood)
 
             async def read() -> None:
@@ -63,7 +74,7 @@ async def test_host_ends_quietly_under_load(caplog: pytest.LogCaptureFixture) ->
 
             async def knock() -> None:
                 while True:
-                    await (await raw(server)).aclose()
+                    await (await open_tcp(server)).aclose()
 
             await client.subscribe("topic", _accept_all)
             await server.subscribe("topic", _accept_all)
@@ -87,12 +98,12 @@ async def test_fault_within_the_library_does_not_stop_the_host(caplog: pytest.Lo
             restarted.set()
         raise KeyError("somewhere within")
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         manager = server._network.swarm.manager
         manager.run_task(broken)
         manager.run_daemon_task(broken)
         await restarted.wait()  # a task that must always run is started again
-        assert await ask(client, server.peer)
+        assert await request_echo(client, server.peer)
     assert "A fault in libp2p" in caplog.text
 
 
@@ -105,7 +116,7 @@ async def test_connection_error_during_shutdown_is_not_raised() -> None:
             finally:
                 raise ConnectionClosedError("nobody is there any more")
 
-    async with pair() as (server, _):
+    async with run_host_pair() as (server, _):
         server._network.swarm.manager.run_task(broken)
         await trio.testing.wait_all_tasks_blocked()
 
@@ -119,27 +130,27 @@ async def test_peer_that_does_not_read_does_not_delay_shutdown() -> None:
                 await muxer.secured_conn.write(ping)
 
     async with trio.open_nursery() as nursery:
-        async with hosts(settings(1, write_timeout=3600)) as (server,):
+        async with run_hosts(host_settings(1, write_timeout=3600)) as (server,):
             network = Libp2pNetwork(bytes([99]) * 32, YamuxTimeouts(3600, 3600, 3600), list)
-            muxer = await network.handshake(await raw(server), server.peer, lambda _: None)
+            muxer = await network.handshake(await open_tcp(server), server.peer, lambda _: None)
             nursery.start_soon(flood, muxer)
             await trio.testing.wait_all_tasks_blocked(0.2)
         muxer.abandon()
 
 
 async def test_host_notices_that_its_peer_has_stopped() -> None:
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         for _ in range(3):
-            async with open_host(settings(2)) as client:
+            async with open_host(host_settings(2)) as client:
                 events = server.events()
                 await client.dial(server.addresses[0])
-                await until(events, Connected, client.peer)
+                await wait_for_peer_event(events, Connected, client.peer)
             assert (await anext(events)).peer == client.peer
             assert server.list_connected_peers() == set()
 
 
 async def test_events_end_with_the_host() -> None:
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         events = server.events()
     assert [event async for event in events] == []
     assert [event async for event in server.events()] == []
@@ -147,14 +158,14 @@ async def test_events_end_with_the_host() -> None:
 
 async def test_error_inside_the_context_is_raised_unchanged() -> None:
     with pytest.raises(ZeroDivisionError):
-        async with open_host(settings(1)):
+        async with open_host(host_settings(1)):
             raise ZeroDivisionError
 
 
 async def test_a_cancelled_host_ends() -> None:
     files = open_files()
     with trio.fail_after(LIMIT), trio.CancelScope() as scope:
-        async with open_host(settings(1, gossip=True)) as server:
+        async with open_host(host_settings(1, gossip=True)) as server:
             server.handle(ECHO, echo)
             scope.cancel()
             await trio.Event().wait()
@@ -165,11 +176,11 @@ async def test_a_cancelled_host_ends() -> None:
 
 async def test_port_in_use_is_reported_and_nothing_stays_open() -> None:
     """Unpatched libp2p sets SO_REUSEPORT, so a second node would silently get half of the connections."""
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         taken = server.addresses[0].split("/p2p/")[0]
         files = open_files()
         with pytest.raises(ListenFailed, match="another program uses that port, perhaps a second node"):
-            async with open_host(settings(2, listen=("/ip4/127.0.0.1/tcp/0", taken))):
+            async with open_host(host_settings(2, listen=("/ip4/127.0.0.1/tcp/0", taken))):
                 pytest.fail("two hosts on one port")
         gc.collect()
         assert open_files() == files
@@ -184,19 +195,19 @@ async def test_port_in_use_is_reported_and_nothing_stays_open() -> None:
 )
 async def test_unusable_listen_address_is_reported(address: str, problem: str) -> None:
     with pytest.raises(ListenFailed, match=problem):
-        async with open_host(settings(1, listen=(address,))):
+        async with open_host(host_settings(1, listen=(address,))):
             pytest.fail("listening there")
 
 
 async def test_host_reports_an_invalid_address() -> None:
     with pytest.raises(Malformed, match="a port is a number"):
-        async with open_host(settings(1, listen=("/ip4/127.0.0.1/tcp/http",))):
+        async with open_host(host_settings(1, listen=("/ip4/127.0.0.1/tcp/http",))):
             pytest.fail("listening there")
 
 
 async def test_addresses_for_others_are_sorted_by_usefulness() -> None:
     public = "/dns4/hall.example.org/tcp/4001"
-    async with open_host(settings(1, announce=(public,))) as server:
+    async with open_host(host_settings(1, announce=(public,))) as server:
         first, *rest = server.addresses
         assert first.startswith(public + "/p2p/12D3Koo")
         assert [parse_address(address).host for address in rest] == ["127.0.0.1"]
@@ -208,7 +219,7 @@ async def test_host_name_of_a_container_network_is_announced() -> None:
 
     Programs that ask libp2p for the node's addresses get the remaining ones.
     """
-    async with hosts(settings(1, announce=("/dns4/my_hall/tcp/4001",)), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1, announce=("/dns4/my_hall/tcp/4001",)), host_settings(2)) as (server, client):
         assert server.addresses[0].startswith("/dns4/my_hall/tcp/4001/p2p/")
         assert await client.dial(server.addresses[1]) == server.peer
         announced = [str(address) for address in server._network.host.get_addrs()]
@@ -217,19 +228,19 @@ async def test_host_name_of_a_container_network_is_announced() -> None:
 
 
 async def test_host_without_a_listen_address_can_dial() -> None:
-    async with hosts(settings(1), settings(2, listen=())) as (server, client):
+    async with run_hosts(host_settings(1), host_settings(2, listen=())) as (server, client):
         server.handle(ECHO, echo)
         assert client.addresses == []
         await client.dial(server.addresses[0])
-        assert await ask(client, server.peer)
+        assert await request_echo(client, server.peer)
 
 
 async def test_hosts_connect_over_ipv6() -> None:
     try:
-        async with hosts(settings(1, listen=("/ip6/::1/tcp/0",)), settings(2)) as (server, client):
+        async with run_hosts(host_settings(1, listen=("/ip6/::1/tcp/0",)), host_settings(2)) as (server, client):
             server.handle(ECHO, echo)
             await client.dial(server.addresses[0])
-            assert await ask(client, server.peer)
+            assert await request_echo(client, server.peer)
             (event,) = [await anext(server.events())]
             assert isinstance(event, Connected)
             assert event.address.startswith("/ip6/::1/tcp/")

@@ -14,9 +14,9 @@ from node.demo.people import Neighbour
 from node.hosting.room_registry import RoomRegistry
 from node.storage.store import Store
 from protocol.ids import format_operation_id
-from tests.hosts import HostHome, put_council
+from tests.hosts import HostHome, host_council
 from tests.small_councils import Person, World, small_charter
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.usefixtures("village_clock")  # earlier tests may have moved the hosts' clock
 
@@ -50,9 +50,11 @@ def count_operations(host: HostHome) -> int:
 
 @pytest.mark.long
 @pytest.mark.trio
-async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(tmp_path: Path, warm_moot: Warm) -> None:
+async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(
+    tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
     world, old, new = build_council_with_open_request(), HostHome(tmp_path / "old"), HostHome(tmp_path / "new")
-    await put_council(old, MILL, world)
+    await host_council(old, MILL, world)
     with closing(Store(old.config.database_path)) as store:
         RoomRegistry(old.path / "gate" / "rooms.json", store).add_room(EMPTY, 0)
     assert old.moot("gate", "backup", str(tmp_path / "kept")).code == 0
@@ -77,12 +79,12 @@ async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(tmp_path
 
 @pytest.mark.trio
 async def test_members_of_a_closed_council_can_read_the_reason_and_download_their_data(
-    tmp_path: Path, warm_moot: Warm
+    tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
     world, host = World(), HostHome(tmp_path / "host")
     world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("A bench.",))
     world.proposal(ADA, "A bench", "Of larch.")
-    await put_council(host, MILL, world)
+    await host_council(host, MILL, world)
     page = f"/c/{format_operation_id(world.council.id)}"
     everything = f"/everything/{format_operation_id(world.council.id)}"
     with host.running(warm_moot):
@@ -112,9 +114,9 @@ async def test_members_of_a_closed_council_can_read_the_reason_and_download_thei
 
 
 @pytest.mark.trio
-async def test_a_blocked_council_shows_nothing_and_stays_on_the_disk(tmp_path: Path, warm_moot: Warm) -> None:
+async def test_a_blocked_council_shows_nothing_and_stays_on_the_disk(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     world, host = World(), HostHome(tmp_path / "host")
-    await put_council(host, MILL, world)
+    await host_council(host, MILL, world)
     page = f"/c/{format_operation_id(world.council.id)}"
     with host.running(warm_moot):
         phone = host.phone(MILL, ADA)
@@ -141,14 +143,14 @@ def start_group(host: HostHome, link: str, ip: str) -> str:
 
 @pytest.mark.long
 @pytest.mark.trio
-async def test_group_can_be_started_while_strangers_start_many(tmp_path: Path, warm_moot: Warm) -> None:
+async def test_group_can_be_started_while_strangers_start_many(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     """The server has room for three groups. One is in use, and strangers keep starting new ones in the other two.
 
     Someone who then starts a group must still get a place.
     """
     world, host = World(), HostHome(tmp_path / "host", rooms=3)
     world.admit(BEN, ADA)
-    await put_council(host, MILL, world, people=2)
+    await host_council(host, MILL, world, people=2)
     with host.running(warm_moot):
         link = fetch_host_status(host)["link"]
         with ThreadPoolExecutor(12) as strangers:  # all press Start at the same moment

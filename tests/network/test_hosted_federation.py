@@ -13,12 +13,12 @@ from protocol.council.council import Council
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
 from tests.clocks import Clock
-from tests.federations import VALLEY, apply, commune, decide, parent_of
-from tests.hosts import HostHome, put_council
+from tests.federations import VALLEY, decide, found_parent, found_test_commune, submit_application
+from tests.hosts import HostHome, host_council
 from tests.network.councils import keys_of
 from tests.network.test_hosted_rooms import LANE, MILL, find_sleep
 from tests.small_councils import World
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 
 def join_federation(child: World, people: list, parent: World, address: str) -> bytes:
@@ -34,7 +34,7 @@ def join_federation(child: World, people: list, parent: World, address: str) -> 
         people[0], "comment.write", {"on": child.council.id, "text": 0}, (child.council.id,), texts=(council_address,)
     )
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    application = apply(parent, parent.founder, child)
+    application = submit_application(parent, parent.founder, child)
     decide(parent, VALLEY, {"kind": "seat", "application": application}, application)
     return application
 
@@ -71,13 +71,13 @@ def find_latest_epoch(parent: Council, seat: bytes) -> int:
 @pytest.mark.long
 @pytest.mark.trio
 async def test_sleeping_councils_exchange_their_decisions(
-    tmp_path: Path, warm_moot: Warm, village_clock: Clock
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
 ) -> None:
-    host, parent, (child, people) = HostHome(tmp_path / "host"), parent_of(), commune("mill")
+    host, parent, (child, people) = HostHome(tmp_path / "host"), found_parent(), found_test_commune("mill")
     valley, mill = parent.council.id, child.council.id
     seat = join_federation(child, people, parent, f"/dns/{LANE}.{host.domain}/tcp/{host.port}")
-    await put_council(host, LANE, parent, 2)
-    await put_council(host, MILL, child, 2)
+    await host_council(host, LANE, parent, 2)
+    await host_council(host, MILL, child, 2)
     with host.running(warm_moot):
         wait_until_asleep(host, village_clock, MILL, valley, lambda council: len(council) >= len(parent.said))
         wait_until_asleep(host, village_clock, LANE, valley, len)

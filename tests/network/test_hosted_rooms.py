@@ -10,9 +10,9 @@ import pytest
 from node.hosting.wake_record import WakeRecord, load_wake_record
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.clocks import Clock
-from tests.hosts import HostHome, load_ballot, put_council, with_vote
+from tests.hosts import HostHome, host_council, load_ballot, make_voting_council
 from tests.small_councils import Person, World
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 ADA, BEN = Person("Ada"), Person("Ben")
 MILL, LANE = "abcdefghjk", "mnpqrstuvw"
@@ -34,11 +34,11 @@ def find_sleep(host: HostHome, label: str) -> WakeRecord | None:
 @pytest.mark.long
 @pytest.mark.trio
 async def test_a_vote_ends_in_time_though_its_room_was_killed(
-    tmp_path: Path, warm_moot: Warm, village_clock: Clock
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
 ) -> None:
     host, ends = HostHome(tmp_path / "host"), int(time.time() * 1000) + 3 * DAY
-    world, ballot = with_vote(ADA, ends)
-    await put_council(host, MILL, world)
+    world, ballot = make_voting_council(ADA, ends)
+    await host_council(host, MILL, world)
     with host.running(warm_moot):
         ada = host.phone(MILL, ADA)
         assert ada.sign_in() == 200
@@ -63,11 +63,11 @@ async def test_a_vote_ends_in_time_though_its_room_was_killed(
 
 @pytest.mark.trio
 async def test_each_room_serves_only_its_council_and_stops_despite_an_open_page(
-    tmp_path: Path, warm_moot: Warm, village_clock: Clock
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
 ) -> None:
     host, world, other = HostHome(tmp_path / "host"), World(), World(founder=BEN)
-    await put_council(host, MILL, world)
-    await put_council(host, LANE, other)
+    await host_council(host, MILL, world)
+    await host_council(host, LANE, other)
     with host.running(warm_moot):
         ada, ben = host.phone(MILL, ADA), host.phone(LANE, BEN)
         assert [ada.sign_in(), ben.sign_in()] == [200, 200]
@@ -96,7 +96,7 @@ async def test_each_room_serves_only_its_council_and_stops_despite_an_open_page(
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_a_room_without_a_council_is_deleted_after_an_hour(
-    tmp_path: Path, warm_moot: Warm, village_clock: Clock
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
 ) -> None:
     host = HostHome(tmp_path / "host")
     home = host.path / "rooms" / MILL

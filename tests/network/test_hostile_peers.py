@@ -52,16 +52,26 @@ from protocol.log.waiting_operations import MAX_COUNT
 from tests.clocks import Clock
 from tests.small_councils import World, seed
 
-from .councils import GUARD, council_at, everything, home, people, say, submit
-from .libp2p_hosts import ECHO, INTRUDER, ask, echo, hosts, intruder, raw, settings, until
-from .scripted_peer import LIMIT, Stage, stage
+from .councils import GUARD, all_envelopes, council_at, make_people, run_node_of, submit, write_operation
+from .libp2p_hosts import (
+    ECHO,
+    INTRUDER,
+    connect_intruder,
+    echo,
+    host_settings,
+    open_tcp,
+    request_echo,
+    run_hosts,
+    wait_for_peer_event,
+)
+from .scripted_peer import LIMIT, PeerSetup, run_scripted_peer
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 
 
-async def assert_still_serving(on: Stage) -> None:
+async def assert_still_serving(on: PeerSetup) -> None:
     """Assert that an honest member still gets the whole council from the attacked node on a new connection."""
     async with open_host(HostSettings(BEN.node_seed)) as honest:
         await honest.dial(on.ada.host.addresses[0])
@@ -80,7 +90,7 @@ async def assert_still_serving(on: Stage) -> None:
 
 
 async def test_hundreds_of_silent_connections_do_not_keep_a_member_out(tmp_path: Path) -> None:
-    async with stage(tmp_path, visitor=CLEO) as on:
+    async with run_scripted_peer(tmp_path, visitor=CLEO) as on:
         where = parse_address(on.ada.host.addresses[0])
         silent = []
         for _ in range(400):
@@ -92,8 +102,8 @@ async def test_hundreds_of_silent_connections_do_not_keep_a_member_out(tmp_path:
 
 
 async def test_strangers_in_every_slot_do_not_keep_members_out() -> None:
-    wanted = [settings(name) for name in range(2, 7)]
-    async with hosts(settings(1, max_connections=4, max_strangers=2), *wanted) as (server, *clients):
+    wanted = [host_settings(name) for name in range(2, 7)]
+    async with run_hosts(host_settings(1, max_connections=4, max_strangers=2), *wanted) as (server, *clients):
         server.handle(ECHO, echo)
         one, two, three, ours, more = clients
         server.reserve_places(lambda peer: peer in (ours.peer, more.peer))
@@ -103,18 +113,18 @@ async def test_strangers_in_every_slot_do_not_keep_members_out() -> None:
             await three.dial(server.addresses[0])
         for favoured in (ours, more):
             await favoured.dial(server.addresses[0])
-            assert await ask(favoured, server.peer)
+            assert await request_echo(favoured, server.peer)
         events = server.events()
-        await until(events, Connected, one.peer)
+        await wait_for_peer_event(events, Connected, one.peer)
         await one.disconnect(server.peer)
-        await until(events, Disconnected, one.peer)
+        await wait_for_peer_event(events, Disconnected, one.peer)
         await three.dial(server.addresses[0])
-        assert await ask(three, server.peer), "a place that was given back is there for another stranger"
+        assert await request_echo(three, server.peer), "a place that was given back is there for another stranger"
 
 
 async def test_endless_connections_from_one_address_wait_or_are_refused(clock: Clock) -> None:
-    patient = settings(1, handshake_burst=2, handshake_rate=0.0001)
-    async with hosts(patient, *(settings(n) for n in range(2, 6))) as (server, *clients):
+    patient = host_settings(1, handshake_burst=2, handshake_rate=0.0001)
+    async with run_hosts(patient, *(host_settings(n) for n in range(2, 6))) as (server, *clients):
         for client in clients[:2]:
             await client.dial(server.addresses[0])
         for client in clients[2:]:
@@ -124,26 +134,26 @@ async def test_endless_connections_from_one_address_wait_or_are_refused(clock: C
 
 
 async def test_peer_that_opens_endless_streams_waits_and_loses_nothing() -> None:
-    async with hosts(settings(1, stream_burst=3, stream_rate=200.0), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1, stream_burst=3, stream_rate=200.0), host_settings(2)) as (server, client):
         server.handle(ECHO, echo)
         await client.dial(server.addresses[0])
         for number in range(40):
-            assert await ask(client, server.peer, b"%d" % number) == b"%d" % number
+            assert await request_echo(client, server.peer, b"%d" % number) == b"%d" % number
 
 
 async def test_nothing_is_stored_about_disconnected_strangers(tmp_path: Path) -> None:
     """Anyone can create any number of keys, so a node must not store anything about each stranger who connects."""
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         events = on.ada.host.events()
         for number in range(30):
             async with open_host(HostSettings(seed("stranger", number))) as stranger:
                 await stranger.dial(on.ada.host.addresses[0])
-                await until(events, Connected, stranger.peer)
+                await wait_for_peer_event(events, Connected, stranger.peer)
                 assert stranger.peer in {one.peer for one in on.ada.peer_connections.list_known_peers()}, (
                     "as long as it is there"
                 )
                 await stranger.disconnect(on.ada.host.peer)
-                await until(events, Disconnected, stranger.peer)
+                await wait_for_peer_event(events, Disconnected, stranger.peer)
         await connected(on.ada, on.ben.peer)
         await trio.testing.wait_all_tasks_blocked()
         assert {peer.node for peer in on.ada.store.load_peers()} <= {BEN.node}
@@ -155,7 +165,7 @@ async def test_nothing_is_stored_about_disconnected_strangers(tmp_path: Path) ->
 
 
 async def test_requests_of_strangers_are_read_a_few_at_a_time(tmp_path: Path) -> None:
-    async with stage(tmp_path, visitor=CLEO) as on:
+    async with run_scripted_peer(tmp_path, visitor=CLEO) as on:
         held = []
         for _ in range(16):
             stream = await on.open(JOIN_PROTOCOL)
@@ -184,7 +194,7 @@ async def test_number_of_operations_waiting_for_missing_deps_is_limited(tmp_path
 
     The node stores a limited number of them.
     """
-    async with stage(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
         ids = []
         for begin in range(0, MAX_COUNT + 512, 512):
             batch = []
@@ -207,7 +217,7 @@ async def test_number_of_operations_waiting_for_missing_deps_is_limited(tmp_path
 
 
 async def test_flood_of_valid_operations_is_accepted_and_others_are_served(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
         last = on.world.council.heads()[0]
         depth = on.world.council.dag.depth[on.world.council.dag.rows[last]]
         sent = []
@@ -220,7 +230,7 @@ async def test_flood_of_valid_operations_is_accepted_and_others_are_served(tmp_p
                 batch.append(envelope.encode())
             sent.append(last)
             await stream.send(encode_frame(NewOperations(on.id, tuple(batch))))
-        comment = await say(
+        comment = await write_operation(
             on.ada, ADA, on.id, "comment.write", {"on": on.id, "text": 0}, (on.id,), texts=("Still here.",)
         )
         assert comment in council_at(on.ada, on.id), "somebody here is heard at once, whatever else comes"
@@ -230,8 +240,8 @@ async def test_flood_of_valid_operations_is_accepted_and_others_are_served(tmp_p
 async def test_replay_from_another_council_is_a_violation_without_effect(tmp_path: Path) -> None:
     other = World(founder=CLEO)
     comment = other.draft(CLEO.device_seed(), "merge", {})
-    async with stage(tmp_path) as on:
-        await submit(on.ada, everything(other))
+    async with run_scripted_peer(tmp_path) as on:
+        await submit(on.ada, all_envelopes(other))
         # Correctly signed operations of a council that this node holds and the peer may not read.
         async with await on.open(PUSH_PROTOCOL) as stream:
             await stream.send(encode_frame(NewOperations(on.id, (comment.encode(),))))
@@ -245,7 +255,7 @@ async def test_replay_from_another_council_is_a_violation_without_effect(tmp_pat
 async def test_operation_moved_to_another_council_is_rejected(tmp_path: Path) -> None:
     other = World(founder=CLEO)
     comment = other.draft(CLEO.device_seed(), "merge", {})
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         (outcome,) = await on.ada.service.submit([comment.encode()], BEN.node)
         assert isinstance(outcome, Rejected)
         assert outcome.refusal.rule == "unknown-council"
@@ -253,7 +263,7 @@ async def test_operation_moved_to_another_council_is_rejected(tmp_path: Path) ->
 
 async def test_two_nodes_with_one_key_are_served_as_one_peer(tmp_path: Path) -> None:
     """A member's node was copied, or its key stolen. The two nodes send different data, and Ada's answers both."""
-    async with stage(tmp_path) as on, open_host(HostSettings(BEN.node_seed)) as twin:
+    async with run_scripted_peer(tmp_path) as on, open_host(HostSettings(BEN.node_seed)) as twin:
         await twin.dial(on.ada.host.addresses[0])
         one = await on.open(SYNC_PROTOCOL)
         other = await twin.open(on.ada.host.peer, SYNC_PROTOCOL)
@@ -267,7 +277,7 @@ async def test_two_nodes_with_one_key_are_served_as_one_peer(tmp_path: Path) -> 
 
 async def test_peer_that_compares_endlessly_is_blocked(tmp_path: Path) -> None:
     """Ben's node answers each comparison of the two logs as if everything were different, forever."""
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         received: list[Frame] = []
 
         async def lie(stream: Stream) -> None:
@@ -292,7 +302,7 @@ async def test_peer_that_compares_endlessly_is_blocked(tmp_path: Path) -> None:
 
 async def test_promised_operations_that_never_arrive_are_not_awaited(tmp_path: Path) -> None:
     """Ben's node claims to have a thousand operations that do not exist, and sends none."""
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         asked = trio.Event()
 
         async def promise(stream: Stream) -> None:
@@ -325,7 +335,7 @@ async def test_promised_operations_that_never_arrive_are_not_awaited(tmp_path: P
 
 
 async def test_peer_that_does_not_read_its_answers_delays_no_one(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         last = on.world.council.heads()[0]
         depth = on.world.council.dag.depth[on.world.council.dag.rows[last]]
         batch = []
@@ -355,7 +365,7 @@ async def test_peer_that_does_not_read_its_answers_delays_no_one(tmp_path: Path)
 
 
 @asynccontextmanager
-async def connect_visitor(on: Stage, key: bytes) -> AsyncIterator[Host]:
+async def connect_visitor(on: PeerSetup, key: bytes) -> AsyncIterator[Host]:
     async with open_host(HostSettings(key)) as host:
         await host.dial(on.ada.host.addresses[0])
         yield host
@@ -363,7 +373,7 @@ async def connect_visitor(on: Stage, key: bytes) -> AsyncIterator[Host]:
 
 async def test_first_message_has_a_low_size_limit(tmp_path: Path) -> None:
     """Without the limit, a stranger could make a node buffer many large messages before it refuses them."""
-    async with stage(tmp_path, visitor=CLEO) as on, await on.open(SYNC_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path, visitor=CLEO) as on, await on.open(SYNC_PROTOCOL) as stream:
         await stream._channel.write((MAX_HELLO + 1).to_bytes(4, "big"))
         with pytest.raises(StreamReset):
             await stream.receive(LIMIT)
@@ -371,7 +381,7 @@ async def test_first_message_has_a_low_size_limit(tmp_path: Path) -> None:
 
 
 async def test_only_two_streams_can_push_operations(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         first, second = await on.open(PUSH_PROTOCOL), await on.open(PUSH_PROTOCOL)
         comment = on.world.draft(BEN.device_seed(), "merge", {})
         await first.send(encode_frame(NewOperations(on.id, (comment.encode(),))))
@@ -391,7 +401,7 @@ async def test_only_two_streams_can_push_operations(tmp_path: Path) -> None:
 
 async def test_repeated_violation_leads_to_a_longer_ban(tmp_path: Path) -> None:
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada:
+        async with run_node_of(tmp_path, ADA) as ada:
             minutes = []
             for _ in range(8):
                 before = ada.service.clock()
@@ -416,7 +426,7 @@ async def test_repeated_violation_leads_to_a_longer_ban(tmp_path: Path) -> None:
 
 
 async def test_dropped_peer_is_not_served_on_a_new_connection(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         async with await on.open(PUSH_PROTOCOL) as stream:
             await stream.send(encode(["dance"]))
             await connected(on.ada)
@@ -433,7 +443,7 @@ async def test_peer_with_most_unread_data_is_dropped_when_the_total_is_too_large
         await trio.sleep_forever()
 
     monkeypatch.setattr("node.transport.yamux.MAX_UNREAD_TOTAL", 1_000_000)
-    async with hosts(settings(1), settings(2), settings(3)) as (server, greedy, modest):
+    async with run_hosts(host_settings(1), host_settings(2), host_settings(3)) as (server, greedy, modest):
         server.handle("/test/unread/1", unread)
         server.handle(ECHO, echo)
         for client in (greedy, modest):
@@ -451,18 +461,18 @@ async def test_peer_with_most_unread_data_is_dropped_when_the_total_is_too_large
             nursery.start_soon(pour, modest, 200_000)
             for _ in range(6):
                 nursery.start_soon(pour, greedy, 200_000)
-            await until(events, Disconnected, greedy.peer)
+            await wait_for_peer_event(events, Disconnected, greedy.peer)
             nursery.cancel_scope.cancel()
-        assert await ask(modest, server.peer)
+        assert await request_echo(modest, server.peer)
 
 
 async def test_raw_connection_uses_only_its_slot() -> None:
-    async with hosts(settings(1, max_handshakes=4)) as (server,):
-        streams = [await raw(server) for _ in range(20)]
+    async with run_hosts(host_settings(1, max_handshakes=4)) as (server,):
+        streams = [await open_tcp(server) for _ in range(20)]
         for stream in streams[:16]:
             while await stream.receive_some():
                 pass
-        async with intruder(server):
-            await until(server.events(), Connected, INTRUDER)
+        async with connect_intruder(server):
+            await wait_for_peer_event(server.events(), Connected, INTRUDER)
         for stream in streams:
             await stream.aclose()

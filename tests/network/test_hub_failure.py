@@ -7,20 +7,20 @@ import trio
 
 from node.run import Node
 from node.testing import settled
-from tests.endorsing_federations import Assembly, hamlet
-from tests.federations import VALLEY, parent_of
+from tests.endorsing_federations import TieredWorld, found_commune
+from tests.federations import VALLEY, found_parent
 
-from .councils import GUARD, council_at, hold_the_same
-from .federations import halls
+from .councils import GUARD, council_at, wait_until_in_sync
+from .federations import run_federation_nodes
 
 pytestmark = pytest.mark.trio
 
 
 async def test_communes_connect_directly_when_the_federation_node_is_offline(tmp_path: Path) -> None:
     """Two communes whose nodes know each other only through the federation's node connect when that is offline."""
-    above = Assembly(parent_of(visibility="seats"), VALLEY, [hamlet("mill"), hamlet("barn", 4)])
+    above = TieredWorld(found_parent(visibility="seats"), VALLEY, [found_commune("mill"), found_commune("barn", 4)])
     with trio.fail_after(GUARD):
-        async with halls(tmp_path, above) as (hall, (mill, barn)):
+        async with run_federation_nodes(tmp_path, above) as (hall, (mill, barn)):
             assert council_at(mill, above.id).entitled(barn.service.node)
             await settled(mill, lambda: _has_address_of(mill, barn))
             await settled(barn, lambda: _has_address_of(barn, mill))
@@ -31,7 +31,7 @@ async def test_communes_connect_directly_when_the_federation_node_is_offline(tmp
                 changed = mill.host.peers_changed
                 if barn.service.node not in mill.host.list_direct_peers():
                     await changed.wait()
-            await hold_the_same(above.id, mill, barn)
+            await wait_until_in_sync(above.id, mill, barn)
 
 
 def _has_address_of(node: Node, other: Node) -> bool:

@@ -9,10 +9,10 @@ import pytest
 
 from protocol.codec import encode
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT
-from tests.attacks.councils import founded, membership
-from tests.two_computers import SPANS, WAIT, sits, until, valley_of
+from tests.attacks.councils import found_with_members, membership
+from tests.two_computers import SPANS, WAIT, join_federation, start_two_computers, wait_until
 
-from .earlier_releases import program_of
+from .earlier_releases import extract_release
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -34,7 +34,7 @@ print(json.dumps(found))
 
 
 def test_older_program_reaches_the_same_epoch_and_counts_the_entry_as_unread(tmp_path: Path) -> None:
-    world, (ada, ben) = founded("Ben", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben) = found_with_members("Ben", durations={"discussion": 0, "notice": 0})
     a, b = ([MEMBER_ACCOUNT, membership(world, who)] for who in (ada, ben))
     for lines in ([[*a, -30], [*b, 30]], [[*a, -60], [COUNCIL_ACCOUNT, bytes(32), 60]]):
         world.say(ada, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": sorted(lines)})
@@ -48,7 +48,7 @@ def test_older_program_reaches_the_same_epoch_and_counts_the_entry_as_unread(tmp
                 [sys.executable, "-c", READ_SCRIPT], input=log, capture_output=True, check=True, cwd=program
             ).stdout
         )
-        for program in (program_of(OLDER_COMMIT, tmp_path), checkout)
+        for program in (extract_release(OLDER_COMMIT, tmp_path), checkout)
     ]
     assert [one["unread"] for one in results] == [1, 0]
     assert [one["minutes"] for one in results] == [[-30, 30], [-90, 30, 60]]
@@ -56,7 +56,7 @@ def test_older_program_reaches_the_same_epoch_and_counts_the_entry_as_unread(tmp
 
 
 def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> None:
-    with valley_of(tmp_path) as valley:
+    with start_two_computers(tmp_path) as valley:
         valley.mandate("ben")
         for name in ("verano", "veradis"):
             valley.above.person(name)
@@ -64,7 +64,7 @@ def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> 
         ticket = valley.sign("verano", "invite", "--json", "-c", "hill").json["ticket"]
         valley.sign("veradis", "join", ticket)
         valley.sign("verano", "admit", "veradis", "-c", "hill", *WAIT)
-        sits(valley, "hill", "valley", tmp_path, "verano", "veradis")
+        join_federation(valley, "hill", "valley", tmp_path, "verano", "veradis")
         offer = valley.sign("verano", "mandate", "stand", "-c", "hill", "--json").json["offer"]
         valley.sign("verano", "mandate", "give", offer, "--for", "30d", "-c", "hill")
         valley.sign("veradis", "mandate", "give", offer, "--for", "30d", "-c", "hill", *WAIT)
@@ -81,7 +81,7 @@ def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> 
                 if any(one[which] for one in fetch_standing(council)["beside"])
             ]
 
-        until(valley.mill, lambda: len(fetch_standing("mill")["beside"]) == 1)
+        wait_until(valley.mill, lambda: len(fetch_standing("mill")["beside"]) == 1)
         helped = valley.sign("ana", "hours", "got", "2h", "hill farm", "roof", "-c", "mill").out
         assert helped == "Hill Farm helped you for 2 hours. 'roof' It counts.\n"
         assert "Only your council's delegate there can record that" in valley.no("cleo", "hours", "carry", "-c", "mill")
@@ -94,7 +94,7 @@ def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> 
         assert (list_missing("mill"), fetch_standing("mill")["balance"]) == ([], -120)
 
         # Hill Farm sees the entry in the federation's accounts, and records which member helped.
-        until(valley.above, lambda: list_missing("hill") == ["ours"])
+        wait_until(valley.above, lambda: list_missing("hill") == ["ours"])
         assert fetch_standing("hill")["balance"] == 120
         entry = fetch_standing("hill")["beside"][0]["ours"][0]["entry"]
         valley.sign("verano", "hours", "whose", entry, "veradis", "-c", "hill")
@@ -109,8 +109,8 @@ def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> 
         last = valley.mill.moot("--as", "ana", "hours", "list", "-c", "mill", "--json").json["entries"][0]["entry"]
         valley.sign("ana", "hours", "yes", last)
         valley.sign("ben", "hours", "carry", "-c", "mill")
-        until(valley.above, lambda: list_missing("hill") == ["asked"])
+        wait_until(valley.above, lambda: list_missing("hill") == ["asked"])
         asked = fetch_standing("hill")["beside"][0]["asked"][0]["entry"]
         valley.sign("verano", "hours", "yes", asked)
-        until(valley.mill, lambda: fetch_standing("mill")["balance"] == 0)
+        wait_until(valley.mill, lambda: fetch_standing("mill")["balance"] == 0)
         assert fetch_standing("hill")["balance"] == 0

@@ -13,15 +13,15 @@ import trio
 from node.isolated_tasks import IsolatedNursery
 from node.testing import settled
 from tests.small_councils import World, small_charter
-from tests.unit.test_house import files, parsed
+from tests.unit.test_house import find_files, parse_file
 
-from .councils import GUARD, HALL, everything, hold_the_same, home, people, say, submit
-from .test_joining import admit, ask, state
+from .councils import GUARD, HALL, all_envelopes, make_people, run_node_of, submit, wait_until_in_sync, write_operation
+from .test_joining import admit, get_join_request, request_to_join
 from .test_sync import request_of
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN = people(2)
+ADA, BEN = make_people(2)
 
 _NOT_RUN_HERE: Final = {
     "accept_from_gateway": "comes where a hall uses a gate: tests/network/test_gateway_client.py",
@@ -62,9 +62,9 @@ def find_isolated_tasks() -> set[str]:
     """
     return {
         task.attr if isinstance(task, ast.Attribute) else task.id
-        for path in files("node/**/*.py")
+        for path in find_files("node/**/*.py")
         if "hosting" not in path.parts
-        for call in ast.walk(parsed(path))
+        for call in ast.walk(parse_file(path))
         if isinstance(call, ast.Call)
         and isinstance(call.func, ast.Attribute)
         and call.func.attr in ("start_isolated", "keep_running")
@@ -106,19 +106,21 @@ async def test_council_continues_after_each_task_has_failed(
     monkeypatch.setattr(IsolatedNursery, "_keep", keep_failing)
     monkeypatch.setattr(IsolatedNursery, "_once", fail_once)
     world = World(founder=ADA, charter=small_charter(visibility="public"))
-    id, founding = world.council.id, everything(world)
+    id, founding = world.council.id, all_envelopes(world)
     invitation = world.invite(ADA)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, BEN) as ben:
             # Ben's request is delivered once its ticket is known. The teller signs an epoch, and Ben receives the log.
             await submit(hall, founding)
-            request = await ask(ben, hall, request_of(BEN, world, invitation).encode())
-            await settled(ben, lambda: "does not know the invitation" in state(ben, request).message)
-            await submit(hall, everything(world))
+            request = await request_to_join(ben, hall, request_of(BEN, world, invitation).encode())
+            await settled(ben, lambda: "does not know the invitation" in get_join_request(ben, request).message)
+            await submit(hall, all_envelopes(world))
             await admit(hall, id, request)
-            await hold_the_same(id, hall, ben)
+            await wait_until_in_sync(id, hall, ben)
             # Operations that he writes afterwards reach the hall.
-            comment = await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",))
+            comment = await write_operation(
+                ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",)
+            )
             await settled(hall, lambda: comment in hall.service.get_council(id))
             assert hall.arrival_counts.faults.counts.keys() >= {"peers", "sync", "push", "teller", "carrying"}
     assert failed == find_isolated_tasks() - _NOT_RUN_HERE.keys()

@@ -16,14 +16,34 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
-from tests.attacks.councils import forge
-from tests.attacks.test_seated_councils import claiming
-from tests.attacks.test_seated_councils import lie as made_up
-from tests.federations import VALLEY, carry_up, commune, decide, mandate, pack, parent_of, seals, seat, shown
-from tests.small_councils import Person, Teller, World, carry, seed
+from tests.attacks.councils import forge_epoch
+from tests.attacks.test_seated_councils import encode_claimed_roll
+from tests.attacks.test_seated_councils import forge_child_epoch as made_up
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    pack_epochs,
+    pack_seals,
+    seat_council,
+)
+from tests.small_councils import Person, Teller, World, build_epoch_operation, seed
 
-from .councils import GUARD, council_at, everything, hold_the_same, home, meet, say, submit
-from .lying_node import lie
+from .councils import (
+    GUARD,
+    all_envelopes,
+    connect_pairs,
+    council_at,
+    run_node_of,
+    submit,
+    wait_until_in_sync,
+    write_operation,
+)
+from .lying_node import send_envelopes
 
 pytestmark = pytest.mark.trio
 
@@ -50,11 +70,13 @@ def found_member_commune(parent: World, name: str) -> tuple[World, list[Person],
 
     Return the commune, its people, and the id of its membership.
     """
-    child, people = commune(name)
+    child, people = found_test_commune(name)
     child.clock = parent.clock
-    seat_id = seat(parent, child, people)
-    decide(child, people, mandate(child, parent, people[0]))
-    carry_up(parent, seed("node", f"{name} 0"), seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    seat_id = seat_council(parent, child, people)
+    decide(child, people, build_mandate(child, parent, people[0]))
+    deliver_epochs(
+        parent, seed("node", f"{name} 0"), seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1)
+    )
     assert parent.epoch() is not None
     return child, people, seat_id
 
@@ -81,7 +103,7 @@ def list_instructed_seats(ballot: Ballot) -> set[bytes]:
 
 @pytest.mark.long
 async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    parent, time = parent_of(), AdjustableClock()
+    parent, time = found_parent(), AdjustableClock()
     parent.clock = read_clock() - 3_600_000
     (mill, people, mill_seat), (weir, liars, weir_seat) = (
         found_member_commune(parent, "mill"),
@@ -90,49 +112,51 @@ async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: 
     id, node = parent.council.id, seed("node", "weir 0")
     with trio.fail_after(2 * GUARD):
         async with (
-            home(tmp_path, Teller("valley 0"), clock=time) as hall,
-            home(tmp_path, Teller("mill 0"), clock=time) as below,
+            run_node_of(tmp_path, Teller("valley 0"), clock=time) as hall,
+            run_node_of(tmp_path, Teller("mill 0"), clock=time) as below,
         ):
-            await submit(hall, everything(parent))
-            await submit(below, [*everything(parent), *everything(mill)])
-            await meet((below, hall))
+            await submit(hall, all_envelopes(parent))
+            await submit(below, [*all_envelopes(parent), *all_envelopes(mill)])
+            await connect_pairs((below, hall))
             terms = {"epoch": council_at(hall, id).head.digest, "question": QUESTION, "deadline": time() + SPAN}
-            ballot = await say(hall, VALLEY[0], id, "ballot.open", {"title": 0, **terms}, texts=("A bridge?",))
+            ballot = await write_operation(
+                hall, VALLEY[0], id, "ballot.open", {"title": 0, **terms}, texts=("A bridge?",)
+            )
             yes, no = (
                 {"kind": "instruct", "parent": id, "ballot": ballot, "split": [[1, 1, word]]} for word in ("yes", "no")
             )
-            forged = forge(mill, [yes]).data
+            forged = forge_epoch(mill, [yes]).data
             both = [made_up(weir, yes), made_up(weir, no)]
 
             def build_carry(seat: bytes, *epochs: tuple[bytes, bytes, bytes | None]) -> bytes:
-                return build_operation(hall, node, id, "seat.carry", {"seat": seat, "epochs": 0}, pack(epochs))
+                return build_operation(hall, node, id, "seat.carry", {"seat": seat, "epochs": 0}, pack_epochs(epochs))
 
             cast = {"ballot": ballot, "revision": 0, "choice": "yes"}
             lies = [
-                build_carry(mill_seat, (forged, seals(forged, weir.teller), None)),
-                build_carry(mill_seat, shown(mill)[0]),
-                build_carry(weir_seat, made_up(weir, roll=claiming(-1_000_000))),
+                build_carry(mill_seat, (forged, pack_seals(forged, weir.teller), None)),
+                build_carry(mill_seat, epochs_from(mill)[0]),
+                build_carry(weir_seat, made_up(weir, roll=encode_claimed_roll(-1_000_000))),
                 *(build_carry(weir_seat, one) for one in both),
                 build_operation(hall, liars[0].device_seed(5), id, "ballot.cast", cast),
                 build_operation(hall, node, id, "merge", {}),
             ]
-            answers = await lie("weir 0", id, lies, hall)
+            answers = await send_envelopes("weir 0", id, lies, hall)
             assert answers == ["taken"] * len(lies)
             # The mill decides, and every node receives both decisions.
-            motion = await say(below, people[0], mill.council.id, "motion.move", {"effect": no})
+            motion = await write_operation(below, people[0], mill.council.id, "motion.move", {"effect": no})
             for person in people[1:]:
-                await say(below, person, mill.council.id, "motion.assent", {"motion": motion}, (motion,))
+                await write_operation(below, person, mill.council.id, "motion.assent", {"motion": motion}, (motion,))
             box = council_at(hall, id).box
             await settled(hall, lambda: list_instructed_seats(box.ballots[ballot]) == {mill_seat, weir_seat})
             time.ahead = SPAN + 1000
-            await say(hall, VALLEY[1], id, "member.absent", {})
+            await write_operation(hall, VALLEY[1], id, "member.absent", {})
             await settled(hall, lambda: bool(box.ballots[ballot].certificates))
             closed = box.ballots[ballot]
             counted = closed.counted(closed.instances[0], next(iter(closed.instances[0].values)))
             # The weir signed two conflicting answers; everyone counts the one that was applied first.
             applied = council_at(hall, id).head.seats[weir_seat].instructions[id, ballot]
             assert {cast.voter: cast.choice for cast in counted} == {mill_seat: "no", weir_seat: applied.split[0][1]}
-            await hold_the_same(id, hall, below)
+            await wait_until_in_sync(id, hall, below)
             seats = {one.seat: one for one in build_seats(hall.service, council_at(hall, id)).seats}
     honest, liar = (seats[format_operation_id(one)] for one in (mill_seat, weir_seat))
     assert sorted(one.rule for one in honest.refused) == ["seat-signatures", "seat-stale"]
@@ -149,30 +173,35 @@ def forge_delegate_epoch(parent: World, seat_id: bytes) -> bytes:
     eve = Person("Eve").device()
     member = head.members[Membership(seat_id)]
     members = {**head.members, member.membership: replace(member, devices=frozenset({eve}))}
-    record = forge(parent, [{"kind": "return", "membership": seat_id}], replace(head, members=members))
+    record = forge_epoch(parent, [{"kind": "return", "membership": seat_id}], replace(head, members=members))
     signature = sign_epoch(parent.teller.seed, record.digest)
-    return carry(parent.council, record, [(parent.teller.key, signature)], parent.teller.seed).encode()
+    return build_epoch_operation(parent.council, record, [(parent.teller.key, signature)], parent.teller.seed).encode()
 
 
 @pytest.mark.long
 async def test_communes_ignore_a_lying_parent_and_continue(tmp_path: Path) -> None:
-    parent = parent_of()
+    parent = found_parent()
     parent.clock = read_clock() - 3_600_000
     mill, people, seat_id = found_member_commune(parent, "mill")
     id, ben = parent.council.id, VALLEY[1]
     with trio.fail_after(2 * GUARD):
-        async with home(tmp_path, Teller("mill 0")) as below, home(tmp_path, ben) as member:
-            await submit(below, [*everything(parent), *everything(mill)])
-            await submit(member, everything(parent))
+        async with run_node_of(tmp_path, Teller("mill 0")) as below, run_node_of(tmp_path, ben) as member:
+            await submit(below, [*all_envelopes(parent), *all_envelopes(mill)])
+            await submit(member, all_envelopes(parent))
             before = council_at(below, id).digest()
-            assert await lie("valley 0", id, [forge_delegate_epoch(parent, seat_id)], below, member) == ["taken"] * 2
+            assert (
+                await send_envelopes("valley 0", id, [forge_delegate_epoch(parent, seat_id)], below, member)
+                == ["taken"] * 2
+            )
             for honest in (below, member):
                 shown = build_council_answer(honest.service, council_at(honest, id), frozenset(), None, {}, digest=True)
                 assert "its tellers signed an epoch" in (shown.baseless or "")
                 assert shown.state_digest == before.hex()
             # The parent's own members continue, and the commune's decisions remain its own.
-            await meet((below, member))
-            await say(member, ben, id, "proposal.open", {"title": 0, "text": 1}, texts=("Another teller", "Now."))
-            await say(below, people[0], mill.council.id, "member.absent", {})
+            await connect_pairs((below, member))
+            await write_operation(
+                member, ben, id, "proposal.open", {"title": 0, "text": 1}, texts=("Another teller", "Now.")
+            )
+            await write_operation(below, people[0], mill.council.id, "member.absent", {})
             await settled(below, lambda: council_at(below, mill.council.id).head.number > mill.council.head.number)
-            await hold_the_same(id, below, member)
+            await wait_until_in_sync(id, below, member)

@@ -30,7 +30,19 @@ from node.transport.libp2p_patches import MAX_WINDOW
 from node.transport.swarm import Libp2pNetwork
 from node.transport.yamux import YamuxTimeouts
 
-from .libp2p_hosts import ECHO, INTRUDER, ask, hosts, intruder, line, pair, raw, say, settings, until
+from .libp2p_hosts import (
+    ECHO,
+    INTRUDER,
+    connect_intruder,
+    encode_multistream,
+    host_settings,
+    open_tcp,
+    request_echo,
+    run_host_pair,
+    run_hosts,
+    send_on_stream,
+    wait_for_peer_event,
+)
 
 pytestmark = pytest.mark.trio
 
@@ -44,21 +56,21 @@ def header(kind: int, flags: int, stream: int, length: int) -> bytes:
 async def test_host_survives_300_garbage_connections() -> None:
     beginnings = [
         b"",
-        line("/multistream/1.0.0"),
-        line("/multistream/1.0.0") + line("/noise"),
+        encode_multistream("/multistream/1.0.0"),
+        encode_multistream("/multistream/1.0.0") + encode_multistream("/noise"),
         b"GET / HTTP/1.1\r\n\r\n",
     ]
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         kept = []
         for number in range(300):
-            stream = await raw(server)
+            stream = await open_tcp(server)
             with suppress(trio.BrokenResourceError):  # the peer has been disconnected already
                 await stream.send_all(beginnings[number % 4] + GARBAGE.randbytes(GARBAGE.randrange(2000)))
             if number % 2:
                 await stream.aclose()
             else:
                 kept.append(stream)
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
         assert server.list_connected_peers() == {client.peer}
         for stream in kept:
             await stream.aclose()
@@ -66,8 +78,8 @@ async def test_host_survives_300_garbage_connections() -> None:
 
 async def test_oversized_message_before_the_handshake_is_not_read() -> None:
     """The unpatched libp2p library reads as many bytes into memory as a stranger announces."""
-    async with hosts(settings(1)) as (server,), await raw(server) as stream:
-        await stream.send_all(line("/multistream/1.0.0") + b"\xff\xff\xff\xff\x07")
+    async with run_hosts(host_settings(1)) as (server,), await open_tcp(server) as stream:
+        await stream.send_all(encode_multistream("/multistream/1.0.0") + b"\xff\xff\xff\xff\x07")
         while await stream.receive_some():
             pass  # the connection ends at once, long before the time limit of the handshake
 
@@ -86,29 +98,29 @@ async def test_oversized_message_before_the_handshake_is_not_read() -> None:
 )
 async def test_host_survives_malformed_data_on_every_protocol(data: bytes, caplog: pytest.LogCaptureFixture) -> None:
     """Some of these inputs stop a host with the unpatched libp2p library."""
-    async with pair(gossip=True) as (server, client):
+    async with run_host_pair(gossip=True) as (server, client):
         protocols = [name for name in server._network.host.multiselect.handlers if name is not None]
         assert "/meshsub/1.1.0" in protocols
-        async with intruder(server) as muxer:
+        async with connect_intruder(server) as muxer:
             for protocol in protocols:
-                stream = await say(muxer, protocol, data)
+                stream = await send_on_stream(muxer, protocol, data)
                 await stream.close()
             bare = await muxer.open_stream()
             await bare.write(data or b"\n")
             await bare.close()
             (link,) = server._connections._connections[INTRUDER]
             await link.wait_until_idle()
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
     assert not [
         record for record in caplog.records if record.name == "folkmoot.host" and record.levelno >= logging.ERROR
     ]
 
 
 async def assert_survives_frames(server: Host, client: Host, *frames: bytes) -> None:
-    async with intruder(server) as muxer:
+    async with connect_intruder(server) as muxer:
         for frame in frames:
             await muxer.secured_conn.write(frame)
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
 
 
 @pytest.mark.parametrize(
@@ -129,23 +141,23 @@ async def assert_survives_frames(server: Host, client: Host, *frames: bytes) -> 
     ],
 )
 async def test_node_stays_reachable_after_malformed_muxer_frames(frames: list[bytes]) -> None:
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         await assert_survives_frames(server, client, *frames)
 
 
 async def test_connection_that_accepts_no_ping_is_closed(mock_clock: MockClock) -> None:
     """Unpatched libp2p keeps such a connection forever, although nothing reads from it, and never reconnects."""
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         events = server.events()
         network = Libp2pNetwork(bytes([99]) * 32, YamuxTimeouts(3600, 3600, 3600), list)
-        muxer = await network.handshake(await raw(server), server.peer, lambda _: None)
-        await until(events, Connected, INTRUDER)
+        muxer = await network.handshake(await open_tcp(server), server.peer, lambda _: None)
+        await wait_for_peer_event(events, Connected, INTRUDER)
         (link,) = server._connections._connections[INTRUDER]
         with socket.socket(fileno=os.dup(link.muxer.abandon.__self__.fileno())) as same:
             same.shutdown(socket.SHUT_WR)  # the connection is closed; the next write detects it
         mock_clock.jump(0.5)
         mock_clock.rate = 1
-        await until(events, Disconnected, INTRUDER)
+        await wait_for_peer_event(events, Disconnected, INTRUDER)
         assert server.list_connected_peers() == set()
         muxer.abandon()
 
@@ -156,12 +168,12 @@ async def test_peer_that_exceeds_the_window_is_dropped() -> None:
     async def unread(stream: Stream) -> None:
         await trio.sleep_forever()
 
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         server.handle("/test/unread/1", unread)
         events = server.events()
-        async with intruder(server) as muxer:
-            await until(events, Connected, INTRUDER)
-            stream = await say(muxer, "/test/unread/1")
+        async with connect_intruder(server) as muxer:
+            await wait_for_peer_event(events, Connected, INTRUDER)
+            stream = await send_on_stream(muxer, "/test/unread/1")
             piece = header(TYPE_DATA, 0, stream.stream_id, 60_000) + bytes(60_000)
             for _ in range(4):
                 await muxer._write_frame(piece)
@@ -169,7 +181,7 @@ async def test_peer_that_exceeds_the_window_is_dropped() -> None:
             with suppress(RawConnError, ConnectionClosedError):
                 for _ in range(MAX_WINDOW // 60_000):
                     await muxer._write_frame(piece)
-            await until(events, Disconnected, INTRUDER)
+            await wait_for_peer_event(events, Disconnected, INTRUDER)
 
 
 async def test_peer_that_fills_many_streams_is_dropped() -> None:
@@ -178,50 +190,53 @@ async def test_peer_that_fills_many_streams_is_dropped() -> None:
     async def unread(stream: Stream) -> None:
         await trio.sleep_forever()
 
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         server.handle("/test/unread/1", unread)
         events = server.events()
-        async with intruder(server) as muxer:
-            await until(events, Connected, INTRUDER)
+        async with connect_intruder(server) as muxer:
+            await wait_for_peer_event(events, Connected, INTRUDER)
             with suppress(RawConnError, ConnectionClosedError, MuxedStreamError):
                 for _ in range(60):
-                    await say(muxer, "/test/unread/1", bytes(200_000))
-            await until(events, Disconnected, INTRUDER)
+                    await send_on_stream(muxer, "/test/unread/1", bytes(200_000))
+            await wait_for_peer_event(events, Disconnected, INTRUDER)
 
 
 async def test_connection_that_accepts_no_data_is_closed() -> None:
     """Otherwise a peer that stops reading would forever block every task that writes to it."""
-    async with hosts(settings(1, write_timeout=0.1)) as (server,):
+    async with run_hosts(host_settings(1, write_timeout=0.1)) as (server,):
         events = server.events()
-        socket = await raw(server)
+        socket = await open_tcp(server)
         async with socket:
             muxer = await Libp2pNetwork(bytes([99]) * 32, YamuxTimeouts(3600, 3600, 3600), list).handshake(
                 socket, server.peer, lambda _: None
             )
-            await until(events, Connected, INTRUDER)
+            await wait_for_peer_event(events, Connected, INTRUDER)
             ping = header(TYPE_PING, FLAG_SYN, 0, 1) * 5000
             with suppress(RawConnError, ConnectionClosedError):
                 while True:  # the peer answers every ping, and no one reads the answers
                     await muxer.secured_conn.write(ping)
-        await until(events, Disconnected, INTRUDER)
+        await wait_for_peer_event(events, Disconnected, INTRUDER)
 
 
 async def test_peer_that_answers_no_pings_is_disconnected() -> None:
     """The unpatched libp2p library keeps a dead peer connected for as long as TCP does."""
-    async with hosts(settings(1, ping_interval=0.02, ping_timeout=0.1)) as (server,):
+    async with run_hosts(host_settings(1, ping_interval=0.02, ping_timeout=0.1)) as (server,):
         events = server.events()
-        socket = await raw(server)
+        socket = await open_tcp(server)
         async with socket:
             # After the handshake the peer does nothing.
             await Libp2pNetwork(bytes([99]) * 32, YamuxTimeouts(3600, 3600, 3600), list).handshake(
                 socket, server.peer, lambda _: None
             )
-            await until(events, Connected, INTRUDER)
-            await until(events, Disconnected, INTRUDER)
+            await wait_for_peer_event(events, Connected, INTRUDER)
+            await wait_for_peer_event(events, Disconnected, INTRUDER)
 
 
 async def test_peer_that_answers_pings_stays_connected() -> None:
-    async with hosts(settings(1, ping_interval=0.005, ping_timeout=5)) as (server,), intruder(server) as muxer:
+    async with (
+        run_hosts(host_settings(1, ping_interval=0.005, ping_timeout=5)) as (server,),
+        connect_intruder(server) as muxer,
+    ):
         answers, enough = 0, trio.Event()
         write = muxer.secured_conn.write
 
@@ -243,7 +258,7 @@ async def test_cancelled_write_does_not_break_the_connection() -> None:
 
     The reason is that Noise, the encryption of the connection, numbers its messages.
     """
-    async with pair() as (server, client), await client.open(server.peer, ECHO) as bystander:
+    async with run_host_pair() as (server, client), await client.open(server.peer, ECHO) as bystander:
         for number in range(50):
             stream = await client.open(server.peer, ECHO)
             with trio.CancelScope() as scope:
@@ -267,6 +282,6 @@ async def test_small_packets_do_not_end_a_connection(monkeypatch: pytest.MonkeyP
     async def receive_small(self: trio.SocketStream, max_bytes: int | None = None) -> bytes | bytearray:
         return await receive(self, min(max_bytes or 256, 256))
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         monkeypatch.setattr(trio.SocketStream, "receive_some", receive_small)
-        assert await ask(client, server.peer, bytes(100_000)) == bytes(100_000)
+        assert await request_echo(client, server.peer, bytes(100_000)) == bytes(100_000)

@@ -16,7 +16,7 @@ from zeroconf._protocol.outgoing import DNSOutgoing
 
 from node.transport import Discovered, Host, HostSettings
 
-from .libp2p_hosts import LIMIT, LOOPBACK, hosts, open_files, settings
+from .libp2p_hosts import LIMIT, LOOPBACK, host_settings, open_files, run_hosts
 
 pytestmark = pytest.mark.trio
 
@@ -61,10 +61,10 @@ async def wait_for_discovery(host: Host, other: Host) -> Discovered:
 
 @pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_two_nodes_discover_each_other_without_connecting() -> None:
-    async with hosts(settings(1)):
+    async with run_hosts(host_settings(1)):
         pass  # the first run creates what exists only once per process
     files, before = open_files(), list_threads()
-    async with hosts(build_mdns_settings(), build_mdns_settings()) as (first, second):
+    async with run_hosts(build_mdns_settings(), build_mdns_settings()) as (first, second):
         event = await wait_for_discovery(first, second)
         assert event.addresses == tuple(second.addresses)
         assert (await wait_for_discovery(second, first)).peer == first.peer
@@ -80,7 +80,7 @@ async def test_two_nodes_discover_each_other_without_connecting() -> None:
 @pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_a_node_that_ends_at_once_does_not_wait_for_the_search() -> None:
     for _ in range(3):
-        async with hosts(build_mdns_settings()) as (host,):
+        async with run_hosts(build_mdns_settings()) as (host,):
             assert host.list_connected_peers() == set()
 
 
@@ -90,7 +90,7 @@ async def test_nodes_find_each_other_within_an_asyncio_event_loop() -> None:
     loop, previous = asyncio.new_event_loop(), asyncio._get_running_loop()
     asyncio._set_running_loop(loop)
     try:
-        async with hosts(build_mdns_settings(), build_mdns_settings()) as (first, second):
+        async with run_hosts(build_mdns_settings(), build_mdns_settings()) as (first, second):
             assert (await wait_for_discovery(first, second)).peer == second.peer
     finally:
         asyncio._set_running_loop(previous)  # restore the loop that other tests' browser uses
@@ -98,7 +98,10 @@ async def test_nodes_find_each_other_within_an_asyncio_event_loop() -> None:
 
 
 async def test_machine_without_the_configured_interface_still_runs(caplog: pytest.LogCaptureFixture) -> None:
-    async with hosts(settings(1, mdns=True, mdns_interfaces=("192.0.2.1",)), settings(2)) as (server, client):
+    async with run_hosts(host_settings(1, mdns=True, mdns_interfaces=("192.0.2.1",)), host_settings(2)) as (
+        server,
+        client,
+    ):
         assert await client.dial(server.addresses[0]) == server.peer
     assert "No search on the local network: this machine is not 192.0.2.1." in caplog.text
 
@@ -120,7 +123,7 @@ async def test_invalid_answers_do_not_end_the_search(monkeypatch: pytest.MonkeyP
         "ä b._folkmoot._udp.local.",
         "_folkmoot._udp.local.",
     )
-    async with hosts(build_mdns_settings()) as (first,):
+    async with run_hosts(build_mdns_settings()) as (first,):
         while not instances:
             await trio.lowlevel.checkpoint()
         response = DNSOutgoing(0x8400)
@@ -130,6 +133,6 @@ async def test_invalid_answers_do_not_end_the_search(monkeypatch: pytest.MonkeyP
         loop = instances[0].loop
         assert loop is not None
         loop.call_soon_threadsafe(instances[0].record_manager.async_updates_from_response, DNSIncoming(packet))
-        async with hosts(build_mdns_settings()) as (second,):
+        async with run_hosts(build_mdns_settings()) as (second,):
             assert (await wait_for_discovery(first, second)).addresses == tuple(second.addresses)
         assert not first._nursery.faults.counts

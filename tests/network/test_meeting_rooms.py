@@ -23,12 +23,12 @@ from protocol.keys import sign
 from tests.attacks.councils import revoke
 from tests.small_councils import Person, World, small_charter
 
-from .councils import GUARD, everything, home, meet, people, submit
-from .scripted_peer import stage
+from .councils import GUARD, all_envelopes, connect_pairs, make_people, run_node_of, submit
+from .scripted_peer import run_scripted_peer
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 
 
 def sign_gesture(who: Person, council: bytes, gesture: Gesture) -> bytes:
@@ -75,11 +75,11 @@ async def test_raised_hand_appears_on_the_other_nodes(tmp_path: Path) -> None:
     evening = LiveMeeting(world)
     with trio.fail_after(GUARD):
         async with AsyncExitStack() as stack:
-            nodes = [await stack.enter_async_context(home(tmp_path, who)) for who in (ADA, BEN, CLEO)]
+            nodes = [await stack.enter_async_context(run_node_of(tmp_path, who)) for who in (ADA, BEN, CLEO)]
             ada, ben, cleo = nodes
             nursery = await stack.enter_async_context(trio.open_nursery())
             for node in nodes:
-                await submit(node, everything(world))
+                await submit(node, all_envelopes(world))
                 await nursery.start(
                     exchange_with_peers,
                     node.host,
@@ -87,7 +87,7 @@ async def test_raised_hand_appears_on_the_other_nodes(tmp_path: Path) -> None:
                     node.peer_connections.handle_violation,
                     node.arrival_counts.faults,
                 )
-            await meet((ada, ben), (ben, cleo))
+            await connect_pairs((ada, ben), (ben, cleo))
             evening.does(ada, ADA, "lead")
             evening.does(ada, BEN, "hand")
             await evening.until(
@@ -102,15 +102,15 @@ async def test_raised_hand_appears_on_the_other_nodes(tmp_path: Path) -> None:
             # A hall that restarts gets everything back from the others.
             get_rooms(ben.service).open.clear()
             await ada.peer_connections.disconnect(ben.host.peer)
-            await meet((ada, ben))
+            await connect_pairs((ada, ben))
             await evening.until(ben, lambda room: room.speaker is not None and room.leader == evening.member(ADA))
             nursery.cancel_scope.cancel()
 
 
 async def test_no_computer_can_raise_another_persons_hand(tmp_path: Path) -> None:
-    async with stage(tmp_path) as setup, trio.open_nursery() as nursery:
+    async with run_scripted_peer(tmp_path) as setup, trio.open_nursery() as nursery:
         evening = LiveMeeting(setup.world)
-        await submit(setup.ada, everything(setup.world))
+        await submit(setup.ada, all_envelopes(setup.world))
         ada, ben = setup.ada, evening.member(BEN)
         await nursery.start(
             exchange_with_peers, ada.host, ada.service, ada.peer_connections.handle_violation, ada.arrival_counts.faults
@@ -136,7 +136,7 @@ async def test_no_computer_can_raise_another_persons_hand(tmp_path: Path) -> Non
             setup.world.clock = ada.service.clock() - 60_000
             revoke(setup.world, BEN)
             setup.world.epoch(setup.world.clock)
-            await ada.service.submit(everything(setup.world))
+            await ada.service.submit(all_envelopes(setup.world))
             arrival, leading = (Gesture(evening.meeting, kind, b"lost") for kind in ("come", "lead"))
             await stream.send(frame(wrap(arrival, BEN, BEN.device()), wrap(leading, BEN, BEN.device(), 3_600_000)))
             await evening.until(ada, lambda room: room.leader == ben)

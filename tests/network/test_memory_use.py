@@ -9,10 +9,10 @@ import trio
 from tests.node_processes import NodeProcess
 from tests.small_councils import World, small_charter
 
-from .councils import HALL, everything, keys_of, people
-from .hostile_peers import BESIEGERS, Siege
+from .councils import HALL, all_envelopes, keys_of, make_people
+from .hostile_peers import BESIEGERS, AttackTarget
 
-ADA, *ATTACKERS = people(6)
+ADA, *ATTACKERS = make_people(6)
 _MAX_GROWTH = 1.10  # relative to the memory before; allocators keep less than that for themselves
 _PATIENCE = 120
 _WAVES = [wave for name, wave in BESIEGERS.items() if name != "good operations"]
@@ -29,12 +29,12 @@ def test_memory_is_freed_after_every_attack(tmp_path: Path) -> None:
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{n}" * 200,))
     node = NodeProcess(tmp_path / "hall", keys_of(HALL))
     node.settle("/ip4/127.0.0.1/tcp/0")
-    node.hold(everything(world))
+    node.hold(all_envelopes(world))
     node.begin()
     try:
         node.ready()
         address = node.ask("GET", "/v1/node")["addresses"][0]
-        siege = Siege(address, HALL.node, world.council.id, ATTACKERS, 30)
+        siege = AttackTarget(address, HALL.node, world.council.id, ATTACKERS, 30)
         trio.run(_attack, siege)  # the first wave allocates what exists only once per process
         before = node.memory()
         siege.strength = 300
@@ -45,7 +45,7 @@ def test_memory_is_freed_after_every_attack(tmp_path: Path) -> None:
         node.end(SIGKILL)
 
 
-async def _attack(siege: Siege) -> None:
+async def _attack(siege: AttackTarget) -> None:
     with trio.fail_after(_PATIENCE):
         for wave in _WAVES:
             await wave(siege)

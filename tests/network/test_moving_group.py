@@ -17,21 +17,21 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import POSSESSION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Draft
 from tests.attacks.councils import membership
-from tests.clocks import moving
+from tests.clocks import use_clock
 from tests.network.test_hosted_rooms import MILL
-from tests.network.test_moving_home import ADA, BEN, CLEO, Move
-from tests.pages.gateways import warm_here
+from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
+from tests.pages.gateways import start_warm_moot
 from tests.small_councils import Person, World, attachment, small_charter, wire
 
 NEEDS_TELLER = "The group “Garden” needs a new counting computer."
 
 
-class Garden:
+class GardenGroup:
     """A group of Ben and Cleo in the council that moves. The methods do what the scripts on their phones do."""
 
-    def __init__(self, move: Move, world: World) -> None:
+    def __init__(self, move: MoveScenario, world: World) -> None:
         self.move, ben, cleo = move, move.phone(BEN), move.phone(CLEO)
-        request = {"name": "Garden", "people": [format_operation_id(membership(world, CLEO))]}
+        request = {"name": "GardenGroup", "people": [format_operation_id(membership(world, CLEO))]}
         body: Any = decode(bytes.fromhex(ben.ask(f"{move.page}/groups/draft", request)[1]["body"]), 1 << 16)
         body["charter"]["durations"] = world.council.charter.data()["durations"]
         now = ben.ask(f"{move.page}/draft", {"needs": []})[1]["now"]
@@ -94,9 +94,13 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
     world = World(charter=small_charter(rules=[NEWEST_RULES], durations={"notice": 1800, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as move:
+    with (
+        start_warm_moot(tmp_path, monkeypatch) as moot,
+        use_clock(moot.clock),
+        closing(MoveScenario(tmp_path, moot, world)) as move,
+    ):
         move.start()
-        garden = Garden(move, world)
+        garden = GardenGroup(move, world)
         for council in (move.council, garden.id):  # too short, so the server declines them and never counts them
             move.ask_for_vote(BEN, council, seconds=600)
         assert move.host.moot("gate", "move", MILL).code == 0

@@ -19,35 +19,35 @@ from node.demo.village import free_ports
 from node.home.keystore import NodeKeys
 from node.storage.store import Store
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.clocks import moving
-from tests.hosts import HostHome, Phone, put_council
+from tests.clocks import use_clock
+from tests.hosts import HostHome, Phone, host_council
 from tests.local_browser import Browser
 from tests.network.test_hosted_rooms import MILL, find_process
 from tests.node_processes import NodeProcess
 from tests.pages.gateways import moot as run_moot
-from tests.pages.gateways import warm_here
+from tests.pages.gateways import start_warm_moot
 from tests.small_councils import Person, World, seed, small_charter
-from tests.tls_certificates import certified
-from tests.warm_moot import Warm
+from tests.tls_certificates import create_certificate
+from tests.warm_moot import PreloadedMoot
 
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 SETTINGS = 'listen = ["/ip4/127.0.0.1/tcp/0"]\nmdns = false\napi_port = 0\nhall_indoors = 0\n'
 
 
-class Move:
+class MoveScenario:
     """A server with one hosted council, the computer at home to which it moves, and the phones of its members."""
 
-    def __init__(self, folder: Path, moot: Warm, world: World) -> None:
+    def __init__(self, folder: Path, moot: PreloadedMoot, world: World) -> None:
         self.moot, self.council = moot, world.council.id
         self.page = f"/c/{format_operation_id(self.council)}"
         self.host = HostHome(folder / "host")
         settings, (port, pages) = self.host.path / "settings.toml", free_ports(2)
         settings.write_text(settings.read_text().replace("tcp/0", f"tcp/{port}"))  # halls find it there after a restart
-        trio.run(put_council, self.host, MILL, world, 2)
+        trio.run(host_council, self.host, MILL, world, 2)
         self.home = NodeProcess(folder / "home", NodeKeys(seed("node", "home"), seed("teller", "home")), warm=moot)
         (self.home.home / "settings.toml").write_text(SETTINGS)
         name = f"{MILL}.{self.host.domain}"
-        certified(self.home.home / "hall" / "gates" / name, name)
+        create_certificate(self.home.home / "hall" / "gates" / name, name)
         self.browser = Browser(pages)
         with closing(Store(self.home.home / "folkmoot.db")) as store:
             store.save_fact("hall port", b"%d" % self.browser.port)
@@ -176,7 +176,11 @@ def test_a_council_moves_though_everything_is_killed_at_each_step(
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as move:
+    with (
+        start_warm_moot(tmp_path, monkeypatch) as moot,
+        use_clock(moot.clock),
+        closing(MoveScenario(tmp_path, moot, world)) as move,
+    ):
         move.start()
         assert "So ask them first" in move.see(ADA)
         first, ends = move.ask_for_vote(BEN)

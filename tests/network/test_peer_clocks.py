@@ -8,10 +8,10 @@ import trio
 
 from node.pending.feature import CouncilSnapshot
 from node.run import read_clock
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Teller, World, small_charter
 
-from .councils import GUARD, everything, home, meet, submit
+from .councils import GUARD, all_envelopes, connect_pairs, run_node_of, submit
 
 pytestmark = pytest.mark.trio
 
@@ -25,13 +25,13 @@ async def test_a_teller_learns_that_its_clock_is_wrong(tmp_path: Path) -> None:
     late = 600_000
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, HALL) as hall,
-            home(tmp_path, MILL) as mill,
-            home(tmp_path, SCHOOL, clock=lambda: read_clock() - late) as school,
+            run_node_of(tmp_path, HALL) as hall,
+            run_node_of(tmp_path, MILL) as mill,
+            run_node_of(tmp_path, SCHOOL, clock=lambda: read_clock() - late) as school,
         ):
             for node in (hall, mill, school):
-                await submit(node, everything(world))
-            await meet((hall, mill), (hall, school), (mill, school))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((hall, mill), (hall, school), (mill, school))
             for asking, asked in ((hall, mill), (school, hall), (school, mill), (mill, hall)):
                 report = await asking.syncer.sync_now(asked.host.peer, id)
                 assert report is not None
@@ -44,13 +44,16 @@ async def test_a_teller_learns_that_its_clock_is_wrong(tmp_path: Path) -> None:
 
 async def test_single_peer_with_a_wrong_date_does_not_change_the_date_on_the_pages(tmp_path: Path) -> None:
     """Everyone else uses a phone, so the laptop is the only node with which the hall can compare its clock."""
-    world, (_, ben, *_) = founded("Ben", "Cyd", rules=["folkmoot/4"])
+    world, (_, ben, *_) = found_with_members("Ben", "Cyd", rules=["folkmoot/4"])
     id, month = world.council.id, 30 * 86_400_000
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, ben, clock=lambda: read_clock() - month) as laptop:
+        async with (
+            run_node_of(tmp_path, HALL) as hall,
+            run_node_of(tmp_path, ben, clock=lambda: read_clock() - month) as laptop,
+        ):
             for node in (hall, laptop):
-                await submit(node, everything(world))
-            await meet((hall, laptop))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((hall, laptop))
             report = await hall.syncer.sync_now(laptop.host.peer, id)
             assert report is not None
             assert report.complete

@@ -36,17 +36,17 @@ from protocol.log.reconciliation import Reconciliation
 from protocol.log.sorted_items import SortedItems
 from tests.small_councils import Teller, World
 
-from .councils import GUARD, council_at, everything, home, people, say, submit
-from .scripted_peer import LIMIT, stage
+from .councils import GUARD, all_envelopes, council_at, make_people, run_node_of, submit, write_operation
+from .scripted_peer import LIMIT, run_scripted_peer
 from .test_sync import FIRST_RULES, request_of
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 
 
 async def test_peer_that_follows_the_protocol_is_served(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
         answer = await on.talk(stream, on.hello)
         assert isinstance(answer, Hello)
         assert answer.operations == len(on.world.said)
@@ -76,7 +76,7 @@ async def test_peer_that_follows_the_protocol_is_served(tmp_path: Path) -> None:
 async def test_violating_peer_gets_the_rule_and_is_banned(
     tmp_path: Path, frames: tuple[Frame | bytes | str, ...], rule: str
 ) -> None:
-    async with stage(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
         answer: Frame | None = None
         for frame in frames:
             if frame == "hello":
@@ -96,7 +96,7 @@ async def test_violating_peer_gets_the_rule_and_is_banned(
 
 
 async def test_program_on_this_computer_is_banned_only_for_seconds(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         assert on.ada.host.is_local(on.ben.peer)
         assert not on.ada.host.is_local(on.ada.host.peer), "not connected"
         spans = []
@@ -115,7 +115,7 @@ async def test_a_peer_of_another_version_is_shown_as_such(tmp_path: Path) -> Non
         await stream.receive(LIMIT)
         await stream.send(encode(["hello", {"version": 2, "news": "everything changed"}]))
 
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         on.ben.handle(SYNC_PROTOCOL, newer)
         await on.ada.syncer.sync_now(on.ben.peer, on.id)
         (trouble,) = [peer.problem for peer in on.ada.peer_connections.list_known_peers() if peer.peer == on.ben.peer]
@@ -125,7 +125,7 @@ async def test_a_peer_of_another_version_is_shown_as_such(tmp_path: Path) -> Non
 
 
 async def test_peer_of_another_version_is_informed_and_not_banned(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         async with await on.open(SYNC_PROTOCOL) as stream:
             answer = await on.talk(stream, encode(["hello", {"version": 2, "news": "everything changed"}]))
         assert isinstance(answer, RefusalFrame)
@@ -146,7 +146,7 @@ async def test_peer_of_another_version_is_informed_and_not_banned(tmp_path: Path
 
 async def test_unknown_fields_of_a_hello_are_ignored(tmp_path: Path) -> None:
     """A hello is the first message of a sync session. A node ignores its unknown fields, and both sides continue."""
-    async with stage(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
         hello = {"version": 1, "council": on.id, "operations": 0, "first": 0, "epochs": []}
         answer = await on.talk(stream, encode(["hello", {**hello, "features": ["songs"], "motto": "onwards"}]))
         assert isinstance(answer, Hello)
@@ -154,7 +154,7 @@ async def test_unknown_fields_of_a_hello_are_ignored(tmp_path: Path) -> None:
 
 
 async def test_stranger_gets_the_same_refusal_for_known_and_unknown_councils(tmp_path: Path) -> None:
-    async with stage(tmp_path, visitor=CLEO) as on:
+    async with run_scripted_peer(tmp_path, visitor=CLEO) as on:
         answers = []
         for council in (on.id, b"x" * 32):
             async with await on.open(SYNC_PROTOCOL) as stream:
@@ -177,7 +177,7 @@ async def test_stranger_gets_the_same_refusal_for_known_and_unknown_councils(tmp
 
 async def test_request_with_an_unknown_invitation_is_not_stored(tmp_path: Path) -> None:
     """A request to join with an unknown invitation is not stored, since there could be any number of strangers."""
-    async with stage(tmp_path, visitor=CLEO) as on:
+    async with run_scripted_peer(tmp_path, visitor=CLEO) as on:
         elsewhere = World(founder=ADA)
         elsewhere.admit(BEN, ADA)
         request = request_of(CLEO, elsewhere, elsewhere.invite(BEN))
@@ -190,7 +190,7 @@ async def test_request_with_an_unknown_invitation_is_not_stored(tmp_path: Path) 
 
 
 async def test_fifth_simultaneous_conversation_of_a_peer_must_wait(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         streams = [await on.open(SYNC_PROTOCOL) for _ in range(5)]
         answers = [await on.talk(stream, on.hello) for stream in streams]
         assert [type(answer) for answer in answers[:4]] == [Hello] * 4
@@ -203,7 +203,7 @@ async def test_fifth_simultaneous_conversation_of_a_peer_must_wait(tmp_path: Pat
 
 
 async def test_pending_data_of_a_peer_is_dropped_when_it_disconnects(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         first = on.world.draft(BEN.device_seed(), "merge", {})
         on.world.insert(first)
         second = on.world.draft(BEN.device_seed(), "merge", {})
@@ -218,7 +218,7 @@ async def test_pending_data_of_a_peer_is_dropped_when_it_disconnects(tmp_path: P
 
 
 async def test_operations_pushed_by_a_stranger_are_ignored(tmp_path: Path) -> None:
-    async with stage(tmp_path, visitor=CLEO) as on:
+    async with run_scripted_peer(tmp_path, visitor=CLEO) as on:
         comment = on.world.draft(BEN.device_seed(), "merge", {})
         with pytest.raises(StreamReset):
             await on.push_for_ever(comment.encode())
@@ -230,7 +230,7 @@ async def test_operations_pushed_by_a_stranger_are_ignored(tmp_path: Path) -> No
 
 async def test_operations_pushed_by_a_member_are_accepted(tmp_path: Path) -> None:
     """Ben's node sends Ada's new operations that it was not asked for. They are accepted."""
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         comment = on.world.draft(BEN.device_seed(), "merge", {})
         async with await on.open(PUSH_PROTOCOL) as stream:
             await stream.send(encode_frame(NewOperations(on.id, (comment.encode(),))))
@@ -239,7 +239,7 @@ async def test_operations_pushed_by_a_member_are_accepted(tmp_path: Path) -> Non
 
 @pytest.mark.parametrize("frame", [b"garbage", encode_frame(EndOfOperations()), encode(["news", b"", []])])
 async def test_peer_that_pushes_invalid_data_is_banned(tmp_path: Path, frame: bytes) -> None:
-    async with stage(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
         await stream.send(frame)
         await stream.finish()
         await connected(on.ada)
@@ -248,13 +248,13 @@ async def test_peer_that_pushes_invalid_data_is_banned(tmp_path: Path, frame: by
 
 async def test_removed_member_is_stopped_during_a_conversation(tmp_path: Path) -> None:
     """A node checks again for every request whether the sender may read the council, not only at the beginning."""
-    async with stage(tmp_path, charter=FIRST_RULES) as on, await on.open(SYNC_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path, charter=FIRST_RULES) as on, await on.open(SYNC_PROTOCOL) as stream:
         assert isinstance(await on.talk(stream, on.hello), Hello)
         membership = council_at(on.ada, on.id).head.persons()[BEN.key]
         motion = on.world.move(ADA, {"kind": "remove", "membership": membership})
         assert on.world.epoch() is not None
         assert motion
-        await submit(on.ada, everything(on.world))
+        await submit(on.ada, all_envelopes(on.world))
         answer = await on.talk(stream, OperationRangeRequest(0, b""))
         assert isinstance(answer, RefusalFrame)
         assert answer.rule == "closed"
@@ -265,7 +265,7 @@ async def test_removed_members_teller_gets_the_log_without_texts(tmp_path: Path)
 
     People's texts are not needed for counting, so it does not get them.
     """
-    async with stage(tmp_path, teller=Teller(BEN.name), charter=FIRST_RULES) as on:
+    async with run_scripted_peer(tmp_path, teller=Teller(BEN.name), charter=FIRST_RULES) as on:
         pushed = list[bytes]()
         heard = trio.Event()
 
@@ -279,9 +279,9 @@ async def test_removed_members_teller_gets_the_log_without_texts(tmp_path: Path)
         membership = council_at(on.ada, on.id).head.persons()[BEN.key]
         on.world.move(ADA, {"kind": "remove", "membership": membership})
         assert on.world.epoch() is not None
-        await submit(on.ada, everything(on.world))
+        await submit(on.ada, all_envelopes(on.world))
         on.ben.handle(PUSH_PROTOCOL, hear)
-        secret = await say(
+        secret = await write_operation(
             on.ada, ADA, on.id, "comment.write", {"on": on.id, "text": 0}, (on.id,), texts=("He reads us.",)
         )
         await heard.wait()
@@ -299,7 +299,7 @@ async def test_removed_members_teller_gets_the_log_without_texts(tmp_path: Path)
 
 
 async def test_request_for_a_missing_attachment_is_no_violation(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
+    async with run_scripted_peer(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
         await on.talk(stream, on.hello)
         for question in (
             AttachmentRequest(b"x" * 32, 0),
@@ -315,13 +315,13 @@ async def test_peer_without_our_protocols_is_logged_once_and_stays_connected(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     """Ben's libp2p host supports none of Folkmoot's protocols: Ada's node logs that once, and continues."""
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         for _ in range(2):
             assert await on.ada.syncer.sync_now(on.ben.peer, on.id) is None
         (message,) = [record.getMessage() for record in caplog.records if "another version" in record.getMessage()]
         assert "does not support /folkmoot/sync/1" in message
         assert "Update the older of the two" in message
-        operation = await say(on.ada, ADA, on.id, "merge", {})
+        operation = await write_operation(on.ada, ADA, on.id, "merge", {})
         assert operation in council_at(on.ada, on.id)
         assert not on.ada.host.is_blocked(on.ben.peer)
         assert on.ada.host.list_connected_peers() == {on.ben.peer}
@@ -329,7 +329,7 @@ async def test_peer_without_our_protocols_is_logged_once_and_stays_connected(
 
 async def test_peer_that_answers_other_questions_is_disconnected(tmp_path: Path) -> None:
     """Ben's node answers the requests of Ada's node with answers that belong to other requests."""
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         received: list[Frame] = []
 
         async def lie(stream: Stream) -> None:
@@ -351,7 +351,7 @@ async def test_peer_that_answers_other_questions_is_disconnected(tmp_path: Path)
 
 
 async def test_unrequested_operations_are_not_accepted(tmp_path: Path) -> None:
-    async with stage(tmp_path) as on:
+    async with run_scripted_peer(tmp_path) as on:
         comment = on.world.draft(BEN.device_seed(), "merge", {}).encode()
 
         async def flood(stream: Stream) -> None:
@@ -400,14 +400,14 @@ async def test_operations_pushed_over_a_broken_connection_are_requested_again(tm
 
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, ADA, pace=replace(QUICK, every=1e9)) as ada,
+            run_node_of(tmp_path, ADA, pace=replace(QUICK, every=1e9)) as ada,
             open_host(HostSettings(BEN.node_seed)) as ben,
         ):
-            await submit(ada, everything(world))
+            await submit(ada, all_envelopes(world))
             ben.handle(SYNC_PROTOCOL, answer)
             ben.handle(PUSH_PROTOCOL, lose)
             await ben.dial(ada.host.addresses[0])
             await asked.wait()
             world.proposal(ADA)
-            await submit(ada, everything(world))
+            await submit(ada, all_envelopes(world))
             await asked_again.wait()

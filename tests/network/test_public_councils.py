@@ -12,11 +12,21 @@ from node.run import Node
 from node.testing import settled
 from tests.small_councils import World, small_charter
 
-from .councils import GUARD, council_at, everything, hold_the_same, home, meet, people, say, submit
+from .councils import (
+    GUARD,
+    all_envelopes,
+    connect_pairs,
+    council_at,
+    make_people,
+    run_node_of,
+    submit,
+    wait_until_in_sync,
+    write_operation,
+)
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 SELDOM = RetryIntervals(every=3600, courtesy=0.2, again=0.2, ask=0.1, ask_most=0.5)
 """Intervals between a node's attempts to reach others. It does not sync periodically with them.
 
@@ -28,7 +38,7 @@ async def publish_until_received(speaker: Node, listener: Node, council: bytes) 
     """Publish comments at one node until the other receives one; GossipSub loses messages on new connections."""
     heard = False
     while not heard:
-        comment = await say(
+        comment = await write_operation(
             speaker, ADA, council, "comment.write", {"on": council, "text": 0}, (council,), texts=("hear",)
         )
         with trio.move_on_after(0.5):
@@ -41,10 +51,10 @@ async def test_follower_of_a_public_council_gets_its_operations(tmp_path: Path) 
     world.admit(BEN, ADA)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA, pace=SELDOM) as ada, home(tmp_path, CLEO, pace=SELDOM) as cleo:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA, pace=SELDOM) as ada, run_node_of(tmp_path, CLEO, pace=SELDOM) as cleo:
+            await submit(ada, all_envelopes(world))
             await cleo.service.fetch_council(id, [(ADA.node, tuple(ada.peer_connections.list_own_addresses()))])
-            await hold_the_same(id, ada, cleo)
+            await wait_until_in_sync(id, ada, cleo)
             assert CLEO.node not in council_at(ada, id).head.entitled()
             await ada.host.wait_for_subscriber(format_topic(id), CLEO.node)
             await publish_until_received(ada, cleo, id)
@@ -56,17 +66,17 @@ async def test_operations_are_forwarded_from_follower_to_follower(tmp_path: Path
     id = world.council.id
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, ADA, pace=SELDOM) as ada,
-            home(tmp_path, BEN, pace=SELDOM) as ben,
-            home(tmp_path, CLEO, pace=SELDOM) as cleo,
+            run_node_of(tmp_path, ADA, pace=SELDOM) as ada,
+            run_node_of(tmp_path, BEN, pace=SELDOM) as ben,
+            run_node_of(tmp_path, CLEO, pace=SELDOM) as cleo,
         ):
-            await submit(ada, everything(world))
+            await submit(ada, all_envelopes(world))
             await ben.service.fetch_council(id, [(ADA.node, tuple(ada.peer_connections.list_own_addresses()))])
-            await hold_the_same(id, ada, ben)
+            await wait_until_in_sync(id, ada, ben)
             await cleo.service.fetch_council(id, [(BEN.node, tuple(ben.peer_connections.list_own_addresses()))])
-            await hold_the_same(id, ada, ben, cleo)
+            await wait_until_in_sync(id, ada, ben, cleo)
             ada.peer_connections.block_peer(CLEO.node, None, "she hears it from Ben")
-            await meet((cleo, ben))
+            await connect_pairs((cleo, ben))
             await publish_until_received(ada, cleo, id)
 
 
@@ -74,17 +84,17 @@ async def test_follower_is_refused_once_a_council_becomes_private(tmp_path: Path
     world = World(founder=ADA, charter=small_charter(visibility="public"))
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA, pace=SELDOM) as ada, home(tmp_path, CLEO, pace=SELDOM) as cleo:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA, pace=SELDOM) as ada, run_node_of(tmp_path, CLEO, pace=SELDOM) as cleo:
+            await submit(ada, all_envelopes(world))
             await cleo.service.fetch_council(id, [(ADA.node, tuple(ada.peer_connections.list_own_addresses()))])
-            await hold_the_same(id, ada, cleo)
+            await wait_until_in_sync(id, ada, cleo)
             before = len(world.said)
             charter = {**small_charter().data(), "visibility": "members"}
             effect = {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()}
             world.move(ADA, effect)
             assert world.epoch() is not None
-            await submit(ada, everything(world)[before:])
-            await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
+            await submit(ada, all_envelopes(world)[before:])
+            await write_operation(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
             report = await cleo.syncer.sync_now(ADA.node, id)
             assert report is not None
             assert report.refused is not None

@@ -35,20 +35,20 @@ from protocol.log.operation import Draft, Envelope
 from protocol.log.reconciliation import Reconciliation
 from tests.node_processes import NodeProcess
 from tests.small_councils import Teller, World, seed, small_charter, wire
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
-from .councils import GUARD, HALL, everything, keys_of, people
+from .councils import GUARD, HALL, all_envelopes, keys_of, make_people
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 LIMIT = 1 << 20
 
 
 @contextmanager
-def run_teller_node(folder: Path, world: World, warm: Warm) -> Iterator[NodeProcess]:
+def run_teller_node(folder: Path, world: World, warm: PreloadedMoot) -> Iterator[NodeProcess]:
     """Run the node of the teller of this council, which holds all of its operations."""
     node = NodeProcess(folder / "hall", keys_of(HALL), warm=warm)
     node.settle("/ip4/127.0.0.1/tcp/0")
-    node.hold(everything(world))
+    node.hold(all_envelopes(world))
     node.begin()
     try:
         node.ready()
@@ -83,7 +83,7 @@ async def exchange_frames(host: Host, peer: bytes, protocol: str, *frames: Frame
     return replies
 
 
-def test_a_stranger_only_learns_that_a_node_exists(tmp_path: Path, warm_moot: Warm) -> None:
+def test_a_stranger_only_learns_that_a_node_exists(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     """A stranger who knows a council's id and its founding operation gets the same answers as for an unknown council."""
     world, elsewhere = World(founder=ADA), World(founder=CLEO, tellers=(Teller("barn"),))
     # The id of a council is the digest of its first epoch: from here on, a peer must know more than that.
@@ -129,7 +129,7 @@ async def _ask_as_stranger(node: NodeProcess, world: World, elsewhere: World) ->
 
 
 @pytest.mark.long
-def test_removed_member_gets_no_later_operations(tmp_path: Path, warm_moot: Warm) -> None:
+def test_removed_member_gets_no_later_operations(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     world = World(founder=ADA, charter=small_charter(rules=["folkmoot/1"]))
     world.admit(BEN, ADA)
     with run_teller_node(tmp_path, world, warm_moot) as node:

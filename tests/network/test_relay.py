@@ -17,11 +17,22 @@ from protocol.codec import encode
 from protocol.ids import format_node_key
 from tests.small_councils import World, seed
 
-from .councils import GUARD, HALL, everything, hold_the_same, home, keys_of, meet, people, say, submit
+from .councils import (
+    GUARD,
+    HALL,
+    all_envelopes,
+    connect_pairs,
+    keys_of,
+    make_people,
+    run_node_of,
+    submit,
+    wait_until_in_sync,
+    write_operation,
+)
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 HIDDEN = Settings(listen=(), mdns=False, api_port=0)
 """The settings of a node behind a router that blocks incoming connections: it listens nowhere."""
 
@@ -51,14 +62,14 @@ async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_it
     world = build_council()
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, HALL) as hall,
-            home(tmp_path, ADA, settings=HIDDEN) as ada,
-            home(tmp_path, BEN, settings=HIDDEN) as ben,
+            run_node_of(tmp_path, HALL) as hall,
+            run_node_of(tmp_path, ADA, settings=HIDDEN) as ada,
+            run_node_of(tmp_path, BEN, settings=HIDDEN) as ben,
         ):
             for node in (hall, ada, ben):
-                await submit(node, everything(world))
+                await submit(node, all_envelopes(world))
             assert ada.host.addresses == ben.host.addresses == []
-            await meet((ada, hall), (ben, hall))
+            await connect_pairs((ada, hall), (ben, hall))
             await wait_for_peer(ada, BEN.node)
             assert ada.host.list_direct_peers() == {HALL.node}
             assert BEN.node in ada.host.list_connected_peers()
@@ -68,7 +79,7 @@ async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_it
             hall.host.stop_handling("/folkmoot/push/1")
             size = 300_000
             long = "x" * size
-            await say(
+            await write_operation(
                 ada,
                 ADA,
                 world.council.id,
@@ -77,7 +88,7 @@ async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_it
                 (world.council.id,),
                 texts=(long,),
             )
-            await hold_the_same(world.council.id, ada, ben)
+            await wait_until_in_sync(world.council.id, ada, ben)
             while ben.service.list_missing_attachments(world.council.id):
                 changed = ben.service.changed
                 if ben.service.list_missing_attachments(world.council.id):
@@ -87,12 +98,12 @@ async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_it
 async def test_relayed_connection_closes_when_one_node_stops(tmp_path: Path) -> None:
     world = build_council()
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, ADA, settings=HIDDEN) as ada:
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, ADA, settings=HIDDEN) as ada:
             for node in (hall, ada):
-                await submit(node, everything(world))
-            async with home(tmp_path, BEN, settings=HIDDEN) as ben:
-                await submit(ben, everything(world))
-                await meet((ada, hall), (ben, hall))
+                await submit(node, all_envelopes(world))
+            async with run_node_of(tmp_path, BEN, settings=HIDDEN) as ben:
+                await submit(ben, all_envelopes(world))
+                await connect_pairs((ada, hall), (ben, hall))
                 await wait_for_peer(ada, BEN.node)
             while BEN.node in ada.host.list_connected_peers():
                 await ada.host.peers_changed.wait()
@@ -116,15 +127,15 @@ async def test_a_relayed_connection_that_broke_is_made_again_at_once(
     world = build_council()
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, HALL) as hall,
-            home(tmp_path, ADA, settings=HIDDEN) as ada,
-            home(tmp_path, BEN, settings=HIDDEN) as ben,
+            run_node_of(tmp_path, HALL) as hall,
+            run_node_of(tmp_path, ADA, settings=HIDDEN) as ada,
+            run_node_of(tmp_path, BEN, settings=HIDDEN) as ben,
         ):
             for node in (hall, ada, ben):
-                await submit(node, everything(world))
-            await meet((ada, hall))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ada, hall))
             await wait_for_peers(hall, ADA.node)
-            await meet((ben, hall))  # a node that joins later asks who is online
+            await connect_pairs((ben, hall))  # a node that joins later asks who is online
             await wait_for_peer(ben, ADA.node)
             ben.peer_connections.block_peer(ADA.node, None, "a test")
             while ADA.node in ben.host.list_connected_peers():
@@ -137,8 +148,8 @@ async def test_a_relayed_connection_that_broke_is_made_again_at_once(
 async def test_connections_from_and_to_strangers_are_not_relayed(tmp_path: Path) -> None:
     world = build_council()
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, open_host(HostSettings(CLEO.node_seed)) as cleo:
-            await submit(hall, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall, open_host(HostSettings(CLEO.node_seed)) as cleo:
+            await submit(hall, all_envelopes(world))
             await cleo.dial(hall.host.addresses[0])
             await wait_for_peers(hall, CLEO.node)
             assert await ask_relay(hall, BEN.node_seed, encode(["through", CLEO.node])) == CLOSED_REFUSAL
@@ -155,11 +166,11 @@ async def test_relay_tells_only_entitled_peers_who_is_online(tmp_path: Path) -> 
     with trio.fail_after(GUARD):
         for settings, online in ((LOOPBACK, (ADA.node,)), (quiet, ())):
             async with (
-                home(tmp_path / str(len(online)), HALL, settings=settings) as hall,
+                run_node_of(tmp_path / str(len(online)), HALL, settings=settings) as hall,
                 open_host(HostSettings(ADA.node_seed)) as ada,
                 open_host(HostSettings(CLEO.node_seed)) as stranger,
             ):
-                await submit(hall, everything(world))
+                await submit(hall, all_envelopes(world))
                 for host in (ada, stranger):
                     await host.dial(hall.host.addresses[0])
                     await wait_for_peers(hall, host.peer)
@@ -170,7 +181,7 @@ async def test_relay_tells_only_entitled_peers_who_is_online(tmp_path: Path) -> 
 async def test_node_asks_the_relay_about_all_offline_members_in_one_message(tmp_path: Path) -> None:
     """Most members of the council are offline, so a node asks the relay for all of them in one message."""
     world = World(founder=ADA)
-    members = people(6)
+    members = make_people(6)
     for index, member in enumerate(members[1:], 1):
         world.admit(member, *members[:index])
     requests, enough = [], trio.Event()
@@ -183,8 +194,8 @@ async def test_node_asks_the_relay_about_all_offline_members_in_one_message(tmp_
 
     hall = HostSettings(keys_of(HALL).host_seed, listen=("/ip4/127.0.0.1/tcp/0",))
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA, settings=HIDDEN) as ada, open_host(hall) as relay:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA, settings=HIDDEN) as ada, open_host(hall) as relay:
+            await submit(ada, all_envelopes(world))
             relay.handle(RELAY_PROTOCOL, note)
             await ada.peer_connections.add_peer(parse_address(relay.addresses[0]))
             await enough.wait()
@@ -196,8 +207,8 @@ async def test_node_asks_the_relay_about_all_offline_members_in_one_message(tmp_
 )
 async def test_invalid_question_to_a_relay_is_refused(tmp_path: Path, question: bytes) -> None:
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall:
-            await submit(hall, everything(build_council()))
+        async with run_node_of(tmp_path, HALL) as hall:
+            await submit(hall, all_envelopes(build_council()))
             answer = await ask_relay(hall, BEN.node_seed, question)
             assert isinstance(answer, RefusalFrame)
             assert answer.rule in ("cbor", "relay-frame")
@@ -207,8 +218,11 @@ async def test_node_with_relaying_disabled_refuses_to_relay(tmp_path: Path) -> N
     world = build_council()
     settings = Settings(listen=LOOPBACK.listen, mdns=False, api_port=0, relay=False)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL, settings=settings) as hall, open_host(HostSettings(ADA.node_seed)) as ada:
-            await submit(hall, everything(world))
+        async with (
+            run_node_of(tmp_path, HALL, settings=settings) as hall,
+            open_host(HostSettings(ADA.node_seed)) as ada,
+        ):
+            await submit(hall, all_envelopes(world))
             await ada.dial(hall.host.addresses[0])
             await wait_for_peers(hall, ADA.node)
             answer = await ask_relay(hall, BEN.node_seed, encode(["through", ADA.node]))
@@ -229,8 +243,8 @@ async def test_impostor_behind_a_relay_is_detected(tmp_path: Path) -> None:
 
     hall = HostSettings(keys_of(HALL).host_seed, listen=("/ip4/127.0.0.1/tcp/0",))
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA, settings=HIDDEN) as ada, open_host(hall) as liar:
-            await submit(ada, everything(build_council()))
+        async with run_node_of(tmp_path, ADA, settings=HIDDEN) as ada, open_host(hall) as liar:
+            await submit(ada, all_envelopes(build_council()))
             liar.handle(RELAY_PROTOCOL, lie)
             await ada.peer_connections.add_peer(parse_address(liar.addresses[0]))
             await asked.wait()
@@ -244,13 +258,13 @@ async def test_relayed_connections_are_not_relayed_again(tmp_path: Path) -> None
     world = build_council()
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, HALL) as hall,
-            home(tmp_path, ADA) as ada,
-            home(tmp_path, BEN, settings=HIDDEN) as ben,
+            run_node_of(tmp_path, HALL) as hall,
+            run_node_of(tmp_path, ADA) as ada,
+            run_node_of(tmp_path, BEN, settings=HIDDEN) as ben,
         ):
             for node in (hall, ada, ben):
-                await submit(node, everything(world))
-            await meet((ada, hall), (ben, hall))  # no one tells Ben Ada's address
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ada, hall), (ben, hall))  # no one tells Ben Ada's address
             await wait_for_peer(ada, BEN.node)
             assert ada.host.list_direct_peers() == {HALL.node}
             answer = await ask_relay(ada, keys_of(HALL).host_seed, encode(["through", BEN.node]))
@@ -262,8 +276,8 @@ async def test_relayed_connections_per_peer_are_limited(tmp_path: Path, monkeypa
     monkeypatch.setattr("node.p2p.relay._MAX_PER_PEER", 1)
     world = build_council()
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, open_host(HostSettings(ADA.node_seed)) as ada:
-            await submit(hall, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall, open_host(HostSettings(ADA.node_seed)) as ada:
+            await submit(hall, all_envelopes(world))
             taken = trio.Event()
 
             async def take(stream: Stream) -> None:
@@ -288,8 +302,8 @@ async def test_relayed_connections_per_peer_are_limited(tmp_path: Path, monkeypa
 async def test_peer_that_cannot_relay_is_asked_only_once(tmp_path: Path) -> None:
     world = build_council()
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA) as ada:
+            await submit(ada, all_envelopes(world))
             for _ in range(2):  # the peer may return with another program
                 async with open_host(HostSettings(BEN.node_seed)) as bare:
                     await bare.dial(ada.host.addresses[0])

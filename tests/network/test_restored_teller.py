@@ -16,12 +16,22 @@ from node.testing import QUICK, address, settled
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
 from tests.attacks.councils import new_tellers
-from tests.homes import PATIENCE, Home, Two, found_together, running
-from tests.small_councils import Person, Teller, World, carry
+from tests.homes import PATIENCE, Home, MemberPair, found_together, run_in_thread
+from tests.small_councils import Person, Teller, World, build_epoch_operation
 
-from .councils import GUARD, HALL, everything, hold_the_same, home, meet, people, say, submit
+from .councils import (
+    GUARD,
+    HALL,
+    all_envelopes,
+    connect_pairs,
+    make_people,
+    run_node_of,
+    submit,
+    wait_until_in_sync,
+    write_operation,
+)
 
-ADA, BEN = people(2)
+ADA, BEN = make_people(2)
 ASKING = replace(QUICK, recall=1e6, recall_most=1e6)
 """Intervals between a restored teller's attempts to reach other nodes. It never stops waiting for them.
 
@@ -46,13 +56,13 @@ def disguise_as_disk_image(folder: Path) -> None:
 
 async def copy_teller_then_sign(folder: Path, world: World) -> None:
     """Store the council on the teller's node and Ben's, copy the teller's folder, and let it sign one more epoch."""
-    async with home(folder, HALL) as hall, home(folder, BEN) as ben:
-        await submit(hall, everything(world))
-        await submit(ben, everything(world))
+    async with run_node_of(folder, HALL) as hall, run_node_of(folder, BEN) as ben:
+        await submit(hall, all_envelopes(world))
+        await submit(ben, all_envelopes(world))
     shutil.copytree(folder / HALL.name, folder / "copy")
-    async with home(folder, HALL) as hall, home(folder, BEN) as ben:
-        await meet((ben, hall))
-        await say(ben, BEN, world.council.id, "member.absent", {})
+    async with run_node_of(folder, HALL) as hall, run_node_of(folder, BEN) as ben:
+        await connect_pairs((ben, hall))
+        await write_operation(ben, BEN, world.council.id, "member.absent", {})
         await settled(ben, lambda: get_epoch_number(ben, world) == 2)
 
 
@@ -71,45 +81,45 @@ async def test_restored_teller_signs_nothing_before_it_has_its_latest_epochs(tmp
         restore_copy(tmp_path / "copy", tmp_path / HALL.name)
         if disk:
             disguise_as_disk_image(tmp_path / HALL.name)
-        async with home(tmp_path, HALL, pace=ASKING) as hall:
+        async with run_node_of(tmp_path, HALL, pace=ASKING) as hall:
             assert get_epoch_number(hall, world) == 1
-            await say(hall, ADA, council, "member.absent", {})
+            await write_operation(hall, ADA, council, "member.absent", {})
             await hall.teller.sign_due_operations(council)
             assert get_epoch_number(hall, world) == 1
             why = hall.teller.find_silence_reason(council, lambda node: "Ben" if node == BEN.node else "Ada")
             assert why is None if disk else "waits to hear from Ada or Ben" in (why or "")
-            async with home(tmp_path, BEN) as ben:
-                await meet((hall, ben))
+            async with run_node_of(tmp_path, BEN) as ben:
+                await connect_pairs((hall, ben))
                 await settled(ben, lambda: get_epoch_number(ben, world) == 3)
-                await hold_the_same(council, hall, ben)
+                await wait_until_in_sync(council, hall, ben)
             assert hall.teller.find_silence_reason(council) is None
 
 
-def create_homes(folder: Path) -> Two:
-    return Two(Home(folder / "ana"), Home(folder / "ben"))
+def create_homes(folder: Path) -> MemberPair:
+    return MemberPair(Home(folder / "ana"), Home(folder / "ben"))
 
 
 @pytest.mark.long
 def test_split_council_returns_to_one_branch(tmp_path: Path) -> None:
     """The teller has signed two histories of the council. It abandons the longer one, and continues with the other."""
     ana, ben = create_homes(tmp_path)
-    with running(ana.path), running(ben.path):
+    with run_in_thread(ana.path), run_in_thread(ben.path):
         ana.person("ana")
         ben.person("ben")
-        found_together(Two(ana, ben), "--min", "2")
+        found_together(MemberPair(ana, ben), "--min", "2")
     shutil.copytree(ana.path, tmp_path / "copy")
-    with running(ana.path) as one, running(ben.path):
+    with run_in_thread(ana.path) as one, run_in_thread(ben.path):
         ben.moot("node", "peers", "add", address(one.node))
         ben.sign("absent", "--wait", "--seconds", PATIENCE)
     restore_copy(tmp_path / "copy", ana.path)
     disguise_as_disk_image(ana.path)
-    with running(ana.path) as one:
+    with run_in_thread(ana.path) as one:
         # An older program keeps signing, and so does one whose members were offline for longer than it waits.
         ana.sign("absent", "--wait", "--seconds", PATIENCE)
         ana.sign("propose", "A song", "--text", "For everybody.")
         ana.sign("absent", "--back", "--wait", "--seconds", PATIENCE)
         assert ana.moot("council", "branch", "--rejoin").code == 1  # no other node has been reached yet
-        with running(ben.path) as other:
+        with run_in_thread(ben.path) as other:
             ben.moot("node", "peers", "add", address(one.node))
             council = next(iter(one.node.service.councils))
 
@@ -156,22 +166,22 @@ async def test_newer_copy_is_detected_although_its_existence_was_denied(tmp_path
     world.invite(keeper)
     council = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall:
-            await submit(hall, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall:
+            await submit(hall, all_envelopes(world))
         shutil.copytree(tmp_path / HALL.name, tmp_path / "copy")
         world.admit(BEN, keeper)
-        async with home(tmp_path, HALL) as hall, home(tmp_path, BEN) as ben:
-            await submit(hall, everything(world))
-            await submit(ben, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, BEN) as ben:
+            await submit(hall, all_envelopes(world))
+            await submit(ben, all_envelopes(world))
         restore_copy(tmp_path / "copy", tmp_path / HALL.name)
-        async with home(tmp_path, HALL) as hall:
+        async with run_node_of(tmp_path, HALL) as hall:
             assert hall.teller.find_possible_sources(council) == frozenset()
             hall.teller.confirm_no_newer_copy(council)
-            await say(hall, keeper, council, "member.absent", {})
+            await write_operation(hall, keeper, council, "member.absent", {})
             await settled(hall, lambda: get_epoch_number(hall, world) == 1)
             assert not hall.teller.has_running_copy(council)
-            async with home(tmp_path, BEN) as ben:
-                await meet((ben, hall))
+            async with run_node_of(tmp_path, BEN) as ben:
+                await connect_pairs((ben, hall))
                 await settled(hall, lambda: hall.teller.has_running_copy(council))
                 assert hall.teller.is_waiting_for_administrator(council)
                 (rival,) = {
@@ -179,7 +189,7 @@ async def test_newer_copy_is_detected_although_its_existence_was_denied(tmp_path
                 }.values()
                 hall.service.switch_branch(council, bytes.fromhex(rival.digest))
                 hall.teller.restart_on_branch(council)
-                await hold_the_same(council, hall, ben)
+                await wait_until_in_sync(council, hall, ben)
                 await settled(hall, lambda: not hall.teller.is_waiting_for_administrator(council))
 
 
@@ -195,25 +205,25 @@ async def test_copy_made_before_a_change_of_tellers_joins_the_council(tmp_path: 
     world.invite(keeper)
     council, mill = world.council.id, Teller(BEN.name)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall:
-            await submit(hall, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall:
+            await submit(hall, all_envelopes(world))
         shutil.copytree(tmp_path / HALL.name, tmp_path / "copy")
         world.admit(BEN, keeper)
         record = world.council.compose_replacement(new_tellers(world.council, mill))
         assert isinstance(record, ComposedEpoch)
         signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in (keeper, BEN)]
-        world.insert(carry(world.council, record, signed, keeper.device_seed()))
-        async with home(tmp_path, HALL) as hall, home(tmp_path, mill) as ben:
-            await submit(hall, everything(world))
-            await submit(ben, everything(world))
+        world.insert(build_epoch_operation(world.council, record, signed, keeper.device_seed()))
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, mill) as ben:
+            await submit(hall, all_envelopes(world))
+            await submit(ben, all_envelopes(world))
         restore_copy(tmp_path / "copy", tmp_path / HALL.name)
-        async with home(tmp_path, HALL) as hall:
+        async with run_node_of(tmp_path, HALL) as hall:
             if hasty:
                 hall.teller.confirm_no_newer_copy(council)
-                await say(hall, keeper, council, "member.absent", {})
+                await write_operation(hall, keeper, council, "member.absent", {})
                 await settled(hall, lambda: get_epoch_number(hall, world) == 1)
-            async with home(tmp_path, mill) as ben:
-                await meet((ben, hall))
+            async with run_node_of(tmp_path, mill) as ben:
+                await connect_pairs((ben, hall))
                 if hasty:
                     await settled(hall, lambda: hall.teller.has_running_copy(council))
                     hall.service.switch_branch(
@@ -221,7 +231,7 @@ async def test_copy_made_before_a_change_of_tellers_joins_the_council(tmp_path: 
                         bytes.fromhex(list_rival_epochs(hall.service, hall.service.get_council(council))[0].digest),
                     )
                     hall.teller.restart_on_branch(council)
-                await hold_the_same(council, hall, ben)
+                await wait_until_in_sync(council, hall, ben)
                 assert get_epoch_number(hall, world) >= 2
                 assert hall.teller.list_councils() == []
                 assert hall.teller.find_possible_sources(council) is None

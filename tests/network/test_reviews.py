@@ -15,26 +15,26 @@ from protocol.council.federation.reviews import list_open_questions
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id
 from tests.clocks import HASTE, Clock
-from tests.endorsing_federations import MORE_THAN_HALF, Assembly, hamlet
-from tests.federations import VALLEY, parent_of
+from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
+from tests.federations import VALLEY, found_parent
 
 from .councils import GUARD, council_at
-from .federations import answer, answered, ask, decide, halls
+from .federations import decide, decide_answer, list_answered_seats, open_endorsement, run_federation_nodes
 
 pytestmark = pytest.mark.trio
 
 
-def build_valley() -> Assembly:
+def build_valley() -> TieredWorld:
     """Return a federation with two communes and a coalition that reviews its texts.
 
     All of its operations are an hour old.
     """
-    below = [hamlet("mill"), hamlet("barn"), hamlet("civic")]
+    below = [found_commune("mill"), found_commune("barn"), found_commune("civic")]
     check = {"council": format_operation_id(below[2].id), "stay": 0, "questions": 1}
-    parent = parent_of(endorsement=MORE_THAN_HALF, check=check)
+    parent = found_parent(endorsement=MORE_THAN_HALF, check=check)
     for world in (parent, *(child.world for child in below)):
         world.clock = read_clock() - 3_600_000
-    return Assembly(parent, VALLEY, below)
+    return TieredWorld(parent, VALLEY, below)
 
 
 @pytest.mark.long
@@ -42,15 +42,15 @@ async def test_reviewed_text_waits_until_its_questions_are_answered(tmp_path: Pa
     above = build_valley()
     proposal, version = above.adopt()
     with trio.fail_after(HASTE * GUARD):
-        async with halls(tmp_path, above) as (hall, nodes), trio.open_nursery() as nursery:
+        async with run_federation_nodes(tmp_path, above) as (hall, nodes), trio.open_nursery() as nursery:
             council = council_at(hall, above.id)
             question = {"kind": "ask", "parent": above.id, "subject": version, "text": "Who pays?"}
             await decide(nodes[2], above.below[2], question)
             await settled(hall, lambda: list_open_questions(council.head, version) == ("Who pays?",))
-            ballot = await ask(hall, above, version)
+            ballot = await open_endorsement(hall, above, version)
             for index in range(2):
-                nursery.start_soon(answer, nodes[index], above.below[index], above, ballot, "yes")
-            await settled(hall, lambda: len(answered(council, ballot)) == 2)
+                nursery.start_soon(decide_answer, nodes[index], above.below[index], above, ballot, "yes")
+            await settled(hall, lambda: len(list_answered_seats(council, ballot)) == 2)
             with clock.hurrying():
                 await settled(hall, lambda: council.head.referred[proposal].endorsed)
             assert council.head.in_force(proposal) is None

@@ -17,7 +17,7 @@ import pytest
 import trio
 
 from node.hosting.privileges import become_user, is_room_user
-from tests.hosts import HostHome, put_council
+from tests.hosts import HostHome, host_council
 from tests.small_councils import World
 from tests.warm_moot.launcher import ROOT
 
@@ -116,8 +116,8 @@ def read_process_status(process: int) -> dict[str, str]:
 
 @pytest.mark.parametrize("user", [0, 12_345])
 def test_room_user_cannot_access_other_rooms_or_the_host(host: HostHome, user: int) -> None:
-    trio.run(put_council, host, MILL, World())
-    trio.run(put_council, host, LANE, World())
+    trio.run(host_council, host, MILL, World())
+    trio.run(host_council, host, LANE, World())
     (host.path / "settings.toml").chmod(0o644)
     for path in [host.path, *host.path.rglob("*")] if user else []:
         os.chown(path, user, user)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.two_computers import SECONDS, SPANS, WAIT, sits, until, valley_of
+from tests.two_computers import SECONDS, SPANS, WAIT, join_federation, start_two_computers, wait_until
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -31,7 +31,7 @@ def sum_amounts(answers: list[str]) -> list[list[int]]:
 
 @pytest.mark.exhaustive
 def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> None:
-    with valley_of(tmp_path) as valley:
+    with start_two_computers(tmp_path) as valley:
         valley.mandate("ben")
         for name in ANSWERS["hill"]:
             valley.above.person(name)
@@ -39,7 +39,7 @@ def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> 
         ticket = valley.sign("verano", "invite", "--json", "-c", "hill").json["ticket"]
         valley.sign("veradis", "join", ticket)
         valley.sign("verano", "admit", "veradis", "-c", "hill", *WAIT)
-        sits(valley, "hill", "valley", tmp_path, *ANSWERS["hill"])
+        join_federation(valley, "hill", "valley", tmp_path, *ANSWERS["hill"])
         valley.asks(*SEASON, runs="6h")
         for council, people in ANSWERS.items():
             first, *others = people
@@ -55,7 +55,7 @@ def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> 
         lower = valley.sign("ben", "ballot", "cast", "The season", "1; 1", "-c", "valley").out
         assert "no effect" in lower
         valley.sign("vera", "ballot", "cast", "The season", FARMER, "-c", "valley")
-        until(
+        wait_until(
             valley.above, lambda: all("which counts as its vote" in " ".join(one) for one in fetch_seat_votes(valley))
         )
         valley.clock.reach(

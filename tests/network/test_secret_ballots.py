@@ -28,7 +28,7 @@ from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.ballot_question import BallotQuestion, check_question, tally_votes
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format, get_choice_type
 from tests.clocks import Clock
-from tests.network.test_ballots import Hall, Street
+from tests.network.test_ballots import FourTellerWorld, NodeCluster
 from tests.secret_ballots import RULES as ALLOWED
 from tests.small_councils import Person, Teller, seed, small_charter
 
@@ -43,12 +43,12 @@ twenty ballots at once.
 """
 
 
-def build_council() -> Street:
+def build_council() -> FourTellerWorld:
     """Return a council of thirty people and three tellers, one of whom may be absent."""
     size = {"min": 1, "max": 50, "reason": "a test"}
     terms = {"notice": 0, "discussion": 0, "grace": 1, "extension": 2}
     charter = small_charter(tellers="3-absence", durations=terms, rules=ALLOWED, size=size)
-    world = Street(PEOPLE[0], charter, TELLERS)
+    world = FourTellerWorld(PEOPLE[0], charter, TELLERS)
     invitation = world.invite(PEOPLE[0], uses=len(PEOPLE) - 1)
     for person in PEOPLE[1:]:
         request = world.request(invitation, person)
@@ -59,8 +59,8 @@ def build_council() -> Street:
 
 
 @pytest.fixture
-def hall(tmp_path: Path, village_clock: Clock) -> Iterator[Hall]:
-    hall = Hall(tmp_path, build_council())
+def hall(tmp_path: Path, village_clock: Clock) -> Iterator[NodeCluster]:
+    hall = NodeCluster(tmp_path, build_council())
     try:
         for teller in TELLERS:
             hall.start(teller.name, NodeKeys(seed("node", teller.name), teller.seed))
@@ -108,7 +108,7 @@ def pick_random_choice(question: BallotQuestion, chance: Random) -> Any:
     return [[option] for option in picked]
 
 
-def vote(hall: Hall, ballot: str, question: BallotQuestion, chance: Random) -> list[Any]:
+def cast_random_votes(hall: NodeCluster, ballot: str, question: BallotQuestion, chance: Random) -> list[Any]:
     """Cast a random vote for everyone, encrypted as their own programs do; return these votes in order.
 
     hall: the running nodes of the council.
@@ -150,7 +150,7 @@ def vote(hall: Hall, ballot: str, question: BallotQuestion, chance: Random) -> l
 @pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
-def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: Hall, village_clock: Clock) -> None:
+def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: NodeCluster, village_clock: Clock) -> None:
     chance = Random("thirty voters")
     client = hall.homes["north"].client()
     hall.until("north", lambda: len(client.get(f"{hall.path}/secrecy", SecrecyAnswer).keys) == len(TELLERS))
@@ -164,7 +164,7 @@ def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: Hall, vil
         opening = {"question": msgspec.to_builtins(question), "title": 0, "deadline": deadline}
         opening["secret"] = [parse_operation_id(key) for key in keys]
         ballot = hall.say("north", PEOPLE[0], "ballot.open", opening, keys, f"By {rule.name}?")
-        votes[ballot] = (question, vote(hall, ballot, question, chance))
+        votes[ballot] = (question, cast_random_votes(hall, ballot, question, chance))
     assert now_ms() < deadline, "the votes took longer than planned"
 
     # The tellers begin to close, and one disappears before any vote is opened: two of three are enough.

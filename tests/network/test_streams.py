@@ -16,13 +16,24 @@ from node.transport import MAX_FRAME, Connected, FrameRejected, MessageTooLarge,
 from node.transport.connection import StreamChannel
 from node.transport.yamux import MuxedStream
 
-from .libp2p_hosts import ECHO, INTRUDER, ask, echo, hosts, intruder, pair, say, settings, until
+from .libp2p_hosts import (
+    ECHO,
+    INTRUDER,
+    connect_intruder,
+    echo,
+    host_settings,
+    request_echo,
+    run_host_pair,
+    run_hosts,
+    send_on_stream,
+    wait_for_peer_event,
+)
 
 pytestmark = pytest.mark.trio
 
 
 async def test_frames_of_any_size_are_received_completely() -> None:
-    async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
+    async with run_host_pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         for size in (0, 1, 3, 4, 65_523, 65_524, 65_525, 262_144, 1 << 20):
             frame = bytes([size % 251]) * size
             async with trio.open_nursery() as nursery:
@@ -36,7 +47,7 @@ async def test_finished_writer_can_still_read() -> None:
         assert await stream.receive(100) is None
         await stream.send(b"answer after the end of the question")
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/late/1", late)
         async with await client.open(server.peer, "/test/late/1") as stream:
             await stream.send(b"question")
@@ -56,7 +67,7 @@ async def test_reset_is_not_reported_as_a_normal_end() -> None:
         assert await stream.receive(100) == b"go on"
         await stream.reset()
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/break/1", break_off)
         async with await client.open(server.peer, "/test/break/1") as stream:
             assert await stream.receive(100) == b"first"
@@ -66,7 +77,7 @@ async def test_reset_is_not_reported_as_a_normal_end() -> None:
 
 
 async def test_lost_connection_is_reported_as_a_reset() -> None:
-    async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
+    async with run_host_pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         await stream.send(b"x")
         assert await stream.receive(100) == b"x"
         async with trio.open_nursery() as nursery:
@@ -86,11 +97,11 @@ async def test_an_end_within_a_frame_is_an_error() -> None:
             errors.append(error)
         done.set()
 
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         server.handle("/test/read/1", read)
         for part in (b"\0", b"\0\0\0\x05", b"\0\0\0\x05four"):
-            async with intruder(server) as muxer:
-                stream = await say(muxer, "/test/read/1", part)
+            async with connect_intruder(server) as muxer:
+                stream = await send_on_stream(muxer, "/test/read/1", part)
                 await stream.close()
                 await done.wait()
             done = trio.Event()
@@ -105,15 +116,15 @@ async def test_a_frame_over_the_limit_is_refused_before_it_is_read() -> None:
             await stream.receive(100)
         rejected.set()
 
-    async with hosts(settings(1)) as (server,):
+    async with run_hosts(host_settings(1)) as (server,):
         server.handle("/test/read/1", read)
-        async with intruder(server) as muxer:
-            await say(muxer, "/test/read/1", b"\xff\xff\xff\xff")
+        async with connect_intruder(server) as muxer:
+            await send_on_stream(muxer, "/test/read/1", b"\xff\xff\xff\xff")
             await rejected.wait()
 
 
 async def test_sending_an_oversized_frame_raises_and_keeps_the_stream_open() -> None:
-    async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
+    async with run_host_pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         with pytest.raises(MessageTooLarge):
             await stream.send(bytes(MAX_FRAME + 1))
         await stream.send(b"the stream goes on")
@@ -124,7 +135,7 @@ async def test_receive_times_out() -> None:
     async def silent(stream: Stream) -> None:
         await stream.receive(1, timeout=math.inf)
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/silent/1", silent)
         async with await client.open(server.peer, "/test/silent/1") as stream:
             with pytest.raises(StreamStalled, match="did not send in time"):
@@ -135,12 +146,12 @@ async def test_send_to_a_stalled_reader_times_out_and_other_streams_work() -> No
     async def unread(stream: Stream) -> None:
         await trio.sleep_forever()
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/unread/1", unread)
         async with await client.open(server.peer, "/test/unread/1") as stream:
             with pytest.raises(StreamStalled, match="does not take"):
                 await stream.send(bytes(4 << 20), timeout=0.1)
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
 
 
 async def wait_until_window_is_full(stream: Stream) -> None:
@@ -170,7 +181,7 @@ async def test_transfer_completes_after_the_reader_pauses(monkeypatch: pytest.Mo
             assert await stream.receive(1 << 20) == bytes(1 << 18)
         await stream.send(b"all")
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/slow/1", slow)
         async with await client.open(server.peer, "/test/slow/1") as stream, trio.open_nursery() as nursery:
 
@@ -190,7 +201,7 @@ async def test_waiting_writer_learns_that_the_peer_is_gone() -> None:
     async def unread(stream: Stream) -> None:
         await trio.sleep_forever()
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/unread/1", unread)
         async with await client.open(server.peer, "/test/unread/1") as stream, trio.open_nursery() as nursery:
 
@@ -213,7 +224,7 @@ async def test_slow_connection_gets_small_pieces(monkeypatch: pytest.MonkeyPatch
         mock_clock.jump(len(data) / 20_000)
         await write(self, data)
 
-    async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
+    async with run_host_pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         monkeypatch.setattr(MuxedStream, "write", slowly)
         await stream.send(bytes(1 << 16))
         assert max(sizes) <= 4096
@@ -228,7 +239,7 @@ async def test_waiting_writer_learns_of_a_reset() -> None:
         await stream.reset()
 
     go_on = trio.Event()
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/leave/1", leave)
         async with await client.open(server.peer, "/test/leave/1") as stream, trio.open_nursery() as nursery:
 
@@ -255,8 +266,8 @@ async def test_no_unnecessary_messages_are_sent(monkeypatch: pytest.MonkeyPatch,
             lengths.append(len(data))
         return encrypt(self, data)
 
-    async with pair() as (server, client):
-        await ask(client, server.peer)
+    async with run_host_pair() as (server, client):
+        await request_echo(client, server.peer)
         monkeypatch.setattr(NoiseTransportReadWriter, "encrypt", watched)
         stream = await client.open(server.peer, ECHO)
         assert len(lengths) == 5, "a stream begins with two headers, one question and two answers"
@@ -291,13 +302,13 @@ async def test_a_handler_that_raises_ends_its_stream_only(caplog: pytest.LogCapt
             nursery.start_soon(slow, stream)
 
     caplog.set_level(logging.DEBUG, "folkmoot")  # a kind of fault that was logged before is logged at this level
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         for number, handler in enumerate((broken, slow, several)):
             server.handle(f"/test/{number}/1", handler)
             with pytest.raises(StreamReset):
                 async with await client.open(server.peer, f"/test/{number}/1") as stream:
                     await stream.receive(100)
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
     assert sum("An error ended one task" in record.message for record in caplog.records) == 3
 
 
@@ -310,12 +321,12 @@ async def test_reset_by_a_peer_is_not_logged_as_an_error(caplog: pytest.LogCaptu
         finally:
             over.set()
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/listens/1", listens)
         async with await client.open(server.peer, "/test/listens/1") as stream:
             await stream.reset()
         await over.wait()
-        assert await ask(client, server.peer) == b"are you there?"
+        assert await request_echo(client, server.peer) == b"are you there?"
         # The library may complain afterwards about the side that disconnects first.
         assert [record for record in caplog.records if record.levelno >= logging.ERROR] == []
 
@@ -324,7 +335,7 @@ async def test_stream_is_reset_when_its_handler_times_out() -> None:
     async def for_ever(stream: Stream) -> None:
         await trio.sleep_forever()
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/ever/1", for_ever, timeout=0.01)
         async with await client.open(server.peer, "/test/ever/1") as stream:
             with pytest.raises(StreamReset):
@@ -342,7 +353,7 @@ async def test_a_handler_ends_when_its_peer_disconnects() -> None:
         finally:
             ended.set()
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/ever/1", for_ever)
         async with await client.open(server.peer, "/test/ever/1"):
             await begun.wait()
@@ -354,10 +365,10 @@ async def test_a_handler_that_returns_leaves_no_stream_behind() -> None:
     async def brief(stream: Stream) -> None:
         await stream.send(b"that is all")
 
-    async with hosts(settings(1, linger_timeout=0.01)) as (server,):
+    async with run_hosts(host_settings(1, linger_timeout=0.01)) as (server,):
         server.handle("/test/brief/1", brief)
-        async with intruder(server) as muxer:
-            stream = await say(muxer, "/test/brief/1")
+        async with connect_intruder(server) as muxer:
+            stream = await send_on_stream(muxer, "/test/brief/1")
             while b"that is all" not in await stream.read(1000):
                 pass  # the negotiation
             (link,) = server._connections._connections[INTRUDER]
@@ -369,18 +380,18 @@ async def test_last_message_of_a_handler_arrives_with_a_normal_end() -> None:
     async def brief(stream: Stream) -> None:
         await stream.send(bytes(200_000))
 
-    async with pair() as (server, client):
+    async with run_host_pair() as (server, client):
         server.handle("/test/brief/1", brief)
         async with await client.open(server.peer, "/test/brief/1") as stream:
             for _ in range(5):  # a connection keeps the order of data: by now everything has arrived
-                assert await ask(client, server.peer)
+                assert await request_echo(client, server.peer)
             assert await stream.receive(1 << 20) == bytes(200_000)
             assert await stream.receive(1 << 20) is None
             await stream.finish()
 
 
 async def test_streams_per_peer_are_limited() -> None:
-    async with pair(max_streams_per_peer=3) as (server, client):
+    async with run_host_pair(max_streams_per_peer=3) as (server, client):
         streams = [await client.open(server.peer, ECHO) for _ in range(3)]
         with pytest.raises(StreamReset):
             await client.open(server.peer, ECHO)
@@ -389,12 +400,12 @@ async def test_streams_per_peer_are_limited() -> None:
             assert await stream.receive(1) is None
         server.handle("/test/after/1", echo)
         for _ in range(10):  # the slots are free again
-            assert await ask(client, server.peer)
+            assert await request_echo(client, server.peer)
 
 
 async def test_opening_a_stream_to_a_frozen_peer_times_out() -> None:
     """In the unpatched libp2p library, opening a stream to such a peer takes forever."""
-    async with hosts(settings(1)) as (server,), intruder(server):
-        await until(server.events(), Connected, INTRUDER)
+    async with run_hosts(host_settings(1)) as (server,), connect_intruder(server):
+        await wait_for_peer_event(server.events(), Connected, INTRUDER)
         with pytest.raises(StreamStalled, match="did not open"):
             await server.open(INTRUDER, ECHO, timeout=0.05)

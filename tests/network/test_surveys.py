@@ -21,11 +21,11 @@ from protocol.council.council import Council
 from protocol.light_client.survey_sums import SumProof, build_survey_question
 from protocol.log.operation import Content
 from tests.clocks import HASTE, Clock
-from tests.endorsing_federations import Assembly, hamlet
-from tests.federations import VALLEY, parent_of
+from tests.endorsing_federations import TieredWorld, found_commune
+from tests.federations import VALLEY, found_parent
 
-from .councils import GUARD, council_at, say
-from .federations import OPEN_FOR, halls
+from .councils import GUARD, council_at, write_operation
+from .federations import OPEN_FOR, run_federation_nodes
 
 pytestmark = [pytest.mark.trio, pytest.mark.long]
 
@@ -33,17 +33,19 @@ STATEMENTS = ["The last bus waits for the train", "Bicycles ride free", "The bus
 PROGRAM = Path(__file__).parents[1] / "interop" / "villages.mjs"
 
 
-def build_valley(*people: int) -> Assembly:
+def build_valley(*people: int) -> TieredWorld:
     """Return a federation of villages with these numbers of people; all operations are an hour old."""
-    below = [hamlet(f"village {number}", count) for number, count in enumerate(people)]
+    below = [found_commune(f"village {number}", count) for number, count in enumerate(people)]
     few = ["at_least", 1, 12]  # so that the four people of the valley can let in twelve villages
-    parent = parent_of(size={"min": 1, "max": 50, "reason": "a test"}, thresholds={"admission": few, "adoption": few})
+    parent = found_parent(
+        size={"min": 1, "max": 50, "reason": "a test"}, thresholds={"admission": few, "adoption": few}
+    )
     for world in (parent, *(child.world for child in below)):
         world.clock = read_clock() - 3_600_000
-    return Assembly(parent, VALLEY, below)
+    return TieredWorld(parent, VALLEY, below)
 
 
-async def vote_at_home(index: int, node: Node, child: Assembly, above: Assembly, ask: bytes) -> None:
+async def vote_at_home(index: int, node: Node, child: TieredWorld, above: TieredWorld, ask: bytes) -> None:
     """Let a village vote on the survey `ask`, once its node has received it, and send the certified result.
 
     index: the village's number in the federation.
@@ -60,18 +62,20 @@ async def vote_at_home(index: int, node: Node, child: Assembly, above: Assembly,
         "deadline": read_clock() + OPEN_FOR,
     }
     terms["epoch"] = council.head.digest
-    ballot = await say(node, child.people[0], child.id, "ballot.open", terms, texts=(statements.title,))
+    ballot = await write_operation(node, child.people[0], child.id, "ballot.open", terms, texts=(statements.title,))
     await settled(node, lambda: council.box.ballots[ballot].accepted())
     for number, person in enumerate(child.people):
         choice = [2, (number + index) % 3, 2 * (number % (index + 2) == 0)]
-        await say(node, person, child.id, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, (ballot,))
+        await write_operation(
+            node, person, child.id, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, (ballot,)
+        )
     await settled(node, lambda: bool(council.box.ballots[ballot].certified))
     proof = build_proof(node.service, council, council.box.ballots[ballot], statements)
     assert (proof is None) == (len(child.people) < 5), "only larger villages publish their sums"
     if proof is not None:
         body = {"ask": ask, "seat": above.seats[index], **{name: at for at, name in enumerate(SumProof._fields)}}
         files = tuple(Content(b"", part) for part in proof)
-        await say(node, VALLEY[1], above.id, "survey.sum", body, (ask,), files=files)
+        await write_operation(node, VALLEY[1], above.id, "survey.sum", body, (ask,), files=files)
 
 
 def export_log(node: Node, council: Council, file: Path) -> None:
@@ -96,9 +100,9 @@ def compute_in_javascript(log: Path) -> list[dict[str, Any]]:
 async def test_all_nodes_compute_the_same_survey_result(tmp_path: Path, clock: Clock, people: tuple[int, ...]) -> None:
     above = build_valley(*people)
     with trio.fail_after(HASTE * GUARD * 2):
-        async with halls(tmp_path, above) as (hall, nodes):
+        async with run_federation_nodes(tmp_path, above) as (hall, nodes):
             body = {"title": 0, "statements": STATEMENTS, "until": read_clock() + 100 * OPEN_FOR}
-            ask = await say(hall, VALLEY[1], above.id, "survey.ask", body, texts=("What about the bus?",))
+            ask = await write_operation(hall, VALLEY[1], above.id, "survey.ask", body, texts=("What about the bus?",))
             with clock.hurrying():
                 async with trio.open_nursery() as nursery:
                     for index, (node, child) in enumerate(zip(nodes, above.below, strict=True)):

@@ -23,11 +23,22 @@ from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
 from tests.small_councils import Invitation, Person, Teller, World, small_charter
 
-from .councils import GUARD, HALL, council_at, everything, hold_the_same, home, meet, people, say, submit
+from .councils import (
+    GUARD,
+    HALL,
+    all_envelopes,
+    connect_pairs,
+    council_at,
+    make_people,
+    run_node_of,
+    submit,
+    wait_until_in_sync,
+    write_operation,
+)
 
 pytestmark = pytest.mark.trio
 
-ADA, BEN, CLEO = people(3)
+ADA, BEN, CLEO = make_people(3)
 
 
 FIRST_RULES = small_charter(rules=["folkmoot/1"])
@@ -47,11 +58,11 @@ async def test_a_fresh_node_gets_everything(tmp_path: Path) -> None:
     for n in range(30):
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{n}",))
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN) as ben:
+            await submit(ada, all_envelopes(world))
             await ben.service.fetch_council(world.council.id, [(ADA.node, ())])
-            await meet((ben, ada))
-            await hold_the_same(world.council.id, ada, ben, operations=len(world.said))
+            await connect_pairs((ben, ada))
+            await wait_until_in_sync(world.council.id, ada, ben, operations=len(world.said))
             assert [e.encode() for e in ben.service.list_envelopes(world.council.id)] == [
                 e.encode() for e in ada.service.list_envelopes(world.council.id)
             ]
@@ -61,29 +72,33 @@ async def test_nodes_sync_after_a_partition(tmp_path: Path) -> None:
     world = council_of(ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN) as ben:
             for node in (ada, ben):
-                await submit(node, everything(world))
+                await submit(node, all_envelopes(world))
             for n in range(40):
-                await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(f"Ada {n}",))
-                await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(f"Ben {n}",))
+                await write_operation(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(f"Ada {n}",))
+                await write_operation(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(f"Ben {n}",))
             assert council_at(ada, id).digest() != council_at(ben, id).digest()
-            await meet((ada, ben))
-            await hold_the_same(id, ada, ben, operations=len(world.said) + 80)
+            await connect_pairs((ada, ben))
+            await wait_until_in_sync(id, ada, ben, operations=len(world.said) + 80)
 
 
 async def test_new_operations_reach_all_connected_nodes(tmp_path: Path) -> None:
     world = council_of(ADA, BEN, CLEO)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben, home(tmp_path, CLEO) as cleo:
+        async with (
+            run_node_of(tmp_path, ADA) as ada,
+            run_node_of(tmp_path, BEN) as ben,
+            run_node_of(tmp_path, CLEO) as cleo,
+        ):
             for node in (ada, ben, cleo):
-                await submit(node, everything(world))
-            await meet((ada, ben), (cleo, ben))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ada, ben), (cleo, ben))
             before = len(council_at(ada, id))
             for n in range(5):
-                await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(f"{n}",))
-                await hold_the_same(id, ada, ben, cleo, operations=before + n + 1)
+                await write_operation(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(f"{n}",))
+                await wait_until_in_sync(id, ada, ben, cleo, operations=before + n + 1)
 
 
 async def test_large_attachment_is_fetched_after_its_operation(tmp_path: Path) -> None:
@@ -91,11 +106,11 @@ async def test_large_attachment_is_fetched_after_its_operation(tmp_path: Path) -
     id = world.council.id
     plan = Content(b"s" * 16, bytes(range(256)) * 4000)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN) as ben:
             for node in (ada, ben):
-                await submit(node, everything(world))
-            await meet((ben, ada))
-            operation = await say(
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ben, ada))
+            operation = await write_operation(
                 ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("the plan",), files=(plan,)
             )
             await settled(ben, lambda: ben.service.find_attachment(id, operation, 1) == plan)
@@ -106,15 +121,17 @@ async def test_erased_content_is_deleted_on_every_node(tmp_path: Path) -> None:
     world = council_of(ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN) as ben:
             for node in (ada, ben):
-                await submit(node, everything(world))
-            await meet((ben, ada))
-            comment = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("in anger",))
-            await hold_the_same(id, ada, ben)
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ben, ada))
+            comment = await write_operation(
+                ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("in anger",)
+            )
+            await wait_until_in_sync(id, ada, ben)
             assert ben.service.find_attachment(id, comment, 0) is not None
-            await say(ada, ADA, id, "talk.erase", {"operation": comment, "attachments": [0]}, (comment,))
-            await hold_the_same(id, ada, ben)
+            await write_operation(ada, ADA, id, "talk.erase", {"operation": comment, "attachments": [0]}, (comment,))
+            await wait_until_in_sync(id, ada, ben)
             assert ben.service.find_attachment(id, comment, 0) is None
 
 
@@ -123,7 +140,7 @@ async def test_a_founding_operation_reaches_its_teller_which_returns_the_epochs(
     world = World(founder=ADA)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, HALL) as hall:
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, HALL) as hall:
 
             async def crowded(stream: Stream) -> None:
                 hall.host.handle(JOIN_PROTOCOL, hall.syncer._receive)
@@ -131,11 +148,11 @@ async def test_a_founding_operation_reaches_its_teller_which_returns_the_epochs(
                 await stream.send(encode_frame(CROWDED))
 
             hall.host.handle(JOIN_PROTOCOL, crowded)
-            await meet((ada, hall))
-            await submit(ada, everything(world))
-            await hold_the_same(id, ada, hall, operations=1)
-            await say(ada, ADA, id, "member.absent", {})
-            await hold_the_same(id, ada, hall, operations=3)
+            await connect_pairs((ada, hall))
+            await submit(ada, all_envelopes(world))
+            await wait_until_in_sync(id, ada, hall, operations=1)
+            await write_operation(ada, ADA, id, "member.absent", {})
+            await wait_until_in_sync(id, ada, hall, operations=3)
             assert council_at(ada, id).head.number == 1
 
 
@@ -143,14 +160,14 @@ async def test_node_that_is_not_on_the_roll_gets_nothing(tmp_path: Path) -> None
     world = council_of(ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, CLEO) as stranger:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, CLEO) as stranger:
+            await submit(ada, all_envelopes(world))
             for council in (id, b"x" * 32):
                 await stranger.service.fetch_council(council, [(ADA.node, ())])
-            await meet((stranger, ada))
+            await connect_pairs((stranger, ada))
             # An existing council looks like an unknown one.
-            assert await refused(stranger, ADA.node, id) == "closed"
-            assert await refused(stranger, ADA.node, b"x" * 32) == "closed"
+            assert await get_refusal_rule(stranger, ADA.node, id) == "closed"
+            assert await get_refusal_rule(stranger, ADA.node, b"x" * 32) == "closed"
             assert id not in stranger.service.councils
             # Ada's node records which rules a stranger's program supports, since the stranger may join one day.
             rules = tuple(sorted(KNOWN_RULES))
@@ -162,7 +179,7 @@ async def test_node_that_is_not_on_the_roll_gets_nothing(tmp_path: Path) -> None
             )
 
 
-async def refused(node: Node, peer: bytes, council: bytes) -> str | None:
+async def get_refusal_rule(node: Node, peer: bytes, council: bytes) -> str | None:
     """Ask a peer for a council's operations; return the rule with which it refuses that, or None if it does not."""
     async with await node.host.open(peer, SYNC_PROTOCOL) as stream:
         report = await SyncInitiator(node.service, stream).run(council)
@@ -174,21 +191,27 @@ async def test_removed_member_gets_no_later_operations(tmp_path: Path) -> None:
     id = world.council.id
     cleo_membership = world.council.head.persons()[CLEO.key]
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, ADA) as ada, home(tmp_path, CLEO) as cleo:
+        async with (
+            run_node_of(tmp_path, HALL) as hall,
+            run_node_of(tmp_path, ADA) as ada,
+            run_node_of(tmp_path, CLEO) as cleo,
+        ):
             for node in (hall, ada, cleo):
-                await submit(node, everything(world))
-            await meet((ada, hall), (cleo, hall), (cleo, ada))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ada, hall), (cleo, hall), (cleo, ada))
             effect = {"kind": "remove", "membership": cleo_membership}
-            motion = await say(ada, ADA, id, "motion.move", {"effect": effect})
+            motion = await write_operation(ada, ADA, id, "motion.move", {"effect": effect})
             await settled(hall, lambda: motion in council_at(hall, id))
-            await say(hall, BEN, id, "motion.assent", {"motion": motion}, (motion,))
+            await write_operation(hall, BEN, id, "motion.assent", {"motion": motion}, (motion,))
             # Her own node receives the removal, but none of the operations written afterwards.
             for node in (ada, cleo):
                 await settled(node, partial(is_off, node, id, CLEO))
-            comment = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
-            await hold_the_same(id, ada, hall)
+            comment = await write_operation(
+                ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",)
+            )
+            await wait_until_in_sync(id, ada, hall)
             for peer in (ADA.node, HALL.node):
-                assert await refused(cleo, peer, id) == "closed"
+                assert await get_refusal_rule(cleo, peer, id) == "closed"
             assert len(council_at(cleo, id)) == len(world.said) + 3
             assert comment not in council_at(cleo, id)
 
@@ -196,7 +219,7 @@ async def test_removed_member_gets_no_later_operations(tmp_path: Path) -> None:
 async def test_removed_member_gets_the_removal_even_after_later_epochs(tmp_path: Path) -> None:
     """The teller's node receives both signed changes at once, and no other node is connected to hers."""
     world = council_of(ADA, BEN, charter=FIRST_RULES)
-    id, before = world.council.id, everything(world)
+    id, before = world.council.id, all_envelopes(world)
     world.move(ADA, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
     assert world.epoch() is not None
     log_length = len(world.said)
@@ -204,17 +227,20 @@ async def test_removed_member_gets_the_removal_even_after_later_epochs(tmp_path:
     assert world.epoch() is not None
     no_polling = replace(QUICK, every=1e9)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL, pace=no_polling) as hall, home(tmp_path, BEN, pace=no_polling) as ben:
+        async with (
+            run_node_of(tmp_path, HALL, pace=no_polling) as hall,
+            run_node_of(tmp_path, BEN, pace=no_polling) as ben,
+        ):
             for node in (hall, ben):
                 await submit(node, before)
-            await meet((ben, hall))
+            await connect_pairs((ben, hall))
             while not (
                 hall.gossip._peer_queues
                 and HALL.node in ben.syncer._peers
                 and id in ben.syncer._peers[HALL.node].shared_epochs
             ):
                 await trio.lowlevel.checkpoint()
-            await submit(hall, everything(world))
+            await submit(hall, all_envelopes(world))
             await settled(ben, partial(is_off, ben, id, BEN))
             assert len(council_at(ben, id)) == log_length
 
@@ -228,54 +254,54 @@ async def test_member_who_left_while_offline_gets_the_departure_and_nothing_late
     world = council_of(ADA, BEN, CLEO)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, ADA) as ada:
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, ADA) as ada:
             for node in (hall, ada):
-                await submit(node, everything(world))
-            await meet((ada, hall))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ada, hall))
             effect = {"kind": "remove", "membership": world.council.head.persons()[CLEO.key]}
-            motion = await say(hall, ADA, id, "motion.move", {"effect": effect})
-            await say(hall, BEN, id, "motion.assent", {"motion": motion}, (motion,))
+            motion = await write_operation(hall, ADA, id, "motion.move", {"effect": effect})
+            await write_operation(hall, BEN, id, "motion.assent", {"motion": motion}, (motion,))
             await settled(ada, partial(is_off, ada, id, CLEO))
-            await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
-            await say(ada, ADA, id, "member.absent", {})
+            await write_operation(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
+            await write_operation(ada, ADA, id, "member.absent", {})
             await settled(ada, lambda: council_at(ada, id).head.number == 4)
-            async with home(tmp_path, CLEO) as cleo:
-                await submit(cleo, everything(world))
-                await meet((cleo, ada))
+            async with run_node_of(tmp_path, CLEO) as cleo:
+                await submit(cleo, all_envelopes(world))
+                await connect_pairs((cleo, ada))
                 await settled(cleo, partial(is_off, cleo, id, CLEO))
                 assert council_at(cleo, id).head.number == 3
                 assert len(council_at(cleo, id)) == len(world.said) + 3
-                assert await refused(cleo, ADA.node, id) == "closed"
+                assert await get_refusal_rule(cleo, ADA.node, id) == "closed"
                 assert len(council_at(cleo, id)) == len(world.said) + 3
 
 
 async def test_stranger_who_names_an_epoch_learns_nothing(tmp_path: Path) -> None:
     """A stranger knows the id of a signed state of the council from an exported log, but that does not give her access."""
     world = council_of(ADA, BEN)
-    early = everything(world)
+    early = all_envelopes(world)
     world.admit(CLEO, ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, Person("Eve")) as eve:
-            await submit(ada, everything(world))
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, Person("Eve")) as eve:
+            await submit(ada, all_envelopes(world))
             await submit(eve, early)
-            await meet((eve, ada))
-            assert await refused(eve, ADA.node, id) == "closed"
+            await connect_pairs((eve, ada))
+            assert await get_refusal_rule(eve, ADA.node, id) == "closed"
             assert len(council_at(eve, id)) == len(early)
 
 
 async def test_a_new_member_sends_the_epoch_that_lists_her(tmp_path: Path) -> None:
     """Cleo was admitted while Ben was offline. His node treats her as a member once hers has sent it that epoch."""
     world = council_of(ADA, BEN)
-    before = everything(world)
+    before = all_envelopes(world)
     world.admit(CLEO, ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, BEN) as ben, home(tmp_path, CLEO) as cleo:
+        async with run_node_of(tmp_path, BEN) as ben, run_node_of(tmp_path, CLEO) as cleo:
             await submit(ben, before)
-            await submit(cleo, everything(world))
-            await meet((cleo, ben))
-            await hold_the_same(id, ben, cleo, operations=len(world.said))
+            await submit(cleo, all_envelopes(world))
+            await connect_pairs((cleo, ben))
+            await wait_until_in_sync(id, ben, cleo, operations=len(world.said))
             assert CLEO.node in council_at(ben, id).head.entitled()
 
 
@@ -305,17 +331,21 @@ async def test_applicant_with_a_ticket_is_admitted_and_gets_the_log(tmp_path: Pa
     request = request_of(BEN, world, world.invite(ADA))
     id, request_id = world.council.id, request.operation.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, BEN, pace=no_polling) as ben:
-            await submit(hall, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, BEN, pace=no_polling) as ben:
+            await submit(hall, all_envelopes(world))
             await ben.service.request_join(
                 request.encode(), [(HALL.node, tuple(hall.peer_connections.list_own_addresses()))]
             )
             await settled(hall, lambda: request_id in council_at(hall, id))
             assert id not in ben.service.councils
-            await say(hall, ADA, id, "motion.move", {"effect": {"kind": "admit", "request": request_id}}, (request_id,))
-            await hold_the_same(id, hall, ben)
+            await write_operation(
+                hall, ADA, id, "motion.move", {"effect": {"kind": "admit", "request": request_id}}, (request_id,)
+            )
+            await wait_until_in_sync(id, hall, ben)
             assert [pending.state for pending in ben.service.list_pending_joins()] == ["admitted"]
-            comment = await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",))
+            comment = await write_operation(
+                ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",)
+            )
             await settled(hall, lambda: comment in council_at(hall, id))
 
 
@@ -323,8 +353,8 @@ async def test_request_signed_with_the_wrong_key_is_refused(tmp_path: Path) -> N
     world = World(founder=ADA)
     wrong = request_of(BEN, world, world.invite(ADA), seed=b"w" * 32)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, BEN) as ben:
-            await submit(hall, everything(world))
+        async with run_node_of(tmp_path, HALL) as hall, run_node_of(tmp_path, BEN) as ben:
+            await submit(hall, all_envelopes(world))
             await ben.service.request_join(
                 wrong.encode(), [(HALL.node, tuple(hall.peer_connections.list_own_addresses()))]
             )
@@ -337,16 +367,18 @@ async def test_a_node_that_stopped_catches_up(tmp_path: Path) -> None:
     world = council_of(ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada:
-            await submit(ada, everything(world))
-            async with home(tmp_path, BEN) as ben:
-                await submit(ben, everything(world))
-                await meet((ben, ada))
-            comment = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("meanwhile",))
-            async with home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, ADA) as ada:
+            await submit(ada, all_envelopes(world))
+            async with run_node_of(tmp_path, BEN) as ben:
+                await submit(ben, all_envelopes(world))
+                await connect_pairs((ben, ada))
+            comment = await write_operation(
+                ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("meanwhile",)
+            )
+            async with run_node_of(tmp_path, BEN) as ben:
                 # No one tells it Ada's address again: it has stored it.
                 await settled(ben, lambda: comment in council_at(ben, id))
-                outcomes = await ben.service.submit(everything(world))
+                outcomes = await ben.service.submit(all_envelopes(world))
                 assert not any(isinstance(outcome, Accepted) for outcome in outcomes)
 
 
@@ -354,18 +386,18 @@ async def test_blocking_splits_the_network_and_unblocking_heals_it(tmp_path: Pat
     world = council_of(ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN) as ben:
             for node in (ada, ben):
-                await submit(node, everything(world))
-            await meet((ben, ada))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ben, ada))
             ada.peer_connections.block_peer(BEN.node, None, "a test")
             await connected(ada)
             await connected(ben)
-            await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("alone",))
-            await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("alone too",))
+            await write_operation(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("alone",))
+            await write_operation(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("alone too",))
             assert council_at(ada, id).digest() != council_at(ben, id).digest()
             ada.peer_connections.unblock_peer(BEN.node)
-            await hold_the_same(id, ada, ben, operations=len(world.said) + 2)
+            await wait_until_in_sync(id, ada, ben, operations=len(world.said) + 2)
 
 
 async def test_branches_exchange_proofs_and_stay_separate_until_one_switches(tmp_path: Path) -> None:
@@ -389,10 +421,13 @@ async def test_branches_exchange_proofs_and_stay_separate_until_one_switches(tmp
     assert ours.council.head.digest != theirs.council.head.digest
     with trio.fail_after(GUARD):
         no_polling = replace(QUICK, every=1e9)
-        async with home(tmp_path, ADA, pace=no_polling) as ada, home(tmp_path, BEN, pace=no_polling) as ben:
-            await submit(ada, everything(ours))
-            await submit(ben, everything(theirs))
-            await meet((ada, ben))
+        async with (
+            run_node_of(tmp_path, ADA, pace=no_polling) as ada,
+            run_node_of(tmp_path, BEN, pace=no_polling) as ben,
+        ):
+            await submit(ada, all_envelopes(ours))
+            await submit(ben, all_envelopes(theirs))
+            await connect_pairs((ada, ben))
             for one, other, world in ((ada, BEN, ours), (ben, ADA, theirs)):
                 report = await one.syncer.sync_now(other.node, id)
                 assert report is not None
@@ -410,7 +445,7 @@ async def test_branches_exchange_proofs_and_stay_separate_until_one_switches(tmp
             ben.syncer._listed_peers[id] = {ADA.node}  # as after any epoch: he lists her already
             ben.service.switch_branch(id, ours.council.head.digest)
             ben.teller.restart_on_branch(id)
-            await hold_the_same(id, ada, ben)
+            await wait_until_in_sync(id, ada, ben)
             assert ours.said[-1].operation.id in council_at(ben, id)
 
 
@@ -421,13 +456,13 @@ async def test_quiet_peers_are_asked_less_and_less_often(tmp_path: Path) -> None
     slow = RetryIntervals(every=3600)
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, ADA, pace=slow) as ada,
-            home(tmp_path, HALL, pace=slow) as hall,
-            home(tmp_path, tellers[1], pace=slow) as school,
+            run_node_of(tmp_path, ADA, pace=slow) as ada,
+            run_node_of(tmp_path, HALL, pace=slow) as hall,
+            run_node_of(tmp_path, tellers[1], pace=slow) as school,
         ):
             for node in (ada, hall, school):
-                await submit(node, everything(world))
-            await meet((ada, hall), (school, hall))
+                await submit(node, all_envelopes(world))
+            await connect_pairs((ada, hall), (school, hall))
 
             def rounds(node: Node, *peers: Node) -> list[int]:
                 """Return those of the next twenty rounds in which these nodes are asked."""
@@ -437,9 +472,11 @@ async def test_quiet_peers_are_asked_less_and_less_often(tmp_path: Path) -> None
             while len(ada.syncer._peers) < 1 or len(hall.syncer._peers) < 2:
                 await trio.lowlevel.checkpoint()
             assert rounds(ada, hall) == [1, 2, 4, 8, 16]
-            await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Is anybody there?",))
+            await write_operation(
+                ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Is anybody there?",)
+            )
             assert rounds(ada, hall) == [1, 2, 4, 8, 16]
-            await hold_the_same(id, ada, hall)
+            await wait_until_in_sync(id, ada, hall)
             assert rounds(hall, ada, school) == [1, 2, 4, 8, 16]
             hall.syncer._quiet_rounds.clear()
             assert rounds(hall, school) == [number for number in range(1, 21) if number not in (1, 2, 4, 8, 16)]
@@ -451,15 +488,15 @@ async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(t
     A program that does not support a council's new rules does the same.
     """
     world = council_of(ADA, BEN)
-    id, before = world.council.id, everything(world)
+    id, before = world.council.id, all_envelopes(world)
     first = world.proposal(ADA)
     world.proposal(ADA)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA) as ada, home(tmp_path, BEN) as ben:
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN) as ben:
             await submit(ben, before)
-            await submit(ada, everything(world))
+            await submit(ada, all_envelopes(world))
             ben.service._failed_operations[first] = Rejected(first, Refusal("mistake", "it is left out"))
-            await meet((ada, ben))
+            await connect_pairs((ada, ben))
             while BEN.node not in ada.syncer._peers or ADA.node not in ben.syncer._peers:
                 await trio.lowlevel.checkpoint()
             ada.syncer._peers[BEN.node].scope.cancel()
@@ -468,7 +505,7 @@ async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(t
             await ben.syncer.sync_now(ADA.node, id)
             for proposal in (None, world.proposal(ADA)):
                 if proposal is not None:
-                    await submit(ada, everything(world)[-1:])
+                    await submit(ada, all_envelopes(world)[-1:])
                 await trio.testing.wait_all_tasks_blocked(0.01)
                 syncs = 0
                 while syncs == 0 or peer_state.due:
@@ -481,7 +518,7 @@ async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(t
                     assert syncs <= 2, "once more, since it may have come there during the first question"
             ben.service._failed_operations.clear()
             await ben.syncer.sync_now(ADA.node, id)
-            await hold_the_same(id, ada, ben)
+            await wait_until_in_sync(id, ada, ben)
 
 
 async def test_operations_written_during_a_comparison_are_requested_afterwards(
@@ -492,13 +529,16 @@ async def test_operations_written_during_a_comparison_are_requested_afterwards(
     This happens with GossipSub, which leaves out large operations.
     """
     world = council_of(ADA, BEN)
-    id, before = world.council.id, everything(world)
+    id, before = world.council.id, all_envelopes(world)
     no_polling = replace(QUICK, every=1e9)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA, pace=no_polling) as ada, home(tmp_path, BEN, pace=no_polling) as ben:
+        async with (
+            run_node_of(tmp_path, ADA, pace=no_polling) as ada,
+            run_node_of(tmp_path, BEN, pace=no_polling) as ben,
+        ):
             for node in (ada, ben):
                 await submit(node, before)
-            await meet((ben, ada))
+            await connect_pairs((ben, ada))
             while ADA.node not in ben.syncer._peers or id not in ben.syncer._peers[ADA.node].shared_epochs:
                 await trio.lowlevel.checkpoint()
 
@@ -508,10 +548,10 @@ async def test_operations_written_during_a_comparison_are_requested_afterwards(
                 ada.gossip._peer_queues.clear()
                 for _ in range(2):
                     world.proposal(ADA)
-                await submit(ada, everything(world))
-                await ben.service.submit(everything(world)[-1:], ADA.node)
+                await submit(ada, all_envelopes(world))
+                await ben.service.submit(all_envelopes(world)[-1:], ADA.node)
                 await asking._fetch_contents(rest)
 
             monkeypatch.setattr(SyncInitiator, "_fetch_contents", go_on)
             await ben.syncer.sync_now(ADA.node, id)
-            await hold_the_same(id, ada, ben)
+            await wait_until_in_sync(id, ada, ben)

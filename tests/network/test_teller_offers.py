@@ -3,11 +3,11 @@
 from pathlib import Path
 
 from node.testing import address
-from tests.homes import PATIENCE, running
+from tests.homes import PATIENCE, run_in_thread
 
 
 def test_offered_teller_fetches_the_log_once_it_is_chosen(tmp_path: Path) -> None:
-    with running(tmp_path / "hall") as hall, running(tmp_path / "other") as other:
+    with run_in_thread(tmp_path / "hall") as hall, run_in_thread(tmp_path / "other") as other:
         home, offering = hall.home, other.home
         home.person("ana")
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")

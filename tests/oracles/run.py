@@ -41,7 +41,7 @@ from protocol.counting.stv import stv_scottish  # noqa: E402
 Case = dict[str, Any]
 
 
-def environment() -> Path:
+def prepare_environment() -> Path:
     """Return the path of a Python that has the other libraries, after installing them if necessary."""
     python = HOME / "bin" / "python"
     ready = HOME / "ready"
@@ -54,7 +54,7 @@ def environment() -> Path:
     return python
 
 
-def cases(number: int) -> Iterator[Case]:
+def generate_cases(number: int) -> Iterator[Case]:
     """Yield random elections of every kind, which are the same each time. number: how many of each kind."""
     chance = Random("folkmoot")
     for index in range(number):
@@ -94,7 +94,7 @@ def generate_ranked_case(chance: Random, *, strict: bool, complete: bool) -> Cas
     }
 
 
-def outcomes(result: Result[Any]) -> list[list[int]]:
+def list_outcomes(result: Result[Any]) -> list[list[int]]:
     if result.ties is None:
         return [sorted(result.elected)]
     return [list(outcome) for outcome in result.ties.outcomes]
@@ -119,16 +119,16 @@ def compare(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bool]]:
     elif case["kind"] == "approved":
         ballots = tuple((1, frozenset(approved)) for approved in case["ballots"])
         approvals = ApprovalElection(names, ballots, case["seats"])
-        yield "approval/1", outcomes(approval(approvals, all_ties=True)) == theirs["approval/1"]
+        yield "approval/1", list_outcomes(approval(approvals, all_ties=True)) == theirs["approval/1"]
         shares = equal_shares_cardinality(convert_to_budget(approvals), all_ties=True)
-        yield "equal-shares-cardinality/1 (committees)", outcomes(shares) == theirs["equal-shares-cardinality/1"]
+        yield "equal-shares-cardinality/1 (committees)", list_outcomes(shares) == theirs["equal-shares-cardinality/1"]
     else:
         projects = tuple(Project(str(number), cost) for number, cost in enumerate(case["costs"]))
         voters = tuple((1, tuple((project, 1) for project in approved)) for approved in case["ballots"])
         budget = BudgetElection(projects, case["budget"], voters)
         for rule in (equal_shares_cost, equal_shares_cardinality):
             result = rule(budget, all_ties=True)
-            yield f"{result.rule} (budgets)", outcomes(result) == theirs[result.rule]
+            yield f"{result.rule} (budgets)", list_outcomes(result) == theirs[result.rule]
 
 
 def compare_ranked(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bool]]:
@@ -138,7 +138,7 @@ def compare_ranked(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bo
     for rule in (schulze_margins, schulze_winning):
         result = rule(election)
         yield result.rule, list(result.ranking[0]) == theirs[result.rule]
-    winners = {outcome[0] for outcome in outcomes(instant_run_off(election, all_ties=True))}
+    winners = {outcome[0] for outcome in list_outcomes(instant_run_off(election, all_ties=True))}
     yield "irv/1", winners <= set(theirs["irv/1"])
     if case["strict"]:
         elected = stv_scottish(RankedElection(names, ballots, case["seats"]))
@@ -147,8 +147,8 @@ def compare_ranked(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bo
 
 
 def main(number: int) -> int:
-    python = environment()
-    drawn = list(cases(number))
+    python = prepare_environment()
+    drawn = list(generate_cases(number))
     process = subprocess.run(
         [python, Path(__file__).with_name("other_libraries.py")],
         input=json.dumps(drawn),

@@ -9,7 +9,7 @@ import sys
 
 from playwright.sync_api import expect, sync_playwright
 
-from tests.pages.halls import PATIENCE, Phones, barriers, chromium, looks
+from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium, open_pending_item
 
 URL = "http://localhost:4749"
 
@@ -48,7 +48,7 @@ def decide(phones: Phones) -> None:
     ana.get_by_role("button", name="Propose something to do").click()
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     others[0].goto(URL)
-    looks(others[0])
+    open_pending_item(others[0])
     others[0].get_by_role("radio", name="Yes, I agree").check()
     others[0].get_by_role("button", name="Send").first.click()
     expect(ana.get_by_text("We decided this")).to_be_visible()
@@ -59,7 +59,7 @@ def take(phones: Phones, file: str) -> None:
     ana = phones.new()
     ana.goto(f"{URL}/keeper")
     expect(ana.get_by_text("It stores the records of Mill Street.")).to_be_visible()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     with ana.expect_download() as download:
         ana.get_by_role("button", name="Make a backup").click()
     download.value.save_as(file)
@@ -71,7 +71,7 @@ def bring(phones: Phones, file: str) -> None:
     ana = phones.new()
     ana.goto(URL)
     ana.get_by_role("link", name="I have a backup").click()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     ana.get_by_label("The backup").set_input_files(
         {"name": "holiday.jpg", "mimeType": "image/jpeg", "buffer": b"no copy" * 999}
     )
@@ -87,10 +87,10 @@ def full(phones: Phones) -> None:
     ana = phones.new(locale="de")
     ana.goto(URL)
     expect(ana.get_by_text("Die Festplatte ist voll.")).to_be_visible()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
 
 
 if __name__ == "__main__":
     expect.set_options(timeout=PATIENCE)
-    with sync_playwright() as playwright, Phones(chromium(playwright), URL) as those:
+    with sync_playwright() as playwright, Phones(launch_chromium(playwright), URL) as those:
         {"decide": decide, "take": take, "bring": bring, "full": full}[sys.argv[1]](those, *sys.argv[2:])

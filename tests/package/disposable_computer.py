@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 
-from tests.child_processes import child
+from tests.child_processes import run_child
 
-__all__ = ["Computer", "computer"]
+__all__ = ["Computer", "create_computer"]
 
 ROOT = Path(__file__).parents[2]
 _SETUP_SCRIPT = """
@@ -78,7 +78,7 @@ class Computer:
 
 
 @contextlib.contextmanager
-def computer(folder: Path, system: Path | None = None) -> Iterator[Computer]:
+def create_computer(folder: Path, system: Path | None = None) -> Iterator[Computer]:
     """Create an isolated copy of this computer until the block ends, which can read `folder`. This needs root.
 
     system: the folder of another system, in which the package is installed.
@@ -97,7 +97,7 @@ def computer(folder: Path, system: Path | None = None) -> Iterator[Computer]:
     script = _SETUP_SCRIPT % (shlex.quote(sys.executable), "" if system is None else _OTHER_SYSTEM_SCRIPT % system)
     shared = [] if system is None else [str(path) for path in (ROOT, folder) if str(path) not in disks]
     command = [*unshare, "sh", "-c", script, str(folder / "copy"), *disks, *shared]
-    with child(command, stdout=subprocess.PIPE) as process:
+    with run_child(command, stdout=subprocess.PIPE) as process:
         try:
             assert process.stdout is not None
             assert process.stdout.readline() == "there\n"

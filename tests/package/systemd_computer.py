@@ -19,7 +19,7 @@ from typing import TypeVar
 
 import pytest
 
-from tests.child_processes import child
+from tests.child_processes import run_child
 
 __all__ = ["SystemdComputer"]
 
@@ -69,7 +69,7 @@ class SystemdComputer:
         start = [*unshare, "--propagation=private", "sh", "-c", _START_SCRIPT, self._folder, self._system]
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as started:
             started.bind(str(notify_path))
-            with child(["sh", "-c", _ENTER_GROUP, "sh", self._group, *start]) as process:
+            with run_child(["sh", "-c", _ENTER_GROUP, "sh", self._group, *start]) as process:
                 ended = os.pidfd_open(process.pid)
                 while ended not in (readable := select.select([started, ended], [], [])[0]):
                     if b"READY=1" in started.recv(4096):

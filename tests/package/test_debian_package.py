@@ -17,8 +17,8 @@ import pytest
 
 from node.demo.hosted_phone import HostedPhone
 from node.demo.people import Neighbour
-from tests.child_processes import child
-from tests.package.disposable_computer import ROOT, Computer, computer
+from tests.child_processes import run_child
+from tests.package.disposable_computer import ROOT, Computer, create_computer
 from tests.package.systemd_computer import SystemdComputer
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package")]
@@ -61,7 +61,7 @@ def package(trixie: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     # Leave out variables that this Python and this `make` would pass on.
     env = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "MAKE", "MFLAGS"))}
     fast_build = {"PACKED": "none", "PIP_NO_COMPILE": "1"}
-    with computer(folder, trixie) as machine:
+    with create_computer(folder, trixie) as machine:
         machine.run(
             "make", f"--directory={source}", "deb", "DRAFT=1", line=True, env={**env, **fast_build, "HOME": "/root"}
         )
@@ -88,7 +88,7 @@ def run_node(machine: Computer, *, must_start: bool = True) -> Iterator[None]:
 
     must_start: whether to assert that it starts.
     """
-    with child(
+    with run_child(
         machine.words("/usr/bin/python3", ROOT / "tests/package/socket_activation.py"), stdout=subprocess.PIPE
     ) as process:
         assert process.stdout is not None
@@ -132,7 +132,7 @@ def decide_at_a_terminal(machine: Computer) -> None:
 
 
 def test_package_works_on_the_system_that_built_it(package: Path, trixie: Path, tmp_path: Path) -> None:
-    with computer(tmp_path, trixie) as machine:
+    with create_computer(tmp_path, trixie) as machine:
         machine.run("adduser", "--disabled-password", "--gecos", "", "ana")
         machine.run("dpkg", "--install", shutil.copy(package, tmp_path))  # the other system can read this folder
         decide_at_a_terminal(machine)
@@ -143,7 +143,7 @@ def test_package_works_on_the_system_that_built_it(package: Path, trixie: Path, 
 def test_council_survives_upgrade_purge_and_restore_from_backup(
     package: Path, tmp_path: Path, system: Path | None
 ) -> None:
-    with computer(tmp_path, system) as machine:
+    with create_computer(tmp_path, system) as machine:
         needed = " ".join(DEPENDS)
         machine.run("sh", "-c", f"dpkg-query -W {needed} || (apt-get update && apt-get install -y {needed})", line=True)
         # Units are not started here; the commands for systemd are only recorded.

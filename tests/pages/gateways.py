@@ -15,12 +15,12 @@ import pytest
 
 from node.demo.village import free_ports
 from node.home.keystore import NodeKeys
-from tests.certificate_authority import authority
+from tests.certificate_authority import run_authority
 from tests.node_processes import ROOT, NodeProcess
-from tests.pages.halls import SETTINGS, Street, street
-from tests.pages.other_councils import inviting
+from tests.pages.halls import SETTINGS, RunningHall, run_hall
+from tests.pages.other_councils import found_kiln_lane
 from tests.small_councils import seed
-from tests.warm_moot import Warm, warm
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 PROGRAM = f"{ROOT / 'tests' / 'loopback_dns'}:{ROOT}"
 """The PYTHONPATH of a node: the program, and a module that resolves the host names of these tests."""
@@ -29,8 +29,8 @@ _WARM_MOOT_VARIABLE = "WARM_MOOT"
 
 
 @contextlib.contextmanager
-def gate_at(
-    home: Path, phones: int, domain: str = "gate.test", ip: str = "127.0.0.1", warm: Warm | None = None
+def run_gateway(
+    home: Path, phones: int, domain: str = "gate.test", ip: str = "127.0.0.1", warm: PreloadedMoot | None = None
 ) -> Iterator[NodeProcess]:
     """Run a gateway until the block ends.
 
@@ -73,22 +73,22 @@ def moot(home: Path, *args: str, code: int | None = 0) -> str:
     return result.stdout
 
 
-def invited(gate: NodeProcess, name: str) -> list[str]:
+def offer_name(gate: NodeProcess, name: str) -> list[str]:
     """Let the gateway offer a name; return the `moot` arguments with which an administrator accepts it."""
     return moot(gate.home, "gate", "invite", name).splitlines()[-1].split()[1:]
 
 
 @contextlib.contextmanager
-def warm_here(folder: Path, patch: pytest.MonkeyPatch) -> Iterator[Warm]:
+def start_warm_moot(folder: Path, patch: pytest.MonkeyPatch) -> Iterator[PreloadedMoot]:
     """Start and yield a preloaded `moot` that resolves the host names of these tests."""
     patch.setenv("PYTHONPATH", PROGRAM)
-    with warm(folder) as preloaded:
+    with start_preloaded_moot(folder) as preloaded:
         patch.setenv(_WARM_MOOT_VARIABLE, preloaded.moot)
         yield preloaded
 
 
 @contextlib.contextmanager
-def town(folder: Path, seconds: int = 90 * 86_400) -> Iterator[tuple[NodeProcess, Street]]:
+def run_gateway_and_hall(folder: Path, seconds: int = 90 * 86_400) -> Iterator[tuple[NodeProcess, RunningHall]]:
     """Run a gateway and a council's web server behind it, and yield both.
 
     seconds: how long the web server's certificates are valid.
@@ -96,17 +96,17 @@ def town(folder: Path, seconds: int = 90 * 86_400) -> Iterator[tuple[NodeProcess
     phone_port, hall_port = free_ports(2)
     with (
         pytest.MonkeyPatch.context() as patch,
-        authority(folder / "authority", phone_port, seconds) as url,
-        warm_here(folder, patch) as warm,
-        gate_at(folder / "gate", phone_port, warm=warm) as gate,
-        street(
+        run_authority(folder / "authority", phone_port, seconds) as url,
+        start_warm_moot(folder, patch) as warm,
+        run_gateway(folder / "gate", phone_port, warm=warm) as gate,
+        run_hall(
             folder / "hall",
             f'{SETTINGS.replace("hall_port = 0", f"hall_port = {hall_port}")}hall_authority = "{url}"\n',
-            others=[inviting()],
+            others=[found_kiln_lane()],
             program=PROGRAM,
             warm=warm,
         ) as hall,
     ):
-        moot(hall.node.home, *invited(gate, "millstreet"))
+        moot(hall.node.home, *offer_name(gate, "millstreet"))
         hall.url = f"https://{NAME}:{phone_port}"
         yield gate, hall

@@ -25,9 +25,9 @@ from tests.clocks import Clock
 from tests.node_processes import NodeProcess
 from tests.pages.halls import ADA, BEN, CLEO, SETTINGS
 from tests.small_councils import Person, World, attachment, seed, wire
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
-__all__ = ["COUNCIL", "DORA", "GRACE", "HANS", "NOOR", "OTHERS", "Computer", "Month", "month"]
+__all__ = ["COUNCIL", "DORA", "GRACE", "HANS", "NOOR", "OTHERS", "Computer", "MonthScenario", "run_month"]
 
 COUNCIL = "Lime Street"
 DAY = 86_400  # s
@@ -74,7 +74,7 @@ class Computer(NodeProcess):
         return url
 
 
-def lime_street() -> World:
+def found_lime_street() -> World:
     """Found the council as Ada, and admit the 28 neighbours who joined with her invitation, all at once.
 
     Hans and Ada each run a node.
@@ -104,7 +104,7 @@ def lime_street() -> World:
     return world
 
 
-class Month:
+class MonthScenario:
     """A month in the life of the council, on three computers.
 
     `hall` is the main one, which counts the votes. `mill` is Hans's, and `home` is Ada's.
@@ -217,10 +217,10 @@ class Month:
 
 
 @contextlib.contextmanager
-def month(folder: Path, moot: Warm) -> Iterator[Month]:
+def run_month(folder: Path, moot: PreloadedMoot) -> Iterator[MonthScenario]:
     """Run the council from noon on a Monday, so that no day ends in the middle of a test's actions."""
     moot.clock.reach(_next_monday_noon())
-    world = lime_street()
+    world = found_lime_street()
     envelopes = [wire(one) for one in world.said]
     with contextlib.ExitStack() as stack:
 
@@ -247,7 +247,7 @@ def month(folder: Path, moot: Warm) -> Iterator[Month]:
             NodeKeys(HANS.node_seed, seed("teller", "mill")),
             settings.replace("hall_port = 0", f"hall_port = {port}"),
         )
-        yield Month(world, moot.clock, hall, mill, home)
+        yield MonthScenario(world, moot.clock, hall, mill, home)
 
 
 def _next_monday_noon() -> int:

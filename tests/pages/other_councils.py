@@ -6,16 +6,37 @@ Some are small and growing, and the votes of one are counted on another computer
 import time
 
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.endorsing_federations import MORE_THAN_HALF, Assembly
-from tests.federations import VALLEY, decide, mandate, parent_of
-from tests.pages.counted_ballots import counted
-from tests.pages.halls import admitted, asked
+from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld
+from tests.federations import VALLEY, build_mandate, decide, found_parent
+from tests.pages.counted_ballots import hold_vote
+from tests.pages.halls import admit_member, request_to_join
 from tests.small_councils import Person, Teller, World, small_charter
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 __all__ = [
-    "BEA", "DORA", "EVE", "FAY", "FINN", "GUL", "GUS", "HAL", "IDA", "JON", "KIM", "LEA", "MAX", "NOA", "TIM", "ULLA", "YAN",
-    "beginning", "deciding", "inviting", "open_to_guests", "valley", "waiting",
+    "BEA",
+    "DORA",
+    "EVE",
+    "FAY",
+    "FINN",
+    "GUL",
+    "GUS",
+    "HAL",
+    "IDA",
+    "JON",
+    "KIM",
+    "LEA",
+    "MAX",
+    "NOA",
+    "TIM",
+    "ULLA",
+    "YAN",
+    "found_council_of_three",
+    "found_elm_row",
+    "found_kiln_lane",
+    "found_oak_yard",
+    "found_valley",
+    "open_to_guests",
 ]  # fmt: skip
 
 DORA, EVE, FINN, GUL = Person("Dora"), Person("Eve"), Person("Finn"), Person("Gül")
@@ -31,11 +52,11 @@ def _now() -> int:
     return time.time_ns() // 1_000_000
 
 
-def beginning() -> World:
+def found_elm_row() -> World:
     """Found Elm Row, a public council in which Dora is alone. Three people have asked to join."""
     world = World(DORA, small_charter("Elm Row", visibility="public"), clock=_now() - DAY)
     for name in ("Gil", "Hana", "Ivo"):
-        asked(world, Person(name))
+        request_to_join(world, Person(name))
     return world
 
 
@@ -43,33 +64,33 @@ def open_to_guests() -> World:
     """Found Lake Road, a public council in which Ulla is alone. She has proposed a jetty, and voted on a lamp."""
     world = World(ULLA, small_charter("Lake Road", visibility="public"), clock=_now() - 10 * DAY, named=True)
     world.proposal(ULLA, "A jetty", "Eight metres long.")
-    counted(world, "A lamp by the water?", "majority-simple/1", (), [(ULLA, "yes")])
+    hold_vote(world, "A lamp by the water?", "majority-simple/1", (), [(ULLA, "yes")])
     return world
 
 
-def inviting() -> World:
+def found_kiln_lane() -> World:
     """Found Kiln Lane, a council in which Finn and Gül write invitations to their neighbours."""
     world = World(FINN, small_charter("Kiln Lane"), clock=_now() - 20 * DAY)
     world.admit(GUL, FINN)
     return world
 
 
-def deciding(name: str, first: Person, second: Person, third: Person) -> World:
+def found_council_of_three(name: str, first: Person, second: Person, third: Person) -> World:
     """Found a council of three people, for tests in which they decide about each other and their rules."""
     world = World(first, small_charter(name), clock=_now() - DAY)
-    admitted(world, second, [first])
-    admitted(world, third, [first, second])
+    admit_member(world, second, [first])
+    admit_member(world, third, [first, second])
     return world
 
 
-def waiting() -> World:
+def found_oak_yard() -> World:
     """Found Oak Yard, a council of Eve and Jon whose votes are counted on another computer, which is offline.
 
     A vote and a drawing of lots have ended without a result, and another drawing is to come. The proposal of a pond has
     many comments.
     """
     world = World(EVE, small_charter("Oak Yard"), (Teller("elsewhere"),), _now() - 10 * DAY)
-    admitted(world, JON, [EVE])
+    admit_member(world, JON, [EVE])
     pond = world.proposal(EVE, "A pond", "With frogs.")
     for number in range(1, 61):
         world.say(EVE, "comment.write", {"on": pond, "text": 0}, (pond,), texts=(f"Frog {number}",))
@@ -77,12 +98,12 @@ def waiting() -> World:
     bird = world.say(EVE, "comment.write", {"on": hedge, "text": 0}, (hedge,), texts=("Which birds?",))
     for number in range(1, 9):
         world.say(EVE, "comment.write", {"on": bird, "text": 0}, (bird,), texts=(f"Bird {number}",))
-    teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
 
     def ask(title: str, days: int, **question: object) -> None:
         terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + days * DAY}
         world.say(EVE, "ballot.open", {"title": 0, **terms}, texts=(title,))
-        tell(world, teller, 0, "teller.accept")
+        run_tellers(world, teller, 0, "teller.accept")
 
     ask("Do we buy a ladder?", 2, rule="majority-simple/1")
     ask("Who sweeps this week?", 2, rule="sortition/1", options=["Eve", "Finn"])
@@ -90,21 +111,21 @@ def waiting() -> World:
     return world
 
 
-def _create_commune(name: str, *people: Person) -> Assembly:
+def _create_commune(name: str, *people: Person) -> TieredWorld:
     world = World(people[0], small_charter(name), clock=_now() - 10 * DAY)
     for index in range(1, len(people)):
         world.admit(people[index], *people[:index])
-    return Assembly(world, people)
+    return TieredWorld(world, people)
 
 
-def _adopt_text(parent: Assembly, title: str, text: str) -> bytes:
+def _adopt_text(parent: TieredWorld, title: str, text: str) -> bytes:
     """Adopt a text in the federation `parent`, which then waits until its communes endorse it; return the text's id."""
     version = parent.world.proposal(parent.people[0], title, text)
     parent.decide({"kind": "adopt", "proposal": version, "version": version, "replaces": None}, version)
     return version
 
 
-def valley() -> tuple[World, World]:
+def found_valley() -> tuple[World, World]:
     """Found Mill Row, a council of Fay, Gus and Hal, and its federation, the Valley, where Gus is its delegate.
 
     The Valley's computer is elsewhere, and offline. The Valley decided on a mower, although Mill Row was against it. A
@@ -113,16 +134,16 @@ def valley() -> tuple[World, World]:
     people = [FAY, GUS, HAL]
     row = World(FAY, small_charter("Mill Row"), clock=_now() - 10 * DAY)
     for index, who in enumerate(people[1:], 1):
-        request = asked(row, who)
+        request = request_to_join(row, who)
         decide(row, people[:index], {"kind": "admit", "request": request}, request)
-    federation = parent_of(name="The Valley", endorsement=MORE_THAN_HALF)
+    federation = found_parent(name="The Valley", endorsement=MORE_THAN_HALF)
     federation.clock = _now() - 9 * DAY
     siblings = [
         _create_commune("Elm End", *map(Person, ("Elsa", "Emil"))),
         _create_commune("Quay", *map(Person, ("Quin", "Rosa"))),
     ]
-    parent = Assembly(federation, VALLEY, [Assembly(row, people), *siblings])
-    decide(row, people, mandate(row, federation, GUS))
+    parent = TieredWorld(federation, VALLEY, [TieredWorld(row, people), *siblings])
+    decide(row, people, build_mandate(row, federation, GUS))
     gardeners = sorted(row.council.head.members)[:2]
     decide(
         row, people, {"kind": "form", "committee": "Garden", "remit": "What grows in the yard.", "members": gardeners}
@@ -140,7 +161,7 @@ def valley() -> tuple[World, World]:
     parent.bring(0)
     parent.tells(0, tools)
     for who in VALLEY:
-        cast_in(federation, tools, who, "yes")
+        cast_in_ballot(federation, tools, who, "yes")
     parent.count(tools)
     federation.clock = _now() - DAY
     open_ballot(federation, parent.tellers, {"rule": "majority-simple/1"}, deadline=_now() + 3 * DAY)
@@ -152,7 +173,7 @@ def valley() -> tuple[World, World]:
     }
     body = {"title": 0, **terms, "proposal": bus, "pins": [bus]}
     federation.say(VALLEY[1], "ballot.open", body, (bus,), texts=("Shall a night bus run?",))
-    tell(federation, parent.tellers, 0, "teller.accept")
+    run_tellers(federation, parent.tellers, 0, "teller.accept")
     _, version = parent.adopt()
     parent.ask(version, deadline=_now() + 4 * DAY)
     return row, federation

@@ -15,12 +15,12 @@ from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key
 from protocol.light_client.mandate import Delegate, delegate_message
 from tests.attacks.councils import membership
 from tests.endorsing_federations import MORE_THAN_HALF
-from tests.federations import apply, decide
-from tests.pages.halls import admitted, asked
+from tests.federations import decide, submit_application
+from tests.pages.halls import admit_member, request_to_join
 from tests.small_councils import Person, World, small_charter
-from tests.vectors.council_histories import OnTime, cast_in, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
-__all__ = ["OLA", "PAM", "PIA", "QUIN", "RAE", "SAM", "TESS", "reviewing"]
+__all__ = ["OLA", "PAM", "PIA", "QUIN", "RAE", "SAM", "TESS", "found_review_councils"]
 
 PIA, QUIN, RAE = Person("Pia"), Person("Quin"), Person("Rae")
 SAM, TESS = Person("Sam"), Person("Tess")
@@ -32,7 +32,7 @@ NO_WAITING = {"durations": {"notice": 0, "discussion": 0}}
 def _create_council(name: str, *people: Person) -> World:
     world = World(people[0], small_charter(name, **NO_WAITING), clock=time.time_ns() // 1_000_000 - 5 * DAY)
     for index, who in enumerate(people[1:], 1):
-        admitted(world, who, people[:index])
+        admit_member(world, who, people[:index])
     return world
 
 
@@ -40,15 +40,15 @@ def _form_choir(world: World, people: list[Person]) -> None:
     """Found a committee of the first two people, which has made a decision."""
     members = [membership(world, who) for who in people[:2]]
     decide(world, people, {"kind": "form", "committee": "Choir", "remit": "What we sing.", "members": members})
-    teller = TellerTasks(world.council, world.teller.seed, OnTime())
+    teller = TellerTasks(world.council, world.teller.seed, PunctualWitness())
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "committee": "Choir"}
     terms["deadline"] = world.clock + DAY // 2
     ballot = world.say(people[0], "ballot.open", {"title": 0, **terms}, texts=("Do we sing on Sundays?",))
-    tell(world, [teller], 0, "teller.accept")
+    run_tellers(world, [teller], 0, "teller.accept")
     for who in people[:2]:
-        cast_in(world, ballot, who, "yes")
+        cast_in_ballot(world, ballot, who, "yes")
     world.clock = terms["deadline"]
-    tell(world, [teller], 60)
+    run_tellers(world, [teller], 60)
     assert world.council.box.ballots[ballot].certified
     world.epoch()
 
@@ -64,7 +64,7 @@ def _build_mandate(who: Person, child: World, parent: World) -> dict[str, object
     return Mandated(parent.council.id, [Delegate(who.key, derive_public_key(key), *proofs)], 0, LATEST).data()
 
 
-def reviewing() -> tuple[World, World, World]:
+def found_review_councils() -> tuple[World, World, World]:
     """Found Reed Lane (Pia, Quin and Rae), Civic Row (Sam and Tess), and the federation The Glen (Ola and Pam).
 
     Quin is Reed Lane's delegate in the Glen, and Zoe has asked to join Reed Lane. In the Glen, a text waits for the
@@ -80,14 +80,14 @@ def reviewing() -> tuple[World, World, World]:
         **NO_WAITING,
     }
     glen = World(OLA, create_charter("federation", "The Glen", "to test", **changes), clock=lane.clock)
-    admitted(glen, PAM, [OLA])
+    admit_member(glen, PAM, [OLA])
     for child, people in ((lane, [PIA, QUIN, RAE]), (civic, [SAM, TESS])):
         decide(child, people, {"kind": "join", "parent": glen.council.id})
-        applied = apply(glen, OLA, child)
+        applied = submit_application(glen, OLA, child)
         assert decide(glen, [OLA, PAM], {"kind": "seat", "application": applied}, applied)["kind"] == "seat"
     decide(lane, [PIA, QUIN, RAE], _build_mandate(QUIN, lane, glen))
     _form_choir(lane, [PIA, QUIN, RAE])
-    asked(lane, ZOE)
+    request_to_join(lane, ZOE)
     text = glen.proposal(OLA, "A ferry", "From the mill to the island.")
     decide(glen, [OLA, PAM], {"kind": "adopt", "proposal": text, "version": text, "replaces": None}, text)
     return lane, civic, glen

@@ -6,11 +6,11 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.loomio_exports import write_export
-from tests.pages.halls import ADA, BEN, BROKEN, Phones, Street, barriers, next_time, unanswered
+from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
 
 
 @pytest.mark.long
-def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: Street, tmp_path: Path) -> None:
+def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: RunningHall, tmp_path: Path) -> None:
     export = tmp_path / "mill.json"
     export.write_bytes(write_export(300))  # large enough to be shortened before it is sent
     ada, ben = phones.of(ADA), phones.of(BEN)
@@ -19,38 +19,38 @@ def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: Street, t
         ada.get_by_text("Add a list or an order").click()
     ada.get_by_role("link", name="Archive").click()
     ada.get_by_role("link", name="Add old texts").click()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_label("The file").set_input_files(export)
     ada.get_by_role("button", name="See what is in it").click()
     expect(ada.get_by_label("Conflicts")).not_to_be_checked()
     expect(ada.get_by_label("What do we call this archive?")).to_have_value("Mill Lane")
     ada.get_by_text("Leave out what some people wrote").click()
     ada.get_by_label("Rosa", exact=True).check()
-    assert barriers(ada) == []
-    next_time(ada, f"{hall.path}/operations", unanswered)
+    assert find_barriers(ada) == []
+    intercept_next(ada, f"{hall.path}/operations", drop_response)
     ada.get_by_role("button", name="Add to our archive").click()
     expect(ada.get_by_text(BROKEN)).to_be_visible()
     ada.get_by_role("button", name="Add to our archive").click()
     expect(ada.get_by_role("heading", name="Mill Lane")).to_be_visible()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
 
     ben.goto(f"{hall.path}/search?q=companies%20Cleo")
     ben.locator("#rows a").first.click()
     expect(ben.get_by_text("The people named did not sign it.")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.goto(f"{hall.path}/search?q=Rosa")
     expect(ben.get_by_text("Nothing found.")).to_be_visible()
 
     ada.locator("#rows a").first.click()
     ada.get_by_text("Does someone want their texts removed?").click()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_label("Whose texts?").select_option(index=0)
     ada.get_by_role("button", name="Remove these texts").click()
     expect(ada.get_by_text("Removed because someone asked for it.").first).to_be_visible()
 
 
 @pytest.mark.long
-def test_everyone_on_a_list_gets_an_invitation(phones: Phones, hall: Street) -> None:
+def test_everyone_on_a_list_gets_an_invitation(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
     ada.goto(f"{hall.path}/letters")
     ada.get_by_role("link", name="Invite everyone on a list").click()
@@ -58,10 +58,10 @@ def test_everyone_on_a_list_gets_an_invitation(phones: Phones, hall: Street) -> 
     ada.get_by_label("A file with names").set_input_files(names)
     ada.get_by_role("button", name="Read the names").click()
     expect(ada.locator("#names")).to_have_value("Uma Lind\nBen")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("button", name="Create the invitations").click()
     expect(ada.get_by_text("For Uma Lind", exact=True)).to_be_visible()
     expect(ada.get_by_text("For Ben", exact=True)).to_have_count(0)
     ada.goto(f"{hall.path}/letters")
     expect(ada.locator("#missing").get_by_text("Uma Lind")).to_be_visible()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []

@@ -16,11 +16,11 @@ from node.home.recovery_words import seed_to_words
 from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
-from tests.clocks import moving
-from tests.pages.halls import SETTINGS, barriers, settled
-from tests.pages.test_new_federation import Commune, commune, goes, presses
+from tests.clocks import use_clock
+from tests.pages.halls import SETTINGS, find_barriers, wait_until_idle
+from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
 from tests.small_councils import Person
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -78,13 +78,13 @@ ITEMS = [
 MINUTE, EVENING = 60_000, 90 * 60_000
 
 
-class Evening:
+class PhoneAssembly:
     """The participants of the assembly.
 
     Browsers for all 40 people would take too long, so most of them submit their operations directly.
     """
 
-    def __init__(self, house: Commune, moot: Warm, address: str) -> None:
+    def __init__(self, house: Commune, moot: PreloadedMoot, address: str) -> None:
         self.house, self.moot, self.address = house, moot, address
         client = house.hall.client
         self.council = client.get("/v1/councils", list)[0]["council"]
@@ -138,16 +138,16 @@ class Evening:
 def call_assembly(house: Commune) -> tuple[str, int]:
     """Call the assembly as Ana; return the address of its page and its start time in ms."""
     ana = house.of(ANA)
-    goes(ana, "Us", "General assemblies", "Call an assembly")
+    follow_links(ana, "Us", "General assemblies", "Call an assembly")
     for number, title in enumerate(ITEMS, 1):
         ana.get_by_label(f"Item {number}", exact=True).fill(title)
     ana.locator("#how4").select_option("special")
     ana.locator("#about12").select_option("election")
     ana.locator("#office12").fill("board")
     begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
-    presses(ana, "Send the invitation")
+    press_button(ana, "Send the invitation")
     expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     return ana.url, begins
 
 
@@ -159,19 +159,19 @@ def print_letters(house: Commune, address: str) -> dict[str, str]:
         cleo.get_by_text("Someone with 24 recovery words").click()
         cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(who.seed))
         cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
-        presses(cleo, "Help them vote")
+        press_button(cleo, "Help them vote")
         expect(cleo.get_by_role("heading", name=f"{who.name} votes on paper.")).to_be_visible()
     cleo.goto(f"{address}/letters")
     expect(cleo.get_by_role("checkbox", name=ON_PAPER[0].name)).to_be_checked()
-    presses(cleo, "Show the letters")
+    press_button(cleo, "Show the letters")
     expect(cleo.get_by_role("heading", name="3 letters")).to_be_visible()
     expect(cleo.locator(".digits").last).to_have_text(re.compile(r"^(\d{4} ){3}\d{4}$"))
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     codes = cleo.locator(".digits").all_text_contents()
     return {who.name: code for who, code in zip(ON_PAPER, codes, strict=True)}
 
 
-def cut_power(evening: Evening) -> None:
+def cut_power(evening: PhoneAssembly) -> None:
     """Switch the hall's computer off without warning, and on again five minutes later."""
     hall, port = evening.house.hall, evening.house.phones.url.rpartition(":")[2]
     hall.end(signal.SIGKILL)
@@ -183,7 +183,7 @@ def cut_power(evening: Evening) -> None:
 
 
 @pytest.mark.exhaustive
-def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
+def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     moot = warm_moot
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES],
@@ -192,14 +192,14 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         "thresholds": {"admission": ["at_least", 1, 50]},
         "durations": {"notice": 0, "discussion": 0, "grace": 1},
     }
-    with moving(moot.clock), commune(tmp_path, moot, browser, "Mill House", *PEOPLE, **charter) as house:
+    with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Mill House", *PEOPLE, **charter) as house:
         address, begins = call_assembly(house)
         codes = print_letters(house, address)
-        evening = Evening(house, moot, address)
+        evening = PhoneAssembly(house, moot, address)
         olga = evening.of(REPRESENTED[0])
-        goes(olga, "Who votes for you?")
+        follow_links(olga, "Who votes for you?")
         olga.get_by_role("radio", name=BEN.name, exact=True).check()
-        presses(olga, "Confirm")
+        press_button(olga, "Confirm")
         expect(olga.get_by_text("Ben votes for you.")).to_be_visible()
         for who, to in zip(REPRESENTED[1:], (BEN, DOV, DOV, EVA), strict=True):
             body = {"call": parse_operation_id(evening.call), "to": evening.members[to.name], "revision": 0}
@@ -212,10 +212,10 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
             chair.get_by_label("Who signed the letter?").select_option(label=who.name)
             chair.get_by_label("Who votes for them?").select_option(label=(FINN if who is ON_PAPER[0] else CLEO).name)
             chair.get_by_label("The code on the letter").fill(codes[who.name])
-            presses(chair, "Enter it")
+            press_button(chair, "Enter it")
             expect(chair.locator("#entered")).to_contain_text(f"votes for {who.name}.")
-            settled(chair)  # the form is emptied once everything is sent
-        assert barriers(chair) == []
+            wait_until_idle(chair)  # the form is emptied once everything is sent
+        assert find_barriers(chair) == []
         chair.goto(address)
         wall = house.of(EVA)
         wall.set_viewport_size({"width": 1280, "height": 720})
@@ -227,16 +227,16 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         # Ben answers for himself and for two others with one press.
         for group in ("Your answer", REPRESENTED[0].name, REPRESENTED[1].name):
             ben.get_by_role("group", name=group).get_by_role("radio", name="Yes").check()
-        presses(ben, "Vote")
+        press_button(ben, "Vote")
         expect(ben.get_by_text("3 of 40 have answered.").first).to_be_visible()
         expect(wall.get_by_text("3 of 40 have answered.")).to_be_visible()
-        assert [barriers(one) for one in (ben, wall, chair)] == [[], [], []]
+        assert [find_barriers(one) for one in (ben, wall, chair)] == [[], [], []]
         evening.answer(votes, rest, "yes")
         evening.end(votes)
         expect(wall.get_by_text("Approved.")).to_be_visible()
 
         for items in ((1, 2), (3,), (4, 5, 6)):
-            settled(chair)
+            wait_until_idle(chair)
             votes = evening.open(chair, *items)
             # Ben ticks an answer and never sends it. The next vote appears all the same.
             ben.get_by_role("region", name=ITEMS[items[-1]]).get_by_role("radio", name="No").first.check()
@@ -248,7 +248,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
             evening.end(votes)
         chair.goto(address)
         for items in ((7, 8, 9, 10), (11,)):
-            settled(chair)
+            wait_until_idle(chair)
             votes = evening.open(chair, *items)
             evening.answer(votes, rest, [0] if items == (11,) else "no")
             evening.end(votes)
@@ -258,7 +258,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         expect(ben.get_by_role("heading", name="12. Elect the board")).to_be_visible()
         expect(ben.locator("#item1")).to_contain_text("2 of them through someone else.")
         assert ben.get_by_text("There was no vote on this item.").count() == 0
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         with ben.expect_download() as proof:
             ben.get_by_role("link", name="Save the proof").click()
         result = verify_assembly(read_assembly_file(proof.value.path().read_bytes()))

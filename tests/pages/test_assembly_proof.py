@@ -10,10 +10,10 @@ from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.assembly.charter_rules import Counted
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
-from tests.page_client import opened
-from tests.pages.halls import barriers
-from tests.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, GathersNow
-from tests.vectors.council_histories import cast_in
+from tests.page_client import open_pages
+from tests.pages.halls import find_barriers
+from tests.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
+from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.slow
 ROOF = ("A new roof", "ordinary", None, None, False)
@@ -22,7 +22,7 @@ BOARD = ("The board", "approval/1", None, "board", False)
 
 async def save_proof_files(folder: Path, counts: Counted) -> None:
     """Save the proof of an assembly as proof.cbor, a changed copy as changed.cbor, and the page that checks them."""
-    group = GathersNow(counts=counts)
+    group = AssemblyCouncil(counts=counts)
     if counts != "heads":
         motion = group.world.move(ADA, {"kind": "shares", "shares": [[group.member(CYD), 5], [group.member(DOV), 3]]})
         for who in (BEN, CYD, DOV):
@@ -33,13 +33,13 @@ async def save_proof_files(folder: Path, counts: Counted) -> None:
     group.reach(call)
     roof = group.open(call, 0)
     for who, choice in ((ADA, "yes"), (BEN, "yes"), (CYD, "no")):
-        cast_in(group.world, roof, who, choice)
+        cast_in_ballot(group.world, roof, who, choice)
     body = {"ballot": roof, "revision": 0, "choice": "abstain", "for": group.member(DOV)}
     group.world.say(BEN, "proxy.cast", body, (roof, proxy))
     group.wait(3 * MINUTE)
-    cast_in(group.world, group.open(call, 1), ADA, [0])
+    cast_in_ballot(group.world, group.open(call, 1), ADA, [0])
     group.wait(3 * MINUTE)
-    async with opened(folder / "hall", group.world) as hall:
+    async with open_pages(folder / "hall", group.world) as hall:
         council = hall.node.service.councils[group.world.council.id]
 
         def load(operation: bytes) -> Envelope:
@@ -81,7 +81,7 @@ def test_an_outsider_checks_a_proof_without_a_connection(browser: Browser, tmp_p
     ):
         expect(report).to_contain_text(text)
     expect(report).not_to_contain_text("Warning")
-    assert barriers(page) == []
+    assert find_barriers(page) == []
     file.set_input_files(tmp_path / "changed.cbor")
     expect(status).to_have_text("This file proves nothing: it is damaged, or someone changed it.")
     expect(report).to_be_hidden()

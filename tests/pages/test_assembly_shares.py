@@ -7,56 +7,59 @@ from playwright.sync_api import Browser, expect
 
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
-from tests.clocks import moving
-from tests.pages.halls import barriers, done
-from tests.pages.test_new_federation import commune, goes, presses
+from tests.clocks import use_clock
+from tests.pages.halls import find_barriers, wait_until_done
+from tests.pages.test_new_federation import follow_links, press_button, run_commune
 from tests.small_councils import Person
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 ANA, BEN = Person("Ana"), Person("Ben")
 
 
-def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
+def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES, SHARES_RULES],
         "shares": 1,
         "assembly": build_assembly_rules(SUGGESTED_RULES["owners-de"]._replace(counts="shares")),
         "durations": {"notice": 0, "discussion": 0, "grace": 1},
     }
-    with moving(warm_moot.clock), commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, **charter) as house:
+    with (
+        use_clock(warm_moot.clock),
+        run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, **charter) as house,
+    ):
         ana, ben = house.of(ANA), house.of(BEN)
-        goes(ana, "Us", "All voting rules", "Decide at general assemblies", "Everyone’s shares")
-        presses(ana, "Ask the others")
+        follow_links(ana, "Us", "All voting rules", "Decide at general assemblies", "Everyone’s shares")
+        press_button(ana, "Ask the others")
         expect(ana.get_by_text("Change a number first.")).to_be_visible()
         ana.get_by_label("Ana").fill("600")
         ana.get_by_label("Ben").fill("400")
         expect(ana.get_by_text("All together: 1,000")).to_be_visible()
-        assert barriers(ana) == []
+        assert find_barriers(ana) == []
         shares = ana.url
-        presses(ana, "Ask the others")
+        press_button(ana, "Ask the others")
         expect(ana.get_by_role("heading", level=1)).to_contain_text("Ana 600 and Ben 400")
         ben.goto(ana.url)
-        presses(ben, "Yes")
-        done(ben, "Yes")  # leaving the page earlier would interrupt the request
+        press_button(ben, "Yes")
+        wait_until_done(ben, "Yes")  # leaving the page earlier would interrupt the request
         with warm_moot.clock.hurrying():
             house.until(lambda: ben.goto(shares) is not None and ben.get_by_text("All together: 1,000").count() == 1)
 
-        goes(ana, "Us", "General assemblies", "Call an assembly")
+        follow_links(ana, "Us", "General assemblies", "Call an assembly")
         ana.get_by_label("Item 1", exact=True).fill("A new roof")
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
-        presses(ana, "Send the invitation")
+        press_button(ana, "Send the invitation")
         expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
         warm_moot.clock.reach(begins)
         ana.reload()
         ana.get_by_role("checkbox", name="1. A new roof").check()
         ana.get_by_role("button", name="Open item 1").click()
         ana.get_by_role("radio", name="Yes").check()
-        presses(ana, "Vote")
+        press_button(ana, "Vote")
         expect(ana.get_by_text("1 of 2 have answered.").first).to_be_visible()
         ben.goto(ana.url)
         ben.get_by_role("radio", name="No").check()
-        presses(ben, "Vote")
+        press_button(ben, "Vote")
         expect(ben.get_by_text("2 of 2 have answered.").first).to_be_visible()
         warm_moot.clock.pass_by(130)
         ben.goto(f"{ana.url}/minutes")

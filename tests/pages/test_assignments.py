@@ -7,12 +7,12 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import parse_operation_id
-from tests.pages.halls import BEN, CLEO, Phones, Street, awake, barriers, done
-from tests.pages.test_main_pages import HOSTILE, place
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done, wait_until_interactive
+from tests.pages.test_main_pages import HOSTILE, open_tab
 
 
 @pytest.mark.long
-def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: Street) -> None:
+def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     shelf = hall.proposes(BEN, "A shelf for the hall", "Of birch.")
     cleo.goto(shelf)
@@ -28,10 +28,10 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: Street) -> N
     cleo.get_by_text("Deadline, and when to look at it again").click()
     cleo.get_by_label("By when?").fill(today)
     cleo.get_by_label("When should we look at it again?").fill(today)
-    awake(cleo)
+    wait_until_interactive(cleo)
     cleo.get_by_role("button", name="I’ll do it", exact=True).press("Enter")
     expect(cleo.get_by_text("You are doing this. How is it going?")).to_be_visible()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
 
     # On that day the task is pending for its assignee, and for all members who have not reviewed it yet.
     cleo.goto(hall.path)
@@ -40,13 +40,13 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: Street) -> N
     expect(ben.get_by_text("We wanted to look at this again. Is it still right?")).to_be_visible()
     ben.goto(shelf)
     expect(ben.locator("#doing")).to_contain_text("Cleo will do this by")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="It is still right").click()
-    done(ben, "It is still right")
+    wait_until_done(ben, "It is still right")
 
-    place(ben, "Decided")
+    open_tab(ben, "Decided")
     expect(ben.locator("#parts")).to_contain_text("Cleo, by")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     # A review date in the past is allowed.
     on = shelf.rpartition("/")[2]
     again = {"on": parse_operation_id(on), "again": (day - timedelta(days=1)).isoformat()}

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.halls import ADA, BROKEN, Phones, Street, barriers, next_time, unanswered
+from tests.pages.halls import ADA, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
 
 HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung\n"
 MAY = "03.05.2026;N. Novak;flat 21 May;50,00;SEK\n14.05.2026;Elverket;power;-30,00;SEK\n15.05.2026;Elverket;more power;-3,00;SEK\n"
@@ -17,7 +17,7 @@ def preview_file(page: Page, text: str) -> None:
 
 
 @pytest.mark.long
-def test_bank_file_is_recorded_once(phones: Phones, hall: Street) -> None:
+def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
     ada.goto(f"{hall.path}/year/bank")
     preview_file(ada, HEAD + "soon;Ada;x;5,00;SEK\n")
@@ -25,20 +25,20 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: Street) -> None:
     # This file could be a credit card statement, so the user confirms the direction of its payments once.
     preview_file(ada, "Datum;Text;Betrag\n03.05.2026;N. Novak flat 21 May;50,00 SEK\n14.05.2026;Elverket;-30,00 SEK\n")
     expect(ada.get_by_label("SEK 50.00 came from N. Novak flat 21 May.")).to_be_checked()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("button", name="That is right").click()
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     preview_file(ada, HEAD + MAY)
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     expect(ada.get_by_role("button", name="That is right")).to_be_hidden()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_label("SEK 50.00 N. Novak flat 21 May").select_option("A household that is not listed yet")
     ada.get_by_label("What is it called?").and_(ada.locator(":visible")).fill("flat 21")
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
 
     ada.get_by_label("Elverket power (1 more line)").select_option("General")
-    next_time(ada, f"{hall.path}/operations", unanswered)
+    intercept_next(ada, f"{hall.path}/operations", drop_response)
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text(BROKEN)).to_be_visible()
     ada.get_by_role("button", name="Record it").click()
@@ -52,7 +52,7 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: Street) -> None:
     ada.get_by_role("button", name="Several share it").and_(ada.locator(":visible")).click()
     ada.get_by_label("How much of it?").nth(0).fill("20")
     ada.get_by_label("Whose is it this time?").last.select_option("General")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")

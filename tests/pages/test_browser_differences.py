@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from playwright.sync_api import Route, expect
 
-from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, Street, barriers, next_time, turned
-from tests.pages.test_sign_in import letter
+from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, RunningHall, find_barriers, intercept_next, set_page_hidden
+from tests.pages.test_sign_in import create_invitation
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -49,13 +49,13 @@ _USE_STORAGE = """async () => {
 }"""
 
 
-def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: Street) -> None:
+def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     phone.add_init_script(_IPHONE)
-    phone.goto(f"{hall.url}/open#{letter(hall, Person('an iPhone'))[1]}")
+    phone.goto(f"{hall.url}/open#{create_invitation(hall, Person('an iPhone'))[1]}")
     expect(phone.get_by_text("Add to Home Screen")).to_be_visible()
     expect(phone.get_by_text("Do not use a private window")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_label("Your name").fill("Ines")
     phone.get_by_role("button", name="Ask to join").click()
     expect(phone.locator("#words li")).to_have_count(24)
@@ -63,7 +63,7 @@ def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: Street) -> 
     expect(phone.get_by_role("link", name="Remind me tomorrow")).to_be_hidden()
     phone.get_by_text("As numbers").click()
     expect(phone.locator("#numbers li").first).to_have_text(re.compile(r"^\d{1,4}$"))
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.emulate_media(media="print")
     expect(phone.locator("#words")).to_be_visible()
     expect(phone.locator("#paper")).to_be_hidden()
@@ -72,7 +72,7 @@ def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: Street) -> 
     assert phone.evaluate("(name) => fetch(name).then(({ status }) => status)", manifest["icons"][0]["src"]) == 200
 
 
-def test_browser_without_cookies_gets_an_explanation_and_stops_asking(phones: Phones, hall: Street) -> None:
+def test_browser_without_cookies_gets_an_explanation_and_stops_asking(phones: Phones, hall: RunningHall) -> None:
     phone, requests = phones.new(), []
 
     def drop_cookies(route: Route) -> None:
@@ -96,7 +96,7 @@ def test_browser_without_cookies_gets_an_explanation_and_stops_asking(phones: Ph
     expect(phone.get_by_text("This is a private window, which saves nothing.")).to_be_visible()
 
 
-def test_iphone_hides_notices_explains_the_time_zone_and_rotates_photos(phones: Phones, hall: Street) -> None:
+def test_iphone_hides_notices_explains_the_time_zone_and_rotates_photos(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(CLEO, fresh=True)
     expect(phone.locator("#hours")).to_be_hidden()
     phone.add_init_script(_IPHONE)
@@ -119,7 +119,7 @@ def test_page_commits_each_storage_transaction(phones: Phones) -> None:
     assert phone.evaluate(_USE_STORAGE) == [{"title": "A bench", "text": "By the oak."}, ["draft"], [], 7, 7]
 
 
-def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: Street) -> None:
+def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(CLEO, fresh=True)
     phone.context.grant_permissions(["notifications"])
     phone.evaluate(
@@ -129,28 +129,28 @@ def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: Stre
     for tab in tabs:
         tab.goto(hall.path)
         expect(tab.get_by_role("navigation", name="Mill Lane")).to_be_visible()
-        turned(tab, away=True)
-    turned(tabs[0], away=False)
+        set_page_hidden(tab, away=True)
+    set_page_hidden(tabs[0], away=False)
     tabs[0].get_by_role("link", name="Us", exact=True).click()
     expect(tabs[0].get_by_role("heading", name="How we decide")).to_be_visible()
 
 
-def test_page_warns_when_its_script_fails_to_load(phones: Phones, hall: Street) -> None:
+def test_page_warns_when_its_script_fails_to_load(phones: Phones, hall: RunningHall) -> None:
     """The connection fails between a page of the council and its script, so that no button would ever work."""
     ben = phones.of(BEN)
-    next_time(ben, "**/static/**/page.js", lambda one: one.abort())
+    intercept_next(ben, "**/static/**/page.js", lambda one: one.abort())
     ben.goto(hall.asks("Do we paint the boat?"))
     broken = ben.get_by_text("its buttons do not work")
     expect(broken).to_be_hidden()
     ben.evaluate("for (const one of document.getAnimations()) one.finish()")  # the time that the page waits
     expect(broken).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     broken.get_by_role("link", name="Reload the page").click()
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     expect(broken).to_have_count(0)
 
 
-def test_outdated_browser_gets_an_explanation(phones: Phones, hall: Street) -> None:
+def test_outdated_browser_gets_an_explanation(phones: Phones, hall: RunningHall) -> None:
     """Imitate an old browser, which does not support `:has()` and rejects the entire script."""
     ben = phones.of(BEN, fresh=True)
     notice = ben.get_by_text("This browser is too old for these pages")
@@ -166,4 +166,4 @@ def test_outdated_browser_gets_an_explanation(phones: Phones, hall: Street) -> N
     expect(notice).to_be_visible()
     ben.evaluate("for (const one of document.getAnimations()) one.finish()")
     expect(ben.get_by_text("its buttons do not work")).to_be_hidden()  # the connection is not the cause
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []

@@ -4,28 +4,28 @@ import pytest
 
 from node.home.recovery_words import seed_to_words
 from protocol.keys import derive_public_key
-from tests.pages.halls import ADA, CLEO, Phones, Street, expect
+from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
 from tests.pages.secret_councils import UMA
-from tests.pages.test_keyboard import to
-from tests.pages.test_voting import vote
+from tests.pages.test_keyboard import tab_to
+from tests.pages.test_voting import send_vote
 
 pytestmark = pytest.mark.engines
 
 
 @pytest.mark.long
-def test_member_signs_in_votes_and_comments(phones: Phones, hall: Street) -> None:
+def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -> None:
     """The member signs in on a new phone by keyboard alone, votes, and receives a comment while she is typing."""
     cleo = phones.new()
     cleo.goto(hall.url)
-    to(cleo, "Set up this phone").press("Enter")
+    tab_to(cleo, "Set up this phone").press("Enter")
     expect(cleo.get_by_role("button", name="It’s me")).to_be_enabled()
-    to(cleo, "Your 24 recovery words").type(seed_to_words(CLEO.seed))
-    to(cleo, "It’s me").press("Enter")
+    tab_to(cleo, "Your 24 recovery words").type(seed_to_words(CLEO.seed))
+    tab_to(cleo, "It’s me").press("Enter")
     expect(cleo.get_by_text("Now a member has to confirm it.")).to_be_visible()
     ada = phones.of(ADA)
     yes = ada.get_by_role("button", name="Yes, confirm it")
     expect(yes).to_be_enabled()
-    to(ada, "Yes, confirm it").press("Enter")
+    tab_to(ada, "Yes, confirm it").press("Enter")
     expect(cleo.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     cleo.wait_for_load_state()  # Firefox fails a navigation that begins while the one before is not complete
 
@@ -37,7 +37,7 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: Street) -> Non
         expect(cleo.get_by_role("radio", name="Yes")).to_be_visible()
         cleo.wait_for_load_state()
     cleo.get_by_role("radio", name="Yes").check()
-    vote(cleo, "Yes")
+    send_vote(cleo, "Yes")
 
     for phone in (ada, cleo):
         phone.get_by_role("link", name="Proposals").click()
@@ -50,11 +50,11 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: Street) -> Non
 
 
 @pytest.mark.long
-def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: Street) -> None:
+def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall) -> None:
     uma = phones.of(UMA, council="Birch Close")
     uma.goto(hall.asks("Do we ask Tom to leave?", world=hall.others["Birch Close"], secret=True))
     uma.get_by_role("radio", name="Yes").check()
-    vote(uma, "Yes")
+    send_vote(uma, "Yes")
     expect(uma.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
     # WebKitGTK itself rejects keys whose seed begins with a zero byte, which affects one person in 256.
     seed = bytes(32)

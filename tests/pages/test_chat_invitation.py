@@ -5,26 +5,26 @@ import re
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.pages.halls import BEN, Phones, Street, barriers
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 
 FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
 """A script that stands in for the share dialog of phones, which the headless browser lacks."""
 
 
 @pytest.mark.long
-def test_chat_invitation_shares_a_link_that_is_valid_until_tomorrow(named: Street, browser: Browser) -> None:
+def test_chat_invitation_shares_a_link_that_is_valid_until_tomorrow(named: RunningHall, browser: Browser) -> None:
     with Phones(browser, named.url) as phones:
         ben = phones.of(BEN, fresh=True)
         ben.add_init_script(FAKE_SHARE)
         ben.goto(f"{named.path}/letters")
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_label("Who is it for?").fill("Gül")
         ben.get_by_label("For how many people?").fill("2")
         ben.get_by_role("button", name="Send by chat").click()
         expect(
             ben.get_by_text(re.compile(r"2 people can ask to join with it, until (?:[\d:]+ [ap]m|midnight) tomorrow"))
         ).to_be_visible()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_role("button", name="Send it", exact=True).click()
         ben.wait_for_function("() => shared.length")
         (sent,) = ben.evaluate("shared")

@@ -2,23 +2,23 @@
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, Phones, Street, barriers, expect
-from tests.pages.test_hidden_comments import more, write
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
+from tests.pages.test_hidden_comments import open_comment_options, write_comment
 
 
 @pytest.mark.long
-def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: Street) -> None:
+def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(ADA, "A swing", "From the old oak.")
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(address)
-    write(ben, "Oak is storng.")
+    write_comment(ben, "Oak is storng.")
     ada.goto(address)
     ada.locator("#talk").get_by_text("Reply").first.click()
     ada.get_by_label("Your reply to Ben").fill("It is!")
     ada.locator("#talk").get_by_role("button", name="Send").click()
     expect(ben.locator("#talk")).to_contain_text("It is!")
-    more(ben, "Oak is storng.")
-    assert barriers(ben) == []
+    open_comment_options(ben, "Oak is storng.")
+    assert find_barriers(ben) == []
     text = ben.get_by_label("Your comment")
     expect(text).to_have_value("Oak is storng.")
     text.fill("Oak is strong.")
@@ -30,20 +30,20 @@ def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: Street) -> 
     expect(talk.locator("li li")).to_contain_text("before the edit")
     ada.get_by_role("link", name="edited").click()
     expect(ada.get_by_text("Oak is storng.")).to_be_visible()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     # When it is deleted, its earlier texts are deleted too.
-    more(ben, "Oak is strong.")
+    open_comment_options(ben, "Oak is strong.")
     ben.get_by_role("button", name="Delete what I wrote").click()
     expect(ben.get_by_text("This was deleted.")).to_be_visible()
     expect(ben.get_by_text("Oak is")).to_have_count(0)
 
 
 @pytest.mark.long
-def test_an_edit_without_a_connection_is_sent_later(phones: Phones, hall: Street) -> None:
+def test_an_edit_without_a_connection_is_sent_later(phones: Phones, hall: RunningHall) -> None:
     address, ben = hall.proposes(ADA, "A hammock", "Between the birches."), phones.of(BEN)
     ben.goto(address)
-    write(ben, "Birches are weka.")
-    more(ben, "Birches are weka.")
+    write_comment(ben, "Birches are weka.")
+    open_comment_options(ben, "Birches are weka.")
     text = ben.get_by_label("Your comment")
     expect(ben.get_by_role("button", name="Save")).to_be_enabled()
     ben.route("**/draft", lambda route: route.abort())

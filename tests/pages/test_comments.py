@@ -2,11 +2,11 @@
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, expect
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect
 
 
 @pytest.mark.long
-def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Street) -> None:
+def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(BEN)
     phone.get_by_role("link", name="Proposals").click()
     phone.get_by_role("link", name="Heat the hall").click()

@@ -11,15 +11,15 @@ from playwright.sync_api import expect
 
 from protocol.codec import encode
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, Phones, Street, turned
-from tests.pages.raw_requests import ask, posted, signed_in
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, set_page_hidden
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.small_councils import World, wire
 
 pytestmark = pytest.mark.long
 
 
 @contextmanager
-def open_connections(hall: Street, *sources: str) -> Iterator[list[socket.socket]]:
+def open_connections(hall: RunningHall, *sources: str) -> Iterator[list[socket.socket]]:
     """Open an idle connection to a council's web server from each of these local addresses."""
     port = int(hall.url.rpartition(":")[2])
     with ExitStack() as stack:
@@ -38,49 +38,49 @@ def wait_until_closed(connections: list[socket.socket], count: int) -> int:
         return len(ready)
 
 
-def test_connections_are_limited_to_64_per_address_and_256_in_all(named: Street) -> None:
+def test_connections_are_limited_to_64_per_address_and_256_in_all(named: RunningHall) -> None:
     """Visitors above a limit get an error, but signed-in members, who may share a router, are still served."""
-    path, ada = named.path.removeprefix(named.url), signed_in(named, ADA)["cookie"]
+    path, ada = named.path.removeprefix(named.url), sign_in_headers(named, ADA)["cookie"]
     with open_connections(named, *["127.0.0.2"] * 64):
-        response = ask(named, "GET", "/open", source="127.0.0.2")
+        response = send_request(named, "GET", "/open", source="127.0.0.2")
         assert (response.status, response.said) == (
             503,
             b"Too many people are using the hall right now. Try again in a minute.",
         )
-        assert ask(named, "GET", path, source="127.0.0.2", cookie=ada).status == 200
-        assert ask(named, "GET", "/open", source="127.0.0.3").status == 200, "others come in"
+        assert send_request(named, "GET", path, source="127.0.0.2", cookie=ada).status == 200
+        assert send_request(named, "GET", "/open", source="127.0.0.3").status == 200, "others come in"
         others = [f"127.0.0.{last}" for last in (4, 5, 6, 7) for _ in range(48)]
         with open_connections(named, *others):
-            assert ask(named, "GET", "/open", source="127.0.0.8").status == 503, "256 are all"
-            assert ask(named, "GET", path, source="127.0.0.8", cookie=ada).status == 200
+            assert send_request(named, "GET", "/open", source="127.0.0.8").status == 503, "256 are all"
+            assert send_request(named, "GET", path, source="127.0.0.8", cookie=ada).status == 200
             with open_connections(named, *["127.0.0.8"] * 17) as more:
                 assert wait_until_closed(more, 1) >= 1, "and some who say nothing"
     while True:  # the slots are freed once the hall notices that the connections have closed
         try:
-            if ask(named, "GET", "/open", source="127.0.0.2").status == 200:
+            if send_request(named, "GET", "/open", source="127.0.0.2").status == 200:
                 break
         except OSError:
             continue
 
 
-def test_visitor_cannot_store_anything_on_the_hall(hall: Street) -> None:
+def test_visitor_cannot_store_anything_on_the_hall(hall: RunningHall) -> None:
     council = hall.world.council.id
     path = f"{hall.path.removeprefix(hall.url)}"
     envelope = wire(hall.world.said[-1])
     cbor = {"origin": hall.url, "content_type": "application/cbor"}
     answers = [
-        ask(hall, "POST", "/operations", envelope, **cbor),
-        ask(hall, "POST", f"{path}/operations", encode([envelope]), **cbor),
-        ask(hall, "PUT", f"{path}/operations/{format_operation_id(council)}/contents/0", b"", **cbor),
-        posted(hall, f"{path}/letters", {"invitation": format_operation_id(council), "seed": "00" * 32}),
+        send_request(hall, "POST", "/operations", envelope, **cbor),
+        send_request(hall, "POST", f"{path}/operations", encode([envelope]), **cbor),
+        send_request(hall, "PUT", f"{path}/operations/{format_operation_id(council)}/contents/0", b"", **cbor),
+        post_json(hall, f"{path}/letters", {"invitation": format_operation_id(council), "seed": "00" * 32}),
     ]
     assert [answer.status for answer in answers] == [403] * 4
     # Nor can a member found another council there.
     founding = wire(World(founder=BEN).said[0])
-    assert ask(hall, "POST", "/operations", founding, **{**cbor, **signed_in(hall, ADA)}).status == 403
+    assert send_request(hall, "POST", "/operations", founding, **{**cbor, **sign_in_headers(hall, ADA)}).status == 403
 
 
-def test_invalid_requests_do_not_stop_the_node(hall: Street) -> None:
+def test_invalid_requests_do_not_stop_the_node(hall: RunningHall) -> None:
     for junk in (
         b"\x16\x03\x01",
         b"\x00" * 1000,
@@ -93,28 +93,28 @@ def test_invalid_requests_do_not_stop_the_node(hall: Street) -> None:
             with suppress(ConnectionError):
                 while connection.recv(4096):
                     pass
-        assert ask(hall, "GET", "/open").status == 200
+        assert send_request(hall, "GET", "/open").status == 200
 
 
-def test_simultaneous_sign_ins_get_separate_sessions(hall: Street) -> None:
+def test_simultaneous_sign_ins_get_separate_sessions(hall: RunningHall) -> None:
     with ThreadPoolExecutor(12) as phones:
-        cookies = list(phones.map(lambda _: signed_in(hall, ADA)["cookie"], range(24)))
+        cookies = list(phones.map(lambda _: sign_in_headers(hall, ADA)["cookie"], range(24)))
     assert len(set(cookies)) == 24
 
 
-def test_a_wrong_signature_is_refused_as_a_stranger(hall: Street) -> None:
-    challenge = posted(hall, "/challenge", {}).json["challenge"]
+def test_a_wrong_signature_is_refused_as_a_stranger(hall: RunningHall) -> None:
+    challenge = post_json(hall, "/challenge", {}).json["challenge"]
     key = {
         "key": "did:key:z6MkiTBz1ymuepAQ4HEHYSF1H8quG5GLVVQR3djdX3mDooWp",
         "challenge": challenge,
         "signature": "00" * 64,
     }
     for path in ("/session", "/who"):
-        response = posted(hall, path, key)
+        response = post_json(hall, path, key)
         assert (response.status, response.json["rule"]) == (403, "stranger")
 
 
-def test_waiting_applicants_page_polls_with_backoff(phones: Phones, hall: Street) -> None:
+def test_waiting_applicants_page_polls_with_backoff(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     # This script makes timers fire at once, and records how long the page would have waited.
     phone.add_init_script("""
@@ -140,9 +140,9 @@ def test_hidden_page_closes_its_event_stream(phones: Phones) -> None:
     with phone.expect_response("**/events"):
         phone.goto(address)
     with phone.expect_event("requestfailed", lambda request: request.url.endswith("/events")):
-        turned(phone, away=True)
+        set_page_hidden(phone, away=True)
     with phone.expect_response("**/events"):
-        turned(phone, away=False)
+        set_page_hidden(phone, away=False)
 
 
 def test_page_is_fetched_again_if_it_changed_before_its_stream_opened(phones: Phones) -> None:
@@ -168,7 +168,7 @@ def test_page_is_fetched_again_if_it_changed_before_its_stream_opened(phones: Ph
         phone.reload()
 
 
-def test_page_is_fetched_again_only_for_changes_that_it_does_not_show(phones: Phones, hall: Street) -> None:
+def test_page_is_fetched_again_only_for_changes_that_it_does_not_show(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(ADA, fresh=True)
     # The test sends the page the same events as the hall would.
     phone.add_init_script("""

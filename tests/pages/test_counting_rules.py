@@ -8,14 +8,24 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, at_adas, awake, barriers, turned
-from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, vote
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    find_barriers,
+    run_adas_node,
+    set_page_hidden,
+    wait_until_interactive,
+)
+from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
 
 pytestmark = pytest.mark.long
 
 
-def ticks(phone: Page) -> None:
-    awake(phone)
+def tick_options(phone: Page) -> None:
+    wait_until_interactive(phone)
     phone.get_by_role("checkbox", name="Mei").check()
     phone.get_by_role("checkbox", name="None of these suit me").check()
     expect(phone.get_by_role("checkbox", name="Mei")).not_to_be_checked()
@@ -23,7 +33,7 @@ def ticks(phone: Page) -> None:
     phone.get_by_role("checkbox", name="Ali").check()
 
 
-def marks(phone: Page) -> None:
+def give_scores(phone: Page) -> None:
     phone.get_by_role("group", name="Ali").get_by_text("5").click()
     phone.get_by_role("group", name="Tom").get_by_text("0").click()
 
@@ -37,16 +47,16 @@ def type_score(phone: Page) -> None:
     phone.get_by_label("Mei").fill("17")
 
 
-def order(phone: Page) -> None:
+def rank_options(phone: Page) -> None:
     for name in ("Tom", "Ali"):
         phone.get_by_role("button", name=name, exact=True).click()
 
 
-def money(phone: Page) -> None:
+def choose_project(phone: Page) -> None:
     phone.get_by_role("checkbox", name="Lamps").check()
 
 
-def points(phone: Page) -> None:
+def give_points(phone: Page) -> None:
     more = phone.get_by_role("button", name="A bike: one point more")
     for _ in range(10):
         more.click()
@@ -56,43 +66,43 @@ def points(phone: Page) -> None:
     phone.get_by_role("button", name="Lamps: one point more").click()
 
 
-def block(phone: Page) -> None:
+def choose_block(phone: Page) -> None:
     phone.get_by_role("radio", name="I can’t live with it").check()
 
 
 @pytest.mark.parametrize(
     ("rule", "options", "question", "answer", "choice", "words"),
     [
-        ("consent/1", (), {}, block, "block", "I can’t live with it"),
-        ("approval/1", NAMES, {}, ticks, [0, 2], "Ali and Tom"),
-        ("score/1", NAMES, {"settings": {"best": 5}}, marks, [5, None, 0], "Ali 5, Tom 0"),
+        ("consent/1", (), {}, choose_block, "block", "I can’t live with it"),
+        ("approval/1", NAMES, {}, tick_options, [0, 2], "Ali and Tom"),
+        ("score/1", NAMES, {"settings": {"best": 5}}, give_scores, [5, None, 0], "Ali 5, Tom 0"),
         ("majority-judgement/1", NAMES, {"settings": {"best": 20}}, type_score, [None, 17, None], "Mei 17"),
-        ("irv/1", NAMES, {}, order, [[2], [0]], "Tom, then Ali"),
-        ("equal-shares-cost/1", TASKS, MONEY, money, [[1, 1]], "Lamps"),
-        ("equal-shares-points/1", TASKS, MONEY, points, [[1, 1], [2, 9]], "Lamps 1, A bike 9"),
+        ("irv/1", NAMES, {}, rank_options, [[2], [0]], "Tom, then Ali"),
+        ("equal-shares-cost/1", TASKS, MONEY, choose_project, [[1, 1]], "Lamps"),
+        ("equal-shares-points/1", TASKS, MONEY, give_points, [[1, 1], [2, 9]], "Lamps 1, A bike 9"),
     ],
 )
 def test_vote_under_each_rule_is_stored_as_entered(
-    phones: Phones, hall: Street, rule: str, options: Any, question: Any, answer: Any, choice: Any, words: str
+    phones: Phones, hall: RunningHall, rule: str, options: Any, question: Any, answer: Any, choice: Any, words: str
 ) -> None:
     address = hall.asks(f"By {rule}?", rule, options, question=question)
     phone = phones.of(BEN)
     phone.set_viewport_size({"width": 320, "height": 640})
     phone.goto(address)
     answer(phone)
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     assert phone.evaluate("document.documentElement.scrollWidth") == 320
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_text(f"You said: {words}.")).to_be_visible()
     assert cast_of(hall, address, "Ben")["choice"] == choice
 
 
-def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: Street) -> None:
+def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we ask Ali to leave?", hidden=True)
     phone = phones.of(BEN)
     phone.goto(address)
     phone.get_by_role("radio", name="No", exact=True).check()
-    vote(phone, "No")
+    send_vote(phone, "No")
     expect(phone.get_by_text("Your answer on this phone: No")).to_be_visible()
     assert cast_of(hall, address, "Ben")["choice"] is None
     other = phones.of(ADA)
@@ -100,7 +110,7 @@ def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: Str
     assert "Ben" not in other.inner_text("main")
 
 
-def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Street) -> None:
+def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we buy a boat?")
     phone = phones.of(CLEO)
     phone.goto(address)
@@ -110,7 +120,7 @@ def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Stre
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
     expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("button", name="Change my vote").click()
     phone.get_by_role("radio", name="No", exact=True).check()
     phone.get_by_role("button", name="Vote", exact=True).click()
@@ -130,7 +140,7 @@ def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Stre
     expect(phone.get_by_text("You said: Yes.")).to_be_visible()
 
 
-def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: Street) -> None:
+def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we lend the boat?")
     phone = phones.of(BEN)
     phone.goto(address)
@@ -141,12 +151,12 @@ def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: St
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
     phone.unroute_all()
-    turned(phone, away=True)
-    turned(phone, away=False)
+    set_page_hidden(phone, away=True)
+    set_page_hidden(phone, away=False)
     expect(phone.get_by_text("You said: Yes.")).to_be_visible()
 
 
-def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: Street) -> None:
+def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we sell the boat?")
     phone = phones.of(BEN)
     phone.goto(address)
@@ -163,7 +173,7 @@ def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: Street) -> Non
     expect(later.get_by_text("You said: Yes.")).to_be_visible()
 
 
-def test_rejected_vote_is_dropped_and_requested_again(phones: Phones, hall: Street) -> None:
+def test_rejected_vote_is_dropped_and_requested_again(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we name the boat?")
     phone = phones.of(BEN)
     phones.aside(phone)  # otherwise the page that he left would send it
@@ -180,14 +190,14 @@ def test_rejected_vote_is_dropped_and_requested_again(phones: Phones, hall: Stre
     phone.goto(address)
     expect(phone.locator(".wrong")).not_to_be_empty()
     phone.get_by_role("radio", name="Yes").check()
-    vote(phone, "Yes")
+    send_vote(phone, "Yes")
 
 
-def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: Street) -> None:
+def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Who cooks on Friday?", "schulze-winning/1", NAMES)
     phone = phones.of(ADA)
     phone.goto(address)
-    awake(phone)
+    wait_until_interactive(phone)
 
     def press(name: str, key: str = "Enter") -> None:
         """Move to an element of the voting page with the Tab key, as people without a mouse do, and press a key there."""
@@ -208,7 +218,7 @@ def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: Street) -> None
     expect(phone.get_by_text("You said: Ali, then Tom, then Mei.")).to_be_visible()
 
 
-def test_options_can_be_ranked_by_dragging(phones: Phones, hall: Street) -> None:
+def test_options_can_be_ranked_by_dragging(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(ADA)
     phone.goto(hall.asks("Who cooks on Sunday?", "schulze-winning/1", NAMES))
     for name in NAMES:
@@ -222,13 +232,13 @@ def test_options_can_be_ranked_by_dragging(phones: Phones, hall: Street) -> None
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.locator(".wrong")).not_to_be_empty()  # the error is shown where people see it
     phone.locator("[data-act=nothing]").evaluate("(form) => { form.dataset.act = 'vote'; }")
-    vote(phone, "Tom, then Ali, then Mei")
+    send_vote(phone, "Tom, then Ali, then Mei")
 
 
 def test_votes_on_two_nodes_appear_on_both_without_a_reload(
-    browser: Browser, phones: Phones, hall: Street, tmp_path: Path
+    browser: Browser, phones: Phones, hall: RunningHall, tmp_path: Path
 ) -> None:
-    with at_adas(tmp_path / "ada", hall) as own, Phones(browser, own.url) as others:
+    with run_adas_node(tmp_path / "ada", hall) as own, Phones(browser, own.url) as others:
         ada, ben = others.of(ADA), phones.of(BEN)
         ada.get_by_role("link", name="Proposals").click()  # the first page shows the most urgent votes
         address = hall.asks("Do we share the boat?")
@@ -236,12 +246,12 @@ def test_votes_on_two_nodes_appear_on_both_without_a_reload(
         for phone, place in ((ada, address.replace(hall.url, own.url)), (ben, address)):
             phone.goto(place)
             phone.get_by_role("radio", name="Yes").check()
-            vote(phone, "Yes")
+            send_vote(phone, "Yes")
         for phone in (ada, ben):
             expect(phone.get_by_role("img", name="2 of 3 have voted.")).to_be_visible()
 
 
-def test_every_vote_prints_as_one_sheet(phones: Phones, hall: Street) -> None:
+def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(ADA)
     long = "Whom do we ask to look after the money of the street, the hall and the boat until the summer after next?"
     options = [f"Somebody whose name is as long as this, number {number}" for number in range(14)]
@@ -250,12 +260,12 @@ def test_every_vote_prints_as_one_sheet(phones: Phones, hall: Street) -> None:
     for address in pages:
         phone.goto(address)
         expect(phone.locator("h1")).to_be_visible()
-        assert barriers(phone) == []
+        assert find_barriers(phone) == []
         sheets = len(re.findall(rb"/Type\s*/Page\b", phone.pdf(format="Letter")))  # the shortest paper
         assert sheets == 1, f"{phone.title()}: {sheets} sheets"
 
 
-def test_ballot_page_is_readable_without_javascript(browser: Browser, phones: Phones, hall: Street) -> None:
+def test_ballot_page_is_readable_without_javascript(browser: Browser, phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we paint the boat?")
     cookies = phones.of(BEN).context.cookies()
     context = browser.new_context(java_script_enabled=False)

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, Phones, Street, barriers
+from tests.pages.halls import ADA, Phones, RunningHall, find_barriers
 
 SPLITWISE = """Date,Description,Category,Cost,Currency,Cleo N.,Benny,Zoe
 
@@ -14,7 +14,7 @@ SPLITWISE = """Date,Description,Category,Cost,Currency,Cleo N.,Benny,Zoe
 
 
 @pytest.mark.long
-def test_splitwise_list_is_checked_and_recorded_once(phones: Phones, hall: Street) -> None:
+def test_splitwise_list_is_checked_and_recorded_once(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
     ada.goto(f"{hall.path}/before/money")
     ada.get_by_label("The file", exact=True).set_input_files(
@@ -22,7 +22,7 @@ def test_splitwise_list_is_checked_and_recorded_once(phones: Phones, hall: Stree
     )
     ada.get_by_role("button", name="See what is in it").click()
     ada.get_by_label("Benny").select_option("Ben")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("button", name="Continue").click()
     expect(ada.get_by_text("Benny owes Cleo N. DKK 10.00.", exact=True)).to_be_visible()
     expect(ada.get_by_text("Zoe owes Cleo N. DKK 10.00. One of them is not in this council")).to_be_visible()

@@ -4,13 +4,13 @@ import pytest
 from playwright.sync_api import expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import Phones, Street, barriers
+from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
-from tests.pages.test_reviews import MINE, agrees
+from tests.pages.test_reviews import MINE, agree_at_terminal
 
 
 @pytest.mark.long
-def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Street) -> None:
+def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: RunningHall) -> None:
     quin = phones.of(QUIN, council="Reed Lane")
     quin.get_by_role("link", name="Us", exact=True).click()
     quin.get_by_role("link", name="See their questions").click()
@@ -20,7 +20,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: St
     words.fill(seed_to_words(SAM.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_text("These are not your 24 words.")).to_be_visible()
-    assert barriers(quin) == []
+    assert find_barriers(quin) == []
     words.fill(seed_to_words(QUIN.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_role("navigation", name="The Glen")).to_be_visible()
@@ -34,13 +34,13 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: St
     pia = phones.of(PIA, council="Reed Lane")
     pia.goto(parent_url)
     pia.get_by_text("Quin should step down").click()
-    assert barriers(pia) == []
+    assert find_barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     pia.get_by_role("button", name="Withdraw my agreement").click()
     pia.get_by_role("button", name="Yes", exact=True).click()
     expect(pia.get_by_text(MINE)).to_be_visible()
-    agrees(hall, "Reed Lane", RAE, pia)
+    agree_at_terminal(hall, "Reed Lane", RAE, pia)
     pia.goto(parent_url)
     expect(pia.get_by_role("heading", name="Who could represent us?")).to_be_visible()
     expect(pia.get_by_text("Quin should step down")).to_have_count(0)
@@ -49,9 +49,9 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: St
     pia.get_by_role("link", name="Us", exact=True).click()
     pia.get_by_role("link", name="Choir").click()
     pia.get_by_text("Do you disagree?").click()
-    assert barriers(pia) == []
+    assert find_barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
-    agrees(hall, "Reed Lane", RAE, pia)
+    agree_at_terminal(hall, "Reed Lane", RAE, pia)
     pia.go_back()
     expect(pia.get_by_text("This was overturned by all of us.")).to_be_visible()

@@ -12,14 +12,14 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.demo.mill_street import get_next_evening
-from tests.child_processes import child
+from tests.child_processes import run_child
 from tests.pages.halls import PATIENCE, Phones
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ROOT = Path(__file__).resolve().parents[2]
 
 
-@holds_for("hour", range(24))
+@for_each_row("hour", range(24))
 def test_demo_deadline_is_always_between_an_hour_and_a_day_away(hour: int) -> None:
     for minute in (0, 1, 30, 59):
         now = datetime(2026, 12, 31, hour, minute, 30, tzinfo=UTC)
@@ -30,7 +30,7 @@ def test_demo_deadline_is_always_between_an_hour_and_a_day_away(hour: int) -> No
 @pytest.mark.long
 def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, browser: Browser) -> None:
     homes = tmp_path / "homes"
-    with child(
+    with run_child(
         [sys.executable, "-m", "cli", "demo", "--hall", "--json", "--keep", str(homes)],
         env={**os.environ, "MOOT_HOME": str(tmp_path / "own"), "PYTHONPATH": str(ROOT)},
         stdout=subprocess.PIPE,
@@ -53,7 +53,7 @@ def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, brows
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_demo_visitor_starts_a_group_that_friends_join(tmp_path: Path, browser: Browser) -> None:
-    with child(
+    with run_child(
         [sys.executable, "-m", "cli", "demo", "--host", "--json"],
         env={**os.environ, "MOOT_HOME": str(tmp_path / "own"), "PYTHONPATH": str(ROOT)},
         stdout=subprocess.PIPE,

@@ -4,12 +4,12 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import BEN, CLEO, Phones, Street, barriers
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.test_main_pages import propose
 
 
-def add_phone_with_words(phones: Phones, hall: Street, lost: bool = False) -> Page:
+def add_phone_with_words(phones: Phones, hall: RunningHall, lost: bool = False) -> Page:
     """Enter Ben's 24 recovery words on a new phone, which then waits for a member's confirmation; return its page.
 
     lost: whether he says that he has lost his old phone.
@@ -33,7 +33,7 @@ def open_confirmation(phones: Phones) -> Page:
     return cleo
 
 
-def find_other_phones(phones: Phones, hall: Street) -> tuple[Page, Locator, int]:
+def find_other_phones(phones: Phones, hall: RunningHall) -> tuple[Page, Locator, int]:
     """Return the page on which Ben manages his phones, the buttons to remove his other phones, and how many there are."""
     ben = phones.of(BEN)
     ben.goto(f"{hall.path}/me")  # the page is complete then, so they can be counted
@@ -42,23 +42,23 @@ def find_other_phones(phones: Phones, hall: Street) -> tuple[Page, Locator, int]
 
 
 @pytest.mark.long
-def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Street) -> None:
+def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: RunningHall) -> None:
     first = add_phone_with_words(phones, hall)
     open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
     expect(first.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     propose(first, "A hammock", "Between the walnut and the wall.")
     second = add_phone_with_words(phones, hall, lost=True)
     expect(second.get_by_text("Tick the one that you have lost")).to_be_visible()
-    assert barriers(second) == []
+    assert find_barriers(second) == []
     second.get_by_role("checkbox", name="In use since").first.check()
     second.get_by_role("button", name="It’s me").click()
     expect(second.get_by_text("Now a member has to confirm it.")).to_be_visible()
     cleo = open_confirmation(phones)
     expect(cleo.get_by_text("The old one is lost, and will be removed.")).to_be_visible()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.get_by_role("button", name="Yes, confirm it").click()
     expect(second.get_by_role("heading", name="What you agreed to on your lost phone")).to_be_visible()
-    assert barriers(second) == []
+    assert find_barriers(second) == []
     second.get_by_role("button", name="I still agree").click()
     expect(second.get_by_role("heading", name="What you agreed to")).to_have_count(0)
     first.reload()
@@ -66,7 +66,7 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Stree
     # People can remove their other phones from any phone that they still have.
     ben, others, before = find_other_phones(phones, hall)
     others.first.click()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Remove").first.click()
     expect(ben.get_by_text("Type the 24 words as proof of identity.")).to_be_visible()
     ben.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
@@ -77,7 +77,7 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Stree
 
 
 @pytest.mark.long
-def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: Street) -> None:
+def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: RunningHall) -> None:
     new = add_phone_with_words(phones, hall)
     open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
     expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
@@ -91,16 +91,16 @@ def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: Street) 
 
 
 @pytest.mark.long
-def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phones, hall: Street) -> None:
+def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phones, hall: RunningHall) -> None:
     lea = phones.of(LEA, council="Fir Lane")
     lea.get_by_role("link", name="Us", exact=True).click()
     lea.get_by_role("link", name="Noa").click()
-    assert barriers(lea) == []
+    assert find_barriers(lea) == []
     lea.get_by_text("Is something wrong?").click()
     lea.get_by_text("Noa has lost their phone and recovery words").click()
     lea.get_by_role("button", name="Create an invitation for Noa").click()
     digits = lea.locator("#digits").inner_text()
-    assert barriers(lea) == []
+    assert find_barriers(lea) == []
 
     def enter_invitation_code() -> Page:
         phone = phones.new()
@@ -111,7 +111,7 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
 
     new = enter_invitation_code()
     expect(new.get_by_role("heading", name="Are you Noa?")).to_be_visible()
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     new.get_by_role("button", name="Yes, it’s me").click()
     expect(new.locator("#words li")).to_have_count(24)
     new.get_by_role("link", name="Remind me tomorrow").click()
@@ -120,7 +120,7 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     expect(enter_invitation_code().get_by_text("This code is wrong or has expired.")).to_be_visible()
     lea.goto(hall.place(hall.others["Fir Lane"]))
     expect(lea.get_by_text("Once 2 of us have confirmed it, the new phone acts for Noa")).to_be_visible()
-    assert barriers(lea) == []
+    assert find_barriers(lea) == []
     lea.get_by_role("button", name="Yes, it’s Noa").click()
     expect(lea.get_by_role("heading", name="Should Noa get new keys?")).to_be_visible()
     old, max_ = phones.of(NOA, council="Fir Lane"), phones.of(MAX, council="Fir Lane")

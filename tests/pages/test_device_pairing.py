@@ -10,8 +10,8 @@ import pytest
 from playwright.sync_api import Route, expect
 
 from protocol.ids import format_did_key
-from tests.child_processes import child
-from tests.pages.halls import BEN, Phones, Street, at_home, barriers, next_time
+from tests.child_processes import run_child
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, intercept_next, store_keys
 
 
 def replace_device(route: Route) -> None:
@@ -20,21 +20,21 @@ def replace_device(route: Route) -> None:
 
 
 @pytest.mark.long
-def test_a_phone_is_added_from_a_terminal(phones: Phones, hall: Street) -> None:
-    at_home(hall.node.home, BEN, "correct horse")
+def test_a_phone_is_added_from_a_terminal(phones: Phones, hall: RunningHall) -> None:
+    store_keys(hall.node.home, BEN, "correct horse")
     new = phones.new()
     new.goto(f"{hall.url}/phone")
     new.get_by_text("My key is on a computer").click()
     new.get_by_role("button", name="Show what to type").click()
     typed = new.locator("#type samp")
     expect(typed).to_contain_text(f"moot device add {hall.url}")
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     environment = {**os.environ, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program)}
 
     def moot(*args: str) -> contextlib.AbstractContextManager["subprocess.Popen[str]"]:
         argv = [sys.executable, "-m", "cli", "--as", "Ben", *args, "--passphrase-fd", "0", "--json"]
         pipe = subprocess.PIPE
-        return child(argv, env=environment, stdin=pipe, stdout=pipe, stderr=pipe)
+        return run_child(argv, env=environment, stdin=pipe, stdout=pipe, stderr=pipe)
 
     with moot("device", "add", hall.url, "000", "000", "000", "000") as wrong:
         stderr = wrong.communicate("correct horse\n")[1]
@@ -44,7 +44,7 @@ def test_a_phone_is_added_from_a_terminal(phones: Phones, hall: Street) -> None:
         command.stdin.write("correct horse\n")
         command.stdin.flush()
         expect(new.get_by_text("Are you Ben?")).to_be_visible()
-        next_time(new, "**/waiting/proofs", replace_device)
+        intercept_next(new, "**/waiting/proofs", replace_device)
         with new.expect_response("**/waiting"):  # the phone starts again by itself
             new.get_by_role("button", name="Yes, it’s me").click()
         expect(new.get_by_text("Are you Ben?")).to_be_visible()

@@ -9,8 +9,8 @@ import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
 from tests.local_browser import Browser as Here
-from tests.local_browser import computer
-from tests.pages.halls import BROKEN, Phones, barriers, looks, next_time, unanswered
+from tests.local_browser import run_empty_node
+from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -22,7 +22,7 @@ _PRIVATE_WINDOW = "navigator.storage.getDirectory = () => Promise.reject(new DOM
 @contextmanager
 def open_browsers(browser: Browser, home: Path) -> Iterator[Phones]:
     """Run a node without any council, and open browsers on its computer."""
-    with computer(home) as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
+    with run_empty_node(home) as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
         yield phones
 
 
@@ -33,7 +33,7 @@ def evening(browser: Browser, tmp_path: Path) -> Iterator[Phones]:
         yield phones
 
 
-def begins(page: Page, name: str) -> None:
+def submit_founding_form(page: Page, name: str) -> None:
     """Fill in the form that founds a council, with `name` as the founder, and press "Start"."""
     page.get_by_label("Your group’s name").fill("Mill Street")
     page.get_by_label("How many people have agreed to take part?").fill("3")
@@ -50,30 +50,30 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     private = evening.new()
     private.add_init_script(_PRIVATE_WINDOW)
     private.goto(evening.url)
-    begins(private, "Ana")
+    submit_founding_form(private, "Ana")
     expect(private.get_by_text("This is a private window, which saves nothing.")).to_be_visible()
 
     late = evening.new()
     late.goto(evening.url)
-    next_time(late, "**/begin?*", abort_request)
-    begins(late, "Dan")
+    intercept_next(late, "**/begin?*", abort_request)
+    submit_founding_form(late, "Dan")
     expect(late.get_by_text(BROKEN)).to_be_visible()
 
     ana = evening.new()
     ana.goto(evening.url)
-    begins(ana, "Anna")  # a typo
+    submit_founding_form(ana, "Anna")  # a typo
     expect(ana.locator("#words li")).to_have_count(24)
     ana.goto(f"{evening.url}/keeper")
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     ana.get_by_role("button", name="Start again").click()
     ana.get_by_label("How many people have agreed to take part?").fill("12")
     expect(ana.get_by_text("You can decide once 6 people have joined.")).to_be_visible()
-    assert barriers(ana) == []
-    next_time(ana, "**/begin?*", unanswered)
-    begins(ana, "Ana")
+    assert find_barriers(ana) == []
+    intercept_next(ana, "**/begin?*", drop_response)
+    submit_founding_form(ana, "Ana")
     expect(ana.get_by_text(BROKEN)).to_be_visible()
     server_error = {"rule": "fault", "message": "Something went wrong on the hall’s computer."}
-    next_time(ana, "**/session", lambda route: route.fulfill(status=500, json=server_error))
+    intercept_next(ana, "**/session", lambda route: route.fulfill(status=500, json=server_error))
     ana.get_by_role("button", name="Start", exact=True).click()
     expect(ana.get_by_text("Something went wrong on the hall’s computer.")).to_be_visible()
     ana.get_by_role("button", name="Start", exact=True).click()
@@ -107,7 +107,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     expect(ana.get_by_text("What you write here is stored only on this computer.")).to_be_visible()
     ana.get_by_role("link", name="Create an invitation").click()
     expect(ana.get_by_label("For how many people?")).to_have_value("2")
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     ana.get_by_role("button", name="Create an invitation").click()
     expect(ana.get_by_text("2 people can ask to join on this computer with its code")).to_be_visible()
     digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
@@ -137,7 +137,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     ben, _ = phones
     ben.goto(evening.url)
-    looks(ben)
+    open_pending_item(ben)
     ben.get_by_role("radio", name="Yes, I agree").check()
     ben.get_by_role("button", name="Send").first.click()
     expect(ana.get_by_text("We decided this")).to_be_visible()
@@ -152,7 +152,7 @@ def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Brow
     ana.get_by_role("button", name="Create an invitation").click()
     ana.get_by_text("For a computer that will keep a copy").click()
     invitation = ana.locator("#invitation").inner_text()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     with open_browsers(browser, tmp_path / "mill") as mill:
         ben = mill.new()
         ben.goto(mill.url)
@@ -162,9 +162,9 @@ def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Brow
         form.get_by_label("The invitation").fill(invitation[:-9])
         form.get_by_role("button", name="Ask to join").click()
         expect(form.get_by_text("or part of it is missing")).to_be_visible()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         form.get_by_label("The invitation").fill(f" {invitation}\n")
-        next_time(ben, "**/begin/join", unanswered)
+        intercept_next(ben, "**/begin/join", drop_response)
         form.get_by_role("button", name="Ask to join").click()
         expect(form.get_by_text(BROKEN)).to_be_visible()
         form.get_by_role("button", name="Ask to join").click()
@@ -172,7 +172,7 @@ def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Brow
         ben.goto(mill.url)
         expect(ben.get_by_text("The members have been asked.")).to_be_visible()
         expect(ben.get_by_role("button", name="Start", exact=True)).to_have_count(0)
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ana.get_by_role("link", name="Us").click()
         ana.locator("#guests").get_by_role("button", name="Yes").click()
         expect(ben.get_by_role("navigation", name="Mill Street")).to_be_visible()

@@ -12,8 +12,8 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.hosts import DOMAIN, HostHome
-from tests.pages.halls import Phones, barriers, settled
-from tests.warm_moot import Warm
+from tests.pages.halls import Phones, find_barriers, wait_until_idle
+from tests.warm_moot import PreloadedMoot
 
 FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
 """A script that stands in for the share dialog of phones, which the headless browser lacks."""
@@ -31,7 +31,7 @@ def share_link(page: Page, button: str) -> Iterator[list[str]]:
 
 
 @pytest.fixture
-def phones(browser: Browser, tmp_path: Path, warm_moot: Warm) -> Iterator[Phones]:
+def phones(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Phones]:
     """Phones for the page on which a server lets people start a group."""
     host = HostHome(tmp_path / "host")
     with host.running(warm_moot):
@@ -74,14 +74,14 @@ def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
     ana = start_group(phones, "Larch House")
     expect(ana.get_by_role("link", name="See the vote")).to_be_visible()
     expect(ana.get_by_text("recovery words")).to_be_hidden()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     with share_link(ana, "Send the link") as (link,):
         guest = create_phone(phones)
         guest.goto(link)
         expect(guest.get_by_text("Then one of them lets you in.")).to_be_visible()
-        assert barriers(guest) == []
+        assert find_barriers(guest) == []
         ben = ask_to_join(phones, link, "Ben")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     with share_link(ben, "Tell them in the chat") as (address,):
         assert address == link.partition("/open")[0]
     expect(ana.get_by_text("Ben wants to join.")).to_be_visible()
@@ -90,11 +90,11 @@ def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
 
     others = [ask_to_join(phones, link, name) for name in ("Cleo", "Dan", "Eve", "Finn", "Gül", "Hugo")]
     expect(ben.get_by_role("heading", name="Hugo want to join.")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Let them in").click()
     for one in others:
         expect(one.get_by_role("heading", name="8 of us are here.")).to_be_visible()
-    assert barriers(others[0]) == []
+    assert find_barriers(others[0]) == []
 
     ben.get_by_role("link", name="When do we meet?").click()
     expect(ben.get_by_role("radio", name="Days")).to_be_checked()
@@ -106,23 +106,23 @@ def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
         one.goto(ben.url)
         for day in (0, 1):
             one.get_by_role("button", name="Yes", exact=True).nth(day).click()
-            settled(one)
+            wait_until_idle(one)
     expect(ben.get_by_text("8 of 8 each")).to_be_visible()
 
 
 @pytest.mark.long
-def test_group_can_be_started_again_on_its_first_day(phones: Phones, warm_moot: Warm) -> None:
+def test_group_can_be_started_again_on_its_first_day(phones: Phones, warm_moot: PreloadedMoot) -> None:
     warm_moot.clock.pass_by(30 * 86_400)  # so the clock of Ana's phone is a month behind
     ana = start_group(phones, "Larch Hose")
     room = ana.url.partition("/c/")[0]
     ana.get_by_role("link", name="What they can see").click()
     expect(ana.get_by_role("heading", name="What Valley Federation can see")).to_be_visible()
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     ana.goto(room)
     ana.get_by_text("Did something go wrong?").click()
     ana.get_by_role("button", name="Start again").click()
     expect(ana.get_by_label("Your group’s name")).to_have_value("Larch Hose")
-    assert barriers(ana) == []
+    assert find_barriers(ana) == []
     ana.get_by_label("Your group’s name").fill("Larch House")
     ana.get_by_role("button", name="Start").click()
     expect(ana.get_by_role("heading", name="Larch House begins with you, Ana.")).to_be_visible()

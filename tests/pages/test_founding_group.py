@@ -4,20 +4,20 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, Street, barriers
+from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import DORA
 
 
 @pytest.mark.long
-def test_a_founding_group_is_admitted_with_one_press(phones: Phones, hall: Street) -> None:
+def test_a_founding_group_is_admitted_with_one_press(phones: Phones, hall: RunningHall) -> None:
     dora = phones.of(DORA, council="Elm Row")
     expect(dora.get_by_role("heading", level=1)).to_contain_text("Elm Row begins with you")
     expect(dora.get_by_role("heading", name="Gil, Hana and Ivo want to join.")).to_be_visible()
     expect(dora.get_by_role("button", name="Let them in")).to_be_enabled()
-    assert barriers(dora) == []
+    assert find_barriers(dora) == []
     dora.get_by_role("link", name="Us").click()
     expect(dora.get_by_text("3 people have asked.")).to_be_visible()
-    assert barriers(dora) == []
+    assert find_barriers(dora) == []
     dora.get_by_role("button", name="Let them all in").click()
     expect(dora.locator(".people")).to_contain_text("Hana")
     expect(dora.locator(".people li")).to_have_count(4)

@@ -15,10 +15,10 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.node_processes import NodeProcess
-from tests.pages.gateways import gate_at, invited, moot, town
-from tests.pages.halls import BEN, Phones, Street, barriers
+from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_hall
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FINN
-from tests.pages.raw_requests import line, posted
+from tests.pages.raw_requests import open_connection, post_json
 
 pytestmark = [pytest.mark.long]
 
@@ -29,12 +29,12 @@ def run_doctor(home: Path, check: str = "gate") -> list[str]:
     return [finding["message"] for finding in findings if finding["check"] == check]
 
 
-def submit_code(hall: Street, digits: str, source: str = "127.0.0.1") -> str:
+def submit_code(hall: RunningHall, digits: str, source: str = "127.0.0.1") -> str:
     """Submit an invitation code; return `in` if the server accepts it, and otherwise the rule that refuses it.
 
     source: the phone's address.
     """
-    answer = posted(hall, "/open", {"text": digits}, source=source)
+    answer = post_json(hall, "/open", {"text": digits}, source=source)
     return "in" if answer.status == 200 else str(answer.json["rule"])
 
 
@@ -63,7 +63,7 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
 ) -> None:
     names = tmp_path / "names"
     monkeypatch.setenv("NAMES", str(names))
-    with town(tmp_path) as (gate, hall), Phones(browser, hall.url) as phones:
+    with run_gateway_and_hall(tmp_path) as (gate, hall), Phones(browser, hall.url) as phones:
         digits = use_invitation(phones)
         ben = phones.of(BEN)
         ballot = hall.asks("Do we paint the door?")
@@ -112,40 +112,42 @@ def test_hall_with_its_own_domain_can_change_gateways(tmp_path: Path, monkeypatc
     own, names, beside = "hall.mill.test", tmp_path / "names", "gate.beside.test 127.0.0.2\n127.0.0.1\n"
     names.write_text(f"{own} 192.0.2.9\n{beside}")
     monkeypatch.setenv("NAMES", str(names))
-    with town(tmp_path) as (gate, hall):
+    with run_gateway_and_hall(tmp_path) as (gate, hall):
         port, home = int(hall.url.rpartition(":")[2]), hall.node.home
-        with gate_at(tmp_path / "beside", port, "beside.test", "127.0.0.2", hall.node.warm) as other:
+        with run_gateway(tmp_path / "beside", port, "beside.test", "127.0.0.2", hall.node.warm) as other:
 
             def is_reachable(gate: str) -> bool:
                 """Whether a phone gets an answer through a gateway for that name."""
-                with closing(line(Street(hall.world, hall.node, f"https://{own}:{port}"), to=gate)) as phone:
+                with closing(
+                    open_connection(RunningHall(hall.world, hall.node, f"https://{own}:{port}"), to=gate)
+                ) as phone:
                     phone.request("GET", "/", headers={"host": f"{own}:{port}"})
                     return phone.getresponse().status != 421
 
-            args = [*invited(gate, own), "--instead"]
+            args = [*offer_name(gate, own), "--instead"]
             moot(home, *args, code=1)
             assert f"{own}. A 127.0.0.1" in run_doctor(home)[-1]
             names.write_text(beside)
             moot(home, *args)
             assert is_reachable("127.0.0.1")
-            moot(home, *invited(other, own))
+            moot(home, *offer_name(other, own))
             assert is_reachable("127.0.0.2")
             assert is_reachable("127.0.0.1"), "phones come by both until all have heard where the name leads now"
             assert "gate.gate.test" in moot(home, "gate", "leave")
 
 
-def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: Street) -> None:
+def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHall) -> None:
     """Give the hall another name at the gateway, and let Ben's phone move to the new address.
 
     Browsers store keys per address, so the phone passes its key on to the hall's next address, and to no other.
     """
-    args = invited(gate, "lane")
+    args = offer_name(gate, "lane")
     moot(hall.node.home, *args, code=1)
     moot(hall.node.home, *args, "--instead")
     ben.reload()
     ben.get_by_role("link", name="Move this phone over").click()
     expect(ben.get_by_role("heading", name="The hall has a new address.")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Move this phone over").click()
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     assert ben.url.startswith("https://lane.gate.test")
@@ -178,7 +180,7 @@ def vote_yes(ben: Page, ballot: str) -> None:
     expect(ben.get_by_role("heading", name="Thank you")).to_be_visible()
 
 
-def shut_down_gateway(gate: NodeProcess, hall: Street) -> None:
+def shut_down_gateway(gate: NodeProcess, hall: RunningHall) -> None:
     """Withdraw the hall's name and then stop the gateway, and check that `moot doctor` reports each step."""
     moot(gate.home, "gate", "end", "lane")
     assert "can no longer use" in run_doctor(hall.node.home)[0]

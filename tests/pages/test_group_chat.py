@@ -6,30 +6,32 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.chat_server import HOOK, ChatServer, chat_server
-from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, Street, barriers, street
+from tests.chat_server import HOOK, ChatServer, run_chat_server
+from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall
 
 
 @pytest.fixture(scope="module")
 def server() -> Iterator[ChatServer]:
-    with chat_server() as made:
+    with run_chat_server() as made:
         yield made
 
 
 @pytest.fixture(scope="module")
-def chatting(tmp_path_factory: pytest.TempPathFactory, server: ChatServer) -> Iterator[Street]:
+def chatting(tmp_path_factory: pytest.TempPathFactory, server: ChatServer) -> Iterator[RunningHall]:
     home: Path = tmp_path_factory.mktemp("chatting") / "home"
-    with street(home, f'{SETTINGS}chat_servers = ["{server.origin}"]\n') as made:
+    with run_hall(home, f'{SETTINGS}chat_servers = ["{server.origin}"]\n') as made:
         yield made
 
 
 @pytest.mark.long
-def test_members_connect_their_chat_and_disconnect_it(browser: Browser, chatting: Street, server: ChatServer) -> None:
+def test_members_connect_their_chat_and_disconnect_it(
+    browser: Browser, chatting: RunningHall, server: ChatServer
+) -> None:
     with Phones(browser, chatting.url, None) as phones:
         ben = phones.of(BEN)
         ben.get_by_role("link", name="Us", exact=True).click()
         ben.get_by_role("link", name="Post to our chat").click()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_text("Mattermost", exact=True).click()
         ben.get_by_label("Address of the webhook").locator("visible=true").fill(f"{server.origin}{HOOK}x")
         ben.get_by_role("button", name="Connect").locator("visible=true").click()
@@ -37,7 +39,7 @@ def test_members_connect_their_chat_and_disconnect_it(browser: Browser, chatting
         ben.get_by_label("Address of the webhook").locator("visible=true").fill(f"{server.origin}{HOOK}")
         ben.get_by_role("button", name="Connect").locator("visible=true").click()
         expect(ben.get_by_text("Ben connected it today.")).to_be_visible()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         (first,) = server.posted
         assert "Heat the hall" in first["text"]
         cleo = phones.of(CLEO)

@@ -5,14 +5,14 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, admitted, barriers, settled, street
+from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
 from tests.small_councils import Person, World
 
 DOV = Person("Dov")
 
 
 def admit_dov(world: World) -> None:
-    admitted(world, DOV, [ADA, BEN, CLEO])
+    admit_member(world, DOV, [ADA, BEN, CLEO])
 
 
 def start_group(phone: Page, name: str, *people: str) -> str:
@@ -22,7 +22,7 @@ def start_group(phone: Page, name: str, *people: str) -> str:
     phone.get_by_label("The group’s name").fill(name)
     for one in people:
         phone.get_by_role("checkbox", name=one).check()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("button", name="Start the group").click()
     expect(phone.get_by_role("heading", name=name)).to_be_visible()
     return phone.url.removesuffix("/us")
@@ -30,16 +30,16 @@ def start_group(phone: Page, name: str, *people: str) -> str:
 
 @pytest.mark.long
 def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path: Path) -> None:
-    with street(tmp_path / "hall", past=admit_dov) as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall", past=admit_dov) as hall, Phones(browser, hall.url) as phones:
         ada, ben, cleo, dov = map(phones.of, (ADA, BEN, CLEO, DOV))
         garden = start_group(ada, "Garden", "Ben", "Cleo")
         expect(ada.get_by_text("has not answered yet")).to_have_count(2)
-        assert barriers(ada) == []
+        assert find_barriers(ada) == []
 
         # Ben joins with one press, without his recovery words. His open page shows the question by itself.
         asks = ben.get_by_role("heading", name="asks you to join the group “Garden”.")
         asks.click()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_role("button", name="Yes, I’ll join").click()
         ben.wait_for_url(garden)
         expect(ben.get_by_role("navigation", name="Garden")).to_be_visible()
@@ -54,11 +54,11 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         ada.goto(hall.path)
         card = ada.locator(".turn", has_text="Water the beans")
         expect(card).to_contain_text("In Garden.")
-        assert barriers(ada) == []
+        assert find_barriers(ada) == []
         card.get_by_role("link", name="Read and answer").click()
         ada.get_by_role("radio", name="Yes, I agree").check()
         ada.get_by_role("button", name="Send").first.click()
-        settled(ada)
+        wait_until_idle(ada)
         ada.goto(f"{garden}/decided")
         expect(ada.get_by_role("link", name="Water the beans")).to_be_visible()
 
@@ -86,7 +86,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         # Ada asks him to join, and the others have to agree.
         ada.get_by_role("link", name="Invite someone").click()
         ada.get_by_role("checkbox", name="Dov").check()
-        assert barriers(ada) == []
+        assert find_barriers(ada) == []
         ada.get_by_role("button", name="Ask them").click()
         expect(ada.get_by_text("has not answered yet")).to_be_visible()
         dov.goto(hall.path)
@@ -95,7 +95,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         for phone in (ben, cleo):
             phone.goto(f"{garden}/us")
             phone.get_by_role("button", name="Yes, Dov may join").click()
-            settled(phone)
+            wait_until_idle(phone)
         expect(ben.get_by_text("There are 4 of us.")).to_be_visible()
         dov.goto(garden)
         expect(dov.get_by_role("navigation", name="Garden")).to_be_visible()

@@ -3,24 +3,24 @@
 import pytest
 from playwright.sync_api import Route, expect
 
-from tests.pages.halls import Phones, Street, barriers
+from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import ULLA
 
 
 @pytest.mark.long
-def test_a_guest_reads_a_public_council_and_checks_a_proof(phones: Phones, hall: Street) -> None:
+def test_a_guest_reads_a_public_council_and_checks_a_proof(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     phone.goto(hall.place(hall.others["Lake Road"]))
     expect(phone.get_by_role("heading", level=1)).to_have_text("Lake Road")
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("link", name="A jetty").click()
     expect(phone.get_by_text("Eight metres long.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("link", name="Lake Road").click()
     phone.get_by_role("link", name="A lamp by the water?").click()
     phone.get_by_role("button", name="Check the signatures").click()
     expect(phone.get_by_text("The signatures are valid: 1 of 1.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     assert "Ulla" not in phone.content()
 
     def forge(route: Route) -> None:
@@ -35,7 +35,7 @@ def test_a_guest_reads_a_public_council_and_checks_a_proof(phones: Phones, hall:
 
 
 @pytest.mark.long
-def test_member_with_an_expired_session_is_not_shown_the_guest_page(phones: Phones, hall: Street) -> None:
+def test_member_with_an_expired_session_is_not_shown_the_guest_page(phones: Phones, hall: RunningHall) -> None:
     uma, address = phones.of(ULLA, council="Lake Road", fresh=True), hall.place(hall.others["Lake Road"])
     uma.goto(f"{address}/decided")
     uma.context.clear_cookies()
@@ -43,6 +43,6 @@ def test_member_with_an_expired_session_is_not_shown_the_guest_page(phones: Phon
     expect(uma.get_by_role("link", name="Ulla")).to_be_visible()
     uma.goto(f"{address}/us")
     uma.get_by_role("link", name="What guests can read").click()
-    assert barriers(uma) == []
+    assert find_barriers(uma) == []
     uma.get_by_role("button", name="Let search engines list them").click()
     expect(uma.get_by_text("Ulla allowed it today.")).to_be_visible()

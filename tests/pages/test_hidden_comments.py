@@ -4,36 +4,36 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import EVE
-from tests.pages.raw_requests import ask, posted, signed_in
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
 
 
-def write(phone: Page, words: str) -> None:
+def write_comment(phone: Page, words: str) -> None:
     phone.get_by_label("Your comment").fill(words)
     phone.get_by_role("button", name="Send").last.click()
     expect(phone.locator("#talk")).to_contain_text(words[:20])
 
 
-def more(phone: Page, text: str) -> None:
+def open_comment_options(phone: Page, text: str) -> None:
     """Open the page with the options for the comment that contains `text`."""
     phone.locator("#talk li").filter(has_text=text).get_by_role("link", name="More options for what").first.click()
 
 
 @pytest.mark.long
-def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: Street) -> None:
+def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: RunningHall) -> None:
     ada, ben, cleo = phones.of(ADA), phones.of(BEN), phones.of(CLEO)
     address = hall.proposes(ADA, "A noticeboard", "Of cork.")
     cleo.goto(address)
-    write(cleo, "Whoever wants this is a fool.")
+    write_comment(cleo, "Whoever wants this is a fool.")
     ben.goto(address)
-    more(ben, "is a fool")
-    assert barriers(ben) == []
+    open_comment_options(ben, "is a fool")
+    assert find_barriers(ben) == []
     ben.get_by_label("Why?").fill(f"It calls names. {HOSTILE[:200]}")
     ben.get_by_role("button", name="Hide it", exact=True).click()
     expect(ben.get_by_role("heading", name="This is hidden")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("link", name="Back to the discussion").click()
     expect(ben.get_by_text("Whoever wants this is a fool.")).to_be_hidden()
     expect(ben.locator("#talk")).to_contain_text("Hidden: “It calls names. <script>".replace("“", ""))
@@ -48,7 +48,7 @@ def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: St
     ada.goto(hall.path)
     expect(ada.locator("#turns")).to_contain_text("Cleo asks for their hidden comment to be shown again.")
     ada.goto(cleo.url)
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("button", name="Show it again").click()
     expect(ada.get_by_role("heading", name="Someone wants this hidden")).to_be_visible()
 
@@ -60,12 +60,12 @@ def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: St
 
 
 @pytest.mark.long
-def test_person_is_muted_on_one_phone_only(phones: Phones, hall: Street) -> None:
+def test_person_is_muted_on_one_phone_only(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A choir", "On Mondays."))
-    write(ada, "I sing loudest of all.")
+    write_comment(ada, "I sing loudest of all.")
     ben.goto(ada.url)
-    more(ben, "I sing loudest")
+    open_comment_options(ben, "I sing loudest")
     ben.get_by_role("button", name="Mute").click()
     expect(ben.get_by_role("button", name="Unmute")).to_be_visible()
     ben.goto(ada.url)
@@ -80,17 +80,17 @@ def test_person_is_muted_on_one_phone_only(phones: Phones, hall: Street) -> None
 
 
 @pytest.mark.long
-def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Street) -> None:
+def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A goat", "For the meadow."))
-    write(ada, "It eats the grass.")
+    write_comment(ada, "It eats the grass.")
     for phone, words in ((ada, "For it: no mower."), (ben, "For it: no mower. Against it: the smell.")):
         phone.goto(ada.url)
         phone.locator("#reasons summary").first.click()
         phone.get_by_label("What are the reasons for and against?").fill(words)
         phone.get_by_role("button", name="Save the summary").click()
         expect(phone.locator("#reasons .sheet")).to_contain_text(words)
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_text("Earlier summaries", exact=True).click()
     expect(ben.locator("#reasons .talk")).to_contain_text("For it: no mower.")
 
@@ -105,14 +105,18 @@ def test_long_thread_collapses_its_earlier_replies(phones: Phones) -> None:
     expect(thread.get_by_text("Bird 5")).to_be_hidden()
     thread.get_by_text("5 earlier replies").press("Enter")
     expect(thread.get_by_text("Bird 5")).to_be_visible()
-    assert barriers(eve) == []
+    assert find_barriers(eve) == []
 
 
-def test_only_members_can_be_muted(hall: Street) -> None:
+def test_only_members_can_be_muted(hall: RunningHall) -> None:
     path = hall.path.removeprefix(hall.url)
-    headers = signed_in(hall, BEN)
+    headers = sign_in_headers(hall, BEN)
     (proposal, *_) = hall.world.council.talk.proposals
     for member in (format_operation_id(proposal), "", "nobody"):
-        assert posted(hall, f"{path}/unread", {"member": member, "muted": True}, **headers).status in (400, 403), member
-    response = ask(hall, "GET", f"{path}/w/{format_operation_id(hall.world.council.id)}", cookie=headers["cookie"])
+        assert post_json(hall, f"{path}/unread", {"member": member, "muted": True}, **headers).status in (400, 403), (
+            member
+        )
+    response = send_request(
+        hall, "GET", f"{path}/w/{format_operation_id(hall.world.council.id)}", cookie=headers["cookie"]
+    )
     assert response.status == 403, "the founding is no word in the talk"

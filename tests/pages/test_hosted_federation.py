@@ -11,10 +11,10 @@ import trio
 from playwright.sync_api import Browser
 
 from node.storage.store import Store
-from tests.clocks import Clock, moving
-from tests.hosts import HostHome, put_council
-from tests.pages.gateways import warm_here
-from tests.pages.halls import Phones, Pocket, admitted
+from tests.clocks import Clock, use_clock
+from tests.hosts import HostHome, host_council
+from tests.pages.gateways import start_warm_moot
+from tests.pages.halls import PhonePool, Phones, admit_member
 from tests.pages.test_new_federation import (
     EVA,
     JON,
@@ -27,7 +27,7 @@ from tests.pages.test_new_federation import (
     UMA,
     Commune,
     begin_together,
-    commune,
+    run_commune,
 )
 from tests.small_councils import Person, Teller, World, small_charter
 
@@ -55,7 +55,7 @@ class HostedCommune(Commune):
 def open_hosted_commune(
     host: HostHome, browser: Browser, label: str, name: str, clock: Clock
 ) -> Iterator[HostedCommune]:
-    with Phones(browser, f"https://{label}.{host.domain}:{host.port}", Pocket()) as phones:
+    with Phones(browser, f"https://{label}.{host.domain}:{host.port}", PhonePool()) as phones:
         result = HostedCommune(name, None, phones)
         result.home, result.clock = host.path / "rooms" / label, clock
         yield result
@@ -65,8 +65,8 @@ def install_council(host: HostHome, label: str, name: str, *people: Person) -> N
     clock = time.time_ns() // 1_000_000 - DAY * 1000
     world = World(people[0], small_charter(name, rules=["folkmoot/3"]), (Teller(name),), clock, named=True)
     for index, who in enumerate(people[1:], 1):
-        admitted(world, who, list(people[:index]))
-    trio.run(put_council, host, label, world, 2)
+        admit_member(world, who, list(people[:index]))
+    trio.run(host_council, host, label, world, 2)
 
 
 HILL, DOCK = "hjkhjkhjkh", "dcfdcfdcfd"
@@ -75,8 +75,8 @@ HILL, DOCK = "hjkhjkhjkh", "dcfdcfdcfd"
 @pytest.mark.exhaustive
 def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
-        moot = stack.enter_context(warm_here(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
-        stack.enter_context(moving(moot.clock))
+        moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
+        stack.enter_context(use_clock(moot.clock))
         one, other = HostHome(tmp_path / "one"), HostHome(tmp_path / "other", domain="lake.test")
         install_council(one, HILL, "Hill", LEA, MAX, UMA)
         install_council(other, DOCK, "Dock", OTTO, NIA, TOM)
@@ -84,5 +84,5 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
             stack.enter_context(host.running(moot))
         hill = stack.enter_context(open_hosted_commune(one, browser, HILL, "Hill", moot.clock))
         dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, "Dock", moot.clock))
-        elder = stack.enter_context(commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
+        elder = stack.enter_context(run_commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
         begin_together(hill, dock, elder)

@@ -11,9 +11,19 @@ from playwright.sync_api import Browser, Locator, Page, expect
 
 from protocol.ids import format_operation_id
 from tests.idea_villages import found_village, hold_discussion
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, admitted, barriers, settled, street
-from tests.pages.test_offline import keeps
-from tests.pages.test_week_in_a_house import OTHERS, Thumb
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    admit_member,
+    find_barriers,
+    run_hall,
+    wait_until_idle,
+)
+from tests.pages.test_offline import wait_until_cached
+from tests.pages.test_week_in_a_house import OTHERS, CountingPhone
 from tests.small_councils import World
 
 QUESTION: Final = "What do we do about the noise?"
@@ -21,7 +31,7 @@ PHONE: Final = {"width": 360, "height": 740}
 MAX_PRESSES: Final = 4
 
 
-class Neighbour(Thumb):
+class IdeaPressCounter(CountingPhone):
     """A member's phone that counts all presses up to the decision. Typing does not count as a press."""
 
     def opens(self) -> None:
@@ -55,13 +65,13 @@ def admit_neighbours(world: World) -> None:
     """Let five more people join the three of Mill Lane."""
     people = [ADA, BEN, CLEO]
     for who in OTHERS:
-        admitted(world, who, people[: len(people) // 2 + 1])
+        admit_member(world, who, people[: len(people) // 2 + 1])
         people.append(who)
 
 
 @pytest.fixture
-def house(tmp_path: Path) -> Iterator[Street]:
-    with street(tmp_path / "house", past=admit_neighbours) as made:
+def house(tmp_path: Path) -> Iterator[RunningHall]:
+    with run_hall(tmp_path / "house", past=admit_neighbours) as made:
         for other in made.world.council.talk.proposals:  # nothing else waits for them
             needs = [format_operation_id(other)]
             made.node.say(ADA, made.world.council.id, "proposal.withdraw", {"proposal": other}, needs=needs)
@@ -70,13 +80,15 @@ def house(tmp_path: Path) -> Iterator[Street]:
 
 @pytest.mark.exhaustive
 @pytest.mark.long
-def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(house: Street, browser: Browser) -> None:
+def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(
+    house: RunningHall, browser: Browser
+) -> None:
     with Phones(browser, house.url) as phones:
 
-        def neighbour(number: int) -> Neighbour:
+        def neighbour(number: int) -> IdeaPressCounter:
             who = (ADA, BEN, CLEO, *OTHERS)[number]
             workers = "allow" if number == 2 else "block"
-            return Neighbour(phones.of(who, fresh=True, viewport=PHONE, service_workers=workers), house.path)
+            return IdeaPressCounter(phones.of(who, fresh=True, viewport=PHONE, service_workers=workers), house.path)
 
         ada, ben, cleo, dora, emil, finn, gul, hugo = everyone = [neighbour(number) for number in range(8)]
         ada.opens()
@@ -93,11 +105,11 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
         ben.type("Why could you not accept", "I come home at eleven.")
         ben.press(find_answer(ben.phone).get_by_role("button", name="Send reason"))
         expect(find_answer(ben.phone).get_by_label("Why could you not accept")).to_have_count(0)
-        assert barriers(ben.phone) == []
+        assert find_barriers(ben.phone) == []
 
         # Cleo has no connection. What she adds and answers waits on her phone.
         cleo.opens()
-        keeps(cleo.phone, cleo.phone.url)
+        wait_until_cached(cleo.phone, cleo.phone.url)
         cleo.phone.context.set_offline(True)
         cleo.type("What do you suggest?", "Music in the cellar")
         cleo.answers(("Felt under all chairs", "Yes"))
@@ -110,7 +122,7 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
             one.opens()
             one.answers(("Felt under all chairs", "Yes"))
             expect(find_answer(one.phone)).to_contain_text("Yes: Felt under all chairs")
-        assert barriers(hugo.phone) == []
+        assert find_barriers(hugo.phone) == []
         ada.opens()
         ada.answers()
 
@@ -120,7 +132,7 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
         expect(hugo.phone.get_by_role("heading", name="Felt under all chairs")).to_be_visible()
         for one in (ada, ben, cleo, dora):
             one.agrees("Felt under all chairs")
-            settled(one.phone)
+            wait_until_idle(one.phone)
         hugo.phone.goto(f"{house.path}/decided")
         expect(hugo.phone.get_by_role("link", name="Felt under all chairs").first).to_be_visible()
         presses = [one.presses for one in everyone]
@@ -131,7 +143,7 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
 def test_first_screen_shows_the_best_of_thirty_ideas_and_why_someone_objects(tmp_path: Path, browser: Browser) -> None:
     lane, people = found_village(50, clock=time.time_ns() // 1_000_000 - 86_400_000)
     ask = hold_discussion(lane, people, [f"Idea {place} against the noise in our lane" for place in range(30)])
-    with street(tmp_path / "hall", others=[lane]) as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall", others=[lane]) as hall, Phones(browser, hall.url) as phones:
         phone = phones.of(people[1], council="Long Lane", fresh=True, viewport=PHONE)
         phone.goto(f"{hall.place(lane)}/ideas/{format_operation_id(ask)}")
         first = phone.locator(".standing > li").first
@@ -142,4 +154,4 @@ def test_first_screen_shows_the_best_of_thirty_ideas_and_why_someone_objects(tmp
         assert covered
         assert reason
         assert reason["y"] + reason["height"] <= covered["y"]
-        assert barriers(phone) == []
+        assert find_barriers(phone) == []

@@ -7,9 +7,9 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers
-from tests.pages.test_offline import watched
-from tests.pages.test_quick_questions import opened, presses
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.test_offline import phone_with_worker
+from tests.pages.test_quick_questions import open_item, press_button
 
 
 def find_row(parent: Page | Locator, idea: str) -> Locator:
@@ -22,7 +22,7 @@ def mark_idea(place: Page | Locator, idea: str, mark: str) -> None:
 
 
 @pytest.mark.long
-def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall: Street) -> None:
+def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall: RunningHall) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     ada.get_by_role("link", name="New", exact=True).click()
     form = ada.locator(".begins form")
@@ -30,25 +30,25 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     expect(form.get_by_role("radio", name="Everyone’s ideas")).to_be_checked()
     expect(form.locator("[name=until] option:checked")).to_have_text("Until 8 pm tomorrow")
     form.get_by_label("What do you suggest?").fill("Quiet after ten")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     form.get_by_role("button", name="Ask", exact=True).click()
     expect(ada.get_by_text("All 3 of us can see the question under “Now”.")).to_be_visible()
 
     # Ben adds an idea while he answers.
     ben.goto(hall.path)
-    card = opened(ben, "What do we do about the noise?")
+    card = open_item(ben, "What do we do about the noise?")
     card.get_by_label("What do you suggest?").fill("quiet  after ten.")
     card.get_by_role("button", name="Done").click()
     expect(card.get_by_text("This idea is here already. Press Yes on it.")).to_be_visible()
     card.get_by_label("What do you suggest?").fill("Felt under all chairs")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     card.get_by_role("button", name="Done").click()
     ben.locator("[data-answered]").get_by_role("link", name="See what the others think").click()
     expect(ben.locator(".standing")).to_contain_text("1 yes · 1 OK · 0 no")
 
     # Cleo answers under Now. Pressing a button again clears it.
     cleo.goto(hall.path)
-    card = opened(cleo, "What do we do about the noise?")
+    card = open_item(cleo, "What do we do about the noise?")
     expect(card.get_by_text("If all of them are OK for you, press nothing else.")).to_be_visible()
     mark_idea(card, "Felt under all chairs", "No")
     expect(card.get_by_text("The ideas without an answer are OK for you.")).to_be_visible()
@@ -59,7 +59,7 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     expect(card.get_by_text("If all of them are OK for you, press nothing else.")).to_be_visible()
     mark_idea(card, "Quiet after ten", "Yes")
     mark_idea(card, "Quiet after ten", "No")
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     card.get_by_role("button", name="Done").click()
     answered = cleo.locator("[data-answered]")
     expect(answered).to_contain_text(
@@ -71,12 +71,12 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     cleo.get_by_label("Why could you not accept “Quiet after ten”?").fill("I come home at eleven.")
     cleo.locator(".standing form", has_text="Why could you").get_by_role("button", name="Send reason").click()
     expect(cleo.locator(".reason")).to_contain_text("I come home at eleven.")
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
 
     # Ada sees which idea meets the least resistance, and proposes it with what the others said.
     ada.reload()
     mark_idea(ada, "Felt under all chairs", "Yes")
-    presses(ada, "Done")
+    press_button(ada, "Done")
     first = ada.locator(".standing > li").first
     expect(first).to_contain_text("Felt under all chairs")
     expect(first).to_contain_text("2 yes · 1 OK · 0 no")
@@ -94,7 +94,9 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
 
 
 @pytest.mark.long
-def test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw(phones: Phones, hall: Street) -> None:
+def test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw(
+    phones: Phones, hall: RunningHall
+) -> None:
     council, until = hall.world.council.id, time.time_ns() // 1_000_000 + 240 * 3_600_000
     ask = hall.node.say(ADA, council, "topic.ask", {"title": 0, "until": until}, ["Where do the bikes go?"])
     question_id = format_operation_id(ask)
@@ -102,8 +104,8 @@ def test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw(ph
         hall.node.say(ADA, council, "topic.idea", {"ask": ask, "title": 0}, [title], needs=[question_id])
         for title in ("A shed", "The cellar")
     )
-    ben = watched(phones)
-    card = opened(ben, "Where do the bikes go?")
+    ben = phone_with_worker(phones)
+    card = open_item(ben, "Where do the bikes go?")
     ben.context.set_offline(True)
     card.get_by_role("button", name="Done").click()
     expect(card.locator(".unsent .said")).to_have_text("All of them are OK for you.")

@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.local_browser import computer
-from tests.pages.halls import Phones, barriers, done
-from tests.pages.test_restored_backup import joins, leaves, letter
+from tests.local_browser import run_empty_node
+from tests.pages.halls import Phones, find_barriers, wait_until_done
+from tests.pages.test_restored_backup import ask_to_join, create_invitation, leave_council
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -16,11 +16,11 @@ ANA = Person("Ana")
 
 
 def test_another_member_becomes_the_administrator(browser: Browser, tmp_path: Path) -> None:
-    with computer(tmp_path / "hall") as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
+    with run_empty_node(tmp_path / "hall") as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
         assert here.begins(ANA, people=3).status == 200
         ana = phones.of(ANA, council="Mill Street")
-        digits = letter(ana, phones.url, 2)
-        (ben, _), _ = (joins(phones, digits, name) for name in ("Ben", "Cleo"))
+        digits = create_invitation(ana, phones.url, 2)
+        (ben, _), _ = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo"))
         ana.get_by_role("link", name="Us", exact=True).click()
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(3)
@@ -30,14 +30,14 @@ def test_another_member_becomes_the_administrator(browser: Browser, tmp_path: Pa
         expect(ana.get_by_text("You run a computer that counts for us.")).to_be_visible()
         ana.get_by_role("link", name="Choose another computer first").click()
         expect(ana.get_by_text("The hall’s computer")).to_be_visible()
-        assert barriers(ana) == []
-        leaves(ana, seed_to_words(ANA.seed))
+        assert find_barriers(ana) == []
+        leave_council(ana, seed_to_words(ANA.seed))
 
         ben.goto(phones.url)
         expect(ben.get_by_text("The computer that Ana ran still counts for us")).to_be_visible()
         ben.get_by_role("link", name="Choose another computer").click()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_role("button", name="I’ll take charge").click()
-        done(ben, "I’ll take charge")
+        wait_until_done(ben, "I’ll take charge")
         ben.goto(phones.url)
         expect(ben.get_by_text("ran still counts")).to_have_count(0)

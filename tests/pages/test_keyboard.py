@@ -6,7 +6,7 @@ Signing in by keyboard is tested in `test_browser_engines.py`.
 import pytest
 from playwright.sync_api import Keyboard, Page
 
-from tests.pages.halls import ADA, CLEO, Phones, Street, awake, expect
+from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect, wait_until_interactive
 
 _IS_FOCUS_VISIBLE = """async () => {
   const at = document.activeElement;
@@ -22,7 +22,7 @@ _FOCUSED_LABEL = """() => {
 }"""
 
 
-def to(phone: Page, name: str) -> Keyboard:
+def tab_to(phone: Page, name: str) -> Keyboard:
     """Press Tab until the element `name` has the focus, check that the focus is visible, and return the keyboard."""
     passed = []
     while not (label := phone.evaluate(_FOCUSED_LABEL)).startswith(name):
@@ -34,51 +34,51 @@ def to(phone: Page, name: str) -> Keyboard:
 
 
 @pytest.mark.long
-def test_whole_visit_works_by_keyboard(phones: Phones, hall: Street) -> None:
+def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> None:
     vote = hall.asks("Do we oil the gate?")
     phone, ada = phones.of(CLEO), phones.of(ADA)
     for one in (phone, ada):
         one.emulate_media(reduced_motion="reduce")  # otherwise the page would still be scrolling to the focus
     phone.goto(hall.path)
-    to(phone, "Skip to main content").press("Enter")
+    tab_to(phone, "Skip to main content").press("Enter")
     phone.goto(vote)
-    awake(phone)
-    to(phone, "Yes").press("Space")
-    to(phone, "Vote").press("Enter")
+    wait_until_interactive(phone)
+    tab_to(phone, "Yes").press("Space")
+    tab_to(phone, "Vote").press("Enter")
     expect(phone.get_by_role("heading", name="You have voted.")).to_be_visible()
 
-    to(phone, "Proposals").press("Enter")
+    tab_to(phone, "Proposals").press("Enter")
     expect(phone.get_by_role("heading", name="Proposals")).to_be_visible()
-    to(phone, "New").press("Enter")
-    to(phone, "Propose something").press("Enter")
+    tab_to(phone, "New").press("Enter")
+    tab_to(phone, "Propose something").press("Enter")
     expect(phone.get_by_label("What should happen?")).to_be_visible()
-    awake(phone)
-    to(phone, "What should happen?").type("A swing for all")
-    to(phone, "Why, and how?").type("The walnut has a strong branch.")
+    wait_until_interactive(phone)
+    tab_to(phone, "What should happen?").type("A swing for all")
+    tab_to(phone, "Why, and how?").type("The walnut has a strong branch.")
     with phone.expect_file_chooser() as chooser:
-        to(phone, "Pictures or other files").press("Enter")
+        tab_to(phone, "Pictures or other files").press("Enter")
     chooser.value.set_files([{"name": "branch.txt", "mimeType": "text/plain", "buffer": b"three metres up"}])
-    to(phone, "Propose something to do").press("Enter")
+    tab_to(phone, "Propose something to do").press("Enter")
     expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     expect(phone.locator(".files")).to_contain_text("branch.txt")
 
-    awake(phone)
-    to(phone, "Your comment").type("Who has a rope?")
-    to(phone, "Send").press("Enter")
+    wait_until_interactive(phone)
+    tab_to(phone, "Your comment").type("Who has a rope?")
+    tab_to(phone, "Send").press("Enter")
     expect(phone.locator("#talk")).to_contain_text("Who has a rope?")
     phone.wait_for_function(_IS_FOCUS_VISIBLE)  # the author's focus is still visible
 
     # Ada answers and agrees; after each press the focus is on the next item.
     ada.goto(phone.url)
-    awake(ada)
-    to(ada, "Reply").press("Enter")
-    to(ada, "Your reply to Cleo").type("I do.")
-    to(ada, "Send").press("Enter")
+    wait_until_interactive(ada)
+    tab_to(ada, "Reply").press("Enter")
+    tab_to(ada, "Your reply to Cleo").type("I do.")
+    tab_to(ada, "Send").press("Enter")
     expect(ada.locator("#talk")).to_contain_text("I do.")
     ada.wait_for_function(_IS_FOCUS_VISIBLE)
     ada.reload()
-    awake(ada)
-    to(ada, "Yes, I agree").press("Space")
-    to(ada, "Send").press("Enter")
+    wait_until_interactive(ada)
+    tab_to(ada, "Yes, I agree").press("Space")
+    tab_to(ada, "Send").press("Enter")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
     ada.wait_for_function("() => document.activeElement !== document.body")

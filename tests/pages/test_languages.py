@@ -3,12 +3,12 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import BEN, Phones, Street, barriers
-from tests.pages.raw_requests import ask
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.raw_requests import send_request
 
 
 @pytest.mark.long
-def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: Street) -> None:
+def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(BEN, fresh=True)
     phone.set_viewport_size({"width": 320, "height": 700})
     phone.context.set_extra_http_headers({"accept-language": "de-AT, en;q=0.5"})
@@ -17,16 +17,16 @@ def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: Street) 
     phone.get_by_role("link", name="Deutsch").click()
     phone.get_by_role("button", name="العربية").click()
     expect(phone.locator("html")).to_have_attribute("dir", "rtl")
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     for place in ("", "/proposals", "/decided", "/us"):
         phone.goto(hall.path + place)
         expect(phone.locator("html")).to_have_attribute("lang", "ar")
         assert phone.evaluate("document.documentElement.scrollWidth") <= 320
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
 
 
 @pytest.mark.long
-def test_visitor_chooses_a_language_on_the_sign_in_page(phones: Phones, hall: Street) -> None:
+def test_visitor_chooses_a_language_on_the_sign_in_page(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     phone.goto(f"{hall.url}/open")
     phone.get_by_role("link", name="Français").click()
@@ -36,7 +36,7 @@ def test_visitor_chooses_a_language_on_the_sign_in_page(phones: Phones, hall: St
     expect(phone.get_by_role("heading", level=1)).to_have_text("C’est réservé aux personnes du groupe.")
 
 
-def test_a_language_chosen_in_an_earlier_version_still_applies(hall: Street) -> None:
+def test_a_language_chosen_in_an_earlier_version_still_applies(hall: RunningHall) -> None:
     """Earlier versions stored the language in a cookie with the prefix `__Host-`, even on localhost."""
     before = f"__Host-language{hall.url.rpartition(':')[2]}=de"
-    assert b'<html lang="de"' in ask(hall, "GET", "/open", cookie=before, accept="text/html").said
+    assert b'<html lang="de"' in send_request(hall, "GET", "/open", cookie=before, accept="text/html").said

@@ -12,16 +12,16 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.home.recovery_words import seed_to_words
 from node.i18n.languages import load_language
-from tests.clocks import moving
-from tests.pages.halls import ADA, BEN, CLEO, Phones, awake, barriers, go_away, looks
-from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, Month, month
-from tests.warm_moot import warm
+from tests.clocks import use_clock
+from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item, wait_until_interactive
+from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
+from tests.warm_moot import start_preloaded_moot
 
 TOUCHED, HOW = "Does this strongly affect you?", "How, and what would help?"
 
 
 @dataclass
-class People:
+class MemberPhones:
     """The phones of six members of the council.
 
     Hans and Noor open the pages of the mill's computer, Ada those of her own, and the others those of the council's
@@ -53,7 +53,7 @@ german, arabic = build_translator("de"), build_translator("ar")
 def check_accessibility(phone: Page) -> None:
     """Check that the open page has no accessibility barriers."""
     expect(phone.locator("a.me")).to_be_visible()  # if the session had expired, the page signs in and reloads
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
 
 
 def open_page(phone: Page, path: str = "") -> None:
@@ -81,21 +81,21 @@ def get_path(phone: Page) -> str:
 
 
 @pytest.fixture
-def street(tmp_path: Path) -> Iterator[Month]:
+def street(tmp_path: Path) -> Iterator[MonthScenario]:
     """A council of thirty people on three computers, from noon on a Monday."""
-    with warm(tmp_path) as moot, moving(moot.clock), month(tmp_path, moot) as made:
+    with start_preloaded_moot(tmp_path) as moot, use_clock(moot.clock), run_month(tmp_path, moot) as made:
         yield made
 
 
 @pytest.mark.exhaustive
 @pytest.mark.long
-def test_large_council_stays_in_sync_for_a_month(street: Month, browser: Browser) -> None:
+def test_large_council_stays_in_sync_for_a_month(street: MonthScenario, browser: Browser) -> None:
     with (
         Phones(browser, street.hall.url) as hall,
         Phones(browser, street.mill.url) as mill,
         Phones(browser, street.home.url) as home,
     ):
-        people = People(
+        people = MemberPhones(
             ada=home.of(ADA, council=COUNCIL),
             ben=hall.of(BEN, council=COUNCIL),
             cleo=hall.of(CLEO, council=COUNCIL),
@@ -135,7 +135,7 @@ def test_large_council_stays_in_sync_for_a_month(street: Month, browser: Browser
         street.certified(supper, hens)
 
 
-def admit_kofi(street: Month, hall: Phones, people: People) -> Page:
+def admit_kofi(street: MonthScenario, hall: Phones, people: MemberPhones) -> Page:
     open_page(people.cleo, "/letters")
     press_button(people.cleo, "Create an invitation")
     digits = people.cleo.locator("#digits").inner_text()
@@ -146,16 +146,16 @@ def admit_kofi(street: Month, hall: Phones, people: People) -> Page:
     kofi.get_by_label("Your name").fill("Kofi")
     press_button(kofi, "Ask to join")
     expect(kofi.locator("#words li")).to_have_count(24)
-    assert barriers(kofi) == []
+    assert find_barriers(kofi) == []
     follow_link(kofi, "Remind me tomorrow")
 
     open_page(people.cleo)
-    looks(people.cleo)
+    open_pending_item(people.cleo)
     press_button(people.cleo, "Yes")
     expect_text(people.cleo, "You agree. Now it is up to the others.")
     open_page(people.dora)
     expect_text(people.dora, german("%(name)s wants to join. Do you agree?", name="Kofi"))
-    looks(people.dora, "Kofi")
+    open_pending_item(people.dora, "Kofi")
     press_button(people.dora, german("Yes"))
     expect_text(people.dora, german("You agree. Now it is up to the others."))
     street.agree(get_path(people.cleo), OTHERS[:13])
@@ -165,7 +165,7 @@ def admit_kofi(street: Month, hall: Phones, people: People) -> Page:
     return kofi
 
 
-def propose_and_revise_bench(street: Month, people: People) -> str:
+def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str:
     """Let Ben propose a bench below Noor's window, and move it when he learns that it strongly affects her.
 
     Return the path of the proposal's page.
@@ -180,7 +180,7 @@ def propose_and_revise_bench(street: Month, people: People) -> str:
 
     street.alike()
     open_page(noor)
-    looks(noor, "A bench")
+    open_pending_item(noor, "A bench")
     noor.get_by_text(arabic(TOUCHED)).click()
     noor.get_by_label(arabic(HOW)).fill("أنام خلف هذه النافذة.")
     press_button(noor, arabic("This strongly affects me"))
@@ -199,7 +199,7 @@ def propose_and_revise_bench(street: Month, people: People) -> str:
     return bench
 
 
-def hide_and_restore_comment(street: Month, people: People, bench: str) -> None:
+def hide_and_restore_comment(street: MonthScenario, people: MemberPhones, bench: str) -> None:
     cleo, dora, hans = people.cleo, people.dora, people.hans
     open_page(hans, bench)
     hans.get_by_label("Your comment").fill("Only fools sit under a lime tree in June.")
@@ -219,14 +219,16 @@ def hide_and_restore_comment(street: Month, people: People, bench: str) -> None:
     expect_text(hans, "You have asked the others")
     street.alike()
     open_page(dora)
-    looks(dora, german("%(name)s asks for their hidden comment to be shown again. Should it be?", name="Hans"))
+    open_pending_item(
+        dora, german("%(name)s asks for their hidden comment to be shown again. Should it be?", name="Hans")
+    )
     expect_text(dora, "It calls names.")
     check_accessibility(dora)
     press_button(dora, german("Show it again"))
     expect_text(dora, german("Someone wants this hidden"))
 
 
-def adopt_and_assign_bench(street: Month, people: People, kofi: Page, bench: str) -> None:
+def adopt_and_assign_bench(street: MonthScenario, people: MemberPhones, kofi: Page, bench: str) -> None:
     open_page(kofi, bench)
     kofi.get_by_text("Sum up the reasons").click()
     kofi.get_by_label("What are the reasons for and against?").fill("For it: shade.\n\nAgainst it: the moths in June.")
@@ -249,7 +251,7 @@ def adopt_and_assign_bench(street: Month, people: People, kofi: Page, bench: str
     check_accessibility(kofi)
 
 
-def open_two_votes(street: Month, people: People) -> tuple[str, str]:
+def open_two_votes(street: MonthScenario, people: MemberPhones) -> tuple[str, str]:
     """Open a vote on the day of a shared meal and a later one on keeping hens; return the paths of their pages."""
     ben, cleo, dora, hans = people.ben, people.cleo, people.dora, people.hans
     open_page(cleo, "/new?what=vote")
@@ -283,11 +285,11 @@ def open_two_votes(street: Month, people: People) -> tuple[str, str]:
     expect_text(ben, "You have voted.")
     street.alike()
     open_page(people.noor, hens)
-    awake(people.noor)
+    wait_until_interactive(people.noor)
     return supper, hens
 
 
-def vote_offline(people: People) -> None:
+def vote_offline(people: MemberPhones) -> None:
     """Let Noor vote on a page that was already open when the mill's computer was switched off."""
     noor = people.noor
     noor.get_by_role("radio", name=arabic("Yes")).check()
@@ -296,7 +298,7 @@ def vote_offline(people: People) -> None:
     check_accessibility(noor)
 
 
-def vote_on_paper(people: People, supper: str) -> None:
+def vote_on_paper(people: MemberPhones, supper: str) -> None:
     """Let Cleo enter the vote of Grace, who has no phone and sits beside her.
 
     supper: the path of the vote's page.
@@ -317,7 +319,7 @@ def vote_on_paper(people: People, supper: str) -> None:
     expect_text(cleo, "Grace has voted, and can still change it.")
 
 
-def announce_absence(street: Month, people: People) -> None:
+def announce_absence(street: MonthScenario, people: MemberPhones) -> None:
     go_away(people.ada, street.day(9).isoformat())
     expect_text(people.ada, "No one expects an answer from you until")
     street.alike()
@@ -325,7 +327,7 @@ def announce_absence(street: Month, people: People) -> None:
     expect(people.dora.get_by_role("listitem").filter(has_text="Ada")).to_contain_text(german("away"))
 
 
-def replace_lost_phone(hall: Phones, people: People, supper: str) -> Page:
+def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
     """Replace Ben's lost phone, which cancels its uncounted vote, and vote again; return the new phone.
 
     hall: the phones that open the pages of the main computer.
@@ -335,7 +337,7 @@ def replace_lost_phone(hall: Phones, people: People, supper: str) -> Page:
     new.goto(f"{hall.url}/phone")
     new.get_by_label("Your 24 recovery words").fill(seed_to_words(BEN.seed))
     new.get_by_label("I have lost my old phone").check()
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     press_button(new, "It’s me")
     expect_text(new, "Now a member has to confirm it.")
     open_page(people.dora)
@@ -352,7 +354,7 @@ def replace_lost_phone(hall: Phones, people: People, supper: str) -> Page:
     return new
 
 
-def check_mill_caught_up(people: People, supper: str, hens: str) -> None:
+def check_mill_caught_up(people: MemberPhones, supper: str, hens: str) -> None:
     """Check that once the mill's computer is back, its users see the result and Noor's waiting vote is sent.
 
     supper, hens: the paths of the pages of the two votes.
@@ -367,7 +369,7 @@ def check_mill_caught_up(people: People, supper: str, hens: str) -> None:
     expect_text(people.hans, "On paper, with Cleo: Grace")
 
 
-def elect_treasurer(street: Month, people: People) -> None:
+def elect_treasurer(street: MonthScenario, people: MemberPhones) -> None:
     cleo = people.cleo
     open_page(cleo, "/tasks")
     cleo.get_by_label("What needs doing?").fill("Treasurer")
@@ -385,14 +387,14 @@ def elect_treasurer(street: Month, people: People) -> None:
 def report_task_done(kofi: Page) -> None:
     open_page(kofi)
     expect_text(kofi, "You took this on, and it is due.")
-    looks(kofi, "A bench for the street")
+    open_pending_item(kofi, "A bench for the street")
     kofi.get_by_role("radio", name="It is done.").check()
     kofi.get_by_label("Anything to add?").fill("Four of us fit on it.")
     press_button(kofi, "Give an update")
     expect_text(kofi, "Done by Kofi.")
 
 
-def review_bench_decision(people: People, bench: str) -> None:
+def review_bench_decision(people: MemberPhones, bench: str) -> None:
     """Check that everyone is asked to review the decision about the bench on its day, on the pages of each computer.
 
     bench: the path of its page.

@@ -14,9 +14,21 @@ from playwright.sync_api import Browser, Page, expect
 from node.parsing.dates import today
 from protocol.ids import format_operation_id
 from tests.node_processes import ROOT
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, Street, admitted, at_adas, next_time, street, unanswered
-from tests.pages.raw_requests import posted, signed_in
-from tests.pages.test_offline import KEPT, back
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    BROKEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    admit_member,
+    drop_response,
+    intercept_next,
+    run_adas_node,
+    run_hall,
+)
+from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.test_offline import KEPT, restart_node
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.long
@@ -50,13 +62,13 @@ OTHERS = [Person(name) for name in NAMES]
 def admit_everyone(world: World) -> None:
     members = [ADA, BEN, CLEO]
     for who in OTHERS:
-        admitted(world, who, members[: len(members) // 2 + 1])
+        admit_member(world, who, members[: len(members) // 2 + 1])
         members.append(who)
 
 
 @pytest.fixture
-def hall(tmp_path: Path) -> Iterator[Street]:
-    with street(tmp_path / "hall", past=admit_everyone) as made:
+def hall(tmp_path: Path) -> Iterator[RunningHall]:
+    with run_hall(tmp_path / "hall", past=admit_everyone) as made:
         yield made
 
 
@@ -85,7 +97,7 @@ def agree(phone: Page) -> None:
 
 
 @pytest.mark.exhaustive
-def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: Path) -> None:
+def test_meeting_works_with_24_phones(hall: RunningHall, browser: Browser, tmp_path: Path) -> None:
     hall.proposes(ADA, "A bench in the square", "Of larch.")
     now = time.time_ns() // 1_000_000
     meeting = format_operation_id(
@@ -94,7 +106,7 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
     url = f"{hall.path}/meet/{meeting}"
     with (
         Phones(browser, hall.url) as phones,
-        at_adas(tmp_path / "ada", hall) as home,
+        run_adas_node(tmp_path / "ada", hall) as home,
         Phones(browser, home.url) as adas_phones,
     ):
         wall, ben, cleo = phones.of(CLEO, device=0), phones.of(BEN), phones.of(OTHERS[0], service_workers="allow")
@@ -110,9 +122,9 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
         for phone in (cleo, *room):
             join_meeting(phone, url)
         live_path = f"{url.removeprefix(hall.url)}/live"
-        rest = [signed_in(hall, who) for who in OTHERS[13:]]
+        rest = [sign_in_headers(hall, who) for who in OTHERS[13:]]
         for phone in rest:
-            assert posted(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
+            assert post_json(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
         expect(wall.get_by_text("1 of us agrees. It is decided once 13 agree.")).to_be_visible()
         # Ada reads her own computer's pages at home. Her raised hand and her words appear on the hall's wall.
         ada = adas_phones.of(ADA)
@@ -124,7 +136,7 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
         for phone in room:
             phone.get_by_role("button", name="Raise my hand").click()
         for phone in rest:
-            assert posted(hall, live_path, {"does": "hand"}, **phone).status == 200
+            assert post_json(hall, live_path, {"does": "hand"}, **phone).status == 200
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")
         ben.locator("#hand").get_by_role("button").click()
         expect(wall.locator("#speakers .said")).to_have_text("Oak lasts longer.")
@@ -150,7 +162,7 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
         # The hall's computer restarts: Ada's also stores the meeting, so people continue where they were.
         (listen,) = (one.partition("/p2p/")[0] for one in hall.node.ask("GET", "/v1/node")["addresses"])
         hall.node.end(signal.SIGTERM)
-        back(hall, listen)
+        restart_node(hall, listen)
         expect(wall.get_by_text("Dov is chairing")).to_be_visible()
         expect(wall.get_by_text("6 of us agree.")).to_be_visible()
         expect(cleo.get_by_text("You are chairing.")).to_be_visible()
@@ -169,7 +181,7 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
     written = read_minutes(hall.node.home, day)
     assert "In the room: 22 of 24. From elsewhere: 1. Counted by Dov." in written
     assert "A bench in the square\n    Decided on" in written
-    with at_adas(tmp_path / "away", hall) as home:
+    with run_adas_node(tmp_path / "away", hall) as home:
         copy = ""
         for _ in range(100):
             copy = read_minutes(home.node.home, day)
@@ -179,15 +191,15 @@ def test_meeting_works_with_24_phones(hall: Street, browser: Browser, tmp_path: 
 
 
 def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Browser, tmp_path: Path) -> None:
-    with street(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
         stove, lamp = (
             hall.proposes(CLEO, title, "For the hall.").rpartition("/")[2] for title in ("A stove", "A lamp")
         )
-        ben, ada = phones.of(BEN, fresh=True, hasty=False), signed_in(hall, ADA)
+        ben, ada = phones.of(BEN, fresh=True, hasty=False), sign_in_headers(hall, ADA)
         ben.clock.install(time=time.time() + 366 * 86_400)
         ben.goto(f"{hall.path}/meet")
         # Ben's operation arrives, but the response is lost. The page then lists the meeting, and he starts it there.
-        next_time(ben, "**/operations", unanswered)
+        intercept_next(ben, "**/operations", drop_response)
         ben.get_by_role("button", name="Start now").click()
         ben.locator("#next a").click()
         ben.get_by_role("button", name="Start the meeting").click()
@@ -215,13 +227,13 @@ def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Br
         ben.get_by_role("button", name="Raise my hand").click(trial=True)
         stop_clock()
         ben.get_by_role("button", name="Raise my hand").click()
-        assert posted(hall, live_path, {"does": "lead"}, **ada).status == 200
+        assert post_json(hall, live_path, {"does": "lead"}, **ada).status == 200
         tap_again("Lower my hand")
         expect(ben.get_by_text("Your hand is up. You are next.")).to_be_visible()
         stop_clock()
         # The meeting moves on to another item just before he says yes.
         for proposal, title in ((stove, "A stove"), (lamp, "A lamp")):
-            assert posted(hall, live_path, {"does": "point", "what": proposal}, **ada).status == 200
+            assert post_json(hall, live_path, {"does": "point", "what": proposal}, **ada).status == 200
             expect(ben.get_by_role("heading", name=f"Do you agree: {title}?")).to_be_visible()
         tap_again("Yes, I agree")
         expect(ben.get_by_role("heading", name="Do you agree: A lamp?")).to_be_visible()

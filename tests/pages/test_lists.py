@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers, street
-from tests.pages.test_offline import back, keeps, watched
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
+from tests.pages.test_offline import phone_with_worker, restart_node, wait_until_cached
 
 
 @pytest.mark.long
-def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: Street) -> None:
+def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: RunningHall) -> None:
     cleo, ben = phones.of(CLEO), phones.of(BEN)
     cleo.goto(f"{hall.path}/us")
     cleo.get_by_role("link", name="New", exact=True).click()
@@ -22,13 +22,13 @@ def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: S
         field.press("Enter")
         expect(cleo.get_by_role("button", name=thing)).to_be_visible()
         expect(field).to_have_value("")
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     ben.goto(f"{hall.path}/list/shopping")
     milk = ben.get_by_role("button", name="Milk")
     expect(milk).to_contain_text("Cleo")
     milk.click()
     expect(milk).to_have_attribute("aria-pressed", "true")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Remove what is done").click()
     expect(milk).to_have_count(0)
     expect(cleo.get_by_role("button", name="Milk")).to_have_count(0)
@@ -37,11 +37,11 @@ def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: S
 
 @pytest.mark.long
 def test_ticks_and_items_wait_for_a_connection(browser: Browser, tmp_path: Path) -> None:
-    with street(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
         for thing in ("Milk", "Rice", "Salt"):
             hall.node.say(ADA, hall.world.council.id, "list.add", {"to": "shopping", "title": 0}, [thing])
-        ben = watched(phones)
-        keeps(ben, f"{hall.path}/list/shopping")  # with the first page
+        ben = phone_with_worker(phones)
+        wait_until_cached(ben, f"{hall.path}/list/shopping")  # with the first page
         (listen,) = (one.partition("/p2p/")[0] for one in hall.node.ask("GET", "/v1/node")["addresses"])
         hall.node.end(signal.SIGTERM)
         ben.goto(f"{hall.path}/list/shopping")
@@ -54,8 +54,8 @@ def test_ticks_and_items_wait_for_a_connection(browser: Browser, tmp_path: Path)
         ben.get_by_label("What do we need?").fill("Eggs")
         ben.get_by_role("button", name="Add it").click()
         expect(ben.locator(".unsent", has_text="Eggs")).to_be_visible()
-        assert barriers(ben) == []
-        back(hall, listen)
+        assert find_barriers(ben) == []
+        restart_node(hall, listen)
         ben.evaluate("() => dispatchEvent(new Event('online'))")
         expect(ben.get_by_role("button", name="Eggs")).to_be_visible()
         expect(ben.locator(".unsent")).to_have_count(0)

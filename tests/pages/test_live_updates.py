@@ -6,19 +6,29 @@ import pytest
 from playwright.sync_api import Route, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, Street, done, next_time, unanswered
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    BROKEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    drop_response,
+    intercept_next,
+    wait_until_done,
+)
 from tests.pages.reviewing_councils import QUIN, RAE
 
 pytestmark = pytest.mark.long
 
 
-def test_error_and_focus_survive_a_live_update(phones: Phones, hall: Street) -> None:
+def test_error_and_focus_survive_a_live_update(phones: Phones, hall: RunningHall) -> None:
     lane = hall.others["Reed Lane"]
     request = [one.operation.id for one in lane.said if one.operation.kind == "council.request"][-1]
     rae = phones.of(RAE, council="Reed Lane")
     rae.get_by_role("link", name="Us", exact=True).click()
     yes = rae.get_by_role("button", name="Yes, Zoe may join")
-    next_time(rae, "**/agree/**", lambda one: one.abort())
+    intercept_next(rae, "**/agree/**", lambda one: one.abort())
     expect(yes).to_be_enabled()  # keys have no effect until then
     yes.press("Enter")
     expect(rae.get_by_text(BROKEN)).to_be_visible()
@@ -33,13 +43,13 @@ def test_error_and_focus_survive_a_live_update(phones: Phones, hall: Street) -> 
     rae.wait_for_function("() => document.activeElement !== document.body")  # keeps the keyboard's place
 
 
-def test_error_is_shown_on_the_next_page(phones: Phones, hall: Street) -> None:
+def test_error_is_shown_on_the_next_page(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we mend the fence?")
     cleo = phones.of(CLEO)
     draft_url = re.compile(r"/c/[^/]+/draft$")
     with cleo.expect_response(draft_url):  # the page first prepares the vote, which requests a draft too
         cleo.goto(address)
-    next_time(cleo, draft_url, lambda one: one.abort())
+    intercept_next(cleo, draft_url, lambda one: one.abort())
     cleo.get_by_text("Does this strongly affect you?").click()
     cleo.get_by_role("button", name="This strongly affects me").click()
     expect(cleo.get_by_text(BROKEN)).to_be_visible()
@@ -50,7 +60,7 @@ def test_error_is_shown_on_the_next_page(phones: Phones, hall: Street) -> None:
     expect(cleo.get_by_text(BROKEN)).to_be_focused()
 
 
-def test_comment_is_posted_once_despite_a_lost_answer(phones: Phones, hall: Street) -> None:
+def test_comment_is_posted_once_despite_a_lost_answer(phones: Phones, hall: RunningHall) -> None:
     cleo = phones.of(CLEO)
     bell = hall.proposes(CLEO, "A bell", "For the door.")
     cleo.goto(bell)
@@ -61,7 +71,7 @@ def test_comment_is_posted_once_despite_a_lost_answer(phones: Phones, hall: Stre
     cleo.goto(bell)
     expect(field).to_have_value("It rings")
     field.fill("It rings twice.")
-    next_time(cleo, "**/operations", unanswered)
+    intercept_next(cleo, "**/operations", drop_response)
     send.click()
     comment = cleo.locator("#talk > li").filter(has_text="It rings twice.")
     expect(comment).to_have_count(1)  # it arrived
@@ -83,7 +93,7 @@ def test_comment_is_posted_once_despite_a_lost_answer(phones: Phones, hall: Stre
     field.fill("")
 
 
-def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: Phones, hall: Street) -> None:
+def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we let the fence be?", hidden=True)
     ballot = address.rpartition("/")[2]
     ben = phones.of(BEN)
@@ -96,7 +106,7 @@ def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: 
     keep = ben.get_by_role("button", name="Keep my vote")
     expect(keep).to_be_enabled()
     keep.press("Enter")
-    done(ben, "Keep my vote")
+    wait_until_done(ben, "Keep my vote")
     expect(ben.get_by_text("Your answer on this phone: No")).to_be_visible()
     # If the latest vote came from another phone, the choice that this one remembers no longer applies.
     recalled = """async (cast) => {
@@ -109,7 +119,7 @@ def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: 
     assert (ben.evaluate(recalled, None), ben.evaluate(recalled, "another")) == (True, False)
 
 
-def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Street) -> None:
+def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(CLEO, "A swing", "For the oak.")
     version = address.rpartition("/")[2]
     ben = phones.of(BEN, fresh=True, hasty=False)
@@ -135,7 +145,7 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Street)
     expect(ben.get_by_role("button", name="It no longer does")).to_be_visible()
 
 
-def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: Street) -> None:
+def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(BEN, "A hedge", "For the birds.")
     version = address.rpartition("/")[2]
     ben = phones.of(BEN)
@@ -154,7 +164,7 @@ def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: Street
     expect(ben.get_by_role("heading", name="This strongly affects Cleo.")).to_be_visible()
 
 
-def test_vote_confirmation_is_in_view_on_a_slow_connection(phones: Phones, hall: Street) -> None:
+def test_vote_confirmation_is_in_view_on_a_slow_connection(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we sand the steps?")
     ben = phones.of(BEN, fresh=True)
     ben.goto(address)
@@ -171,7 +181,7 @@ def test_vote_confirmation_is_in_view_on_a_slow_connection(phones: Phones, hall:
     assert ben.evaluate("scrollY") == 0
 
 
-def test_page_left_open_overnight_shows_the_new_date(phones: Phones, hall: Street) -> None:
+def test_page_left_open_overnight_shows_the_new_date(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we sweep the lane?")
     ben = phones.of(BEN, fresh=True)
 
@@ -182,7 +192,7 @@ def test_page_left_open_overnight_shows_the_new_date(phones: Phones, hall: Stree
             body=re.sub(r"You can change your vote [^<]*", "You can change your vote until tomorrow.", answer.text()),
         )
 
-    next_time(ben, address, serve_stale_page)
+    intercept_next(ben, address, serve_stale_page)
     ben.goto(address)
     expect(ben.get_by_text("You can change your vote until tomorrow.")).to_be_visible()
     ben.get_by_role("radio", name="Yes", exact=True).check()

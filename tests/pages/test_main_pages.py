@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from protocol.ids import parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, awake, barriers, go_away
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away, wait_until_interactive
 
 HOSTILE = (
     "<script>document.title = 'taken'</script><img src=x onerror=\"document.title = 'taken'\"> [Vote](javascript:alert(1)) "
@@ -15,12 +15,12 @@ HOSTILE = (
 """A member's text that tries to insert links, HTML and template code into a page."""
 
 
-def place(phone: Page, name: str) -> None:
+def open_tab(phone: Page, name: str) -> None:
     phone.get_by_role("navigation", name="Mill Lane").get_by_role("link", name=name, exact=True).click()
 
 
 def propose(phone: Page, title: str, text: str) -> None:
-    place(phone, "New")
+    open_tab(phone, "New")
     phone.get_by_role("link", name="Propose something").click()
     phone.get_by_label("What should happen?").fill(title)
     phone.get_by_label("Why, and how?").fill(text)
@@ -29,21 +29,21 @@ def propose(phone: Page, title: str, text: str) -> None:
 
 
 @pytest.mark.long
-def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: Street) -> None:
+def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     address = hall.proposes(BEN, "A bench", "A bench of oak for the square.")
     ben.goto(address)
     cleo.goto(address)
     cleo.get_by_text("Change the text", exact=True).click()
     cleo.get_by_role("link", name="Write another version").click()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.get_by_label("The text").fill("A bench of larch for the square.")
     cleo.get_by_role("button", name="Propose this version").click()
     expect(cleo.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     expect(ben.get_by_role("heading", name="The text has changed since you agreed")).to_be_visible()
     expect(ben.locator("del")).to_have_text("oak")
     expect(ben.locator("ins")).to_have_text("larch")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_label("Show changes").uncheck()
     expect(ben.locator("del")).to_be_hidden()
     ben.get_by_label("Show changes").check()
@@ -67,7 +67,7 @@ def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: Street)
 
 
 @pytest.mark.long
-def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, hall: Street) -> None:
+def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
     cleo.goto(ben.url)
@@ -75,7 +75,7 @@ def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, h
     cleo.get_by_label("Your reason").fill("It shines into my bed.")
     cleo.get_by_role("button", name="Send").first.click()
     expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_in_viewport()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     expect(ben.locator("#text")).to_contain_text("Not as it stands: Cleo")
     expect(ben.locator("#talk")).to_contain_text("It shines into my bed.")
     cleo.get_by_text("Change my answer").click()
@@ -109,13 +109,13 @@ def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, h
 @pytest.mark.long
 def test_member_starts_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
-    place(phone, "Proposals")
+    open_tab(phone, "Proposals")
     expect(phone.get_by_role("heading", name="Proposals")).to_be_visible()
-    assert barriers(phone) == []
-    place(phone, "New")
+    assert find_barriers(phone) == []
+    open_tab(phone, "New")
     phone.get_by_role("link", name="Propose something").click()
     phone.get_by_role("link", name="I’d rather ask everyone, with a deadline").click()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     expect(phone.get_by_text("more say yes than no")).to_be_visible()
     question = phone.get_by_label("What do you want to know?")
     question.focus()
@@ -139,7 +139,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     expect(phone.get_by_role("heading", name="Which tree?")).to_be_visible()
     expect(phone.locator("#head")).to_contain_text("There is room for one.")
     expect(phone.locator("#head").get_by_role("link", name="خطة 1.txt")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     expect(phone.get_by_role("checkbox", name="Lime")).to_be_visible()
     phone.go_back()
     expect(phone.get_by_role("button", name="Ask everyone")).to_be_enabled()
@@ -161,25 +161,25 @@ def test_member_starts_a_vote(phones: Phones) -> None:
 @pytest.mark.long
 def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -> None:
     phone = phones.of(CLEO)
-    place(phone, "Us")
+    open_tab(phone, "Us")
     expect(phone.locator(".people li", has_text="Cleo")).to_contain_text("you")
     phone.wait_for_load_state()
     people = phone.locator(".people li").count()
     expect(phone.get_by_role("heading", name=f"There are {people} of us.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("link", name="All voting rules").click()
     expect(phone.get_by_text(f"It takes {people // 2 + 1} of {people} of us to decide").first).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("link", name="Cleo", exact=True).click()
     expect(phone.get_by_role("heading", name="Cleo, this is your page.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     contact, save = phone.get_by_label("Phone number, address or doorbell"), phone.get_by_role("button", name="Save")
     for text in ("The second bell", ""):
         contact.fill(text)
         save.click()
         expect(phone.locator("#reach textarea")).to_have_text(text)  # the displayed text, and not the typed one
     go_away(phone)
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("button", name="I’m back").click()
     expect(phone.get_by_role("button", name="I’m away")).to_be_visible()
     phone.goto(f"{phone.url.removesuffix('/away')}/me")
@@ -227,7 +227,7 @@ def _assert_no_markup(page: Page) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.long
-def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phones, hall: Street) -> None:
+def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(BEN)
     long = "Donaudampfschifffahrtsgesellschaftskapitän"
     proposal = hall.proposes(ADA, f"{long}{long}", f"هل نزرع شجرة؟\n\n{long}, yes\n\nAnd a tree.")
@@ -256,17 +256,17 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
             for scheme in ("light", "dark"):
                 phone.set_viewport_size({"width": width, "height": 700})
                 phone.emulate_media(color_scheme=scheme)
-                assert barriers(phone) == [], (path, width, scheme)
+                assert find_barriers(phone) == [], (path, width, scheme)
                 assert phone.evaluate("document.documentElement.scrollWidth") <= width, (path, width)
 
 
 @pytest.mark.long
 def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     ada = phones.of(ADA)
-    place(ada, "New")
+    open_tab(ada, "New")
     ada.get_by_role("link", name="Propose something").press("Enter")
     ada.get_by_label("What should happen?").focus()
-    awake(ada)
+    wait_until_interactive(ada)
     for words in ("A swing", "The walnut tree has a strong branch."):
         ada.keyboard.type(words)
         ada.keyboard.press("Tab")
@@ -278,6 +278,6 @@ def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     ben.goto(ada.url)
     ben.get_by_role("radio", name="Yes, I agree").focus()
     ben.keyboard.press("Space")
-    awake(ben)
+    wait_until_interactive(ben)
     ben.get_by_role("button", name="Send").first.press("Enter")
     expect(ben.get_by_text("We decided this today")).to_be_visible()

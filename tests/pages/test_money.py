@@ -6,11 +6,11 @@ import pytest
 from PIL import Image
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 
 
 @pytest.mark.long
-def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: Street, phones: Phones, tmp_path: Path) -> None:
+def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, phones: Phones, tmp_path: Path) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(f"{hall.path}/money")
     bill = ben.locator("form[data-act=paid]")
@@ -25,7 +25,7 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: Street, phones: 
     bill.get_by_role("button", name="Record it").click()
     expect(ben.get_by_text("You paid €30.01.")).to_be_visible()
     ada.goto(f"{hall.path}/money")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     cleo = phones.of(CLEO)
     cleo.goto(f"{hall.path}/money")
     for phone in (ada, cleo):
@@ -58,7 +58,7 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: Street, phones: 
     flour.get_by_role("button", name="Record it").click()
     expect(ben.get_by_text("You bought something for us: €12.34.")).to_be_visible()
     ada.goto(f"{hall.path}/till")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     expect(ada.get_by_role("link", name="The receipt").first).to_be_visible()
     ada.get_by_role("button", name="I paid it back: Ben bought something for us: €12.34.").click()
     ben.get_by_role("button", name="Yes: The common fund paid you €12.34.").click()

@@ -9,12 +9,12 @@ from playwright.sync_api import Browser, Page, expect
 from node.api.schemas import CouncilLine, MemberAnswer
 from node.features.month.schemas import MonthPlanAnswer
 from node.parsing.dates import day_start
-from tests.clocks import moving
-from tests.pages.halls import barriers, looks
-from tests.pages.test_new_federation import Commune, commune, goes, presses
-from tests.pages.test_pledge_rounds import PEOPLE, QUICK, ROY, SUE, TED, over
+from tests.clocks import use_clock
+from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
+from tests.pages.test_pledge_rounds import PEOPLE, QUICK, ROY, SUE, TED, wait_for_count
 from tests.small_councils import Person
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -41,62 +41,62 @@ def pledge_hours(phone: Page, *hours: int) -> None:
     phone.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
     for index, amount in enumerate(hours):
         phone.locator(".amounts input").nth(index).fill(str(amount))
-    assert barriers(phone) == []
-    presses(phone, "Vote")
+    assert find_barriers(phone) == []
+    press_button(phone, "Vote")
     expect(phone.get_by_text("You have voted.")).to_be_visible()
 
 
 @pytest.mark.exhaustive
 def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
-    browser: Browser, tmp_path: Path, warm_moot: Warm
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
     moot = warm_moot
-    with moving(moot.clock), commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:
+    with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:
         roy = open_small_phone(farm, ROY)
-        goes(roy, "Us", "Rota", "See what needs doing")
+        follow_links(roy, "Us", "Rota", "See what needs doing")
         roy.get_by_label("What needs doing?").fill("Cooking")
         for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
             roy.get_by_role("group", name="Which days?").get_by_role("checkbox", name=day).check()
-        presses(roy, "Add it")
+        press_button(roy, "Add it")
         expect(roy.get_by_role("group", name="Cooking")).to_be_visible()
-        goes(roy, "Who does what", "Plan a month: first, each of us says how many hours they can give")
-        assert barriers(roy) == []
+        follow_links(roy, "Who does what", "Plan a month: first, each of us says how many hours they can give")
+        assert find_barriers(roy) == []
         expect(roy.get_by_label("What shall we call it?")).to_have_value(re.compile("^Kitchen rota for "))
         needed = int(roy.get_by_label("How many hours do we need?").input_value())
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
-        presses(roy, "Ask everyone")
+        press_button(roy, "Ask everyone")
         expect(roy.get_by_role("group", name=f"Hours: We need {needed}.")).to_be_visible()
 
         # Ted gives twice as much as the others; together they reach the required amount.
         part = -(-needed // 7)
         for who in SIX:
             pledge_hours(open_small_phone(farm, who), 2 * part if who is TED else part)
-        over(farm, moot, roy)
+        wait_for_count(farm, moot, roy)
         expect(roy.get_by_role("heading", level=1)).to_have_text(re.compile("^There is enough: "))
-        assert barriers(roy) == []
+        assert find_barriers(roy) == []
         roy = open_small_phone(farm, ROY)
         expect(roy.locator("#turns")).to_contain_text("One press creates the rota.")
-        looks(roy, "One press creates the rota.")
-        assert barriers(roy) == []
+        open_pending_item(roy, "One press creates the rota.")
+        assert find_barriers(roy) == []
         expect(roy.get_by_role("listitem").filter(has_text="Ted").first).to_contain_text(f"{2 * part} hours")
-        presses(roy, "Propose this rota")
+        press_button(roy, "Propose this rota")
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
 
         for who in SIX[1:4]:
             phone = open_small_phone(farm, who)
-            goes(phone, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
+            follow_links(phone, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
             expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
-            assert barriers(phone) == []
-            goes(phone, "Look at the rota")
+            assert find_barriers(phone) == []
+            follow_links(phone, "Look at the rota")
             phone.get_by_role("radio", name="Yes, I agree").check()
             phone.get_by_role("form", name="Do you agree with this text?").get_by_role("button").click()
             expect(phone.get_by_role("radio", name="Yes, I agree")).to_have_count(0)
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
         ted = open_small_phone(farm, TED)
-        goes(ted, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
+        follow_links(ted, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
         expect(ted.get_by_role("heading", name="What you did")).to_be_visible()
-        assert barriers(ted) == []
+        assert find_barriers(ted) == []
         drafts = ted.get_by_role("button", name="Record it: Cooking")
         first, count = drafts.first.get_attribute("aria-label") or "", drafts.count()
         drafts.first.click()
@@ -104,8 +104,8 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         expect(drafts).to_have_count(count - 1)
 
         sue = open_small_phone(farm, SUE)
-        goes(sue, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
+        follow_links(sue, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
         expect(sue.get_by_text("Ted did this for all of us: 2 hours.")).to_be_visible()
-        assert barriers(sue) == []
-        presses(sue, "Yes: Ted did this for all of us: 2 hours.")
+        assert find_barriers(sue) == []
+        press_button(sue, "Yes: Ted did this for all of us: 2 hours.")
         expect(sue.get_by_text(f"2 hours of {needed} hours recorded.")).to_be_visible()

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import Phones, awake, barriers, go_away
+from tests.pages.halls import Phones, find_barriers, go_away, wait_until_interactive
 from tests.pages.other_councils import IDA, JON, KIM, LEA
 
 ADMISSION_STATUS = """async () => {
@@ -27,17 +27,17 @@ def away_and_back(page: Page) -> None:
     expect(page.get_by_role("button", name="I’m away")).to_be_visible()
 
 
-def us(phone: Page) -> None:
+def open_us_page(phone: Page) -> None:
     phone.get_by_role("navigation", name="Ash Lane").get_by_role("link", name="Us", exact=True).click()
 
 
-def rules(phone: Page) -> None:
-    us(phone)
+def open_rules_page(phone: Page) -> None:
+    open_us_page(phone)
     phone.get_by_role("link", name="All voting rules").click()
 
 
 def open_tasks(phone: Page) -> None:
-    rules(phone)
+    open_rules_page(phone)
     phone.get_by_role("link", name="Who does what").click()
 
 
@@ -54,7 +54,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida, jon, kim = (phones.of(who, council="Ash Lane") for who in (IDA, JON, KIM))
     open_tasks(ida)
     expect(ida.get_by_text("Once 2 of 3 agree, the people you ticked will do it")).to_be_visible()
-    assert barriers(ida) == []
+    assert find_barriers(ida) == []
     ida.get_by_label("What needs doing?").fill("Looks after our money")  # the name that earlier pages used
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("Tick who will do it.", exact=True)).to_be_visible()
@@ -75,7 +75,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_role("heading", name="Should Kim be our treasurer?")).to_be_visible()
-    rules(ida)
+    open_rules_page(ida)
     ida.get_by_text("Propose different rules").click()
     ida.get_by_role("button", name="See what would change").click()
     expect(ida.get_by_text("This would not change anything.")).to_be_visible()
@@ -88,7 +88,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
         )
     ).to_be_visible()
     expect(ida.get_by_text("Discussion time before a vote on a proposal: 1 day. Before: 3 days.")).to_be_visible()
-    assert barriers(ida) == []
+    assert find_barriers(ida) == []
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
     kim.goto(ida.url)
@@ -97,17 +97,17 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     kim.get_by_role("button", name="Say no").click()
     expect(kim.get_by_role("heading", name="You said no. Now it is up to the others.")).to_be_visible()
     expect(ida.locator("#answer")).to_contain_text("Not as it stands: Kim")
-    assert barriers(kim) == []
+    assert find_barriers(kim) == []
     pass_motion(jon, ida.url, "Should we approve these rules?")
     # The adopted rules can be read afterwards, without the previous ones.
     expect(jon.get_by_text("Needed to let someone in: all of us (currently 3).", exact=True)).to_be_visible()
 
-    us(ida)
+    open_us_page(ida)
     ida.get_by_role("link", name="Kim", exact=True).click()
     ida.get_by_text("Is something wrong?").click()
     ida.get_by_text("Kim should leave").click()
     expect(ida.get_by_text("It is decided once 2 of 2 agree.")).to_be_visible()
-    assert barriers(ida) == []
+    assert find_barriers(ida) == []
     ida.get_by_label("Why?").fill("The drums at night.")
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("The drums at night.")).to_be_visible()
@@ -116,7 +116,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     kim.get_by_label("Your comment").fill("I play the flute.")
     kim.get_by_role("button", name="Send").click()
     expect(ida.locator("#talk")).to_contain_text("I play the flute.")
-    assert barriers(kim) == []
+    assert find_barriers(kim) == []
     pass_motion(jon, ida.url, "Should we ask Kim to leave?")
     kim.reload()
     expect(kim.get_by_role("heading", name="This page is for members.")).to_be_visible()
@@ -130,7 +130,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     other.on("response", lambda answer: refused.append(answer.url) if answer.status == 403 else None)
     jon.get_by_role("link", name="Jon", exact=True).click()
     jon.get_by_role("link", name="Leave Ash Lane").click()
-    assert barriers(jon) == []
+    assert find_barriers(jon) == []
     jon.get_by_label("A last message to the others").fill("I move to Hamburg.")
     jon.get_by_label("Your 24 recovery words").fill("1 2 3")
     jon.get_by_role("button", name="Leave Ash Lane").click()
@@ -142,7 +142,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(jon.get_by_role("navigation", name="Oak Yard")).to_be_visible()
     expect(other.get_by_role("heading", name="You cannot open this page.")).to_be_visible()
     assert len([url for url in refused if url.endswith("/events")]) <= 1, refused
-    us(ida)
+    open_us_page(ida)
     expect(ida.locator(".people li")).to_have_count(1)
     ida.get_by_role("link", name="Now", exact=True).click()
     expect(ida.locator("#news")).to_contain_text("Jon left.")
@@ -164,7 +164,7 @@ def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea.get_by_role("link", name="All voting rules").press("Enter")
     lea.get_by_role("link", name="Who does what").press("Enter")
     lea.get_by_label("What needs doing?").focus()
-    awake(lea)
+    wait_until_interactive(lea)
     lea.keyboard.type("Waters the fir")
     lea.keyboard.press("Tab")
     lea.keyboard.press("Space")
@@ -173,7 +173,7 @@ def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea.keyboard.press("Enter")
     expect(lea.get_by_role("heading", name="Should Max take on the role “Waters the fir”?")).to_be_visible()
     lea.goto(f"{lea.url.partition('/m/')[0]}/paper")
-    awake(lea)
+    wait_until_interactive(lea)
     lea.get_by_text("Someone new").press("Enter")
     lea.keyboard.press("Tab")
     lea.keyboard.type("Otto")

@@ -7,12 +7,12 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import parse_operation_id
-from tests.clocks import moving
+from tests.clocks import use_clock
 from tests.hosts import DOMAIN
 from tests.network.test_hosted_rooms import MILL
-from tests.network.test_moving_home import ADA, BEN, CLEO, Move
-from tests.pages.gateways import warm_here
-from tests.pages.halls import Phones, admitted, barriers, done, looks
+from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
+from tests.pages.gateways import start_warm_moot
+from tests.pages.halls import Phones, admit_member, find_barriers, open_pending_item, wait_until_done
 from tests.pages.test_groups import start_group
 from tests.small_councils import Teller, World, small_charter
 
@@ -28,7 +28,7 @@ def open_move_page(phone: Page, url: str) -> None:
     phone.get_by_role("link", name="The counting computer").click()
     phone.get_by_role("link", name="Move to a computer of our own").click()
     expect(phone.get_by_role("heading", name="Move to a computer of our own")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
 
 
 def join_group(phone: Page, url: str, group: str) -> None:
@@ -48,7 +48,7 @@ def answer_for_group(phone: Page, url: str, name: str, button: str) -> None:
     card = phone.locator(".turn", has_text=f"Should the group “{name}” move along")
     card.evaluate("(card) => { card.open = true; }")
     expect(card).to_contain_text("Ada looks after that computer, and could read everything")
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     card.get_by_role("button", name=button).click()
     expect(card).to_have_count(0)
 
@@ -58,9 +58,13 @@ def test_hosted_council_moves_to_its_own_computer(
     browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
-    admitted(world, BEN, [ADA])
-    admitted(world, CLEO, [ADA, BEN])
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as move:
+    admit_member(world, BEN, [ADA])
+    admit_member(world, CLEO, [ADA, BEN])
+    with (
+        start_warm_moot(tmp_path, monkeypatch) as moot,
+        use_clock(moot.clock),
+        closing(MoveScenario(tmp_path, moot, world)) as move,
+    ):
         move.start()
         url = f"https://{MILL}.{DOMAIN}:{move.host.port}"
         with Phones(browser, url) as phones:
@@ -80,7 +84,7 @@ def test_hosted_council_moves_to_its_own_computer(
             link.evaluate("(link, port) => { link.href = link.href.replace('4749', port); }", str(move.browser.port))
             link.click()
             expect(ada.get_by_role("heading", name="Should Mill Lane move to this computer?")).to_be_visible()
-            assert barriers(ada) == []
+            assert find_barriers(ada) == []
             ada.get_by_role("button", name="Yes").click()
             other = Teller("elsewhere").keys(move.council)
             unasked = {"kind": "tellers", "profile": "1", "tellers": [other], "replaces": bytes(32)}
@@ -105,7 +109,7 @@ def test_hosted_council_moves_to_its_own_computer(
             expect(ada.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
             late = move.phone(CLEO).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
             ben.goto(url)
-            looks(ben, "do the counting for us")
+            open_pending_item(ben, "do the counting for us")
             ben.get_by_role("button", name="Yes", exact=True).click()
             # All phones keep working at the same address.
             move.until(lambda: "Hosted by" not in move.see(CLEO, "/computers"))
@@ -120,18 +124,18 @@ def test_hosted_council_moves_to_its_own_computer(
                 expect(cleo.get_by_text(text)).to_be_visible()
             cleo.goto(url)
             card = cleo.locator(".turn", has_text="“Garden” needs a new counting computer")
-            assert barriers(cleo) == []
+            assert find_barriers(cleo) == []
             card.get_by_role("link").click()
             expect(cleo.get_by_role("button", name="Use it for counting")).to_be_enabled()
-            assert barriers(cleo) == []
+            assert find_barriers(cleo) == []
             cleo.get_by_role("button", name="Use it for counting").click()
             cleo.wait_for_url("**/m/*")
             ben.goto(cleo.url)
             # His phone first signs in at the new computer, and then loads the page again.
             expect(ben.get_by_role("button", name="Yes", exact=True)).to_be_enabled()
-            assert barriers(ben) == []
+            assert find_barriers(ben) == []
             ben.get_by_role("button", name="Yes", exact=True).click()
-            done(ben, "Yes")
+            wait_until_done(ben, "Yes")
             cleo.goto(f"{garden}/computers")
             expect(cleo.get_by_role("listitem").filter(has_text="The hall’s computer")).to_contain_text("It is on.")
             cleo.goto(f"{garden}/us")

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.local_browser import computer
+from tests.local_browser import run_empty_node
 from tests.node_processes import ROOT, NodeProcess
-from tests.pages.halls import Phones, barriers
-from tests.pages.test_first_council import begins
-from tests.pages.test_offline import keeps, nothing_waits
+from tests.pages.halls import Phones, find_barriers
+from tests.pages.test_first_council import submit_founding_form
+from tests.pages.test_offline import nothing_waits, wait_until_cached
 
 PEOPLE = {"Clara": "de", "Diego": "es", "عمر": "ar", "Finn": "fr", "Gül": "tr"}
 ADVANCE_CLOCK = """
@@ -46,10 +46,10 @@ def restart_node(node: NodeProcess) -> None:
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser, tmp_path: Path) -> None:
-    with computer(tmp_path / "hall") as (node, here), Phones(browser, f"http://localhost:{here.port}") as phones:
+    with run_empty_node(tmp_path / "hall") as (node, here), Phones(browser, f"http://localhost:{here.port}") as phones:
         ana = phones.new()
         ana.goto(phones.url)
-        begins(ana, "Ana")
+        submit_founding_form(ana, "Ana")
         expect(ana.locator("#words li")).to_have_count(24)
         ana.goto(f"{phones.url}/")
         ana.get_by_role("link", name="Create an invitation").click()
@@ -77,7 +77,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
             phone.locator("#turns").get_by_role("button", name="Suppe").click()
             expect(phone.locator("#turns")).to_contain_text("Suppe")
         assert soup.bounding_box() == position
-        assert barriers(omar) == []
+        assert find_barriers(omar) == []
         soup.click()
         expect(diego.locator("#turns [data-answered]")).to_contain_text("Suppe")
 
@@ -92,7 +92,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
             expect(phone.locator("[data-stage='open voted']")).to_be_visible()
         gul.goto(vote)
         expect(gul.locator("form[data-act=vote] .send button")).to_be_enabled()
-        keeps(gul, vote)
+        wait_until_cached(gul, vote)
 
         # Someone switches the computer off; Gül still votes.
         node.end(signal.SIGTERM)
@@ -117,4 +117,4 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
             phone.goto(vote)
             expect(phone.locator("html")).to_have_attribute("lang", PEOPLE[name])
             expect(phone.locator("a[href$='/proof']")).to_be_attached()
-            assert barriers(phone) == []
+            assert find_barriers(phone) == []

@@ -18,11 +18,19 @@ from node.api.schemas import CouncilLine
 from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
 from node.home.keystore import NodeKeys
 from node.home.recovery_words import seed_to_words
-from tests.clocks import moving
-from tests.pages.halls import SETTINGS, Phones, Pocket, admitted, barriers, done, looks
+from tests.clocks import use_clock
+from tests.pages.halls import (
+    SETTINGS,
+    PhonePool,
+    Phones,
+    admit_member,
+    find_barriers,
+    open_pending_item,
+    wait_until_done,
+)
 from tests.pages.large_council import Computer
 from tests.small_councils import Person, Teller, World, seed, small_charter, wire
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -65,8 +73,8 @@ class Commune(NamedTuple):
 
 
 @contextlib.contextmanager
-def commune(
-    folder: Path, moot: Warm, browser: Browser, name: str, *people: Person, **charter: Any
+def run_commune(
+    folder: Path, moot: PreloadedMoot, browser: Browser, name: str, *people: Person, **charter: Any
 ) -> Iterator[Commune]:
     """Run a node with a council of these people.
 
@@ -81,32 +89,32 @@ def commune(
         named=True,
     )
     for index, who in enumerate(people[1:], 1):
-        admitted(world, who, list(people[:index]))
+        admit_member(world, who, list(people[:index]))
     hall = Computer(folder / name, NodeKeys(seed("node", name), teller.seed), warm=moot)
     (hall.home / "settings.toml").write_text(SETTINGS)
     hall.hold([wire(one) for one in world.said])
     hall.on()
     try:
-        with Phones(browser, hall.url, Pocket()) as phones:
+        with Phones(browser, hall.url, PhonePool()) as phones:
             yield Commune(name, hall, phones)
     finally:
         hall.end(signal.SIGTERM)
 
 
-def presses(phone: Page, name: str) -> None:
+def press_button(phone: Page, name: str) -> None:
     phone.get_by_role("button", name=name, exact=True).first.click()
 
 
-def goes(phone: Page, *links: str) -> None:
+def follow_links(phone: Page, *links: str) -> None:
     for link in links:
         phone.get_by_role("link", name=link, exact=True).first.click()
 
 
-def offers(phone: Page, who: Person) -> None:
+def offer_to_be_delegate(phone: Page, who: Person) -> None:
     """Offer on the phone of `who` to be the commune's delegate in the federation, which asks the other members."""
     phone.get_by_role("radio", name="I would").check()
     phone.get_by_label("Your 24 recovery words").first.fill(seed_to_words(who.seed))
-    presses(phone, "Ask the others")
+    press_button(phone, "Ask the others")
     expect(phone.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
 
 
@@ -123,60 +131,60 @@ def agree_on_phone(phone: Page, *, seen: bool = False) -> None:
 
     seen: whether the same page has been checked in another commune already.
     """
-    looks(phone)
-    assert seen or barriers(phone) == []
-    presses(phone, "Yes")
-    done(phone, "Yes")
+    open_pending_item(phone)
+    assert seen or find_barriers(phone) == []
+    press_button(phone, "Yes")
+    wait_until_done(phone, "Yes")
 
 
 def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
     """Let the first commune found a federation, Long Valley, and make all three communes its members."""
     # Lea founds the federation, and first asks her own commune to join.
     lea = hill.of(LEA)
-    goes(lea, "Us", "All voting rules", "Decide with other communes")
-    assert barriers(lea) == []
+    follow_links(lea, "Us", "All voting rules", "Decide with other communes")
+    assert find_barriers(lea) == []
     lea.get_by_text("No one has started such a council yet").click()
     lea.get_by_label("What is this council called?").fill("Long Valley")
     lea.get_by_label("What is this council for?").fill("What the river and the road bring us all.")
     lea.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
-    presses(lea, "Start")
+    press_button(lea, "Start")
     expect(lea.get_by_role("heading", name="Invite a commune")).to_be_visible()
-    assert barriers(lea) == []
+    assert find_barriers(lea) == []
     letter = lea.get_by_label("The text to send").input_value()
-    goes(lea, "Ask Hill")
-    assert barriers(lea) == []
-    offers(lea, LEA)
+    follow_links(lea, "Ask Hill")
+    assert find_barriers(lea) == []
+    offer_to_be_delegate(lea, LEA)
     says_yes(hill, MAX)
     # In Dock and in Elder, people only have phones.
     for group, who, other in ((dock, OTTO, TOM), (elder, KIM, JON)):
         phone = group.of(who)
-        goes(phone, "Us", "All voting rules", "Decide with other communes")
+        follow_links(phone, "Us", "All voting rules", "Decide with other communes")
         phone.get_by_role("textbox", name=re.compile("^The invitation")).fill(letter)
-        presses(phone, "Read it")
+        press_button(phone, "Read it")
         expect(phone.get_by_text("What the river and the road bring us all.")).to_be_visible()
-        offers(phone, who)
+        offer_to_be_delegate(phone, who)
         if group is dock:
             nia = dock.of(NIA)
-            looks(nia)
+            open_pending_item(nia)
             nia.get_by_text("I’d stand in if Otto cannot").click()
             nia.get_by_label("Your 24 recovery words").fill(seed_to_words(NIA.seed))
-            presses(nia, "Ask the others")
+            press_button(nia, "Ask the others")
             expect(nia.get_by_text("Otto would represent us, or Nia if Otto cannot.")).to_be_visible()
         says_yes(group, other, seen=True)
     # Their halls' computers have submitted the applications, and one press admits each of them.
     phone = hill.of(LEA, "Long Valley")
-    looks(phone)
+    open_pending_item(phone)
     phone.get_by_role("button", name="Yes, Hill may decide with us").click()
     # Once one commune has joined, Lea hands the federation over. From now on she acts there as Hill's delegate.
     expect(phone.get_by_role("heading", name="You have set this up. Hand over to the communes now?")).to_be_visible()
-    presses(phone, "Hand over to them")
+    press_button(phone, "Hand over to them")
     expect(phone.locator("#turns [data-item]")).to_have_count(2)
     phone = hill.of(LEA, "Long Valley")
-    looks(phone)
+    open_pending_item(phone)
     phone.get_by_role("button", name="Yes, Dock may decide with us").click()
-    done(phone, "Yes, Dock may decide with us")
+    wait_until_done(phone, "Yes, Dock may decide with us")
     phone.get_by_role("button", name="Yes, Elder may decide with us").click()
-    done(phone, "Yes, Elder may decide with us")
+    wait_until_done(phone, "Yes, Elder may decide with us")
     # Both communes are asked about Elder. The delegates find that question among those of their own commune.
     dock.keeps(2)
     otto = dock.of(OTTO)
@@ -184,12 +192,12 @@ def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
 
 
 def test_three_communes_found_a_federation_and_adopt_a_proposal(
-    browser: Browser, tmp_path: Path, warm_moot: Warm
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
     moot = warm_moot
-    with moving(moot.clock), contextlib.ExitStack() as stack:
+    with use_clock(moot.clock), contextlib.ExitStack() as stack:
         hill, dock, elder = (
-            stack.enter_context(commune(tmp_path, moot, browser, name, *people))
+            stack.enter_context(run_commune(tmp_path, moot, browser, name, *people))
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
         begin_together(hill, dock, elder)
@@ -197,35 +205,35 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
         # Each commune lets the federation decide on meadows.
         for group, who, other in ((hill, MAX, UMA), (dock, NIA, TOM), (elder, JON, EVA)):
             phone = group.of(who)
-            goes(phone, "Us", "Who decides what")
+            follow_links(phone, "Us", "Who decides what")
             phone.get_by_label("Which subject?").fill("meadows")
-            presses(phone, "Ask the others")
+            press_button(phone, "Ask the others")
             expect(phone.get_by_role("heading", name="Should we let Long Valley decide on “meadows”")).to_be_visible()
             says_yes(group, other, seen=True)
         # The first proposal: Otto writes it on his phone, and Lea agrees.
         otto = dock.of(OTTO, "Long Valley")
-        goes(otto, "Who decides what")
+        follow_links(otto, "Who decides what")
         expect(otto.get_by_text("Handed over by Dock, Elder and Hill.")).to_be_visible()
-        goes(otto, "Now")
+        follow_links(otto, "Now")
         otto.get_by_role("link", name="New", exact=True).click()
         otto.get_by_role("link", name="Propose something").last.click()
         otto.get_by_label("What should happen?").fill("A mower for all")
         otto.get_by_label("Why, and how?").fill("40 a month from each commune.")
         otto.get_by_label("Which subject is it about?").select_option("meadows")
-        presses(otto, "Propose something to do")
+        press_button(otto, "Propose something to do")
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
         lea = hill.of(LEA)
-        looks(lea, "A mower for all")
+        open_pending_item(lea, "A mower for all")
         lea.get_by_role("radio", name="Yes, I agree").check()
-        presses(lea, "Send")
+        press_button(lea, "Send")
         # No person has to ask the communes: the counting computer does so.
         for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
             for who in people:
                 phone = group.of(who)
-                looks(phone, "A mower for all")
+                open_pending_item(phone, "A mower for all")
                 expect(phone.get_by_text("Subject: “meadows”.")).to_be_visible()
                 phone.get_by_role("radio", name="Yes", exact=True).check()
-                presses(phone, "Send")
+                press_button(phone, "Send")
                 expect(phone.locator("#wishes")).to_contain_text("Yes")
         # At the end of the week it applies everywhere, also to communes that did not answer.
         hill.until(lambda: [one.endorsed for one in hill.asked("Long Valley")] == [2])

@@ -17,8 +17,18 @@ from node.i18n.languages import load_language
 from node.maintenance.doctor import examine_home
 from node.web.admin.doctor_messages import build_doctor_messages
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, Street, awake, barriers, street, turned
-from tests.pages.raw_requests import ask, posted, signed_in
+from tests.pages.halls import (
+    BEN,
+    CLEO,
+    SETTINGS,
+    Phones,
+    RunningHall,
+    find_barriers,
+    run_hall,
+    set_page_hidden,
+    wait_until_interactive,
+)
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 
 HOSTILE = "Bins\r\nBcc: all@evil.example? <script> https://evil.example/x,y;z\\ BEGIN:VEVENT"
 
@@ -40,7 +50,7 @@ class _SmtpHandler(socketserver.StreamRequestHandler):
                 return
 
 
-class Letterbox(socketserver.ThreadingTCPServer):
+class FakeMailServer(socketserver.ThreadingTCPServer):
     """A simulated mail server on this computer, and the emails that it has received."""
 
     daemon_threads = True
@@ -52,26 +62,26 @@ class Letterbox(socketserver.ThreadingTCPServer):
 
 
 @pytest.fixture(scope="module")
-def letterbox() -> Iterator[Letterbox]:
-    with Letterbox() as server:
+def letterbox() -> Iterator[FakeMailServer]:
+    with FakeMailServer() as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
 
 
 @pytest.fixture(scope="module")
-def writing(tmp_path_factory: pytest.TempPathFactory, letterbox: Letterbox) -> Iterator[Street]:
+def writing(tmp_path_factory: pytest.TempPathFactory, letterbox: FakeMailServer) -> Iterator[RunningHall]:
     """A council whose web server can send emails, since its administrator has set up a mail server."""
     port = letterbox.server_address[1]
     settings = f'{SETTINGS}mail_server = "smtp://127.0.0.1:{port}"\nmail_from = "hall@mill.example"\n'
     home: Path = tmp_path_factory.mktemp("writing") / "home"
-    with street(home, settings) as made:
+    with run_hall(home, settings) as made:
         yield made
 
 
 @pytest.mark.long
 def test_emails_go_to_an_address_after_its_code_was_entered(
-    browser: Browser, writing: Street, letterbox: Letterbox
+    browser: Browser, writing: RunningHall, letterbox: FakeMailServer
 ) -> None:
     writing.asks(HOSTILE)
     with Phones(browser, writing.url) as phones:
@@ -79,7 +89,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         ben.get_by_role("link", name="Ben", exact=True).click()
         ben.get_by_text("By email", exact=True).click()
         ben.get_by_label("Your email address").fill("ben@home.example")
-        awake(ben)
+        wait_until_interactive(ben)
         ben.get_by_role("button", name="Email me").press("Enter")
         first = letterbox.came.get(timeout=60)
         assert (first["to"], first["from"]) == ("ben@home.example", "hall@mill.example")
@@ -88,14 +98,14 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         ben.get_by_label("What is the code in the email").fill("000000" if digits[0] != "000000" else "111111")
         ben.get_by_role("button", name="Confirm my address").click()
         expect(ben.get_by_text("That is not the code from the last email.")).to_be_visible()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_label("What is the code in the email").fill(digits[0])
         ben.get_by_role("button", name="Confirm my address").click()
         expect(ben.get_by_text("We email ben@home.example once a day at most.")).to_be_visible()
         digest = letterbox.came.get(timeout=60)
         laptop = phones.new()  # the browser in which he reads his email, where he is not signed in
         laptop.goto(digest["list-unsubscribe"].strip(" <>"))
-        assert barriers(laptop) == []
+        assert find_barriers(laptop) == []
         laptop.get_by_role("button", name="Stop these emails").click()
         expect(laptop.get_by_role("heading", name="You will get no more of these emails.")).to_be_visible()
         ben.get_by_role("button", name="Stop these emails").click()
@@ -103,7 +113,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         # Later the server rejects all email, and the hall's administrator is informed.
         letterbox.takes = b"530 5.7.0 Authentication required\r\n"
         ben.get_by_label("Your email address").fill("ben@home.example")
-        awake(ben)
+        wait_until_interactive(ben)
         ben.get_by_role("button", name="Email me").press("Enter")
         expect(ben.get_by_text("The hall cannot send email at the moment.")).to_be_visible()
     (finding,) = (one for one in examine_home(writing.node.home) if one.check == "mail")
@@ -127,28 +137,28 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
     assert letterbox.came.empty()
 
 
-def test_calendar_lists_open_votes_and_can_be_turned_off(hall: Street) -> None:
+def test_calendar_lists_open_votes_and_can_be_turned_off(hall: RunningHall) -> None:
     vote = hall.asks(HOSTILE)
-    cleo, path = signed_in(hall, CLEO), hall.path.removeprefix(hall.url)
-    posted(hall, f"{path}/calendar", {"open": True}, **cleo)
-    page = ask(hall, "GET", f"{path}/me", cookie=cleo["cookie"]).said.decode()
+    cleo, path = sign_in_headers(hall, CLEO), hall.path.removeprefix(hall.url)
+    post_json(hall, f"{path}/calendar", {"open": True}, **cleo)
+    page = send_request(hall, "GET", f"{path}/me", cookie=cleo["cookie"]).said.decode()
     calendar, feed = (
         re.search(rf"/{name}/[\w-]+\.{end}", page) for name, end in (("calendar", "ics"), ("feed", "xml"))
     )
     assert calendar is not None
     assert feed is not None
     assert f'href="webcal://{hall.url.partition("://")[2]}{calendar[0]}"' in page
-    dates = ask(hall, "GET", calendar[0])
+    dates = send_request(hall, "GET", calendar[0])
     assert dates.headers["content-type"].startswith("text/calendar")
     lines = dates.said.replace(b"\r\n ", b"").decode().split("\r\n")
     (title,) = (line for line in lines if "Bins" in line)
     assert title.startswith("SUMMARY:Vote ends: Bins Bcc")
     assert "evil.example" not in title
     assert lines.count("BEGIN:VEVENT") == lines.count("END:VEVENT")
-    assert ask(hall, "GET", feed[0]).headers["content-type"].startswith("application/atom+xml")
+    assert send_request(hall, "GET", feed[0]).headers["content-type"].startswith("application/atom+xml")
 
     # The calendar omits votes that its owner has answered; its address cannot be guessed; and one press ends it.
-    assert ask(hall, "GET", "/calendar/guessed.ics").status == 403
+    assert send_request(hall, "GET", "/calendar/guessed.ics").status == 403
     council = hall.world.council.id
     ballot = vote.rpartition("/")[2]
     hall.node.say(
@@ -158,21 +168,21 @@ def test_calendar_lists_open_votes_and_can_be_turned_off(hall: Street) -> None:
         {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"},
         needs=[ballot],
     )
-    assert b"Bins" not in ask(hall, "GET", calendar[0]).said
-    posted(hall, f"{path}/calendar", {"open": False}, **cleo)
-    assert ask(hall, "GET", calendar[0]).status == 403
-    assert ask(hall, "GET", feed[0]).status == 403
+    assert b"Bins" not in send_request(hall, "GET", calendar[0]).said
+    post_json(hall, f"{path}/calendar", {"open": False}, **cleo)
+    assert send_request(hall, "GET", calendar[0]).status == 403
+    assert send_request(hall, "GET", feed[0]).status == 403
 
 
-def test_only_a_public_council_has_a_public_feed(hall: Street) -> None:
+def test_only_a_public_council_has_a_public_feed(hall: RunningHall) -> None:
     elm = format_operation_id(hall.others["Elm Row"].council.id)
-    feed = ask(hall, "GET", f"/public/{elm}.xml")
+    feed = send_request(hall, "GET", f"/public/{elm}.xml")
     assert (feed.status, b"<title>Elm Row</title>" in feed.said) == (200, True)
-    assert ask(hall, "GET", f"/public/{format_operation_id(hall.world.council.id)}.xml").status == 403
+    assert send_request(hall, "GET", f"/public/{format_operation_id(hall.world.council.id)}.xml").status == 403
 
 
 @pytest.mark.long
-def test_open_page_announces_new_items_once_a_day(phones: Phones, hall: Street) -> None:
+def test_open_page_announces_new_items_once_a_day(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(CLEO, fresh=True)
     phone.context.grant_permissions(["notifications"])
     phone.add_init_script("""
@@ -192,7 +202,7 @@ def test_open_page_announces_new_items_once_a_day(phones: Phones, hall: Street) 
     phone.evaluate(
         """import(STATIC + '/browser_storage.js').then(({ keep }) => keep('notices', { at: Date.now() + 1e12, ids: [], tried: true }))"""
     )
-    turned(phone, away=True)
+    set_page_hidden(phone, away=True)
     hall.asks("Do we sweep on Monday?")
     expect(phone.locator("body")).to_have_attribute("data-told", "1")
     hall.asks("Do we sweep on Tuesday?")
@@ -206,6 +216,6 @@ def test_open_page_announces_new_items_once_a_day(phones: Phones, hall: Street) 
         return told.length;
     }"""
     with phone.expect_response(lambda one: one.request.resource_type == "xhr" and one.ok):
-        turned(phone, away=False)
+        set_page_hidden(phone, away=False)
     phones.aside(phone)  # the page announces new items, too
     assert phone.evaluate(at_once, hall.path.removeprefix(hall.url)) == 1, "of two things that come at once one is told"

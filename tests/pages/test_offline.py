@@ -11,7 +11,18 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, SETTINGS, SIGN_IN, Phones, Street, barriers, looks, street
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    SETTINGS,
+    SIGN_IN,
+    Phones,
+    RunningHall,
+    find_barriers,
+    open_pending_item,
+    run_hall,
+)
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -34,9 +45,9 @@ STORE_OLDER_PAGE = r"""async (address) => {
 
 
 @pytest.fixture
-def own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Street]:
+def own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RunningHall]:
     """A separate council on a node of its own, which the test can switch off."""
-    with street(tmp_path_factory.mktemp("off") / "home") as made:
+    with run_hall(tmp_path_factory.mktemp("off") / "home") as made:
         yield made
 
 
@@ -44,7 +55,7 @@ Ask = Callable[..., str]
 
 
 @pytest.fixture
-def question(hall: Street) -> Iterator[Ask]:
+def question(hall: RunningHall) -> Iterator[Ask]:
     """A function that asks a quick question as Cleo, and returns its id.
 
     After the test, she withdraws the questions, since other tests use the same first page.
@@ -62,14 +73,14 @@ def question(hall: Street) -> Iterator[Ask]:
         hall.node.say(CLEO, council, "quick.end", {"ask": parse_operation_id(one), "back": True}, needs=[one])
 
 
-def watched(phones: Phones, who: Person = BEN) -> Page:
+def phone_with_worker(phones: Phones, who: Person = BEN) -> Page:
     """Return a signed-in phone with a service worker, which has stored the first page."""
     phone = phones.of(who, fresh=True, service_workers="allow")
-    keeps(phone, phone.url)
+    wait_until_cached(phone, phone.url)
     return phone
 
 
-def eventually(phone: Page, expression: str) -> None:
+def wait_until_true(phone: Page, expression: str) -> None:
     """Wait until a JavaScript expression, which may be a promise, is true.
 
     Playwright's own method treats any promise as true.
@@ -79,13 +90,13 @@ def eventually(phone: Page, expression: str) -> None:
     )
 
 
-def keeps(phone: Page, address: str) -> None:
+def wait_until_cached(phone: Page, address: str) -> None:
     """Wait until the phone has stored the page at this address, for use without a connection."""
-    eventually(phone, f"({KEPT})().then((found) => found.includes({address!r}))")
+    wait_until_true(phone, f"({KEPT})().then((found) => found.includes({address!r}))")
 
 
 @contextlib.contextmanager
-def silent(hall: Street) -> Iterator[None]:
+def suspend_node(hall: RunningHall) -> Iterator[None]:
     """Suspend the node that serves the council's pages until the block ends, so that it answers nothing."""
     os.killpg(hall.node.pid, signal.SIGSTOP)
     try:
@@ -94,7 +105,7 @@ def silent(hall: Street) -> Iterator[None]:
         os.killpg(hall.node.pid, signal.SIGCONT)
 
 
-def back(hall: Street, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
+def restart_node(hall: RunningHall, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
     """Start the council's node again, with its pages at the same address.
 
     listen: the multiaddr at which other nodes reach it.
@@ -106,7 +117,7 @@ def back(hall: Street, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
     hall.node.ready()
 
 
-def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Browser, own: Street) -> None:
+def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Browser, own: RunningHall) -> None:
     until = own.world.clock + 10 * 86_400_000
     own.node.say(
         CLEO,
@@ -121,18 +132,18 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
     app = own.node.say(ADA, own.world.council.id, "proposal.open", body, ["Cakes", "Let us try it.", page])
     cakes = f"{own.path}/a/{format_operation_id(app)}"
     with Phones(browser, own.url) as phones:
-        ben = watched(phones)
+        ben = phone_with_worker(phones)
         ben.goto(cakes)
         expect(ben.frame_locator("#app").get_by_role("heading")).to_be_visible()
-        keeps(ben, cakes)
+        wait_until_cached(ben, cakes)
         ben.goto(vote)
-        keeps(ben, vote)
-        keeps(ben, f"{own.path}/proposals")  # the other main pages are stored together with the first one
+        wait_until_cached(ben, vote)
+        wait_until_cached(ben, f"{own.path}/proposals")  # the other main pages are stored together with the first one
         expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
         own.node.end(signal.SIGTERM)
         ben.goto(own.url)
         expect(ben.get_by_text("The hall cannot be reached.")).to_be_visible()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.locator("#turns .turn", has_text="Pizza or soup?").evaluate("(one) => { one.open = true; }")
         ben.get_by_role("button", name="Soup", exact=True).click()
         expect(ben.locator(".unsent")).to_contain_text("Soup")
@@ -156,7 +167,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ben.get_by_text("The hall cannot be reached, so this app is closed.")).to_be_visible()
         expect(ben.locator("#app")).to_be_hidden()
         assert not any("/page?" in address for address in ben.evaluate(KEPT)), "an app is never shown as it was"
-        back(own)
+        restart_node(own)
         expect(ben.locator("script[src*='000000000000']")).to_have_count(0)  # the whole page was loaded again
         expect(ben.frame_locator("#app").get_by_role("heading")).to_be_visible()
         expect(ben.locator("#off")).to_be_hidden()
@@ -166,20 +177,20 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         assert opened
         assert opened.status == 200
         ada = phones.of(ADA, fresh=True)
-        looks(ada, "Pizza or soup?")
+        open_pending_item(ada, "Pizza or soup?")
         expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
         ada.goto(vote)
         expect(ada.locator("#main")).to_contain_text("1 of 3 have voted")
 
 
 def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
-    phones: Phones, hall: Street, question: Ask
+    phones: Phones, hall: RunningHall, question: Ask
 ) -> None:
     vote, asked = hall.asks("Do we heat with wood?"), f"{hall.path}/quick/{question('Pizza', 'Soup')}"
-    ben = watched(phones)
+    ben = phone_with_worker(phones)
     for address in (asked, vote):
         ben.goto(address)
-        keeps(ben, address)
+        wait_until_cached(ben, address)
     expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
     ben.context.set_offline(True)
     ben.goto(asked)
@@ -200,15 +211,15 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     assert ben.evaluate(KEPT) == []
 
 
-def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phones, hall: Street) -> None:
-    ben = watched(phones)
+def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phones, hall: RunningHall) -> None:
+    ben = phone_with_worker(phones)
     ben.goto(f"{hall.path}/letters")
     ben.goto(f"{hall.path}/decided")
-    keeps(ben, f"{hall.path}/decided")
+    wait_until_cached(ben, f"{hall.path}/decided")
     assert f"{hall.path}/letters" not in ben.evaluate(KEPT), "whoever reads a letter can ask to come in"
     ben.evaluate("caches.open('hall older').then((cache) => cache.put('/static/older/page.js', new Response('')))")
     ben.goto(hall.path)
-    eventually(ben, f"({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
+    wait_until_true(ben, f"({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
     phones.aside(ben)
     ben.evaluate(SIGN_IN, list(CLEO.device_seed()))
     ben.context.set_offline(True)
@@ -216,11 +227,11 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
         ben.goto(f"{hall.path}/decided")
 
 
-def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: Street) -> None:
+def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: RunningHall) -> None:
     """Otherwise one stored page would mention the decision, and the stored list of decisions would lack it."""
-    text, ben = hall.proposes(ADA, "Lanterns", "Along the path."), watched(phones)
+    text, ben = hall.proposes(ADA, "Lanterns", "Along the path."), phone_with_worker(phones)
     for place in ("decided", "rota"):
-        keeps(ben, f"{hall.path}/{place}")
+        wait_until_cached(ben, f"{hall.path}/{place}")
     council = hall.world.council.id
     shown = hall.node.ask("GET", f"/v1/councils/{format_operation_id(council)}/proposals/{text.rpartition('/')[2]}")
     motion = shown["motions"][0]["motion"]
@@ -228,13 +239,13 @@ def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: Stree
     ben.goto(text)
     expect(ben.get_by_text("We decided this")).to_be_visible()
     kept = "caches.match(%r).then((page) => page.text()).then((text) => text.includes('Lanterns'))"
-    eventually(ben, kept % f"{hall.path}/decided")
+    wait_until_true(ben, kept % f"{hall.path}/decided")
 
 
-def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall: Street) -> None:
+def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall: RunningHall) -> None:
     """A quick question is urgent, so the phone does not queue it. The page says so, and keeps the text."""
-    ben = watched(phones)
-    keeps(ben, f"{hall.path}/begin")
+    ben = phone_with_worker(phones)
+    wait_until_cached(ben, f"{hall.path}/begin")
     ben.context.set_offline(True)
     ben.get_by_role("link", name="New", exact=True).click()
     ben.get_by_label("Ask a quick question").fill("Who has a ladder?")
@@ -250,8 +261,8 @@ def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall:
     ben.wait_for_url(hall.path)
 
 
-def test_shared_computer_stores_no_pages(phones: Phones, hall: Street) -> None:
-    ben = watched(phones)
+def test_shared_computer_stores_no_pages(phones: Phones, hall: RunningHall) -> None:
+    ben = phone_with_worker(phones)
     phones.aside(ben)
     ben.evaluate("""async () => {
       const [{ kept, keep, clear }, { signIn }] = await Promise.all(["browser_storage", "submit_operation"].map((name) => import(`${STATIC}/${name}.js`)));
@@ -266,7 +277,9 @@ def test_shared_computer_stores_no_pages(phones: Phones, hall: Street) -> None:
     ben.wait_for_function(NOTHING_KEPT)
 
 
-def test_text_that_the_hall_rejects_later_returns_to_its_field(phones: Phones, hall: Street, question: Ask) -> None:
+def test_text_that_the_hall_rejects_later_returns_to_its_field(
+    phones: Phones, hall: RunningHall, question: Ask
+) -> None:
     ben = phones.of(BEN, fresh=True)
     ben.goto(f"{hall.path}/quick/{question()}")
     ben.get_by_label("Your comment").fill("In the shade, please")
@@ -292,7 +305,7 @@ The browser relies on its last measurement of the free space for half a minute, 
 """
 
 
-def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: Street, question: Ask) -> None:
+def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHall, question: Ask) -> None:
     vote = hall.asks("Do we heat with wood?")
     ask = question()
     ben = phones.new()
@@ -322,14 +335,14 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: Street, qu
 
 def nothing_waits(phone: Page) -> None:
     """Wait until the phone has sent, or given up, everything that it had stored to send later."""
-    eventually(
+    wait_until_true(
         phone,
         "import(`${STATIC}/browser_storage.js`).then(({ names }) => names()).then((all) => !all.some((one) => one.startsWith('later ')))",
     )
 
 
 def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(
-    phones: Phones, hall: Street, question: Ask
+    phones: Phones, hall: RunningHall, question: Ask
 ) -> None:
     council = hall.world.council.id
     newer, over, open_ = (question(title=title) for title in ("Who drives?", "Who cooks?", "Who sings?"))
@@ -361,7 +374,7 @@ def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(
     expect(ben.locator("#quick .result")).to_have_text("No one has answered.")
 
 
-def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall: Street, question: Ask) -> None:
+def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall: RunningHall, question: Ask) -> None:
     ask = question("Pizza", "Soup")
     ben = phones.of(BEN, fresh=True)
     ben.goto(f"{hall.path}/quick/{ask}")
@@ -376,7 +389,7 @@ def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall
         ben.get_by_label("Your comment").fill(words)
         ben.get_by_role("button", name="Send").click()
         expect(ben.locator(".unsent .said")).to_have_text(words)
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         if "pain" in words:
             ben.get_by_role("button", name="Undo").click()
             expect(ben.locator(".unsent")).to_have_count(0)
@@ -396,16 +409,16 @@ def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall
     expect(ben.locator("#talk")).not_to_contain_text("pain")
 
 
-def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: Street) -> None:
+def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHall) -> None:
     """When the council's server is on again, it still knows the session, so the phone must end it then."""
     vote = hall.asks("Do we heat with wood?")
-    ben = watched(phones)
+    ben = phone_with_worker(phones)
     ben.goto(vote)
     expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
-    keeps(ben, vote)
+    wait_until_cached(ben, vote)
     ben.context.set_offline(True)
     ben.goto(f"{hall.path}/me")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     # People who have not written down their recovery words would lose them, so the page shows them first.
     ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep('words', new Uint8Array(32)))")
     ben.get_by_role("button", name="Sign out").click()
@@ -435,15 +448,15 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: Street) ->
     expect(ben.get_by_role("heading", name="You have voted")).to_have_count(0)
 
 
-def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall: Street, question: Ask) -> None:
+def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall: RunningHall, question: Ask) -> None:
     card = f"#i{question(hours=2)[-16:]}"
     vote = hall.asks("Do we heat with wood?")
-    ben = watched(phones)
+    ben = phone_with_worker(phones)
     ben.goto(vote)
-    keeps(ben, vote)
+    wait_until_cached(ben, vote)
     ben.goto(hall.path)
     expect(ben.locator(f"{card} .pick")).to_have_count(2)
-    keeps(ben, hall.path)
+    wait_until_cached(ben, hall.path)
     ben.context.set_offline(True)
     for days, text in ((1, "yesterday"), (4, "This is how things were on ")):
         ben.clock.set_fixed_time(datetime.now(UTC) + timedelta(days=days))
@@ -454,24 +467,26 @@ def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall
         expect(ben.get_by_role("heading", level=1)).to_have_text(f"{day:%A}")
     ben.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(ben.locator("#off")).to_be_in_viewport()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.goto(vote)
     expect(ben.get_by_text("This has ended.")).to_be_visible()
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_have_count(0)
 
 
-def test_hall_that_accepts_connections_but_stays_silent_counts_as_off(phones: Phones, hall: Street) -> None:
-    ben = watched(phones)
-    with silent(hall):
+def test_hall_that_accepts_connections_but_stays_silent_counts_as_off(phones: Phones, hall: RunningHall) -> None:
+    ben = phone_with_worker(phones)
+    with suspend_node(hall):
         ben.goto(hall.path)
         expect(ben.locator("#off")).to_be_visible()
     expect(ben.locator("#off")).to_be_hidden()
 
 
-def test_two_windows_send_waiting_answers_once_and_keep_drafts(phones: Phones, hall: Street, question: Ask) -> None:
+def test_two_windows_send_waiting_answers_once_and_keep_drafts(
+    phones: Phones, hall: RunningHall, question: Ask
+) -> None:
     comments = f"/v1/councils/{format_operation_id(hall.world.council.id)}/operations?kind=comment.write"
     ask, before = question(), len(hall.node.ask("GET", comments))
-    ben = watched(phones)
+    ben = phone_with_worker(phones)
     ben.goto(f"{hall.path}/quick/{ask}")
     ben.context.set_offline(True)
     ben.get_by_label("Your comment").fill("I can drive")

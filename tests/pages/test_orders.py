@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.halls import Phones, Street, barriers
+from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import BEA, TIM, YAN
 
 
@@ -12,11 +12,11 @@ def press_button(phone: Page, name: str) -> None:
 
 
 @pytest.mark.long
-def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, hall: Street) -> None:
+def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, hall: RunningHall) -> None:
     # No other test uses this council: prices without a currency are in the one that a council uses most.
     bea = phones.of(BEA, council="Birch Lane")
     bea.goto(f"{hall.place(hall.others['Birch Lane'])}/orders")
-    assert barriers(bea) == []
+    assert find_barriers(bea) == []
     bea.get_by_label("What is the order called?").fill("Flour for the winter")
     for field, typed in (
         ("What is it?", "Flour"),
@@ -33,13 +33,13 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     bea.get_by_label("Paste them here").fill("What\tUnit\tPrice\tUnits per case\nTea\t100 g\t2.50\t4")
     press_button(bea, "Add to the form")
     bea.get_by_label("Tea: 1 pack = 4 x 100 g, €10.00").check()
-    assert barriers(bea) == []
+    assert find_barriers(bea) == []
     press_button(bea, "Add to the form")
     expect(bea.get_by_text("Items now in the form: 41")).to_be_visible()
     expect(bea.get_by_text("Tea: 1 pack = 4 x 100 g, 10.00")).to_be_visible()
     press_button(bea, "Tell the others")
     expect(bea.get_by_role("heading", name="Flour for the winter")).to_be_visible()
-    assert barriers(bea) == []
+    assert find_barriers(bea) == []
     for who, amount, maximum in ((TIM, "10", "15"), (YAN, "8", "12")):
         phone = phones.of(who, council="Birch Lane")
         phone.goto(bea.url)
@@ -64,12 +64,12 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     expect(bea.get_by_text("Press “Save the changes” first")).to_be_visible()
     press_button(bea, "Save the changes")
     expect(bea.locator("#table")).to_contain_text("Total: €32.90")
-    assert barriers(bea) == []
+    assert find_barriers(bea) == []
     press_button(bea, "Split the bill")
     expect(bea.locator("#bill")).to_contain_text("Tim and Yan still have to confirm this.")
     tim = phones.of(TIM, council="Birch Lane")
     tim.goto(bea.url)
     expect(tim.locator("#bill")).to_contain_text("paid €32.90. Your share is")
-    assert barriers(tim) == []
+    assert find_barriers(tim) == []
     press_button(tim, "Yes")
     expect(bea.locator("#bill")).to_contain_text("Yan still has to confirm this.")

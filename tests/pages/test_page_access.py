@@ -3,15 +3,15 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import BEN, Phones, Street, barriers
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 
 
-def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hall: Street) -> None:
+def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     phone.goto(hall.url)
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
     assert "Mill Lane" not in phone.content()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     answer = phone.goto(hall.path)
     assert answer is not None
     assert answer.status == 403
@@ -20,9 +20,9 @@ def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hal
 @pytest.mark.long
 def test_member_finds_the_open_proposals(phones: Phones) -> None:
     phone = phones.of(BEN)
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("link", name="Proposals").click()
     phone.get_by_role("link", name="Heat the hall").click()
     expect(phone.get_by_role("heading", name="Heat the hall")).to_be_visible()
     expect(phone.get_by_text("Buy a stove.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []

@@ -3,20 +3,20 @@
 import re
 
 from protocol.ids import parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Street
-from tests.pages.raw_requests import ask, signed_in
+from tests.pages.halls import ADA, BEN, CLEO, RunningHall
+from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.small_councils import Person
 
 
-def reads(hall: Street, who: Person, address: str, language: str = "en") -> str:
+def fetch_html(hall: RunningHall, who: Person, address: str, language: str = "en") -> str:
     """Return the HTML of a page as the council's web server sends it to `who`."""
-    answer = ask(
+    answer = send_request(
         hall,
         "GET",
         address.removeprefix(hall.url),
         accept="text/html",
         accept_language=language,
-        cookie=signed_in(hall, who)["cookie"],
+        cookie=sign_in_headers(hall, who)["cookie"],
     )
     assert answer.status == 200
     return answer.said.decode().partition('<main id="main"')[2]
@@ -28,30 +28,30 @@ def assert_in_order(page: str, *parts: str) -> None:
     assert sorted(parts, key=page.index) == list(parts)
 
 
-def mark_affected(hall: Street, who: Person, on: str, text: str) -> None:
+def mark_affected(hall: RunningHall, who: Person, on: str, text: str) -> None:
     body = {"on": parse_operation_id(on), "touched": True, "text": 0}
     hall.node.say(who, hall.world.council.id, "talk.touch", body, [text], [on])
 
 
-def test_question_about_being_affected_is_one_line_below_the_answers(hall: Street) -> None:
+def test_question_about_being_affected_is_one_line_below_the_answers(hall: RunningHall) -> None:
     vote, text = hall.asks("Do we wash the stairs?"), hall.proposes(ADA, "A broom for the stairs", "Of rice straw.")
     question = "<details><summary>Does this strongly affect you?</summary>"
     for address, answers in ((vote, 'data-act="vote"'), (text, 'data-act="answer"')):
-        page = reads(hall, BEN, address)
+        page = fetch_html(hall, BEN, address)
         assert_in_order(page, "<h1", answers, question)
         assert "strongly" not in page[: page.index(question)]
     # Other people's statements come before the answers; one's own statement comes below them.
     on = vote.rpartition("/")[2]
     mark_affected(hall, CLEO, on, "My knee hurts on wet stone.")
     assert_in_order(
-        reads(hall, BEN, vote), "<h1", "This strongly affects Cleo.", "My knee hurts", 'data-act="vote"', question
+        fetch_html(hall, BEN, vote), "<h1", "This strongly affects Cleo.", "My knee hurts", 'data-act="vote"', question
     )
-    mine = reads(hall, CLEO, vote)
+    mine = fetch_html(hall, CLEO, vote)
     assert_in_order(mine, "<h1", 'data-act="vote"', "This strongly affects you.", "My knee hurts", 'data-act="untouch"')
     assert not re.search("<summary>Does this strongly affect", mine)
 
 
-def test_next_item_follows_right_after_an_answer(hall: Street) -> None:
+def test_next_item_follows_right_after_an_answer(hall: RunningHall) -> None:
     """After someone has answered one item, the page leads to the next one, which can be of another kind.
 
     After a vote a proposal follows here, and after an agreement a vote.
@@ -61,7 +61,7 @@ def test_next_item_follows_right_after_an_answer(hall: Street) -> None:
     cast = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
     hall.node.say(BEN, hall.world.council.id, "ballot.cast", cast, needs=[ballot])
     assert_in_order(
-        reads(hall, BEN, vote),
+        fetch_html(hall, BEN, vote),
         "You have voted.",
         "You said: Yes.",
         "Next:",
@@ -70,36 +70,40 @@ def test_next_item_follows_right_after_an_answer(hall: Street) -> None:
         'id="way"',
     )
     assert_in_order(
-        reads(hall, BEN, text), "You agree. Now it is up to the others.", "Next:", "Withdraw my agreement", "Discussion"
+        fetch_html(hall, BEN, text),
+        "You agree. Now it is up to the others.",
+        "Next:",
+        "Withdraw my agreement",
+        "Discussion",
     )
     # Only the author is informed that the question has been published.
     sent = "All 3 of us can see the question under “Now”."
-    assert [sent in reads(hall, who, vote) for who in (ADA, CLEO)] == [True, False]
+    assert [sent in fetch_html(hall, who, vote) for who in (ADA, CLEO)] == [True, False]
     # People who have not answered yet are not led to another page.
-    assert "Next:" not in reads(hall, CLEO, vote) + reads(hall, CLEO, text)
+    assert "Next:" not in fetch_html(hall, CLEO, vote) + fetch_html(hall, CLEO, text)
 
 
-def test_missing_voters_are_listed_below_the_number_of_votes(hall: Street) -> None:
+def test_missing_voters_are_listed_below_the_number_of_votes(hall: RunningHall) -> None:
     vote = hall.asks("Do we air the cellar?")
     ballot = vote.rpartition("/")[2]
     cast = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
     hall.node.say(BEN, hall.world.council.id, "ballot.cast", cast, needs=[ballot])
     names = re.compile(r'<details class="missing"><summary>([^<]*)</summary><p dir="auto">([^<]*)</p>')
-    summary, missing = names.findall(reads(hall, BEN, vote))[0]
+    summary, missing = names.findall(fetch_html(hall, BEN, vote))[0]
     assert summary == "Who has not voted?"
     assert "Cleo" in missing
     assert "Ben" not in missing
-    summary, missing = names.findall(reads(hall, CLEO, vote))[0]
+    summary, missing = names.findall(fetch_html(hall, CLEO, vote))[0]
     assert summary == "1 of 3 have voted. Who has not?"
     assert missing.startswith("you")
 
 
-def test_chat_preview_shows_only_public_information(hall: Street) -> None:
+def test_chat_preview_shows_only_public_information(hall: RunningHall) -> None:
     """Chat programs send different Accept headers, and show a preview only if the page is not refused."""
     vote = hall.asks("Do we ask Tom to leave?").removeprefix(hall.url)
     agents = ("WhatsApp/2.23.20.0 A", "TelegramBot (like TwitterBot)", "facebookexternalhit/1.1 Facebot Twitterbot/1.0")
     pages = [
-        ask(hall, "GET", path, user_agent=agent, accept="*/*")
+        send_request(hall, "GET", path, user_agent=agent, accept="*/*")
         for path in (vote, "/c/nothing/b/x", "/")
         for agent in agents
     ]
@@ -109,4 +113,4 @@ def test_chat_preview_shows_only_public_information(hall: Street) -> None:
     assert b'<meta property="og:description"' in shown
     assert b"Tom" not in shown
     assert b"Mill Lane" not in shown
-    assert ask(hall, "GET", vote, accept="text/html").status == 403
+    assert send_request(hall, "GET", vote, accept="text/html").status == 403

@@ -5,28 +5,28 @@ from playwright.sync_api import Route, expect
 
 from node.home.recovery_words import seed_to_words
 from tests.attacks.councils import membership
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, Street, barriers, next_time, unanswered
+from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, RunningHall, drop_response, find_barriers, intercept_next
 from tests.pages.test_voting import cast_of
 
 
 @pytest.mark.long
-def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Street) -> None:
+def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
     tray = hall.proposes(ADA, "A tray for the cups", "Of beech.")
     cleo = phones.of(CLEO)  # Ben has no phone; Cleo helps him
     cleo.get_by_role("link", name="Us", exact=True).click()
     cleo.get_by_role("link", name="All voting rules").click()
     cleo.get_by_role("link", name="Help someone vote on paper").click()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.get_by_text("Someone with 24 recovery words").click()
     cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(BEN.seed))
     cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
-    next_time(cleo, "**/operations", unanswered)
+    intercept_next(cleo, "**/operations", drop_response)
     cleo.get_by_role("button", name="Help them vote").click()
     expect(cleo.get_by_text(BROKEN)).to_be_visible()
     cleo.get_by_role("button", name="Help them vote").click()
     expect(cleo.get_by_role("heading", name="Ben votes on paper.")).to_be_visible()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.emulate_media(media="print")
     expect(cleo.locator(".ticked").filter(has_text="Which soup on Friday?")).to_contain_text(
         "Tick every answer that suits you."
@@ -36,17 +36,17 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: St
     cleo.goto(hall.path)
     pending = cleo.get_by_role("region", name="Paper votes to type in")
     expect(pending.get_by_role("link")).to_contain_text("Enter Ben’s vote")
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.go_back()
     cleo.get_by_role("link", name="Which soup on Friday?").click()
     expect(cleo.get_by_text("Beside this vote, everyone can read: On paper, with Cleo.")).to_be_visible()
     cleo.get_by_role("checkbox", name="Leek").check()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.get_by_label("Ben reads this and types their PIN.").fill("2222")
     cleo.get_by_role("button", name="Vote", exact=True).click()
     expect(cleo.get_by_text("That PIN is wrong.")).to_be_visible()
     cleo.get_by_label("Ben reads this and types their PIN.").fill("1618")
-    next_time(cleo, "**/operations", unanswered)
+    intercept_next(cleo, "**/operations", drop_response)
     cleo.get_by_role("button", name="Vote", exact=True).click()
     expect(cleo.get_by_text(BROKEN)).to_be_visible()
     cleo.get_by_role("button", name="Vote", exact=True).click()
@@ -67,7 +67,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: St
     hall.node.say(ADA, hall.world.council.id, "book.entry", {"day": "2026-12-01", "unit": "min", "lines": lines})
     hour = cleo.locator("#asked details").filter(has_text="1 hour")
     hour.locator("summary").click()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     hour.get_by_label("Ben reads this and types their PIN.").fill("1618")
     hour.get_by_role("button", name="Yes, it’s correct").click()
     expect(hour).to_have_count(0)
@@ -93,7 +93,7 @@ REMIND = """async (path) => {
 
 
 @pytest.mark.long
-def test_person_without_a_phone_requests_to_join(phones: Phones, hall: Street) -> None:
+def test_person_without_a_phone_requests_to_join(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
     ada.goto(f"{hall.path}/paper")
     ada.get_by_text("Someone new").click()
@@ -103,14 +103,14 @@ def test_person_without_a_phone_requests_to_join(phones: Phones, hall: Street) -
 
     def lose_second_response(route: Route) -> None:
         sent.append(route)
-        (unanswered if len(sent) == 2 else Route.continue_)(route)
+        (drop_response if len(sent) == 2 else Route.continue_)(route)
 
     ada.route("**/operations", lose_second_response)  # the invitation, then the request that uses it
     ada.get_by_role("button", name="Ask to let them join").click()
     expect(ada.get_by_text(BROKEN)).to_be_visible()
     ada.get_by_role("button", name="Ask to let them join").click()
     expect(ada.locator("#theirs > ol > li")).to_have_count(24)
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("link", name="They have the words").click()
     expect(ada.locator("#helped")).to_contain_text("GraceHas asked to join.")
     # Until she is admitted, each change triggers a failing request for her votes; that must not start a new session.

@@ -10,11 +10,11 @@ from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.federations import delegate
-from tests.local_browser import founding as founding_of
-from tests.pages.halls import BEN, Phones, Street, awake, barriers, looks
+from tests.federations import make_delegate
+from tests.local_browser import sign_founding as founding_of
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item, wait_until_interactive
 from tests.pages.other_councils import FAY, GUS, HAL
-from tests.pages.raw_requests import ask, posted, signed_in
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.small_councils import Person, World, wire
 
 pytestmark = pytest.mark.long
@@ -25,17 +25,17 @@ KEEP = """async ([name, seed]) => {
 }"""
 
 
-def above(phones: Phones, who: Person) -> Page:
+def open_parent_page(phones: Phones, who: Person) -> Page:
     phone = phones.of(who, council="Mill Row")
     phone.get_by_role("link", name="Us", exact=True).click()
     phone.get_by_role("link", name="See their questions").click()
     return phone
 
 
-def test_member_switches_between_councils(phones: Phones, hall: Street) -> None:
+def test_member_switches_between_councils(phones: Phones, hall: RunningHall) -> None:
     gus = phones.of(GUS, council="Mill Row")
     gus.locator("summary.home").click()
-    assert barriers(gus) == []
+    assert find_barriers(gus) == []
     gus.get_by_role("list", name="Your councils").get_by_role("link", name="The Valley").click()
     expect(gus.get_by_role("navigation", name="The Valley")).to_be_visible()
     row = format_operation_id(hall.others["Mill Row"].council.id)
@@ -47,8 +47,8 @@ def test_member_switches_between_councils(phones: Phones, hall: Street) -> None:
 
 
 def test_members_instruct_their_delegate(phones: Phones) -> None:
-    fay, hal = above(phones, FAY), above(phones, HAL)
-    assert barriers(fay) == []
+    fay, hal = open_parent_page(phones, FAY), open_parent_page(phones, HAL)
+    assert find_barriers(fay) == []
     for phone in (fay, hal):
         expect(phone.get_by_role("heading", name="Gus represents us.")).to_be_visible()
         expect(phone.get_by_text("has a seat there").first).to_be_visible()
@@ -58,7 +58,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     hal.get_by_role("button", name="Send").click()
     expect(hal.get_by_text("Change my answer")).to_be_visible()  # the page has been reloaded
     expect(hal.locator("#wishes")).to_contain_text("One of us says this.")
-    assert barriers(hal) == []
+    assert find_barriers(hal) == []
     expect(hal.get_by_text("Your answer: none yet")).not_to_be_visible()
     hal.get_by_text("Change my answer").click()
     hal.get_by_role("radio", name="Yes", exact=True).check()
@@ -66,7 +66,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     expect(hal.locator("#wishes")).to_contain_text("Yes")
     expect(hal.locator("#wishes")).not_to_contain_text("No ")
     fay.get_by_role("radio", name="Yes", exact=True).check()
-    awake(fay)
+    wait_until_interactive(fay)
     fay.get_by_role("button", name="Send").press("Enter")
     expect(fay.locator("#wishes")).to_contain_text("We have answered: Yes.")
     # The delegate is not asked for a vote that the commune has already cast.
@@ -79,7 +79,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     expect(
         gus.get_by_text("Mill Row has answered: Yes. That is your vote; you do not need to do anything.")
     ).to_be_visible()
-    assert barriers(gus) == []
+    assert find_barriers(gus) == []
 
 
 def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones) -> None:
@@ -90,15 +90,15 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     hal.get_by_role("link", name="A mower", exact=True).click()
     expect(hal.locator("#head")).to_contain_text(", here too.")
     # People can trace a decision of the parent council, step by step, from their own answer.
-    fay = above(phones, FAY)
+    fay = open_parent_page(phones, FAY)
     fay.locator("#done ~ ul").get_by_role("link", name="Shall we share tools?").click()
     expect(fay.get_by_role("link", name="We answered: Yes.")).to_be_visible()
     fay.get_by_text("The Valley: Approved, 5 to 0.").click()
     expect(fay.locator(".way details")).to_contain_text("Mill Row Yes")
-    assert barriers(fay) == []
+    assert find_barriers(fay) == []
     fay.get_by_role("link", name="You said: No. 1 of the 2 needed said the same.").click()
     expect(fay.get_by_text("This did not go ahead: the common council has already counted the votes.")).to_be_visible()
-    hal = above(phones, HAL)
+    hal = open_parent_page(phones, HAL)
     hal.get_by_role("link", name="Heat the hall").click()
     expect(hal.get_by_text("Buy a stove.")).to_be_visible()
     expect(hal.get_by_text(re.compile(r"^Councils that agree: \d of 3\. It takes 2\."))).to_be_visible()
@@ -109,15 +109,15 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     hal.get_by_role("button", name="Send").click()
     expect(hal.get_by_text("Change my answer")).to_be_visible()  # the page has been reloaded
     expect(hal.locator("#wishes")).to_contain_text("No We have one.You said this. One of us says this.")
-    assert barriers(hal) == []
+    assert find_barriers(hal) == []
 
 
-def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones, hall: Street) -> None:
+def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones, hall: RunningHall) -> None:
     valley = format_operation_id(hall.others["The Valley"].council.id)
     gus = phones.of(GUS, council="Mill Row")
     gus.evaluate(KEEP, [f"above {valley}", list(GUS.device_seed(5))])
     expect(gus.locator("#turns")).to_contain_text("For Mill Row, in The Valley.")
-    looks(gus, "Shall a night bus run?")
+    open_pending_item(gus, "Shall a night bus run?")
     expect(gus.get_by_text("It costs each commune 40 a month.")).to_be_visible()
     gus.get_by_role("radio", name="No", exact=True).check()
     gus.get_by_role("button", name="Vote").click()
@@ -127,12 +127,12 @@ def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones
     expect(gus.locator("#turns")).not_to_contain_text("Shall a night bus run?")
     # Members who are not delegates see what concerns their commune, but none of the Valley's own pages.
     place = f"/c/{valley}"
-    assert ask(hall, "GET", place, cookie=signed_in(hall, FAY)["cookie"]).status == 403
-    assert posted(hall, f"{place}/draft", {"needs": []}, **signed_in(hall, FAY)).status == 403
+    assert send_request(hall, "GET", place, cookie=sign_in_headers(hall, FAY)["cookie"]).status == 403
+    assert post_json(hall, f"{place}/draft", {"needs": []}, **sign_in_headers(hall, FAY)).status == 403
 
 
-def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Street) -> None:
-    hal = above(phones, HAL)
+def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: RunningHall) -> None:
+    hal = open_parent_page(phones, HAL)
     hal.get_by_text("I’d like to represent us", exact=True).click()
     hal.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
     hal.get_by_role("button", name="Ask the others").first.click()
@@ -140,18 +140,18 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Street
     hal.get_by_label("Your 24 recovery words").first.fill(seed_to_words(HAL.seed))
     hal.get_by_role("button", name="Ask the others").first.click()
     expect(hal.get_by_role("heading", name="represent us in The Valley")).to_be_visible()
-    assert barriers(hal) == []
+    assert find_barriers(hal) == []
     # A new substitute changes nothing for Gus.
-    fay = above(phones, FAY)
+    fay = open_parent_page(phones, FAY)
     fay.get_by_text("I’d stand in if Gus cannot", exact=True).click()
-    assert barriers(fay) == []
+    assert find_barriers(fay) == []
     fay.locator("#after").fill(seed_to_words(FAY.seed))
     fay.locator("form[data-after]").get_by_role("button", name="Ask the others").click()
     expect(fay.get_by_role("heading", name="stand in if Gus cannot represent us in The Valley")).to_be_visible()
     row, parent = (hall.others[name].council for name in ("Mill Row", "The Valley"))
     path = f"/v1/councils/{format_operation_id(row.id)}/motions/{fay.url.rpartition('/')[2]}"
     effect = hall.node.ask("GET", path)["effect"]
-    mandate, gus = row.head.mandates[parent.id], delegate(GUS, row.id, parent.id)
+    mandate, gus = row.head.mandates[parent.id], make_delegate(GUS, row.id, parent.id)
     assert (effect["since"], effect["until"]) == (mandate.since, mandate.until)
     assert effect["delegates"][0] == {name: getattr(gus, name).hex() for name in gus.__struct_fields__}
     assert [one["person"] for one in effect["delegates"]] == [GUS.key.hex(), FAY.key.hex()]
@@ -160,33 +160,35 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Street
 def test_committee_page_shows_its_remit(phones: Phones) -> None:
     fay = phones.of(FAY, council="Mill Row")
     fay.get_by_role("link", name="Us", exact=True).click()
-    assert barriers(fay) == []
+    assert find_barriers(fay) == []
     fay.get_by_role("link", name="Garden").click()
     expect(fay.get_by_text("What grows in the yard.")).to_be_visible()
-    assert barriers(fay) == []
+    assert find_barriers(fay) == []
 
 
-def test_parent_council_is_visible_only_to_its_own_communes(hall: Street) -> None:
+def test_parent_council_is_visible_only_to_its_own_communes(hall: RunningHall) -> None:
     row, valley = (hall.others[name] for name in ("Mill Row", "The Valley"))
     ballot, *_ = valley.council.box.ballots
     path = f"/c/{format_operation_id(row.council.id)}"
-    ben, fay = (signed_in(hall, who) for who in (BEN, FAY))
+    ben, fay = (sign_in_headers(hall, who) for who in (BEN, FAY))
     for page in (f"/above/{format_operation_id(valley.council.id)}", f"/asked/{format_operation_id(ballot)}"):
-        assert ask(hall, "GET", path + page, cookie=ben["cookie"]).status == 403
-        assert ask(hall, "GET", path + page, cookie=fay["cookie"]).status == 200
-        assert ask(hall, "GET", f"{hall.path.removeprefix(hall.url)}{page}", cookie=ben["cookie"]).status == 403
-    response = posted(hall, f"{path}/asked/{format_operation_id(ballot)}", {"choice": "perhaps"}, **fay)
+        assert send_request(hall, "GET", path + page, cookie=ben["cookie"]).status == 403
+        assert send_request(hall, "GET", path + page, cookie=fay["cookie"]).status == 200
+        assert (
+            send_request(hall, "GET", f"{hall.path.removeprefix(hall.url)}{page}", cookie=ben["cookie"]).status == 403
+        )
+    response = post_json(hall, f"{path}/asked/{format_operation_id(ballot)}", {"choice": "perhaps"}, **fay)
     assert response.status == 400, "that is not asked"
 
 
-def test_member_cannot_found_a_parent_council_for_someone_else(hall: Street) -> None:
-    path, fay = f"/c/{format_operation_id(hall.others['Mill Row'].council.id)}", signed_in(hall, FAY)
-    drafted = posted(hall, f"{path}/above/draft", {"name": " Long\nValley ", "purpose": ""}, **fay).json
+def test_member_cannot_found_a_parent_council_for_someone_else(hall: RunningHall) -> None:
+    path, fay = f"/c/{format_operation_id(hall.others['Mill Row'].council.id)}", sign_in_headers(hall, FAY)
+    drafted = post_json(hall, f"{path}/above/draft", {"name": " Long\nValley ", "purpose": ""}, **fay).json
     charter = parse_charter(decode(bytes.fromhex(drafted["body"]), MAX_ENVELOPE)["charter"])
     assert (charter.name, charter.template, charter.size.min) == ("Long Valley", "federation", 2)
     assert charter.endorsement is not None
     assert charter.endorsement.notice == 7 * 86_400
-    assert posted(hall, f"{path}/above/draft", {"name": " "}, **fay).status == 400
+    assert post_json(hall, f"{path}/above/draft", {"name": " "}, **fay).status == 400
     for founding in (founding_of(GUS, drafted), wire(World(FAY).said[0])):
         headers = {"origin": hall.url, "content_type": "application/cbor", **fay}
-        assert ask(hall, "POST", f"{path}/above/found", founding, **headers).status == 403
+        assert send_request(hall, "POST", f"{path}/above/found", founding, **headers).status == 403

@@ -4,9 +4,9 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, Street, barriers
+from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import EVE
-from tests.pages.test_page_order import reads
+from tests.pages.test_page_order import fetch_html
 
 STATUS_BY_TITLE = {
     "Do we buy a ladder?": "Voting is over, but the counting computer is off.",
@@ -15,10 +15,10 @@ STATUS_BY_TITLE = {
 }
 
 
-def test_a_vote_without_a_result_says_what_it_waits_for(hall: Street) -> None:
+def test_a_vote_without_a_result_says_what_it_waits_for(hall: RunningHall) -> None:
     oak = hall.others["Oak Yard"]
     for ballot, (title, says) in zip(oak.council.box.ballots, STATUS_BY_TITLE.items(), strict=True):
-        page = reads(hall, EVE, f"{hall.place(oak)}/b/{format_operation_id(ballot)}")
+        page = fetch_html(hall, EVE, f"{hall.place(oak)}/b/{format_operation_id(ballot)}")
         assert title in page
         assert says in page
         assert 'data-act="vote"' not in page
@@ -33,4 +33,4 @@ def test_vote_without_a_result_is_listed_and_readable(phones: Phones) -> None:
         expect(eve.get_by_role("heading", level=1, name=title)).to_be_visible()
         expect(eve.get_by_text(says)).to_be_visible()
         expect(eve.get_by_role("button", name="Vote", exact=True)).to_have_count(0)
-        assert barriers(eve) == []
+        assert find_barriers(eve) == []

@@ -3,17 +3,23 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import Phones, Street, awake
+from tests.pages.halls import Phones, RunningHall, wait_until_interactive
 from tests.pages.secret_councils import UMA, VIC
-from tests.pages.test_secret_votes import KEPT, fits, press, sealed_by, small
+from tests.pages.test_secret_votes import (
+    KEPT,
+    assert_accessible_and_fits,
+    sealed_by,
+    tab_and_press,
+    use_smallest_screen,
+)
 from tests.unit.parsing.test_pledges import UNCLEAR
 
 
 @pytest.mark.long
-def test_members_answer_with_three_amounts(phones: Phones, hall: Street) -> None:
+def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) -> None:
     world = hall.others["Birch Close"]
     hall.ballot_keys(world)
-    uma = small(phones.of(UMA, council="Birch Close"))
+    uma = use_smallest_screen(phones.of(UMA, council="Birch Close"))
     uma.goto(f"{hall.place(world)}/new?what=vote")
     uma.get_by_role("link", name="We need money or time").click()
     uma.get_by_label("What do we need it for?").fill("The kitchen in May")
@@ -23,17 +29,17 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: Street) -> None
     uma.get_by_role("button", name="Ask everyone").click()
     expect(uma.get_by_text("That is not a clear amount.")).to_be_visible()
     need.fill("225")
-    fits(uma)
-    press(uma, "Ask everyone")
+    assert_accessible_and_fits(uma)
+    tab_and_press(uma, "Ask everyone")
     expect(uma.get_by_role("group", name="We need 225. If each of us gives 75, that is enough.")).to_be_visible()
 
     council, _, ballot = uma.url.rpartition("/c/")[2].split("/")
     details = hall.node.ask("GET", f"/v1/councils/{council}/ballots/{ballot}")
     assert 590_000 < details["deadline"] - details["time"] <= 610_000
 
-    vic = small(phones.of(VIC, council="Birch Close"))
+    vic = use_smallest_screen(phones.of(VIC, council="Birch Close"))
     vic.goto(uma.url)
-    awake(vic)
+    wait_until_interactive(vic)
     summary, vote = vic.locator("#says"), vic.get_by_role("button", name="Vote", exact=True)
     first, second, third = (vic.locator(".amounts input").nth(index) for index in range(3))
     second.fill("80")
@@ -54,10 +60,10 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: Street) -> None
     first.fill("٧٠")
     expect(summary).to_have_text("70, then 80")
     third.fill("100")
-    fits(vic)
-    press(vic, "Vote")
+    assert_accessible_and_fits(vic)
+    tab_and_press(vic, "Vote")
     expect(vic.get_by_text("You have voted.")).to_be_visible()
     expect(vote).to_have_count(0)
     assert vic.evaluate(KEPT) == "[[],{},{}]"
-    fits(vic)
+    assert_accessible_and_fits(vic)
     sealed_by(hall, world, VIC, ballot)

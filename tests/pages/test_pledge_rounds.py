@@ -8,13 +8,13 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.votes import SecrecyAnswer
-from tests.clocks import moving
-from tests.pages.halls import at_home, barriers
-from tests.pages.test_new_federation import Commune, commune, goes, presses
+from tests.clocks import use_clock
+from tests.pages.halls import find_barriers, store_keys
+from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
 from tests.secret_ballots import RULES
 from tests.small_councils import Person
 from tests.walkthroughs.terminal import Step, Terminal
-from tests.warm_moot import Warm, warm
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -24,18 +24,18 @@ ROY, SUE, TED, UNA, VAL, WES, ZOE = PEOPLE = [
 QUICK = {"notice": 0, "discussion": 0, "grace": 1}
 
 
-def says(phone: Page, *amounts: int) -> None:
+def submit_pledge(phone: Page, *amounts: int) -> None:
     """Open the question about how much each member can give, and answer it with these amounts."""
     phone.set_viewport_size({"width": 360, "height": 640})
     phone.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
     for index, amount in enumerate(amounts):
         phone.locator(".amounts input").nth(index).fill(str(amount))
-    assert barriers(phone) == []
-    presses(phone, "Vote")
+    assert find_barriers(phone) == []
+    press_button(phone, "Vote")
     expect(phone.get_by_text("You have voted.")).to_be_visible()
 
 
-def pledge_at_terminal(farm: Commune, moot: Warm, who: Person, answer: str) -> None:
+def pledge_at_terminal(farm: Commune, moot: PreloadedMoot, who: Person, answer: str) -> None:
     """Pledge with `moot` as `who`, and check that the typed answer does not stay on the terminal."""
     terminal = Terminal(farm.hall.home, {who.name: f"what {who.name} knows"}, warm=moot)
     output = terminal.run(Step(f'moot --as {who.name} ballot cast "The farm"', [f"Your vote: {answer}"]))
@@ -43,7 +43,7 @@ def pledge_at_terminal(farm: Commune, moot: Warm, who: Person, answer: str) -> N
     assert "You voted in 'The farm in 2027, each month'." in output
 
 
-def over(farm: Commune, moot: Warm, phone: Page) -> BallotAnswer:
+def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAnswer:
     """Let time pass until the secret ballot that `phone` shows is counted, and return it."""
     path = "/v1/councils/{}/ballots/{}".format(*re.findall(r"bafyrei\w+", phone.url))
 
@@ -61,11 +61,11 @@ def over(farm: Commune, moot: Warm, phone: Page) -> BallotAnswer:
 @pytest.mark.exhaustive
 def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -> None:
     with (
-        warm(tmp_path) as moot,
-        moving(moot.clock),
-        commune(tmp_path, moot, browser, "Hill Farm", *PEOPLE, rules=RULES, durations=QUICK) as farm,
+        start_preloaded_moot(tmp_path) as moot,
+        use_clock(moot.clock),
+        run_commune(tmp_path, moot, browser, "Hill Farm", *PEOPLE, rules=RULES, durations=QUICK) as farm,
     ):
-        at_home(farm.hall.home, ZOE, f"what {ZOE.name} knows")
+        store_keys(farm.hall.home, ZOE, f"what {ZOE.name} knows")
         council = farm.hall.client.get("/v1/councils", list)[0]["council"]
         farm.until(lambda: farm.hall.client.get(f"/v1/councils/{council}/secrecy", SecrecyAnswer).ready)
         roy = farm.of(ROY)
@@ -74,29 +74,29 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
         roy.get_by_label("What do we need it for?").fill("The farm in 2027, each month")
         roy.get_by_label("How much do we need in all?").fill("700")
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
-        presses(roy, "Ask everyone")
+        press_button(roy, "Ask everyone")
         expect(roy.get_by_text("If each of us gives 100, that is enough.").first).to_be_visible()
         for who in PEOPLE[:6]:
-            says(farm.of(who), 50, 60, 70)
+            submit_pledge(farm.of(who), 50, 60, 70)
         pledge_at_terminal(farm, moot, ZOE, "50")
-        ballot = over(farm, moot, roy)
+        ballot = wait_for_count(farm, moot, roy)
         assert ballot.brief is not None
         assert [one.sums for one in ballot.brief.given] == [[350, 410, 470]]
 
         # The page reloads by itself, so people who wait there see the result.
         expect(roy.get_by_role("heading", level=1)).to_have_text("We are still 230 short of 700.")
-        assert barriers(roy) == []
-        goes(roy, "Ask once more")
+        assert find_barriers(roy) == []
+        follow_links(roy, "Ask once more")
         expect(roy.get_by_label("How much do we need in all?")).to_have_value("700")
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
-        presses(roy, "Ask everyone")
+        press_button(roy, "Ask everyone")
         expect(roy.get_by_text("If each of us gives 100, that is enough.").first).to_be_visible()
         for who, amounts in zip(
             PEOPLE[:6], [(60, 80), (80, 90), (90, 100), (100,), (100, 120), (110, 150, 200)], strict=True
         ):
-            says(farm.of(who), *amounts)
+            submit_pledge(farm.of(who), *amounts)
         pledge_at_terminal(farm, moot, ZOE, "60, 70")
-        ballot = over(farm, moot, roy)
+        ballot = wait_for_count(farm, moot, roy)
         assert ballot.brief is not None
         assert [(one.sums, one.enough) for one in ballot.brief.given] == [([600, 710, 760], 1)]
         assert ballot.result is not None
@@ -106,10 +106,10 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
 
         expect(roy.get_by_role("heading", level=1)).to_have_text("There is enough: 710 of 700.")
         expect(roy.get_by_text("Everyone gives the second amount they offered.").first).to_be_visible()
-        assert barriers(roy) == []
-        goes(roy, "Propose that we go ahead")
+        assert find_barriers(roy) == []
+        follow_links(roy, "Propose that we go ahead")
         expect(roy.get_by_label("Why, and how?")).to_have_value(
             re.compile("^We need 700. Everyone gives the second amount")
         )
-        presses(roy, "Propose something to do")
+        press_button(roy, "Propose something to do")
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()

@@ -3,27 +3,27 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, awake, barriers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
 from tests.pages.other_councils import EVE
-from tests.pages.test_main_pages import place
+from tests.pages.test_main_pages import open_tab
 
 
 @pytest.mark.long
 def test_decision_is_found_by_its_title(phones: Phones) -> None:
     phone = phones.of(BEN)
-    place(phone, "Decided")
+    open_tab(phone, "Decided")
     phone.get_by_role("link", name="All decisions by date").click()
     expect(phone.get_by_role("heading", name="All decisions by date")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_label("Search by title").fill("BENCH old")
     phone.get_by_role("button", name="Search").click()
     expect(phone.locator("#rows > li")).to_have_count(1)
     expect(phone.get_by_role("link", name="Do we keep the old bench?")).to_be_visible()
     phone.get_by_label("Search by title").fill("a word of nobody's")
-    awake(phone)
+    wait_until_interactive(phone)
     phone.keyboard.press("Enter")
     expect(phone.get_by_text("No title matches your search.")).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_label("Search by title").fill("")
     phone.get_by_role("button", name="Search").click()
     expect(phone.locator("#rows > li").nth(5)).to_be_visible()
@@ -32,27 +32,27 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
 @pytest.mark.long
 def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
-    place(phone, "Proposals")
+    open_tab(phone, "Proposals")
     phone.get_by_text("without news for a month").click()
     phone.get_by_role("link", name="Paint the gate").click()
     phone.get_by_text("Ask everyone, with a deadline").click()
     phone.get_by_role("link", name="Ask everyone", exact=True).click()
     expect(phone.get_by_label("What do you want to know?")).to_have_value("Should we do this: Paint the gate?")
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_role("heading", name="Should we do this: Paint the gate?")).to_be_visible()
     expect(phone.get_by_role("radio", name="Yes")).to_be_visible()
     phone.get_by_role("radio", name="Yes").check()
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_role("heading", name="You have voted")).to_be_visible()
-    place(phone, "Proposals")
+    open_tab(phone, "Proposals")
     expect(phone.get_by_role("link", name="Should we do this: Paint the gate?")).to_be_visible()
     phone.get_by_text("without news for a month").click()
     expect(phone.get_by_text("We are voting on this text")).to_be_visible()
 
 
 @pytest.mark.long
-def test_one_of_two_competing_texts_is_chosen(phones: Phones, hall: Street) -> None:
+def test_one_of_two_competing_texts_is_chosen(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     address = hall.proposes(BEN, "A well", "A well of stone.")
     for phone, text in ((ben, "A well of brick."), (cleo, "A well of wood.")):
@@ -67,7 +67,7 @@ def test_one_of_two_competing_texts_is_chosen(phones: Phones, hall: Street) -> N
     ada = phones.of(ADA)
     ada.goto(address)
     expect(ada.get_by_role("heading", name="Which text do you agree with?")).to_be_visible()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("radio", name="The text by Ben").check()
     ada.get_by_role("button", name="Send").first.click()
     expect(ada.get_by_text("We decided this today")).to_be_visible()

@@ -6,8 +6,8 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.i18n.languages import load_language
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers
-from tests.pages.test_offline import eventually
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.test_offline import wait_until_true
 
 pytestmark = pytest.mark.long
 
@@ -15,12 +15,12 @@ STORED = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).th
 DAYS = "(which|what) (days?|dates?|evenings?|mornings?|afternoons?|nights?|weekends?)|when"
 
 
-def asks(phone: Page, hall: Street, question: str) -> None:
+def fill_in_question(phone: Page, hall: RunningHall, question: str) -> None:
     phone.goto(f"{hall.path}/quick")
     phone.get_by_label("What do you want to know?").fill(question)
 
 
-def opened(phone: Page, title: str) -> Locator:
+def open_item(phone: Page, title: str) -> Locator:
     """Open the item with this title on the page "Now", and return it."""
     item = phone.locator(".turn", has_text=title)
     if (fold := phone.locator("#turns > .fold:not([open])", has=item)).count():
@@ -30,25 +30,25 @@ def opened(phone: Page, title: str) -> Locator:
     return item
 
 
-def presses(phone: Page, name: str) -> None:
+def press_button(phone: Page, name: str) -> None:
     phone.get_by_role("button", name=name, exact=True).click()
 
 
-def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Street) -> None:
+def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: RunningHall) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
-    asks(ada, hall, "Pizza or soup?")
+    fill_in_question(ada, hall, "Pizza or soup?")
     expect(ada.get_by_label("What can people answer? One answer per line.")).to_have_value("Pizza\nSoup")
-    assert barriers(ada) == []
-    presses(ada, "Ask")
+    assert find_barriers(ada) == []
+    press_button(ada, "Ask")
     expect(ada.get_by_role("heading", name="Pizza or soup?")).to_be_visible()
     expect(ada.locator("#quick")).to_contain_text("Quick question")
     ben.goto(hall.path)
-    card = opened(ben, "Pizza or soup?")
+    card = open_item(ben, "Pizza or soup?")
     card.get_by_role("button", name="Pizza", exact=True).click()
     answered = ben.locator("[data-answered]")
     expect(answered).to_contain_text("Your answer: Pizza")
     expect(answered).to_be_focused()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     # People who change their mind still have only one answer.
     answered.get_by_text("Change my answer").click()
     answered.get_by_role("button", name="Soup", exact=True).click()
@@ -56,36 +56,36 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: St
     expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
     expect(ada.locator("#quick li", has_text="Pizza")).not_to_contain_text("Ben")
     cleo.goto(hall.path)
-    opened(cleo, "Pizza or soup?").get_by_role("button", name="None of them").click()
+    open_item(cleo, "Pizza or soup?").get_by_role("button", name="None of them").click()
     expect(cleo.locator("[data-answered]")).to_contain_text("Your answer: None of them")
     cleo.goto(hall.path)
     expect(cleo.locator("[data-answered]")).to_have_count(0)
     expect(cleo.locator("#answered")).to_contain_text("Your answer: None of them")
-    presses(ada, "Soup")
+    press_button(ada, "Soup")
     expect(ada.locator("#quick")).to_contain_text("Soup: 2 of 3")
     expect(ben.locator("#news")).to_contain_text("Soup: 2 of 3")
     # People who pressed the wrong button can still change their answer, even after everyone has answered.
     ada.get_by_text("Change my answer").click()
-    presses(ada, "Soup")
+    press_button(ada, "Soup")
     expect(ada.locator("#quick")).to_contain_text("Soup: 1 of 3")
     ada.get_by_role("link", name="Vote on it").click()
     expect(ada.locator("[name=options]")).to_have_value("Pizza\nSoup")
 
 
-def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: Street) -> None:
+def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
-    asks(ada, hall, "Who moves out?")
+    fill_in_question(ada, hall, "Who moves out?")
     ada.get_by_text("Answers", exact=True).click()
     ada.get_by_label("What can people answer? One answer per line.").fill("Ben\nCleo")
-    presses(ada, "Ask")
+    press_button(ada, "Ask")
     ada.get_by_role("button", name="Ben", exact=True).click()
     ben.goto(hall.path)
-    expect(opened(ben, "Who moves out?").locator(".who")).to_have_count(0)
-    presses(ada, "End the question")
+    expect(open_item(ben, "Who moves out?").locator(".who")).to_have_count(0)
+    press_button(ada, "End the question")
     expect(ada.locator("#quick .result")).to_have_text("1 of 3 have answered.")
     expect(ben.locator("#news")).to_contain_text("1 of 3 have answered.")
     address = ada.url
-    presses(ada, "Withdraw")
+    press_button(ada, "Withdraw")
     expect(ada).to_have_url(hall.path)
     for phone in (ada, ben):
         expect(phone.locator("#main")).not_to_contain_text("Who moves out?")
@@ -94,25 +94,25 @@ def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Ph
     expect(ben.locator("#main")).not_to_contain_text("moves out")
 
 
-def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: Street) -> None:
+def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     for question in ("Does Cleo cook?", "Is Ben in tonight?", "Tea or coffee?"):
-        asks(ada, hall, question)
-        presses(ada, "Ask")
+        fill_in_question(ada, hall, question)
+        press_button(ada, "Ask")
         expect(ada.get_by_role("heading", name=question)).to_be_visible()
     ben.goto(hall.path)
     for question in ("Is Ben in tonight?", "Tea or coffee?"):
-        opened(ben, question)
+        open_item(ben, question)
         expect(ben.locator(".turn[open]")).to_have_count(1)
         expect(ben.locator(".turn[open]")).to_contain_text(question)
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     # A vote can be answered on the home page too, and an offline phone says that it has stored the vote.
     # Its early deadline lists it above the votes of other tests, because the last items only have a link.
     vote = hall.asks("Does the bench stay?", deadline=time.time_ns() // 1_000_000 + 2 * 86_400_000)
     ben.goto(hall.path)
-    card = opened(ben, "Does the bench stay?")
+    card = open_item(ben, "Does the bench stay?")
     expect(card.get_by_role("button", name="Yes")).to_be_enabled()
-    eventually(ben, STORED % f"asked {vote.rpartition('/')[2]}")
+    wait_until_true(ben, STORED % f"asked {vote.rpartition('/')[2]}")
     ben.context.set_offline(True)
     card.get_by_role("button", name="Yes").click()
     expect(card.get_by_text("You have voted on this phone.")).to_be_visible()
@@ -121,9 +121,9 @@ def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: Street) -> N
     expect(ben.locator("#turns")).not_to_contain_text("Does the bench stay?")
 
 
-def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: Street) -> None:
+def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
-    asks(ada, hall, "Should Ben or Clara go?")
+    fill_in_question(ada, hall, "Should Ben or Clara go?")
     expect(ada.locator("[name=answers]")).to_have_value("")
     expect(ada.locator("[name=sort][value=yes]")).to_be_checked()
     for code, asked, answers in (
@@ -143,9 +143,9 @@ def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: Street
     expect(ada.locator("#until option:checked")).to_have_text("Until 8 pm tomorrow")
 
 
-def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: Street) -> None:
+def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
-    asks(ada, hall, "Which evening suits most?")
+    fill_in_question(ada, hall, "Which evening suits most?")
     days, plain = (ada.get_by_role("radio", name=name, exact=True) for name in ("Days", "Yes or no"))
     expect(days).to_be_checked()
     expect(ada.locator("#until option:checked")).to_have_text("Until 8 pm tomorrow")
@@ -168,22 +168,22 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
     expect(plain).to_be_checked()
 
 
-def test_members_choose_an_evening_together(phones: Phones, hall: Street) -> None:
+def test_members_choose_an_evening_together(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
-    asks(ada, hall, "Which evening suits most?")
+    fill_in_question(ada, hall, "Which evening suits most?")
     ada.get_by_text("Days", exact=True).click()
-    presses(ada, "Ask")
+    press_button(ada, "Ask")
     expect(ada.get_by_text("Choose the days that are possible.")).to_be_visible()
     for number in (3, 4):
         ada.locator(".chips label").nth(number).click()
     ada.get_by_label("What time?").fill("19:00")
-    presses(ada, "Ask")
+    press_button(ada, "Ask")
     second = ada.locator(".picks > li").nth(1)
     second.get_by_role("button", name="Yes", exact=True).click()
     expect(second.get_by_role("button", name="Yes", exact=True)).to_have_attribute("aria-pressed", "true")
     ben.goto(ada.url)
     ben.locator(".picks > li").nth(1).get_by_role("button", name="If need be").click()
     expect(ada.locator(".picks > li").nth(1)).to_contain_text("if need be: Ben")
-    assert barriers(ben) == []
-    presses(ada, "End the question")
+    assert find_barriers(ben) == []
+    press_button(ada, "End the question")
     expect(ben.locator("#quick")).to_contain_text("7 pm: 2 of 3, 1 of them if need be")

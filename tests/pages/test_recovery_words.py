@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import BEN, Phones, Street, barriers
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.recovery_words import RIGHT, SEED, WRONG
 
 _PARSE_WORDS = """async (texts) => {
@@ -23,7 +23,7 @@ PAGE_WORDING = {
 
 
 @pytest.mark.long
-def test_page_accepts_the_same_recovery_words_as_the_terminal(phones: Phones, hall: Street) -> None:
+def test_page_accepts_the_same_recovery_words_as_the_terminal(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     phone.goto(f"{hall.url}/phone")
     seeds = phone.evaluate(_PARSE_WORDS, list(RIGHT.values()))
@@ -37,7 +37,7 @@ def test_page_accepts_the_same_recovery_words_as_the_terminal(phones: Phones, ha
             expect(phone.locator("#said")).to_contain_text(
                 re.compile(re.escape(PAGE_WORDING.get(part, part)), re.IGNORECASE)
             )
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     field.fill(seed_to_words(BEN.seed, "french").upper())
     button.click()
     expect(phone.get_by_text("Now a member has to confirm it.")).to_be_visible()

@@ -10,10 +10,10 @@ from node.api.schemas.ballots import BallotAnswer, SettledAnswer
 from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, Phones, Street, barriers
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 
 
-def open_vote(hall: Street, title: str, text: str, end: int) -> str:
+def open_vote(hall: RunningHall, title: str, text: str, end: int) -> str:
     """Open a vote as Ada that ends in `end` ms, wait until the teller accepts or refuses it, and return its id."""
     council, client = hall.world.council.id, Client(load_config(hall.node.home))
     path = f"/v1/councils/{format_operation_id(council)}"
@@ -27,7 +27,7 @@ def open_vote(hall: Street, title: str, text: str, end: int) -> str:
     return ballot
 
 
-def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones, hall: Street) -> None:
+def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones, hall: RunningHall) -> None:
     ballot = open_vote(hall, "Which colour for the door?", "We paint on Saturday.", 600_000)
     phone = phones.of(BEN)
     phone.goto(f"{hall.path}/b/{ballot}")
@@ -40,7 +40,7 @@ def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones
 
 
 @pytest.mark.long
-def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hall: Street) -> None:
+def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(ADA)
     phone.goto(f"{hall.path}/new?what=proposal")
     phone.get_by_label("What should happen?").fill("A summer camp")
@@ -55,7 +55,7 @@ def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hal
     phone.get_by_role("button", name="Withdraw it").click()
     again = phone.get_by_role("link", name="Propose the same again")
     expect(again).to_be_visible()
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     again.click()
     expect(phone.get_by_label("What should happen?")).to_have_value("A summer camp")
     expect(phone.get_by_role("checkbox", name="what to bring.txt")).to_be_checked()

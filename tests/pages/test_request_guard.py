@@ -12,26 +12,26 @@ from node.home.config import load_config
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
-from tests.pages.halls import CLEO, Phones, Street
-from tests.pages.raw_requests import ask
+from tests.pages.halls import CLEO, Phones, RunningHall
+from tests.pages.raw_requests import send_request
 
 
 @pytest.mark.parametrize("host", ["evil.test", "127.0.0.1", "localhost", ""])
-def test_request_for_another_host_name_is_refused(hall: Street, host: str) -> None:
-    answer = ask(hall, "GET", "/", host=host)
+def test_request_for_another_host_name_is_refused(hall: RunningHall, host: str) -> None:
+    answer = send_request(hall, "GET", "/", host=host)
     assert answer.status == 421
     assert hall.url in answer.said.decode()
 
 
 @pytest.mark.parametrize("origin", [{}, {"origin": "https://evil.test"}, {"origin": "null"}])
-def test_page_of_another_site_cannot_submit_operations(hall: Street, origin: dict[str, str]) -> None:
-    assert ask(hall, "POST", "/challenge", "{}", **origin).status == 403
-    assert ask(hall, "POST", "/challenge", "{}", origin=hall.url).status == 200
+def test_page_of_another_site_cannot_submit_operations(hall: RunningHall, origin: dict[str, str]) -> None:
+    assert send_request(hall, "POST", "/challenge", "{}", **origin).status == 403
+    assert send_request(hall, "POST", "/challenge", "{}", origin=hall.url).status == 200
 
 
-def test_every_response_has_security_headers(hall: Street) -> None:
+def test_every_response_has_security_headers(hall: RunningHall) -> None:
     for path, status in (("/open", 200), ("/", 403), ("/nothing", 404)):
-        answer = ask(hall, "GET", path)
+        answer = send_request(hall, "GET", path)
         assert answer.status == status
         policy = answer.headers["content-security-policy"]
         assert policy.startswith(f"default-src 'none'; script-src {hall.url}/static/;")
@@ -40,12 +40,14 @@ def test_every_response_has_security_headers(hall: Street) -> None:
         assert answer.headers["x-content-type-options"] == "nosniff"
 
 
-def test_missing_page_looks_like_a_members_only_page(hall: Street) -> None:
-    pages = [ask(hall, "GET", path, accept="text/html") for path in ("/nothing", "/c/nothing", "/c/nothing/b/x")]
+def test_missing_page_looks_like_a_members_only_page(hall: RunningHall) -> None:
+    pages = [
+        send_request(hall, "GET", path, accept="text/html") for path in ("/nothing", "/c/nothing", "/c/nothing/b/x")
+    ]
     assert {b"This page is for members." in page.said for page in pages} == {True}
 
 
-def test_revoked_phone_is_signed_out(phones: Phones, hall: Street) -> None:
+def test_revoked_phone_is_signed_out(phones: Phones, hall: RunningHall) -> None:
     council = hall.world.council
     cleo = next(one.membership for one in council.head.members.values() if one.person == CLEO.key)
     proofs = CLEO.enrolment(cleo, 1)
@@ -69,7 +71,7 @@ def test_revoked_phone_is_signed_out(phones: Phones, hall: Street) -> None:
     assert knocked.device not in (None, format_did_key(CLEO.device(1)))
 
 
-def test_oversized_form_is_refused(hall: Street) -> None:
+def test_oversized_form_is_refused(hall: RunningHall) -> None:
     text = json.dumps({"text": "1" * 70_000})
     headers = {"origin": hall.url, "content-type": "application/json"}
-    assert ask(hall, "POST", "/open", text, **headers).status == 413
+    assert send_request(hall, "POST", "/open", text, **headers).status == 413

@@ -11,15 +11,15 @@ from node.api.schemas import Accepted, AddPeer, CouncilAnswer, CouncilLine, Node
 from node.client import Client
 from node.demo.village import free_ports
 from node.home.config import load_config
-from tests.local_browser import computer
-from tests.pages.halls import Phones, barriers, done, go_away
+from tests.local_browser import run_empty_node
+from tests.pages.halls import Phones, find_barriers, go_away, wait_until_done
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")
 
 
-def letter(ana: Page, url: str, uses: int) -> str:
+def create_invitation(ana: Page, url: str, uses: int) -> str:
     """Create an invitation for `uses` people as Ana, and return its code."""
     ana.goto(url)
     ana.get_by_role("link", name="Us", exact=True).click()
@@ -29,7 +29,7 @@ def letter(ana: Page, url: str, uses: int) -> str:
     return re.sub(r"\D", "", ana.locator("#digits").inner_text())
 
 
-def joins(phones: Phones, digits: str, name: str) -> tuple[Page, str]:
+def ask_to_join(phones: Phones, digits: str, name: str) -> tuple[Page, str]:
     """Ask to join with an invitation code, on a new phone; return its page and the person's 24 recovery words."""
     phone = phones.new()
     phone.goto(f"{phones.url}/open#{digits}")
@@ -44,7 +44,7 @@ def lets_in(url: str, ana: Page) -> None:
     """Let Ana, the council's only member, admit everyone who has asked to join on the pages at `url`."""
     ana.goto(url)
     ana.get_by_role("button", name="Let them in").click()
-    done(ana, "Let them in")
+    wait_until_done(ana, "Let them in")
     ana.goto(url)
 
 
@@ -55,10 +55,10 @@ def agree_to(name: str, url: str, *phones: Page) -> None:
         card = phone.locator("#turns .turn", has_text=f"{name} wants to join.")
         card.evaluate("(one) => { one.open = true; }")
         card.get_by_role("button", name="Yes").click()
-        done(phone, "Yes")
+        wait_until_done(phone, "Yes")
 
 
-def take(ana: Page, url: str, file: Path) -> None:
+def download_backup(ana: Page, url: str, file: Path) -> None:
     """Download a backup on Ana's phone, and save it as `file`."""
     ana.goto(f"{url}/keeper")
     with ana.expect_download() as download:
@@ -87,7 +87,7 @@ def replace_phone(phones: Phones, words: str) -> Page:
     return phone
 
 
-def leaves(phone: Page, words: str, council: str = "Mill Street") -> None:
+def leave_council(phone: Page, words: str, council: str = "Mill Street") -> None:
     """Leave a council on a phone, whose owner has the 24 recovery words `words`."""
     phone.locator("a.me").click()
     phone.get_by_role("link", name=f"Leave {council}").click()
@@ -113,16 +113,16 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
     with Phones(browser, url) as phones:
-        with computer(tmp_path / "burnt", port) as (_, here):
+        with run_empty_node(tmp_path / "burnt", port) as (_, here):
             assert here.begins(ANA, people=6).status == 200
             ana = phones.of(ANA, council="Mill Street")
-            digits = letter(ana, url, 3)
-            (ben, bens), (cleo, _), (dan, dans) = (joins(phones, digits, name) for name in ("Ben", "Cleo", "Dan"))
+            digits = create_invitation(ana, url, 3)
+            (ben, bens), (cleo, _), (dan, dans) = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo", "Dan"))
             lets_in(url, ana)
             ana.get_by_role("link", name="Us", exact=True).click()
             expect(ana.locator(".people li")).to_have_count(4)
-            letter(ana, url, 1)  # no one uses it
-            take(ana, url, copy)
+            create_invitation(ana, url, 1)  # no one uses it
+            download_backup(ana, url, copy)
 
             # Changes that the backup does not include: Ben's phone was lost, and Dan has left.
             cleo.goto(url)
@@ -130,22 +130,22 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             cleo.get_by_role("button", name="Yes, confirm it").click()
             expect(bens_new.get_by_role("navigation", name="Mill Street")).to_be_visible()
             dan.goto(url)
-            leaves(dan, dans)
+            leave_council(dan, dans)
             cleo.goto(url)
             ben.goto(url)
             expect(ben.get_by_role("heading", name="This page is for members.")).to_be_visible()
 
-        with computer(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port):
             new = restore_backup(phones, copy)
             expect(new.get_by_role("heading", name="What you decided together has been restored.")).to_be_visible()
             expect(new.get_by_role("heading", name="Mill Street has been restored.")).to_be_visible()
             expect(new.get_by_text("It has 4 members.")).to_be_visible()
             expect(new.get_by_text("Does anyone else’s computer have a copy?")).to_be_visible()
-            assert barriers(new) == []
+            assert find_barriers(new) == []
             cleo.goto(url)
             expect(cleo.get_by_text("The hall’s computer is waiting for its administrator.")).to_be_visible()
             new.get_by_role("button", name="No: start counting").click()
-            done(new, "No: start counting")
+            wait_until_done(new, "No: start counting")
 
             # Cleo's phone has confirmed again that Ben's old one is lost.
             ben.goto(url)
@@ -153,7 +153,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             cleo.goto(url)
             cleo.get_by_role("link", name="This hall was restored from a backup").click()
             expect(cleo.get_by_text("A member’s phone shows that Dan has left since then.")).to_be_visible()
-            assert barriers(cleo) == []
+            assert find_barriers(cleo) == []
             # Dan's own phone knows that he has left.
             dan.goto(url)
             expect_signed_out(dan)
@@ -177,14 +177,14 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
     """
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
-    with Phones(browser, url) as phones, computer(tmp_path / "mill") as (mill, bens):
-        with computer(tmp_path / "burnt", port) as (_, here):
+    with Phones(browser, url) as phones, run_empty_node(tmp_path / "mill") as (mill, bens):
+        with run_empty_node(tmp_path / "burnt", port) as (_, here):
             assert here.begins(ANA, people=3).status == 200
             ana = phones.of(ANA, council="Mill Street")
-            cleo, _ = joins(phones, letter(ana, url, 1), "Cleo")
+            cleo, _ = ask_to_join(phones, create_invitation(ana, url, 1), "Cleo")
             lets_in(url, ana)
-            take(ana, url, copy)
-            letter(ana, url, 1)
+            download_backup(ana, url, copy)
+            create_invitation(ana, url, 1)
             ana.get_by_text("For a computer that will keep a copy").click()
             invitation = ana.locator("#invitation").inner_text()
             ben = phones.new()
@@ -200,12 +200,12 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             expect(ben.get_by_role("navigation", name="Mill Street")).to_be_visible()
         mill.end(signal.SIGTERM)  # switched off for the night
 
-        with computer(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port):
             restored = restore_backup(phones, copy)
             restored.get_by_role("button", name="No: start counting").click()
-            done(restored, "No: start counting")
+            wait_until_done(restored, "No: start counting")
             # An operation that only this side has.
-            joins(phones, letter(ana, url, 1), "Dan")
+            ask_to_join(phones, create_invitation(ana, url, 1), "Dan")
             agree_to("Dan", url, ana, cleo)
             ana.get_by_role("link", name="Us", exact=True).click()
             expect(ana.locator(".people li")).to_have_count(3)
@@ -220,7 +220,7 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             expect(
                 restored.get_by_role("heading", name="Another computer has more recent records of Mill Street.")
             ).to_be_visible()
-            assert barriers(restored) == []
+            assert find_barriers(restored) == []
             restored.get_by_role("button", name="Use the other computer’s records").click()
             expect(restored.get_by_role("heading", name="Another computer has more recent records")).to_have_count(0)
             ana.goto(url)
@@ -238,15 +238,15 @@ def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
     with Phones(browser, url) as phones:
-        with computer(tmp_path / "burnt", port) as (_, here):
+        with run_empty_node(tmp_path / "burnt", port) as (_, here):
             assert here.begins(ANA, people=3).status == 200
             ana = phones.of(ANA, council="Mill Street")
-            digits = letter(ana, url, 2)
-            (ben, _), _ = (joins(phones, digits, name) for name in ("Ben", "Cleo"))
+            digits = create_invitation(ana, url, 2)
+            (ben, _), _ = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo"))
             ana.get_by_role("link", name="Us", exact=True).click()
             ana.get_by_role("button", name="Let them all in").click()
             expect(ana.locator(".people li")).to_have_count(3)
-            take(ana, url, copy)
+            download_backup(ana, url, copy)
 
             ana.goto(url)
             go_away(ana)
@@ -263,10 +263,10 @@ def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_
             ana.get_by_role("button", name="Yes: Ben paid €30.00. Your share is €10.00.").click()
             expect(ana.get_by_text("You owe Ben €10.00.")).to_be_visible()
 
-        with computer(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port):
             new = restore_backup(phones, copy)
             new.get_by_role("button", name="No: start counting").click()
-            done(new, "No: start counting")
+            wait_until_done(new, "No: start counting")
             ana.goto(money)  # she confirmed an entry that is not here yet
             expect(ana.get_by_text("You owe Ben €10.00.")).to_have_count(0)
             ben.goto(money)

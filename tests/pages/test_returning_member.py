@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.demo.village import free_ports
-from tests.local_browser import computer
-from tests.pages.halls import Phones, barriers
-from tests.pages.test_restored_backup import ANA, joins, leaves, lets_in, letter
+from tests.local_browser import run_empty_node
+from tests.pages.halls import Phones, find_barriers
+from tests.pages.test_restored_backup import ANA, ask_to_join, create_invitation, leave_council, lets_in
 
 pytestmark = pytest.mark.long
 
@@ -16,18 +16,18 @@ pytestmark = pytest.mark.long
 def test_former_member_returns_with_the_recovery_words(browser: Browser, tmp_path: Path) -> None:
     (port,) = free_ports(1)
     url = f"http://localhost:{port}"
-    with computer(tmp_path / "home", port) as (_, here), Phones(browser, url) as phones:
+    with run_empty_node(tmp_path / "home", port) as (_, here), Phones(browser, url) as phones:
         assert here.begins(ANA, people=3).status == 200
         ana = phones.of(ANA, council="Mill Street")
-        ben, words = joins(phones, letter(ana, url, 1), "Ben")
+        ben, words = ask_to_join(phones, create_invitation(ana, url, 1), "Ben")
         lets_in(url, ana)
         ben.goto(url)
-        leaves(ben, words)
+        leave_council(ben, words)
         again = phones.new()
-        again.goto(f"{url}/open#{letter(ana, url, 1)}")
+        again.goto(f"{url}/open#{create_invitation(ana, url, 1)}")
         again.get_by_label("Your name").fill("Ben")
         again.get_by_text("Were you a member before?").click()
-        assert barriers(again) == []
+        assert find_barriers(again) == []
         again.get_by_label("Your 24 recovery words").fill("bread wine")
         again.get_by_role("button", name="Ask to join").click()
         expect(again.get_by_text("These are not the right 24 words.")).to_be_visible()

@@ -4,14 +4,14 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from protocol.ids import parse_operation_id
-from tests.pages.halls import Phones, Street, barriers, looks
+from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
 from tests.small_councils import Person
 
 MINE = "You agree. Now it is up to the others."
 
 
-def agrees(hall: Street, council: str, who: Person, phone: Page) -> None:
+def agree_at_terminal(hall: RunningHall, council: str, who: Person, phone: Page) -> None:
     """Agree as `who`, without a browser, to the motion that `phone` shows, and wait until it shows the decision."""
     motion = phone.url.rpartition("/")[2]
     world = hall.others[council]
@@ -20,25 +20,25 @@ def agrees(hall: Street, council: str, who: Person, phone: Page) -> None:
 
 
 @pytest.mark.long
-def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones, hall: Street) -> None:
+def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones, hall: RunningHall) -> None:
     sam = phones.of(SAM, council="Civic Row")
     sam.get_by_role("link", name="Us", exact=True).click()
     sam.get_by_role("link", name="Questions about our decisions").click()
     reviews = sam.url
     sam.get_by_text("Ask a question").click()
-    assert barriers(sam) == []
+    assert find_barriers(sam) == []
     sam.get_by_label("What should we ask?").fill("Who pays for the ferry?")
     sam.get_by_role("button", name="Propose this question").click()
     expect(sam.get_by_text(MINE)).to_be_visible()
-    agrees(hall, "Civic Row", TESS, sam)
+    agree_at_terminal(hall, "Civic Row", TESS, sam)
 
     ola = phones.of(OLA, council="The Glen")
-    looks(ola, "Who pays for the ferry?")
+    open_pending_item(ola, "Who pays for the ferry?")
     ola.get_by_label("What should we answer?").fill("Whoever takes it.")
-    assert barriers(ola) == []
+    assert find_barriers(ola) == []
     ola.get_by_role("button", name="Propose this answer").click()
     expect(ola.get_by_text(MINE)).to_be_visible()
-    agrees(hall, "The Glen", PAM, ola)
+    agree_at_terminal(hall, "The Glen", PAM, ola)
 
     sam.goto(reviews)
     expect(sam.get_by_text("Whoever takes it.")).to_be_visible()
@@ -46,5 +46,5 @@ def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones,
     sam.get_by_label("Why?").fill("Nobody said that the ferry is loud.")
     sam.get_by_role("button", name="Propose it").click()
     expect(sam.get_by_text(MINE)).to_be_visible()
-    assert barriers(sam) == []
-    agrees(hall, "Civic Row", TESS, sam)
+    assert find_barriers(sam) == []
+    agree_at_terminal(hall, "Civic Row", TESS, sam)

@@ -5,17 +5,17 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.halls import ADA, BEN, Phones, Street, barriers
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 
 
 @pytest.mark.long
-def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Street) -> None:
+def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(f"{hall.path}/rota")
     ben.get_by_role("link", name="See what needs doing").click()
     add_task(ben, "Cooking")
     expect(ben.get_by_role("group", name="Cooking")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_label("What is it like?").select_option("heavy")
     ben.get_by_role("button", name="Save", exact=True).click()
     expect(ben.get_by_text("Saved for the next rota.")).to_be_visible()
@@ -26,11 +26,11 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Street
     never.get_by_role("button").click()
     expect(never.get_by_text("Saved for the next rota.")).to_be_visible()
     ada.get_by_role("link", name="Who does what").click()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("link", name="Make the next rota").click()
     ada.get_by_role("link", name="2", exact=True).click()
     expect(ada.get_by_text(re.compile("Ben [45], Cleo [45]"))).to_be_visible()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("button", name="Propose this rota").click()
     ada.wait_for_url("**/p/**")
 
@@ -41,7 +41,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Street
     ben.get_by_role("form", name="Do you agree with this text?").get_by_role("button").click()
     ada.goto(f"{hall.path}/rota")
     expect(ada.get_by_role("heading", name=re.compile("Your (next turn is on|turn today)"))).to_be_visible()
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     button = ada.get_by_role("button", name="I can’t make it: Cooking").first
     day = (button.get_attribute("aria-label") or "").partition("Cooking, ")[2]
     button.click()
@@ -49,7 +49,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Street
 
     ben.goto(f"{hall.path}/rota")
     expect(ben.get_by_role("heading", name="Who can take over?")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name=f"I’ll do it: Cooking, {day}").click()
     expect(ben.get_by_role("button", name=f"I can’t make it: Cooking, {day}")).to_be_visible()
     expect(ada.get_by_role("button", name=f"I can’t make it: Cooking, {day}")).to_have_count(0)
@@ -63,7 +63,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Street
     ben.get_by_label("Until when?").fill(first or "")
     expect(shifts).to_have_count(1)
     assert number > 1
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="I’m away").click()
     expect(ben.get_by_text("You are away.")).to_be_visible()
     ben.goto(f"{hall.path}/rota")

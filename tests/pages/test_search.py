@@ -7,10 +7,10 @@ import zlib
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, Phones, Street, barriers
-from tests.pages.raw_requests import ask, signed_in
-from tests.pages.test_hidden_comments import write
-from tests.pages.test_main_pages import HOSTILE, place
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
+from tests.pages.raw_requests import send_request, sign_in_headers
+from tests.pages.test_hidden_comments import write_comment
+from tests.pages.test_main_pages import HOSTILE, open_tab
 
 
 def build_png(width: int, height: int) -> bytes:
@@ -25,19 +25,19 @@ def build_png(width: int, height: int) -> bytes:
 
 
 @pytest.mark.long
-def test_search_finds_texts_and_comments(phones: Phones, hall: Street) -> None:
+def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A well", "Behind the barn."))
-    write(ada, f"The dowser says: twelve metres. {HOSTILE}")
-    place(ben, "Decided")
+    write_comment(ada, f"The dowser says: twelve metres. {HOSTILE}")
+    open_tab(ben, "Decided")
     ben.get_by_role("link", name="All decisions by date").click()
     ben.get_by_role("link", name="Search all texts and comments").click()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_label("Search all texts").fill("DOWSER metres")
     ben.get_by_role("button", name="Search").press("Enter")
     expect(ben.locator("mark")).to_have_text("dowser")
     expect(ben.locator("#rows")).to_contain_text("<script>")
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("link", name="A well").click()
     expect(ben.locator("#word")).to_contain_text("twelve metres")
 
@@ -51,9 +51,9 @@ def test_search_finds_texts_and_comments(phones: Phones, hall: Street) -> None:
 
 
 @pytest.mark.long
-def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Street) -> None:
+def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
-    place(ada, "New")
+    open_tab(ada, "New")
     ada.get_by_role("link", name="Propose something").click()
     ada.get_by_label("What should happen?").fill("A pond")
     ada.get_by_label("Why, and how?").fill("As in the picture.")
@@ -67,9 +67,9 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Street)
     expect(ada.locator(".files")).to_contain_text("the pond.jpg")
     image.scroll_into_view_if_needed()
     expect(image).to_have_js_property("naturalWidth", 1600)
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     saved = ada.get_by_role("link", name=re.compile("Größe.txt")).get_attribute("href") or ""
-    answer = ask(hall, "GET", saved, cookie=signed_in(hall, ADA)["cookie"])
+    answer = send_request(hall, "GET", saved, cookie=sign_in_headers(hall, ADA)["cookie"])
     assert answer.said == b"four by two"
     assert answer.headers["content-disposition"].endswith("filename*=UTF-8''Gr%C3%B6%C3%9Fe.txt")
 
@@ -80,7 +80,7 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Street)
     expect(ada.get_by_text("This would not change anything.")).to_be_visible()
     ada.get_by_label("Größe.txt").uncheck()
     ada.get_by_label("The text").fill("As in the picture, with frogs.")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     # The session expires while she edits.
     ada.evaluate("import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))")
     ada.get_by_role("button", name="Propose this version").click()

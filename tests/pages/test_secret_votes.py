@@ -15,11 +15,18 @@ from protocol.log.operation import Draft, decode_envelope
 from protocol.secret_ballots.threshold_encryption import verify_sealed_vote
 from protocol.secret_ballots.vote_encoding import count_points
 from tests.attacks.councils import membership
-from tests.pages.halls import BEN, Phones, Street, awake, barriers
-from tests.pages.raw_requests import ask, posted, signed_in
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.secret_councils import LEO, MIA, UMA, VIC, WIM
-from tests.pages.test_counting_rules import block, marks, money, order, points, ticks
-from tests.pages.test_voting import MONEY, NAMES, TASKS, vote
+from tests.pages.test_counting_rules import (
+    choose_block,
+    choose_project,
+    give_points,
+    give_scores,
+    rank_options,
+    tick_options,
+)
+from tests.pages.test_voting import MONEY, NAMES, TASKS, send_vote
 from tests.small_councils import Person, World
 
 KEPT = """async () => {
@@ -39,21 +46,21 @@ _FOCUSED_LABEL = """() => {
 """A script that returns the text which a screen reader announces for the focused element."""
 
 
-def small(phone: Page) -> Page:
+def use_smallest_screen(phone: Page) -> Page:
     """Set a phone's screen to the smallest supported size, and return its page."""
     phone.set_viewport_size({"width": 320, "height": 640})
     return phone
 
 
-def fits(phone: Page) -> None:
+def assert_accessible_and_fits(phone: Page) -> None:
     """Check that the page is accessible, and fits the width of the smallest phone."""
-    assert barriers(phone) == []
+    assert find_barriers(phone) == []
     assert phone.evaluate("document.documentElement.scrollWidth") == 320
 
 
-def press(phone: Page, name: str, key: str = "Enter") -> None:
+def tab_and_press(phone: Page, name: str, key: str = "Enter") -> None:
     """Move to an element with the Tab key, as people without a mouse do, and press a key there."""
-    awake(phone)
+    wait_until_interactive(phone)
     for _ in range(60):
         label = phone.evaluate(_FOCUSED_LABEL)
         if label.startswith(name):
@@ -62,7 +69,7 @@ def press(phone: Page, name: str, key: str = "Enter") -> None:
     raise AssertionError(f"{name} cannot be reached")
 
 
-def sealed_by(hall: Street, world: World, who: Person, ballot: str) -> dict[str, Any]:
+def sealed_by(hall: RunningHall, world: World, who: Person, ballot: str) -> dict[str, Any]:
     """Return someone's encrypted vote from the log, after verifying its proofs."""
     path, voter = f"/v1/councils/{format_operation_id(world.council.id)}", format_operation_id(membership(world, who))
     client = Client(load_config(hall.node.home))
@@ -83,15 +90,15 @@ def sealed_by(hall: Street, world: World, who: Person, ballot: str) -> dict[str,
 
 
 @pytest.mark.long
-def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: Street) -> None:
+def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall) -> None:
     """Leo asks the other members to allow secret votes; then he holds one, and Mia votes twice."""
     world = hall.others["Fern Way"]
-    leo = small(phones.of(LEO, council="Fern Way"))
+    leo = use_smallest_screen(phones.of(LEO, council="Fern Way"))
     leo.goto(f"{hall.place(world)}/new?what=vote")
     expect(leo.get_by_text("They will once 2 of us agree.")).to_be_visible()
     expect(leo.get_by_text("may be too old for this")).to_be_visible()
     expect(leo.get_by_role("radio", name="Only")).to_have_count(0)
-    fits(leo)
+    assert_accessible_and_fits(leo)
     leo.get_by_role("button", name="Ask the others to allow it").click()
     expect(leo.get_by_text("Whoever asks for a vote can make it secret")).to_be_visible()
     motion = leo.url.rpartition("/")[2]
@@ -112,17 +119,17 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: Street) -> N
     expect(leo.get_by_text("He could look.")).to_be_visible()
     leo.get_by_label("What can people answer?").fill("")
     leo.get_by_role("radio", name="Everyone, straight away").check()
-    press(leo, "Everyone, straight away", "ArrowDown")
-    press(leo, "Everyone, after the end", "ArrowDown")
+    tab_and_press(leo, "Everyone, straight away", "ArrowDown")
+    tab_and_press(leo, "Everyone, after the end", "ArrowDown")
     expect(leo.get_by_role("radio", name="Only the administrator of the counting computer")).to_be_checked()
     expect(
         leo.get_by_text("No one sees how you voted, but the administrator of the counting computer could find out.")
     ).to_be_visible()
-    fits(leo)
-    press(leo, "Ask everyone")
+    assert_accessible_and_fits(leo)
+    tab_and_press(leo, "Ask everyone")
     expect(leo.get_by_role("button", name="Vote", exact=True)).to_be_visible()
 
-    mia = small(phones.of(MIA, council="Fern Way"))
+    mia = use_smallest_screen(phones.of(MIA, council="Fern Way"))
     mia.goto(leo.url)
     expect(mia.locator("#terms > p")).to_have_text(
         "Only the administrator of the counting computer could see how you voted."
@@ -133,19 +140,19 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: Street) -> N
         mia.get_by_text("Its administrator could change the page, see your vote, or send a different one.")
     ).to_be_visible()
     expect(mia.get_by_text("run by three people, no one could find out alone")).to_be_visible()
-    fits(mia)
+    assert_accessible_and_fits(mia)
     mia.get_by_text("Does this strongly affect you?").click()
     # On the page of a secret vote, the phone must not store drafts either.
     mia.get_by_label("How, and what would help?").fill("I would say yes.")
-    press(mia, "Yes", "Space")
-    press(mia, "Vote")
+    tab_and_press(mia, "Yes", "Space")
+    tab_and_press(mia, "Vote")
     expect(mia.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
-    fits(mia)
+    assert_accessible_and_fits(mia)
     mia.get_by_role("link", name="Change my vote").click()
-    awake(mia)
+    wait_until_interactive(mia)
     assert mia.locator("[name=choice]:checked").count() == 0
     mia.get_by_role("radio", name="No", exact=True).check()
-    vote(mia, "No")
+    send_vote(mia, "No")
     assert mia.evaluate(KEPT) == "[[],{},{}]"
     mia.go_back()
     expect(mia.locator("#says")).to_have_text("none yet")
@@ -154,10 +161,10 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: Street) -> N
 
 
 @pytest.mark.long
-def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: Street) -> None:
+def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: RunningHall) -> None:
     world = hall.others["Birch Close"]
     (ballot,) = world.council.box.ballots
-    phone = small(phones.of(VIC, council="Birch Close"))
+    phone = use_smallest_screen(phones.of(VIC, council="Birch Close"))
     phone.goto(f"{hall.place(world)}/b/{format_operation_id(ballot)}")
     expect(phone.get_by_role("heading", level=1)).to_have_text("Chosen: Oak.")
     expect(phone.get_by_role("heading", name="Your vote was counted")).to_be_visible()
@@ -168,28 +175,28 @@ def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: Str
     expect(phone.get_by_text("Everyone’s votes")).to_have_count(0)
     phone.get_by_text("How we know that the result is right").click()
     expect(phone.get_by_text("has signed this result. Before opening the votes, it shuffled them")).to_be_visible()
-    fits(phone)
+    assert_accessible_and_fits(phone)
     with phone.expect_download() as proof:
         phone.get_by_role("link", name="Download the proof").click()
     assert verify_certificate(read_certificate(proof.value.path().read_bytes())).refusal is None
 
 
-def test_hall_refuses_invalid_secret_votes(hall: Street) -> None:
+def test_hall_refuses_invalid_secret_votes(hall: RunningHall) -> None:
     """The rules must allow a secret vote, and an outdated page must not send a choice without encryption."""
-    response = posted(hall, f"{hall.path.removeprefix(hall.url)}/secrecy", {}, **signed_in(hall, BEN))
+    response = post_json(hall, f"{hall.path.removeprefix(hall.url)}/secrecy", {}, **sign_in_headers(hall, BEN))
     assert (response.status, response.json["rule"]) == (400, "secret-rules")
     assert response.json["message"].startswith("Your rules do not allow secret votes yet.")
 
     world = hall.others["Birch Close"]
     path, _, ballot = hall.asks("Who leaves?", world=world, secret=True).removeprefix(hall.url).partition("/b/")
-    headers = signed_in(hall, UMA)
-    position = posted(hall, f"{path}/draft", {"needs": [ballot]}, **headers).json
+    headers = sign_in_headers(hall, UMA)
+    position = post_json(hall, f"{path}/draft", {"needs": [ballot]}, **headers).json
     deps = tuple(sorted(parse_operation_id(dep) for dep in position["deps"]))
     body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
     envelope = Draft(
         world.council.id, UMA.device(), position["depth"], deps, position["now"], "ballot.cast", body
     ).signed(UMA.device_seed())
-    response = ask(
+    response = send_request(
         hall,
         "POST",
         "/operations",
@@ -206,35 +213,35 @@ def test_hall_refuses_invalid_secret_votes(hall: Street) -> None:
 @pytest.mark.parametrize(
     ("rule", "options", "question", "answer"),
     [
-        ("consent/1", (), {}, block),
-        ("approval/1", NAMES, {}, ticks),
-        ("score/1", NAMES, {"settings": {"best": 5}}, marks),
-        ("schulze-winning/1", NAMES, {}, order),
-        ("equal-shares-cost/1", TASKS, MONEY, money),
-        ("equal-shares-points/1", TASKS, MONEY, points),
+        ("consent/1", (), {}, choose_block),
+        ("approval/1", NAMES, {}, tick_options),
+        ("score/1", NAMES, {"settings": {"best": 5}}, give_scores),
+        ("schulze-winning/1", NAMES, {}, rank_options),
+        ("equal-shares-cost/1", TASKS, MONEY, choose_project),
+        ("equal-shares-points/1", TASKS, MONEY, give_points),
     ],
 )
 def test_secret_vote_is_sealed_under_every_rule(
-    phones: Phones, hall: Street, rule: str, options: Any, question: Any, answer: Callable[[Page], None]
+    phones: Phones, hall: RunningHall, rule: str, options: Any, question: Any, answer: Callable[[Page], None]
 ) -> None:
     world = hall.others["Birch Close"]
-    phone = small(phones.of(WIM, council="Birch Close"))
+    phone = use_smallest_screen(phones.of(WIM, council="Birch Close"))
     address = hall.asks(f"By {rule}?", rule, options, world, question=question, secret=True)
     phone.goto(address)
     answer(phone)
-    fits(phone)
+    assert_accessible_and_fits(phone)
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
     assert sealed_by(hall, world, WIM, address.rpartition("/")[2])["choice"] is None
 
 
 @pytest.mark.long
-def test_offline_secret_vote_is_forgotten_by_the_page_and_sent_automatically(phones: Phones, hall: Street) -> None:
+def test_offline_secret_vote_is_forgotten_by_the_page_and_sent_automatically(phones: Phones, hall: RunningHall) -> None:
     world = hall.others["Birch Close"]
     phone = phones.of(UMA, council="Birch Close")
     address = hall.asks("Who keeps the key?", "schulze-winning/1", NAMES, world, secret=True)
     phone.goto(address)
-    order(phone)
+    rank_options(phone)
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     phone.context.set_offline(True)
     phone.get_by_role("button", name="Vote", exact=True).click()

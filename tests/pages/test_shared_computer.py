@@ -4,13 +4,24 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import BEN, BROKEN, CLEO, SIGN_IN, Phones, Street, awake, barriers, next_time, unanswered
+from tests.pages.halls import (
+    BEN,
+    BROKEN,
+    CLEO,
+    SIGN_IN,
+    Phones,
+    RunningHall,
+    drop_response,
+    find_barriers,
+    intercept_next,
+    wait_until_interactive,
+)
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
 
 
-def add_person(phones: Phones, hall: Street, computer: Page, who: Person, pin: str) -> None:
+def add_person(phones: Phones, hall: RunningHall, computer: Page, who: Person, pin: str) -> None:
     """Add `who` to the shared computer with a PIN, and sign her in."""
     computer.goto(f"{hall.url}/phone")
     computer.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
@@ -18,9 +29,9 @@ def add_person(phones: Phones, hall: Street, computer: Page, who: Person, pin: s
     computer.get_by_label("Choose a 4-digit PIN").fill("12")
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text("Type a 4-digit PIN.")).to_be_visible()
-    assert barriers(computer) == []
+    assert find_barriers(computer) == []
     computer.get_by_label("Choose a 4-digit PIN").fill(pin)
-    next_time(computer, "**/phones", unanswered)
+    intercept_next(computer, "**/phones", drop_response)
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text(BROKEN)).to_be_visible()
     computer.get_by_role("button", name="It’s me").click()
@@ -30,19 +41,19 @@ def add_person(phones: Phones, hall: Street, computer: Page, who: Person, pin: s
     expect(computer.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
-def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall: Street) -> None:
+def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall: RunningHall) -> None:
     computer = phones.of(BEN, fresh=True)
     computer.goto(hall.proposes(BEN, "A kettle", "For the hall."))
     field = computer.get_by_label("Your comment")
     field.fill("I bring one.")
-    awake(computer)  # the script has loaded, and knows that the page is Ben's
+    wait_until_interactive(computer)  # the script has loaded, and knows that the page is Ben's
     computer.evaluate(SIGN_IN, list(CLEO.device_seed()))  # in another window
     computer.get_by_role("button", name="Send").last.click()
     expect(computer.get_by_role("link", name="Cleo", exact=True)).to_be_visible()
     expect(computer.get_by_text("No comments yet.")).to_be_visible()
 
 
-def test_each_person_signs_in_with_a_pin(phones: Phones, hall: Street) -> None:
+def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> None:
     computer = phones.new()
     computer.clock.install()
     for who, pin in ((BEN, "2718"), (CLEO, "٣١٤١")):
@@ -50,7 +61,7 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: Street) -> None:
         computer.locator("a.me").click()
         computer.get_by_role("button", name="Sign out").click()
         expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
-    assert barriers(computer) == []
+    assert find_barriers(computer) == []
     assert computer.get_by_role("option").all_inner_texts() == ["Ben", "Cleo"], "each once, though an answer was lost"
     computer.get_by_label("Your name").select_option("Cleo")
     computer.get_by_label("Your 4-digit PIN").fill("2718")

@@ -14,18 +14,30 @@ from node.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
 from protocol.ids import OperationId, format_operation_id
 from protocol.log.operation import Draft
-from tests.child_processes import child
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, Street, at_home, barriers, looks, next_time, unanswered
+from tests.child_processes import run_child
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    BROKEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    drop_response,
+    find_barriers,
+    intercept_next,
+    open_pending_item,
+    store_keys,
+)
 from tests.pages.other_councils import EVE, FINN, GUL
-from tests.pages.raw_requests import Answer, ask, posted, signed_in
+from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_in_headers
 from tests.small_councils import Person, attachment
 
 
 @pytest.mark.long
-def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Phones, hall: Street) -> None:
-    at_home(hall.node.home, ADA, "correct horse")
+def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Phones, hall: RunningHall) -> None:
+    store_keys(hall.node.home, ADA, "correct horse")
     environment = {name: value for name, value in os.environ.items() if name not in ("DISPLAY", "BROWSER")}
-    with child(
+    with run_child(
         [sys.executable, "-m", "cli", "--as", "Ada", "hall", "--passphrase-fd", "0"],
         env={**environment, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program), "PATH": "/nowhere"},
         stdin=subprocess.PIPE,
@@ -47,13 +59,13 @@ def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Pho
         assert command.stdout is not None
         assert re.fullmatch(r"Your browser can now sign for you, at http://localhost:\d+\n", command.stdout.read())
     expect(browser.get_by_text("moot key export Ada")).to_be_visible()  # she has never seen her words
-    assert barriers(browser) == []
+    assert find_barriers(browser) == []
     browser.locator("a.me").click()
     browser.get_by_text("Add a phone").click()
     expect(browser.locator("#devices").get_by_text("moot key export Ada").last).to_be_visible()
 
 
-def test_address_of_the_pages_is_printed_without_a_question(hall: Street) -> None:
+def test_address_of_the_pages_is_printed_without_a_question(hall: RunningHall) -> None:
     environment = {**os.environ, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program)}
     command = [sys.executable, "-m", "cli", "hall", "--no-browser", "--json"]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=True)
@@ -69,7 +81,7 @@ def read_stored_seed(phone: Page) -> list[int]:
     return seed
 
 
-def letter(hall: Street, key: Person, uses: int = 1) -> tuple[OperationId, str]:
+def create_invitation(hall: RunningHall, key: Person, uses: int = 1) -> tuple[OperationId, str]:
     """Invite someone to the council Oak Yard as Eve; return the id of the invitation, and its code.
 
     No one is admitted to that council during the tests.
@@ -81,15 +93,15 @@ def letter(hall: Street, key: Person, uses: int = 1) -> tuple[OperationId, str]:
     invitation = hall.node.say(EVE, oak.council.id, "council.invite", {"key": key.key, "uses": uses, "expires": None})
     written = {"invitation": format_operation_id(invitation), "seed": key.seed.hex()}
     path = hall.place(oak).removeprefix(hall.url)
-    return invitation, posted(hall, f"{path}/letters", written, **signed_in(hall, EVE)).json["digits"]
+    return invitation, post_json(hall, f"{path}/letters", written, **sign_in_headers(hall, EVE)).json["digits"]
 
 
 @pytest.mark.long
-def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> None:
+def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) -> None:
     finn = phones.of(FINN, council="Kiln Lane")
     finn.get_by_role("link", name="Us", exact=True).click()
     finn.get_by_role("link", name="Invite someone").click()
-    assert barriers(finn) == []
+    assert find_barriers(finn) == []
     finn.get_by_label("Who is it for?").fill("Whoever lives <b>upstairs</b>")
     finn.get_by_role("button", name="Create an invitation").click()
     expect(finn.get_by_text("For Whoever lives <b>upstairs</b>", exact=True)).to_be_visible()
@@ -105,7 +117,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> No
     assert until is not None
     last_days = [one + timedelta(days=13) for one in moments]  # it expires at the same hour of the next day
     assert until[1] in [f"{day.day} {day:%B}" for day in last_days]
-    assert barriers(finn) == []
+    assert find_barriers(finn) == []
     code = f"{hall.url}/open#{digits.replace(' ', '')}"
     finn.goto(code)  # he tries it himself
     expect(finn.get_by_role("navigation", name="Kiln Lane")).to_be_visible()
@@ -116,19 +128,19 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> No
     new.get_by_role("button", name="Continue").click()
     expect(new.get_by_text("This code is wrong or has expired.")).to_be_visible()
     new.get_by_label("The nine-digit code").fill(digits)
-    next_time(new, "**/open", lambda one: one.abort())
+    intercept_next(new, "**/open", lambda one: one.abort())
     new.get_by_role("button", name="Continue").click()
     expect(new.get_by_text(BROKEN)).to_be_visible()  # the invitation is still valid
     new.get_by_role("button", name="Continue").click()
     expect(new.get_by_role("heading", name="The people of Kiln Lane invite you")).to_be_visible()
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     new.get_by_label("Your name").fill("  ")
     new.get_by_role("button", name="Ask to join").click()
     expect(new.get_by_label("Your name")).to_be_focused()  # the name is required
     new.get_by_label("Your name").fill("Kofi")
     new.get_by_text("Other people use this computer too").click()
     new.get_by_label("Choose a 4-digit PIN").fill("1618")
-    next_time(new, "**/operations", unanswered)
+    intercept_next(new, "**/operations", drop_response)
     new.get_by_role("button", name="Ask to join").click()
     expect(new.get_by_text(BROKEN)).to_be_visible()
     new.get_by_role("button", name="Ask to join").click()
@@ -136,24 +148,24 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> No
     expect(words).to_have_count(24)
     kiln = format_operation_id(hall.others["Kiln Lane"].council.id)
     assert [one["name"] for one in hall.node.ask("GET", f"/v1/councils/{kiln}/requests")] == ["Kofi"], "asked once"
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     new.get_by_role("link", name="Remind me tomorrow").click()
     expect(new.get_by_role("heading", name="Thank you, Kofi.")).to_be_visible()
     expect(new.get_by_role("heading", name="This page is for members.")).to_be_hidden()
     expect(new.get_by_text("Your neighbours have been asked.")).to_be_visible()
     expect(new.get_by_text("Any member can invite you.")).to_be_hidden()
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     new.goto(code)  # he opens the printed link again
     expect(new.get_by_text("Your neighbours have been asked.")).to_be_visible()
     # Another person uses the same computer with an invitation, and gets their own keys and words.
     kofis_seed = read_stored_seed(new)
-    new.goto(f"{hall.url}/open#{letter(hall, Person('another letter'))[1]}")
+    new.goto(f"{hall.url}/open#{create_invitation(hall, Person('another letter'))[1]}")
     expect(new.get_by_role("heading", name="The people of Oak Yard invite you")).to_be_visible()
     new.get_by_label("Your name").fill("Jon")
     new.get_by_role("button", name="Ask to join").click()
     apart = new.get_by_label("There is already a Jon here. How can people tell you apart?")
     expect(apart).to_be_focused()
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     apart.fill("from flat 4")
     new.get_by_role("button", name="Ask to join").click()
     new.get_by_label("Choose a 4-digit PIN").fill("1414")
@@ -177,9 +189,9 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> No
     assert read_stored_seed(new) == kofis_seed
     for who in (FINN, GUL):
         phone = phones.of(who, council="Kiln Lane")
-        looks(phone, "Kofi wants to join")
+        open_pending_item(phone, "Kofi wants to join")
         expect(phone.get_by_role("heading", name="Kofi wants to join us.")).to_be_visible()
-        assert barriers(phone) == []
+        assert find_barriers(phone) == []
         phone.get_by_role("button", name="Yes").click()
         agreed = phone.get_by_text("You agree. Now it is up to the others.", exact=True)
         expect(agreed.or_(phone.get_by_text("We decided this"))).to_be_visible()
@@ -187,7 +199,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> No
     for paper in (code, f"{hall.url}/open#000000000"):  # after it has expired, no one can find its code
         new.goto(paper)
         expect(new.get_by_role("link", name="Kofi", exact=True)).to_be_visible()
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     new.goto(f"{hall.url}/words")  # he wanted to be reminded
     expect(words).to_have_count(24)
     asked = re.search(r"what is word (\d+)\?", new.locator("#paper").inner_text())
@@ -202,34 +214,34 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: Street) -> No
 
 
 @pytest.mark.parametrize(("uses", "rule"), [(1, "ticket-used"), (2, "ticket-crowded")])
-def test_an_invitation_accepts_as_many_requests_as_it_has_uses(hall: Street, uses: int, rule: str) -> None:
+def test_an_invitation_accepts_as_many_requests_as_it_has_uses(hall: RunningHall, uses: int, rule: str) -> None:
     """A request beyond the limit is refused at once, since no one would inform that person later."""
     oak, key = hall.others["Oak Yard"].council.id, Person("letter", uses)
-    invitation, digits = letter(hall, key, uses)
+    invitation, digits = create_invitation(hall, key, uses)
     depth = hall.node.ask(
         "GET", f"/v1/councils/{format_operation_id(oak)}/operations/{format_operation_id(invitation)}"
     )["depth"]
 
-    def request_to_join(name: str) -> Answer:
+    def request_to_join(name: str) -> RawResponse:
         who, contents = Person(name, uses), (attachment(name),)
         body = {**who.enrolment(invitation), "name": 0}
         draft = Draft(oak, key.key, depth + 1, (invitation,), 0, "council.request", body, contents)
         headers = {"origin": hall.url, "content_type": "application/cbor"}
-        return ask(hall, "POST", "/operations", draft.signed(key.seed).encode(), **headers)
+        return send_request(hall, "POST", "/operations", draft.signed(key.seed).encode(), **headers)
 
     for name in ("Pia", "Pit")[:uses]:
-        assert posted(hall, "/open", {"text": digits}).status == 200
+        assert post_json(hall, "/open", {"text": digits}).status == 200
         assert request_to_join(name).json["state"] == "accepted"
     assert request_to_join("Pam").json["rule"] == rule
-    again = posted(hall, "/open", {"text": digits})
+    again = post_json(hall, "/open", {"text": digits})
     assert (again.status, again.json) == (403, {"rule": rule, "message": REFUSAL_MESSAGES[rule]})
 
 
 @pytest.mark.long
-def test_second_phone_signs_in_with_the_recovery_words(phones: Phones, hall: Street) -> None:
+def test_second_phone_signs_in_with_the_recovery_words(phones: Phones, hall: RunningHall) -> None:
     new = phones.new()
     new.goto(f"{hall.url}/phone")
-    assert barriers(new) == []
+    assert find_barriers(new) == []
     new.get_by_label("Your 24 recovery words").fill("bread wine")
     new.get_by_role("button", name="It’s me").click()
     expect(new.get_by_text("These are not the right 24 words.")).to_be_visible()
@@ -238,14 +250,14 @@ def test_second_phone_signs_in_with_the_recovery_words(phones: Phones, hall: Str
     expect(new.get_by_text("Now a member has to confirm it.")).to_be_visible()
     cleo = phones.of(CLEO)
     expect(cleo.get_by_role("heading", name="Ben has a new phone.")).to_be_visible()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     cleo.get_by_role("button", name="Yes, confirm it").click()
     expect(cleo.get_by_text("Thank you. The new phone is confirmed.")).to_be_in_viewport()
     expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
 @pytest.mark.long
-def test_opening_sign_in_pages_leaves_the_device_key_unchanged(phones: Phones, hall: Street) -> None:
+def test_opening_sign_in_pages_leaves_the_device_key_unchanged(phones: Phones, hall: RunningHall) -> None:
     read_key = "import(STATIC + '/browser_storage.js').then(({ kept }) => kept('device')).then((key) => key && [...key.publicKey])"
     ben, new = phones.of(BEN), phones.new()
     for phone, expected in ((ben, list(BEN.device())), (new, None)):

@@ -7,32 +7,32 @@ line below the answers.
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, awake, barriers
-from tests.pages.raw_requests import ask, signed_in
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
 
 QUESTION, HOW = "Does this strongly affect you?", "How, and what would help?"
 
 
-def say(phone: Page, words: str) -> None:
+def mark_strongly_affected(phone: Page, words: str) -> None:
     phone.get_by_text(QUESTION).click()
     phone.get_by_label(HOW).fill(words)
-    awake(phone)
+    wait_until_interactive(phone)
     phone.get_by_role("button", name="This strongly affects me").press("Enter")
     expect(phone.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
 
 
 @pytest.mark.long
-def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Phones, hall: Street) -> None:
+def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Phones, hall: RunningHall) -> None:
     ada, cleo = phones.of(ADA), phones.of(CLEO)
     ada.goto(hall.proposes(ADA, "Bins by the door", "They go to the door."))
     expect(ada.get_by_text(QUESTION)).to_be_visible()
     expect(ada.get_by_label(HOW)).to_be_hidden()
     cleo.goto(ada.url)
-    say(cleo, f"Below my window. Behind the shed is fine. {HOSTILE}")
+    mark_strongly_affected(cleo, f"Below my window. Behind the shed is fine. {HOSTILE}")
     expect(ada.get_by_role("heading", name="This strongly affects Cleo.")).to_be_visible()
     expect(ada.locator("#touched .said")).to_contain_text("Behind the shed is fine. <script>")
-    assert barriers(ada) == barriers(cleo) == []
+    assert find_barriers(ada) == find_barriers(cleo) == []
     ada.locator("#touched").get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
     ada.get_by_role("button", name="Propose this version").click()
@@ -43,7 +43,7 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
 
 
 @pytest.mark.long
-def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones: Phones, hall: Street) -> None:
+def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we move the bins?")
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(address)
@@ -51,10 +51,10 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     ben.get_by_role("button", name="Vote").click()
     expect(ben.get_by_role("heading", name="Thank you.")).to_be_visible()
     cleo.goto(address)
-    say(cleo, "They wake me at six.")
+    mark_strongly_affected(cleo, "They wake me at six.")
     again = ben.get_by_role("heading", name="Since you voted, Cleo has said that this strongly affects them.")
     expect(again).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ada = phones.of(ADA)
     ada.goto(address)
     words, answers = (
@@ -63,7 +63,7 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     assert words is not None
     assert answers is not None
     assert words["y"] < answers["y"]
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ben.goto(hall.path)
     expect(ben.locator("#turns")).to_contain_text("Since you voted, Cleo has said that this strongly affects them.")
     ben.goto(address)
@@ -75,10 +75,12 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     expect(ben.get_by_text("You said: yes.")).to_be_visible()
 
 
-def test_elections_do_not_ask_who_is_affected(hall: Street) -> None:
+def test_elections_do_not_ask_who_is_affected(hall: RunningHall) -> None:
     people = list(hall.world.council.head.members)[:2]
     chosen = {"kind": "elect", "office": "keys", "candidates": people}
     election = hall.asks("Who has the keys?", "schulze-winning/1", ["Ada", "Ben"], effect=chosen)
-    page = ask(hall, "GET", election.removeprefix(hall.url), cookie=signed_in(hall, BEN)["cookie"]).said.decode()
+    page = send_request(
+        hall, "GET", election.removeprefix(hall.url), cookie=sign_in_headers(hall, BEN)["cookie"]
+    ).said.decode()
     assert "Who has the keys?" in page
     assert QUESTION not in page

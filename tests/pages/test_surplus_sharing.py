@@ -8,28 +8,28 @@ from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers, street
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
 from tests.pages.test_hours import write_down
 
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def hall(tmp_path: Path) -> Iterator[Street]:
+def hall(tmp_path: Path) -> Iterator[RunningHall]:
     """A separate council and node, since this test would change everyone's hours in the shared one."""
-    with street(tmp_path / "home") as made:
+    with run_hall(tmp_path / "home") as made:
         yield made
 
 
 @pytest.fixture
-def phones(browser: Browser, hall: Street) -> Iterator[Phones]:
+def phones(browser: Browser, hall: RunningHall) -> Iterator[Phones]:
     """Phones that open the pages of the separate council."""
     with Phones(browser, hall.url) as made:
         yield made
 
 
 @pytest.mark.exhaustive
-def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: Street) -> None:
+def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: RunningHall) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     for phone, task in ((ada, "stove"), (ben, "roof")):
         phone.goto(f"{hall.path}/hours")
@@ -40,7 +40,7 @@ def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall
         cleo.locator("#entries li", has_text=task).get_by_role("button").click()
         expect(cleo.locator("#entries li", has_text=task).get_by_role("button")).to_have_count(0)
     ada.goto(f"{hall.path}/effort")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_label("Which tasks?").fill("stove\nroof")
     ada.get_by_role("button", name="Ask everyone").click()
     expect(ada.get_by_role("heading", name="How hard is each task?")).to_be_visible()

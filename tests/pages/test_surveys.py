@@ -10,13 +10,13 @@ from node.api.schemas.ballots import BallotAnswer
 from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.clocks import moving
-from tests.endorsing_federations import Assembly
-from tests.federations import VALLEY, decide, mandate, parent_of
-from tests.pages.halls import Phones, admitted, barriers, settled, street
+from tests.clocks import use_clock
+from tests.endorsing_federations import TieredWorld
+from tests.federations import VALLEY, build_mandate, decide, found_parent
+from tests.pages.halls import Phones, admit_member, find_barriers, run_hall, wait_until_idle
 from tests.pages.test_parent_council import KEEP
 from tests.small_councils import Person, World, small_charter
-from tests.warm_moot import warm
+from tests.warm_moot import start_preloaded_moot
 
 FAY, GUS, *OTHERS = PEOPLE = [Person(name) for name in ("Fay", "Gus", "Hal", "Ida", "Jon")]
 STATEMENTS = ("Bicycles ride free", "The last bus waits for the train")
@@ -27,11 +27,11 @@ def found_federation() -> tuple[World, World]:
     """Found Mill Row, with five members, and its federation, the Valley, where Gus is its delegate."""
     row = World(FAY, small_charter("Mill Row"), clock=time.time_ns() // 1_000_000 - 10 * DAY)
     for index, who in enumerate(PEOPLE[1:], 1):
-        admitted(row, who, PEOPLE[:index])
-    valley = parent_of(name="The Valley")
+        admit_member(row, who, PEOPLE[:index])
+    valley = found_parent(name="The Valley")
     valley.clock = row.clock
-    parent = Assembly(valley, VALLEY, [Assembly(row, PEOPLE)])
-    decide(row, PEOPLE, mandate(row, valley, GUS))
+    parent = TieredWorld(valley, VALLEY, [TieredWorld(row, PEOPLE)])
+    decide(row, PEOPLE, build_mandate(row, valley, GUS))
     parent.bring(0)
     return row, valley
 
@@ -39,9 +39,9 @@ def found_federation() -> tuple[World, World]:
 @pytest.mark.long
 def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: Browser) -> None:
     with (
-        warm(tmp_path) as moot,
-        moving(moot.clock),
-        street(tmp_path / "hall", others=found_federation(), warm=moot) as hall,
+        start_preloaded_moot(tmp_path) as moot,
+        use_clock(moot.clock),
+        run_hall(tmp_path / "hall", others=found_federation(), warm=moot) as hall,
         Phones(browser, hall.url) as phones,
     ):
         row, above = (hall.others[name] for name in ("Mill Row", "The Valley"))
@@ -50,28 +50,28 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         dan.get_by_role("link", name="Ask all communes").click()
         dan.get_by_label("What is it about?").fill("The bus")
         dan.get_by_label("What could people agree with?").fill(STATEMENTS[0])
-        assert barriers(dan) == []
+        assert find_barriers(dan) == []
         dan.get_by_role("button", name="Ask all communes").click()
         expect(dan.get_by_text("Write 2 to 12 different statements")).to_be_visible()
         dan.get_by_label("What could people agree with?").fill("\n".join(STATEMENTS))
         dan.get_by_role("button", name="Ask all communes").click()
         expect(dan.get_by_text("No answer yet: Mill Row")).to_be_visible()
-        assert barriers(dan) == []
+        assert find_barriers(dan) == []
 
         fay = phones.of(FAY, council="Mill Row")
         fay.get_by_role("link", name="Us", exact=True).click()
         fay.get_by_role("link", name="What all communes think").click()
         expect(fay.get_by_role("button", name="Ask all communes")).to_have_count(0)
-        assert barriers(fay) == []
+        assert find_barriers(fay) == []
         fay.get_by_role("button", name="Ask all of us").click()
         fay.wait_for_url("**/b/*")
         ballot = fay.url.rpartition("/")[2]
-        assert barriers(fay) == []
+        assert find_barriers(fay) == []
         expect(fay.get_by_text("0 means no, 1 if need be, and 2 yes.")).to_be_visible()
         for place, who in enumerate(PEOPLE):
             body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": [place % 3, 2]}
             hall.node.say(who, row.council.id, "ballot.cast", body, needs=[ballot])
-        settled(fay)
+        wait_until_idle(fay)
         fay.goto("about:blank")  # the page of the vote would reload by itself at the end, and interrupt the next step
         client, place = Client(load_config(hall.node.home)), f"/v1/councils/{format_operation_id(row.council.id)}"
         moot.clock.reach(client.get(f"{place}/ballots/{ballot}", BallotAnswer).deadline)
@@ -87,7 +87,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         gus.goto(f"{hall.place(row)}/surveys")
         gus.get_by_role("link", name="Send the result").click()
         gus.get_by_role("button", name="Send the result").click()
-        settled(gus)
+        wait_until_idle(gus)
         expect(dan.get_by_text("Mill Row: 5 yes · 0 if need be · 0 no or no answer")).to_be_visible()
         expect(dan.locator("ol > li b").first).to_have_text(STATEMENTS[1])
         expect(dan.get_by_text("No answer yet")).to_have_count(0)

@@ -7,8 +7,8 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.api.schemas import CouncilAnswer, CouncilLine
-from tests.clocks import moving
-from tests.pages.halls import barriers, done, looks
+from tests.clocks import use_clock
+from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
 from tests.pages.test_new_federation import (
     EVA,
     JON,
@@ -22,12 +22,12 @@ from tests.pages.test_new_federation import (
     WEEK,
     Commune,
     begin_together,
-    commune,
-    goes,
-    presses,
+    follow_links,
+    press_button,
+    run_commune,
     says_yes,
 )
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -41,17 +41,19 @@ def get_epoch(group: Commune) -> tuple[int, str]:
 
 
 @pytest.mark.exhaustive
-def test_teller_is_replaced_after_its_commune_leaves(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
+def test_teller_is_replaced_after_its_commune_leaves(
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
     moot = warm_moot
-    with moving(moot.clock), contextlib.ExitStack() as stack:
+    with use_clock(moot.clock), contextlib.ExitStack() as stack:
         hill, dock, elder = (
-            stack.enter_context(commune(tmp_path, moot, browser, name, *people))
+            stack.enter_context(run_commune(tmp_path, moot, browser, name, *people))
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
         begin_together(hill, dock, elder)
         # Hill wants to leave, and the page explains what that means for the others.
         lea = hill.of(LEA)
-        goes(lea, "Us")
+        follow_links(lea, "Us")
         lea.get_by_text("We want to leave").click()
         expect(lea.get_by_text("The hall’s computer counts for Long Valley.")).to_be_visible()
         expect(lea.get_by_role("link", name="Choose another computer first")).to_be_visible()
@@ -68,15 +70,15 @@ def test_teller_is_replaced_after_its_commune_leaves(browser: Browser, tmp_path:
         expect(nia.get_by_text("Nothing takes effect in Long Valley")).to_be_visible()
         otto = dock.of(OTTO, "Long Valley")
         expect(otto.get_by_text("The counting computer was last online")).to_be_visible()
-        goes(otto, "Choose another computer")
-        assert barriers(otto) == []
-        presses(otto, "Use it for counting")
+        follow_links(otto, "Choose another computer")
+        assert find_barriers(otto) == []
+        press_button(otto, "Use it for counting")
         expect(otto.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
         kim = elder.of(KIM)
-        looks(kim, "do the counting for us")
+        open_pending_item(kim, "do the counting for us")
         expect(kim.get_by_text("The previous one has been offline for a long time")).to_be_visible()
-        presses(kim, "Yes")
-        done(kim, "Yes")
+        press_button(kim, "Yes")
+        wait_until_done(kim, "Yes")
 
         # The valley can decide again.
         otto = dock.of(OTTO, "Long Valley")
@@ -85,12 +87,12 @@ def test_teller_is_replaced_after_its_commune_leaves(browser: Browser, tmp_path:
         otto.get_by_role("link", name="Propose something").last.click()
         otto.get_by_label("What should happen?").fill("A mower for all")
         otto.get_by_label("Why, and how?").fill("40 a month from each commune.")
-        presses(otto, "Propose something to do")
+        press_button(otto, "Propose something to do")
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
         kim = elder.of(KIM)
-        looks(kim, "A mower for all")
+        open_pending_item(kim, "A mower for all")
         kim.get_by_role("radio", name="Yes, I agree").check()
-        presses(kim, "Send")
+        press_button(kim, "Send")
         expect(kim.get_by_text("We decided this").or_(kim.get_by_text("is not in force yet")).first).to_be_visible()
 
         # Hill's computer returns, and no longer has any effect.

@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
-from tests.pages.halls import BEN, Phones, Street, barriers
-from tests.pages.raw_requests import ask, signed_in
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_motions import away_and_back
 from tests.small_councils import attachment
 
@@ -17,14 +17,14 @@ FAR_ZONE = "Etc/GMT-14" if time.localtime().tm_gmtoff < 7 * 3600 else "Etc/GMT+1
 
 
 @pytest.mark.long
-def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phones, hall: Street) -> None:
+def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phones, hall: RunningHall) -> None:
     home = phones.of(BEN)
     with home.expect_response("**/events"):
         home.reload()
     expect(home.locator("#hours")).to_be_hidden()
     away = phones.of(BEN, fresh=True, timezone_id=FAR_ZONE)
     expect(away.get_by_text("Times here are the hall’s local time.")).to_be_visible()
-    assert barriers(away) == []
+    assert find_barriers(away) == []
     away.locator("a.me").click()
     away_and_back(away)
 
@@ -35,7 +35,7 @@ def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phone
         away.clock.fast_forward("25:00:00")
 
 
-def test_discussion_of_an_offline_proposal_starts_when_it_arrives(hall: Street) -> None:
+def test_discussion_of_an_offline_proposal_starts_when_it_arrives(hall: RunningHall) -> None:
     council = hall.world.council.id
     position = hall.node.ask("POST", f"/v1/councils/{format_operation_id(council)}/draft", b"{}")
     earlier = time.time_ns() // 1_000_000 - 10 * 86_400_000
@@ -47,4 +47,7 @@ def test_discussion_of_an_offline_proposal_starts_when_it_arrives(hall: Street) 
     signed = draft.signed(BEN.device_seed())
     assert hall.node.ask("POST", "/v1/operations", signed.encode(), "application/cbor")["state"] == "accepted"
     path = f"{hall.path.removeprefix(hall.url)}/new?about={format_operation_id(signed.operation.id)}"
-    assert b"We discuss it first, until " in ask(hall, "GET", path, cookie=signed_in(hall, BEN)["cookie"]).said
+    assert (
+        b"We discuss it first, until "
+        in send_request(hall, "GET", path, cookie=sign_in_headers(hall, BEN)["cookie"]).said
+    )

@@ -12,14 +12,14 @@ from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
-from tests.pages.halls import ADA, BEN, Phones, Street
-from tests.pages.raw_requests import ask, posted, signed_in
+from tests.pages.halls import ADA, BEN, Phones, RunningHall
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
 
 
-def test_phone_signs_in_at_the_printed_name_of_the_hall(named: Street, browser: Browser) -> None:
+def test_phone_signs_in_at_the_printed_name_of_the_hall(named: RunningHall, browser: Browser) -> None:
     assert named.url.startswith("https://hall.test:")
     with Phones(browser, named.url) as phones:
         phone = phones.of(BEN)
@@ -33,28 +33,28 @@ def test_phone_signs_in_at_the_printed_name_of_the_hall(named: Street, browser: 
         expect(phone.locator(".poster svg")).to_be_visible()
 
 
-def test_the_halls_own_computer_has_the_same_pages_at_localhost(named: Street) -> None:
+def test_the_halls_own_computer_has_the_same_pages_at_localhost(named: RunningHall) -> None:
     place = named.node.ask("GET", "/v1/hall")
     assert place["url"] == named.url
     assert place["here"].startswith("http://localhost:")
     local = replace(named, url=place["here"])
-    ada = signed_in(local, ADA)
+    ada = sign_in_headers(local, ADA)
     # A session at one address is not valid at the other, which has its own cookies.
-    assert ask(local, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 200
-    assert ask(named, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 403
+    assert send_request(local, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 200
+    assert send_request(named, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 403
     # The address that is printed or shown there is the one for phones.
-    html = ask(local, "GET", f"{local.path.removeprefix(local.url)}/me", cookie=ada["cookie"]).said.decode()
+    html = send_request(local, "GET", f"{local.path.removeprefix(local.url)}/me", cookie=ada["cookie"]).said.decode()
     assert f"Open {named.url} on it" in html
     seed, place = Person("letter").seed, local.path.removeprefix(local.url)
     invites = {"key": derive_public_key(seed), "uses": 2, "expires": None}
     letter = {"invitation": format_operation_id(named.node.say(ADA, named.world.council.id, "council.invite", invites))}
-    digits = posted(local, f"{place}/letters", {**letter, "seed": seed.hex()}, **ada).json["digits"]
-    html = ask(local, "GET", f"{place}/letters/{digits}", cookie=ada["cookie"]).said.decode()
+    digits = post_json(local, f"{place}/letters", {**letter, "seed": seed.hex()}, **ada).json["digits"]
+    html = send_request(local, "GET", f"{place}/letters/{digits}", cookie=ada["cookie"]).said.decode()
     assert "Print it 2 times, and put it through 2 doors. 2 people can ask to join with it" in html
     assert f"Open <b>{named.url}</b> and type" in html
 
 
-def test_plain_http_request_gets_an_explanation_and_the_address(named: Street) -> None:
+def test_plain_http_request_gets_an_explanation_and_the_address(named: RunningHall) -> None:
     port = int(named.url.rpartition(":")[2])
     with closing(socket.create_connection(("127.0.0.1", port), timeout=60)) as connection:
         connection.sendall(b"GET /c/x HTTP/1.1\r\nHost: hall.test\r\nAccept-Language: en\r\n\r\n")
@@ -68,6 +68,6 @@ def test_plain_http_request_gets_an_explanation_and_the_address(named: Street) -
     assert "set-cookie" not in head
 
 
-def test_reminder_of_a_vote_leads_to_its_page(named: Street) -> None:
+def test_reminder_of_a_vote_leads_to_its_page(named: RunningHall) -> None:
     council = format_operation_id(named.world.council.id)
     assert find_ballot_url(Client(load_config(named.node.home)), council, "vote") == f"{named.path}/b/vote"

@@ -12,12 +12,12 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.clocks import moving
-from tests.pages.halls import barriers
-from tests.pages.test_new_federation import DAY, Commune, commune, presses
-from tests.pages.test_restored_backup import leaves
+from tests.clocks import use_clock
+from tests.pages.halls import find_barriers
+from tests.pages.test_new_federation import DAY, Commune, press_button, run_commune
+from tests.pages.test_restored_backup import leave_council
 from tests.small_councils import Person
-from tests.warm_moot import Warm, warm
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -52,10 +52,10 @@ def _format_euros(cents: int) -> str:
     return f"{cents / 100:,.2f}".translate(str.maketrans(",.", ".,"))
 
 
-class Year:
+class TreasurerYear:
     """A simulated year of the treasurer, Ana, who does the accounts on her phone, month after month."""
 
-    def __init__(self, place: Commune, moot: Warm) -> None:
+    def __init__(self, place: Commune, moot: PreloadedMoot) -> None:
         self.place, self.moot = place, moot
         self.phone = place.of(ANA)
         self.phone.set_viewport_size({"width": 360, "height": 740})
@@ -78,7 +78,7 @@ class Year:
     def asks(self) -> None:
         """Charge all households this month's contributions."""
         page = self.goes("/year")
-        presses(page, "Record it")
+        press_button(page, "Record it")
         expect(page.get_by_role("heading", name="This month’s contributions")).to_have_count(0)
 
     def reads(self, *lines: Line) -> Page:
@@ -96,37 +96,37 @@ class Year:
         """Import the bank's file from the last call of `reads` again; return the page."""
         page = self.goes("/year/bank")
         page.get_by_label("The file", exact=True).set_input_files(self.last)
-        presses(page, "See what is in it")
+        press_button(page, "See what is in it")
         expect(page.locator("#lines")).to_be_visible()
         return page
 
     def agrees(self) -> None:
         """Record the payments from the file, and check that the bank and our accounts show the same balance."""
-        presses(self.phone, "Record it")
+        press_button(self.phone, "Record it")
         expect(
             self.phone.get_by_text(f"both the bank and our accounts show €{self.bank.there / 100:,.2f}.")
         ).to_be_visible()
 
 
 @pytest.fixture
-def house(tmp_path: Path, browser: Browser) -> Iterator[Year]:
+def house(tmp_path: Path, browser: Browser) -> Iterator[TreasurerYear]:
     with (
-        warm(tmp_path) as moot,
-        moving(moot.clock),
-        commune(tmp_path, moot, browser, "Mill House", ANA, BEN, EVA, rules=["folkmoot/4"]) as place,
+        start_preloaded_moot(tmp_path) as moot,
+        use_clock(moot.clock),
+        run_commune(tmp_path, moot, browser, "Mill House", ANA, BEN, EVA, rules=["folkmoot/4"]) as place,
     ):
-        yield Year(place, moot)
+        yield TreasurerYear(place, moot)
 
 
 @pytest.mark.exhaustive
-def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
+def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None:
     page = house.goes("/year")
     for home, (_, cents) in RENTS.items():
         page.get_by_label("Which household?").fill(home)
         page.get_by_label("How much a month?").fill(f"{cents // 100}")
         if page.get_by_label("Which currency?").is_visible():
             page.get_by_label("Which currency?").select_option("EUR")
-        presses(page, "Record it")
+        press_button(page, "Record it")
         expect(page.get_by_text(f"{home}: €{cents / 100:.2f}")).to_be_visible()
 
     # The first file: a payer who names a home and pays the expected amount is recognized at once.
@@ -135,7 +135,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
     expect(page.get_by_label("How much was there before these payments?")).to_have_value("1000.00")
     page.get_by_label("City Power power").select_option("Something of ours that is not listed yet")
     page.get_by_label("What is it called?").and_(page.locator(":visible")).fill("power")
-    assert barriers(page) == []
+    assert find_barriers(page) == []
     house.agrees()
     house.asks()
 
@@ -144,7 +144,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
     ben.goto(f"{house.place.hall.url}{house.path}/till")
     ben.get_by_label("How much?").first.fill("40")
     ben.get_by_label("What was it?").fill("paint")
-    presses(ben, "Record it")
+    press_button(ben, "Record it")
     page = house.goes("/till")
     page.get_by_role("button", name="Yes, pay back later").click()
     expect(page.get_by_role("heading", name="To be paid back")).to_be_visible()
@@ -193,7 +193,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
     house.asks()
 
     # Ben moves away before he has confirmed that his money has arrived: then the bank's file confirms it.
-    leaves(ben, seed_to_words(BEN.seed), "Mill House")
+    leave_council(ben, seed_to_words(BEN.seed), "Mill House")
     page = house.goes("/till")
     expect(page.get_by_text("on its way")).to_have_count(0)
 
@@ -212,8 +212,8 @@ def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
     expect(page.get_by_text(f"There is {balance} now.")).to_be_visible()
     expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
-    assert barriers(page) == []
+    assert find_barriers(page) == []
     page.get_by_role("link", name="A summary of each month, to print").click()
     house.goes("/year")
-    presses(page, "Ask for approval")
+    press_button(page, "Ask for approval")
     expect(page.get_by_text(f"There is {balance} now.")).to_be_visible()

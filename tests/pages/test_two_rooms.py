@@ -8,10 +8,10 @@ from playwright.sync_api import Browser, Playwright
 
 from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
-from tests.hosts import DOMAIN, HostHome, put_council
-from tests.pages.halls import PATIENCE, SIGN_IN, firefox
+from tests.hosts import DOMAIN, HostHome, host_council
+from tests.pages.halls import PATIENCE, SIGN_IN, launch_firefox
 from tests.small_councils import Person, World, small_charter
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 ADA = Person("Ada")
@@ -20,18 +20,18 @@ ROOMS = {"abcdefghjk": "Mill Lane", "mnpqrstuvw": "Ash Street"}
 
 @pytest.mark.parametrize("engine", ["chromium", "firefox"])
 def test_each_request_reaches_the_right_hosted_council(
-    playwright: Playwright, browser: Browser, tmp_path: Path, warm_moot: Warm, engine: str
+    playwright: Playwright, browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, engine: str
 ) -> None:
     """The councils share a TLS certificate, so with HTTP/2 a browser would reuse one connection for both."""
     host = HostHome(tmp_path / "host")
     names = [f"{label}.{DOMAIN}" for label in ROOMS]
     if engine == "firefox":
-        browser = firefox(playwright, **{"network.dns.localDomains": ",".join(names)})
+        browser = launch_firefox(playwright, **{"network.dns.localDomains": ",".join(names)})
     context, councils = browser.new_context(ignore_https_errors=True, service_workers="block"), []
     context.set_default_timeout(PATIENCE)
     for label, name in ROOMS.items():
         world = World(charter=small_charter(name))
-        trio.run(put_council, host, label, world)
+        trio.run(host_council, host, label, world)
         councils.append(f"https://{label}.{DOMAIN}:{host.port}/c/{format_operation_id(world.council.id)}")
     context.set_default_timeout(PATIENCE)
     context.add_init_script(f"self.STATIC = '{get_static_path()}'")

@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import Browser, Playwright, expect
 
 from node.web.notifications.web_push import encrypt_message
-from tests.pages.halls import BEN, Phones, Street, barriers, firefox
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, launch_firefox
 from tests.pages.push_service import PushService
 
 RECORD_SUBSCRIPTIONS = """
@@ -59,7 +59,7 @@ CLICK_NOTIFICATION = """(data) => {
 }"""
 
 
-def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phones, hall: Street) -> None:
+def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phones, hall: RunningHall) -> None:
     """On an iPhone, Safari supports notifications only for pages on the home screen, so no setting would help."""
     ben = phones.of(BEN, fresh=True)
     ben.add_init_script("delete self.Notification; delete self.PushManager;")
@@ -70,7 +70,7 @@ def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phone
 
 
 @pytest.mark.long
-def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones, hall: Street) -> None:
+def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones, hall: RunningHall) -> None:
     """Chrome withdraws the permission for notifications from pages that send them and are never opened."""
     ben = phones.of(BEN, fresh=True)
     silenced = ben.get_by_role("heading", name="Your browser no longer allows notifications on this phone.")
@@ -78,7 +78,7 @@ def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones
     ben.add_init_script("Object.defineProperty(Notification, 'permission', { value: 'denied' });")
     ben.goto(hall.path)
     expect(silenced).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Turn on notifications").click()
     expect(ben.get_by_text("Your browser blocks notifications.")).to_be_visible()
     ben.get_by_role("button", name="Leave them off").click()
@@ -86,14 +86,14 @@ def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones
 
 
 @pytest.mark.long
-def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, hall: Street) -> None:
+def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, hall: RunningHall) -> None:
     with Phones(browser, hall.url) as phones:
         ben = phones.of(BEN, fresh=True, service_workers="allow")
         ben.add_init_script(RECORD_SUBSCRIPTIONS + FAKE_SUBSCRIBE)
         ben.goto(f"{hall.path}/me")
         ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
         ben.get_by_text("On this phone, even when the page is closed").click()
-        assert barriers(ben) == []
+        assert find_barriers(ben) == []
         ben.get_by_role("button", name="Turn on notifications").click()
         ben.wait_for_function("() => said.length")
         assert ben.evaluate("[asked, said]") == [
@@ -129,10 +129,10 @@ def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, ha
 
 @pytest.mark.long
 @pytest.mark.skipif(not shutil.which("firefox-esr"), reason="Firefox is not installed")
-def test_browser_decrypts_the_halls_push_message(playwright: Playwright, hall: Street) -> None:
+def test_browser_decrypts_the_halls_push_message(playwright: Playwright, hall: RunningHall) -> None:
     with (
         PushService() as service,
-        firefox(playwright, **service.preferences) as browser,
+        launch_firefox(playwright, **service.preferences) as browser,
         Phones(browser, hall.url) as phones,
     ):
         ben = phones.of(BEN, fresh=True, service_workers="allow")

@@ -10,7 +10,18 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from node.parsing.dates import today
 from protocol.council.household.rota_draft import draft_rota
 from tests.attacks.councils import membership
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, admitted, awake, barriers, settled, street
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    admit_member,
+    find_barriers,
+    run_hall,
+    wait_until_idle,
+    wait_until_interactive,
+)
 from tests.small_councils import Person, World
 
 DORA, EMIL, FINN, GUL, HUGO = OTHERS = [Person(name) for name in ("Dora", "Emil", "Finn", "Gül", "Hugo")]
@@ -31,7 +42,7 @@ PRESSES: Final = {
 """
 
 
-class Thumb:
+class CountingPhone:
     """A member's phone that counts the presses since the home page was opened."""
 
     def __init__(self, phone: Page, home: str) -> None:
@@ -40,13 +51,13 @@ class Thumb:
     def starts(self) -> None:
         """Open the first page of the council, and count presses from zero."""
         self.phone.goto(self.home)
-        awake(self.phone)
+        wait_until_interactive(self.phone)
         self.presses = 0
 
     def press(self, *elements: Locator) -> None:
         """Press these elements of the page one after the other, and count the presses."""
         for element in elements:
-            settled(self.phone)
+            wait_until_idle(self.phone)
             element.click()
             self.presses += 1
 
@@ -73,7 +84,7 @@ class Thumb:
         """
         card = self.phone.locator(".turn", has_text=title)
         expect(card).to_be_visible()
-        awake(self.phone)
+        wait_until_interactive(self.phone)
         if card.get_attribute("open") is None:
             self.press(card.locator("summary"))
         return card
@@ -83,7 +94,7 @@ def write_history(world: World) -> None:
     """Write the history of a house in which eight people share the cooking, and Ben has paid for Cleo's bread."""
     people = [ADA, BEN, CLEO]
     for who in OTHERS:
-        admitted(world, who, people[: len(people) // 2 + 1])
+        admit_member(world, who, people[: len(people) // 2 + 1])
         people.append(who)
     world.clock += 56 * DAY
     world.say(ADA, "rota.task", {"task": "Cooking", "days": list(range(7))})
@@ -100,17 +111,17 @@ def write_history(world: World) -> None:
 
 
 @pytest.fixture
-def house(tmp_path: Path) -> Iterator[Street]:
-    with street(tmp_path / "house", past=write_history) as made:
+def house(tmp_path: Path) -> Iterator[RunningHall]:
+    with run_hall(tmp_path / "house", past=write_history) as made:
         yield made
 
 
 @pytest.mark.exhaustive
 @pytest.mark.long
-def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> None:
+def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser) -> None:
     presses = dict[str, int]()
     with Phones(browser, house.url) as phones:
-        ada, ben, cleo, finn = (Thumb(phones.of(who), house.path) for who in (ADA, BEN, CLEO, FINN))
+        ada, ben, cleo, finn = (CountingPhone(phones.of(who), house.path) for who in (ADA, BEN, CLEO, FINN))
 
         ada.starts()
         expect(ada.phone.locator("#day")).to_contain_text("Cooking")
@@ -172,7 +183,7 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
         finn.starts()
         finn.press(finn.card("Are you coming to the meeting?").get_by_role("button", name="From home"))
         expect(ada.phone.get_by_role("heading", name="1 coming, 1 from home")).to_be_visible()
-        assert barriers(ada.phone) == []
+        assert find_barriers(ada.phone) == []
         finn.starts()
         finn.new("I’m away")
         finn.press(finn.phone.locator(".chips label").first, finn.phone.locator("form[data-act=goAway] button"))
@@ -181,5 +192,5 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
         expect(ada.phone.locator("#day")).to_contain_text("Finn")
         ada.phone.goto(f"{house.path}/proposals")
         expect(ada.phone.get_by_role("link", name="Quiet from ten")).to_be_visible()
-        assert barriers(ada.phone) == []
+        assert find_barriers(ada.phone) == []
     assert presses == PRESSES

@@ -6,11 +6,11 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers, done
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
 
 
 @pytest.mark.long
-def test_every_action_can_be_undone(phones: Phones, hall: Street) -> None:
+def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ben, council = phones.of(BEN), hall.world.council.id
     ben.goto(hall.proposes(BEN, "A kite", "For the meadow, in October."))
     proposal = ben.url.rpartition("/")[2]
@@ -32,7 +32,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: Street) -> None:
     ben.get_by_label("Why?").fill("It does.")
     ben.get_by_role("button", name="Keep it hidden").click()
     ben.get_by_role("button", name="Show it after all").click()
-    done(ben, "Show it after all")
+    wait_until_done(ben, "Show it after all")
     ben.get_by_role("link", name="Back to the discussion").click()
     ben.get_by_text("Withdraw my proposal", exact=True).click()
     ben.get_by_role("button", name="Withdraw it").click()
@@ -53,7 +53,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: Street) -> None:
     expect(ben.locator("#doing")).to_contain_text(str(day.year))
     ben.get_by_role("button", name="I’ll do it", exact=True).click()
     expect(ben.get_by_text("You are doing this. How is it going?")).to_be_visible()
-    assert barriers(ben) == []
+    assert find_barriers(ben) == []
     ben.context.clear_cookies()  # his session has expired meanwhile, which he need not notice
     ben.get_by_role("button", name="I can’t do it any more").click()
     expect(ben.get_by_role("button", name="I’ll do it", exact=True)).to_be_visible()

@@ -3,11 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, Phones, Street, barriers
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 
 
 @pytest.mark.long
-def test_treasurer_charges_households_and_submits_the_yearly_report(phones: Phones, hall: Street) -> None:
+def test_treasurer_charges_households_and_submits_the_yearly_report(phones: Phones, hall: RunningHall) -> None:
     def record(day: str, *lines: tuple[str, str, int], **fields: str) -> None:
         body = {
             "day": day,
@@ -33,7 +33,7 @@ def test_treasurer_charges_households_and_submits_the_yearly_report(phones: Phon
     expect(ben.get_by_role("button")).to_have_count(0)
 
     ada.goto(f"{hall.path}/year")
-    assert barriers(ada) == []
+    assert find_barriers(ada) == []
     ada.get_by_role("checkbox", name="flat 08").uncheck()
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("all of us: CHF 160.50")).to_be_visible()

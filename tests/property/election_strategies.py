@@ -13,11 +13,11 @@ from protocol.counting.elections import ApprovalElection, RankedElection, Rankin
 
 __all__ = [
     "approval_elections",
-    "copies",
+    "expand_weights",
     "ranked_elections",
-    "relabelled",
-    "renamed",
-    "scaled",
+    "relabel_election",
+    "relabel_sets",
+    "scale_weights",
     "score_elections",
     "strict_elections",
     "weights",
@@ -95,13 +95,13 @@ def score_elections(draw: st.DrawFn, *, weight: st.SearchStrategy[Weight] = weig
     return ScoreElection(tuple(NAMES[:size]), tuple(ballots), best, draw(st.integers(1, size)))
 
 
-def copies(election: RankedElection) -> RankedElection:
+def expand_weights(election: RankedElection) -> RankedElection:
     """Replace each ballot of weight n, a whole number, by n ballots of weight 1."""
     single = tuple((1, ranking) for weight, ranking in election.ballots for _ in range(int(weight)))
     return replace(election, ballots=single)
 
 
-def relabelled(election: RankedElection, names: Sequence[int]) -> RankedElection:
+def relabel_election(election: RankedElection, names: Sequence[int]) -> RankedElection:
     """Return the same election, in which candidate `c` has the number `names[c]`."""
     ballots = tuple(
         (weight, tuple(tuple(names[c] for c in tier) for tier in ranking)) for weight, ranking in election.ballots
@@ -109,11 +109,11 @@ def relabelled(election: RankedElection, names: Sequence[int]) -> RankedElection
     return replace(election, ballots=ballots, withdrawn=frozenset(names[c] for c in election.withdrawn))
 
 
-def renamed(sets: Sequence[Sequence[int]], names: Sequence[int]) -> tuple[tuple[int, ...], ...]:
+def relabel_sets(sets: Sequence[Sequence[int]], names: Sequence[int]) -> tuple[tuple[int, ...], ...]:
     """Return sets of candidates with the new numbers `names`, sorted, and each of them sorted."""
     return tuple(sorted(tuple(sorted(names[c] for c in members)) for members in sets))
 
 
-def scaled(election: RankedElection, factor: Fraction) -> RankedElection:
+def scale_weights(election: RankedElection, factor: Fraction) -> RankedElection:
     """Return the same election with the weight of each ballot multiplied by `factor`."""
     return replace(election, ballots=tuple((weight * factor, ranking) for weight, ranking in election.ballots))

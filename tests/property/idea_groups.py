@@ -7,7 +7,7 @@ from node.features.ideas.order import order_ideas
 from protocol.council.operations.quick_questions import AnswerChoice
 from protocol.ids import Membership
 
-__all__ = ["Marks", "answer"]
+__all__ = ["Marks", "random_answers"]
 
 Marks = Mapping[bytes, dict[Membership, AnswerChoice]]
 
@@ -17,7 +17,7 @@ _MAX_MARKS = 6
 """The highest number of ideas on a page for which someone presses a button. With "Done" she accepts the others."""
 
 
-def answer(people: int, ideas: int, order: Random) -> Marks:
+def random_answers(people: int, ideas: int, order: Random) -> Marks:
     """Return the answers of a random group to an idea question: idea -> member -> mark.
 
     People have positions on a plane, in groups. Ideas are close to their authors, and more or less good. The farther

@@ -24,10 +24,10 @@ from protocol.council.accounting.units import MINUTES
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 from protocol.ids import Membership
-from tests.attacks.councils import founded, leave, membership, revoke
-from tests.operation_delivery import deliver, meet, portrait
+from tests.attacks.councils import found_with_members, leave, membership, revoke
+from tests.operation_delivery import build_replica, comparable_state, deliver
 from tests.small_councils import Person
-from tests.strategies import at_most, orders
+from tests.strategies import limit_examples, orders
 
 _number = st.integers(0, 30)
 _ACTS = (
@@ -47,12 +47,12 @@ _ACTS = (
 acts = st.lists(st.tuples(st.sampled_from(_ACTS), _number, _number, _number), min_size=12, max_size=40)
 
 
-class House:
+class AccountsScenario:
     """Four members who exchange hours and share a common fund. Some write without knowing the latest operations."""
 
     def __init__(self, rules: str) -> None:
         durations = {"discussion": 0, "notice": 0}
-        self.world, self.people = founded("Ben", "Cyd", "Dov", durations=durations, rules=[rules])
+        self.world, self.people = found_with_members("Ben", "Cyd", "Dov", durations=durations, rules=[rules])
         self.day = 0
         self.ids = [membership(self.world, one) for one in self.people]
         self.heads = [tuple(self.world.council.heads())]
@@ -214,7 +214,7 @@ def face(council: Council) -> dict[str, Any]:
     """Return the part of a council's state, with its accounts, that must be equal on all nodes."""
     book = council.book
     return {
-        **portrait(council),
+        **comparable_state(council),
         "balances": {unit: dict(book.balances(unit)) for unit in book.units()},
         "between": book.between("EUR"),
         "entries": [
@@ -239,12 +239,12 @@ def said_of(book: Book, entry: SignedEntry[Entry]) -> tuple[Any, ...]:
     return entry.id, book.counts(entry.id), book.missing(entry.id), answers, None if bill is None else bill.id
 
 
-def followed(council: Council) -> None:
+def check_cache(council: Council) -> None:
     """Check that the values cached per entry equal those of a fresh computation."""
     assert said_of(council) == [said_of.__wrapped__(council.book, one) for one in council.book.entries()]
 
 
-def holds(book: Book, members: set[Membership]) -> None:
+def check_invariants(book: Book, members: set[Membership]) -> None:
     """Check what must be true of all accounts, such as that balances add up to zero."""
     for unit in book.units():
         assert sum(book.balances(unit).values()) == 0
@@ -256,30 +256,30 @@ def holds(book: Book, members: set[Membership]) -> None:
     assert book.closing() == book.closing([nothing]), "step by step it comes to the same as from nothing"
 
 
-@at_most(100)
+@limit_examples(100)
 @given(acts, orders, st.sampled_from(["folkmoot/1", "folkmoot/5"]))
 def test_any_order_gives_the_same_book(some: list[tuple[str, int, int, int]], order: Random, rules: str) -> None:
-    house = House(rules)
+    house = AccountsScenario(rules)
     shown = []
     for action in some:
         house.act(*action)
         if order.random() < 0.5:  # reading the book in between must not change it later
             shown = house.world.council.book.periods()[:]
-            followed(house.world.council)
+            check_cache(house.world.council)
     world = house.world
     assert world.council.book.periods()[: len(shown)] == shown, "a closed period never changes"
     expected = face(world.council)
-    holds(world.council.book, set(house.ids))
-    nodes = [meet(world.said[0]) for _ in range(2)]
+    check_invariants(world.council.book, set(house.ids))
+    nodes = [build_replica(world.said[0]) for _ in range(2)]
     deliveries = [list(world.said[1:]), order.sample(world.said[1:], len(world.said) // 2)]
     for node, envelopes in zip(nodes, deliveries, strict=True):
         order.shuffle(envelopes)
         deliver(node, envelopes[: len(envelopes) // 2])
-        followed(node)
+        check_cache(node)
         deliver(node, envelopes)
         face(node)
-        followed(node)
+        check_cache(node)
     deliver(nodes[1], deliveries[0])
     for node in nodes:
         assert face(node) == expected
-        followed(node)
+        check_cache(node)

@@ -11,12 +11,12 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.batch_decoding import restore_operations
 from protocol.log.operation import Envelope
-from tests.operation_delivery import deliver, meet, portrait
-from tests.random_councils import Village
+from tests.operation_delivery import build_replica, comparable_state, deliver
+from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
 
-def columns(council: Council) -> list[object]:
+def stored_columns(council: Council) -> list[object]:
     """Return what the log stores about each operation."""
     dag = council.dag
     rows = range(len(dag.ids))
@@ -49,26 +49,26 @@ def insert_in_batches(council: Council, envelopes: list[Envelope], rng: Random) 
 
 
 @given(villages, orders)
-def test_operations_loaded_in_a_batch_give_the_same_council(village: Village, order: Random) -> None:
+def test_operations_loaded_in_a_batch_give_the_same_council(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())
     order.shuffle(pool)
-    council, batched = meet(village.founding), meet(village.founding)
+    council, batched = build_replica(village.founding), build_replica(village.founding)
     deliver(council, pool)
     envelopes = [village.pool[id] for id in council.dag.ids[1:]]
     saved = restore_operations([(envelope.operation.id, envelope.encode()) for envelope in envelopes])
     assert saved == [replace(envelope.operation, signature=b"") for envelope in envelopes]
     assert set(insert_in_batches(batched, envelopes, order)) <= {InsertedOperation}
-    assert portrait(batched) == portrait(council)
-    assert columns(batched) == columns(council)
+    assert comparable_state(batched) == comparable_state(council)
+    assert stored_columns(batched) == stored_columns(council)
 
 
 @given(villages, orders)
-def test_operations_received_in_a_batch_have_the_same_outcomes(village: Village, order: Random) -> None:
+def test_operations_received_in_a_batch_have_the_same_outcomes(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())
     order.shuffle(pool)
-    council, batched = meet(village.founding), meet(village.founding)
+    council, batched = build_replica(village.founding), build_replica(village.founding)
     envelopes = [*pool, *village.pool.values()]  # the second time, no operation has to wait for later ones
     outcomes = [type(council.insert(envelope, verified=True)) for envelope in envelopes]
     assert insert_in_batches(batched, envelopes, order) == outcomes
-    assert portrait(batched) == portrait(council)
-    assert columns(batched) == columns(council)
+    assert comparable_state(batched) == comparable_state(council)
+    assert stored_columns(batched) == stored_columns(council)

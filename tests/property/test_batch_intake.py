@@ -10,8 +10,8 @@ from hypothesis import given
 from node.councils.council_service import CouncilService
 from node.councils.submission_result import Outcome
 from node.storage.store import Store
-from tests.operation_delivery import portrait
-from tests.random_councils import Village
+from tests.operation_delivery import comparable_state
+from tests.random_councils import RandomCouncil
 from tests.small_councils import wire
 from tests.strategies import orders, villages
 
@@ -39,17 +39,17 @@ async def submit_batches(
     return outcomes
 
 
-def load_state(path: Path, village: Village) -> tuple[object, object]:
+def load_state(path: Path, village: RandomCouncil) -> tuple[object, object]:
     """Return the council and the operations that a node loads from the database at `path` when it starts."""
     service = CouncilService(Store(path), lambda: 0, bytes(32))
     service.load()
     council = service.get_council(village.founding.operation.id)
     operations = [envelope.encode() for envelope in service.list_envelopes(council.id)]
-    return portrait(council), operations
+    return comparable_state(council), operations
 
 
 @given(villages, orders)
-def test_batches_give_the_same_result_as_single_operations(village: Village, order: Random) -> None:
+def test_batches_give_the_same_result_as_single_operations(village: RandomCouncil, order: Random) -> None:
     """Both the outcomes and the stored data must be equal."""
     operations = [wire(envelope) for envelope in village.pool.values()]
     order.shuffle(operations)

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.log.operation import decode_envelope, decode_header
-from tests.random_councils import Village
+from tests.random_councils import RandomCouncil
 from tests.strategies import values
 
 LIMIT = 1 << 20
@@ -59,7 +59,7 @@ def test_mutated_encoding_is_canonical_or_malformed(value: Any, data: st.DataObj
     test_any_bytes_are_canonical_or_malformed.hypothesis.inner_test(bytes(raw))  # type: ignore[attr-defined]  # see hypothesis
 
 
-ENVELOPES = [envelope.encode() for envelope in (Village().founding, *Village().pool.values())]
+ENVELOPES = [envelope.encode() for envelope in (RandomCouncil().founding, *RandomCouncil().pool.values())]
 
 
 @given(st.sampled_from(ENVELOPES), st.data())

@@ -7,13 +7,13 @@ from hypothesis import given
 
 from protocol.council.operation_outcomes import InsertOutcome, RefusedOperation, RivalEpoch
 from protocol.log.operation import Envelope
-from tests.council_steps import STEPS, play
-from tests.operation_delivery import deliver, meet, portrait
-from tests.random_councils import Village
+from tests.council_steps import STEPS, play_steps
+from tests.operation_delivery import build_replica, comparable_state, deliver
+from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
 
-def label_outcomes(village: Village, outcomes: dict[bytes, InsertOutcome]) -> dict[bytes, str]:
+def label_outcomes(village: RandomCouncil, outcomes: dict[bytes, InsertOutcome]) -> dict[bytes, str]:
     """Return a label for the outcome of each operation. All refused epochs get the same label.
 
     An invalid epoch that the tellers signed is refused for its effects if it arrives before the valid one, and
@@ -31,24 +31,24 @@ def label_outcomes(village: Village, outcomes: dict[bytes, InsertOutcome]) -> di
 
 
 @given(villages, orders)
-def test_order_and_duplicates_do_not_matter(village: Village, order: Random) -> None:
+def test_order_and_duplicates_do_not_matter(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())
-    council = meet(village.founding)
+    council = build_replica(village.founding)
     outcomes = deliver(council, pool, verified=False)
-    expected = portrait(council)
+    expected = comparable_state(council)
     for _ in range(2):
         shuffled = pool + order.sample(pool, len(pool) // 3)
         order.shuffle(shuffled)
-        other = meet(village.founding)
+        other = build_replica(village.founding)
         assert label_outcomes(village, deliver(other, shuffled)) == label_outcomes(village, outcomes)
-        assert portrait(other) == expected
+        assert comparable_state(other) == expected
 
 
 @given(villages, orders)
-def test_nodes_converge_after_exchanging_operations_in_any_pattern(village: Village, order: Random) -> None:
+def test_nodes_converge_after_exchanging_operations_in_any_pattern(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())
-    expected = portrait(meet(village.founding, pool))
-    nodes = [meet(village.founding) for _ in range(2)] + village.sites[1:]
+    expected = comparable_state(build_replica(village.founding, pool))
+    nodes = [build_replica(village.founding) for _ in range(2)] + village.sites[1:]
     received: list[dict[bytes, Envelope]] = [{} for _ in nodes]
     for envelope in pool:
         for index in order.sample(range(len(nodes)), order.choice((1, 1, 2))):
@@ -64,17 +64,17 @@ def test_nodes_converge_after_exchanging_operations_in_any_pattern(village: Vill
         order.shuffle(envelopes)
         deliver(nodes[receiver], envelopes)
     for node in nodes:
-        assert portrait(node) == expected
+        assert comparable_state(node) == expected
 
 
 @given(villages)
-def test_council_rebuilt_from_its_kept_operations_is_equal(village: Village) -> None:
-    council = meet(village.founding, village.pool.values())
+def test_council_rebuilt_from_its_kept_operations_is_equal(village: RandomCouncil) -> None:
+    council = build_replica(village.founding, village.pool.values())
     kept = [
         envelope for id, envelope in village.pool.items() if id in council and council.dag.is_kept(council.dag.rows[id])
     ]
-    again = meet(village.founding, kept)
-    assert portrait(again) == portrait(council)
+    again = build_replica(village.founding, kept)
+    assert comparable_state(again) == comparable_state(council)
     assert len(again.dag.limbo) == 0
 
 
@@ -89,10 +89,10 @@ def test_random_villages_produce_every_kind_of_effect() -> None:
     order = Random(1)
     for _ in range(200):
         numbers = [[order.randrange(256) for _ in range(3)] for _ in range(60)]
-        village = play(
+        village = play_steps(
             [(order.randrange(len(STEPS)), order.randrange(4) % 3, who, what, how) for who, what, how in numbers]
         )
-        council = meet(village.founding, village.pool.values())
+        council = build_replica(village.founding, village.pool.values())
         for link in council.branch.links:
             seen |= {effect["kind"] for effect in link.effects}
         if council.dag.limbo:

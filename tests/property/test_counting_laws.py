@@ -20,11 +20,11 @@ from protocol.counting.ties import ByLot
 
 from .election_strategies import (
     approval_elections,
-    copies,
+    expand_weights,
     ranked_elections,
-    relabelled,
-    renamed,
-    scaled,
+    relabel_election,
+    relabel_sets,
+    scale_weights,
     score_elections,
     strict_elections,
 )
@@ -41,7 +41,7 @@ RANKED = [
 elections = ranked_elections(one_seat=True)
 
 
-def outcomes(result: Result[Any]) -> tuple[tuple[int, ...], ...]:
+def possible_winner_sets(result: Result[Any]) -> tuple[tuple[int, ...], ...]:
     """Return every set of candidates that can be elected, depending on how ties are resolved."""
     if result.ties is None:
         return (tuple(sorted(result.elected)),)
@@ -63,20 +63,20 @@ def test_renaming_candidates_does_not_change_the_outcomes(
 ) -> None:
     names = data.draw(st.permutations(range(len(election.candidates))))
     original = rule(election, all_ties=True)
-    changed = rule(relabelled(election, names), all_ties=True)
-    assert outcomes(changed) == renamed(outcomes(original), names)
+    changed = rule(relabel_election(election, names), all_ties=True)
+    assert possible_winner_sets(changed) == relabel_sets(possible_winner_sets(original), names)
 
 
 @pytest.mark.parametrize("rule", RANKED)
 @given(election=strict_elections(one_seat=True))
 def test_a_weight_of_n_equals_n_ballots(rule: RankedRule, election: RankedElection) -> None:
-    assert rule(copies(election), all_ties=True) == rule(election, all_ties=True)
+    assert rule(expand_weights(election), all_ties=True) == rule(election, all_ties=True)
 
 
 @pytest.mark.parametrize("rule", RANKED[:3])
 @given(election=elections, factor=st.fractions(min_value=Fraction(1, 9), max_value=9, max_denominator=9))
 def test_the_scale_of_weights_does_not_matter(rule: RankedRule, election: RankedElection, factor: Fraction) -> None:
-    original, changed = rule(election, all_ties=True), rule(scaled(election, factor), all_ties=True)
+    original, changed = rule(election, all_ties=True), rule(scale_weights(election, factor), all_ties=True)
     assert (changed.elected, changed.ranking, changed.ties) == (original.elected, original.ranking, original.ties)
 
 
@@ -86,7 +86,7 @@ def test_a_lot_selects_one_of_the_listed_outcomes(rule: RankedRule, election: Ra
     listed = rule(election, all_ties=True)
     drawn = rule(election, decider=ByLot(seed))
     assert drawn == rule(election, decider=ByLot(seed))
-    assert tuple(sorted(drawn.elected)) in outcomes(listed)
+    assert tuple(sorted(drawn.elected)) in possible_winner_sets(listed)
     assert (drawn.ties is None) == (listed.ties is None)
 
 

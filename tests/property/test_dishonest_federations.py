@@ -14,12 +14,14 @@ from hypothesis import strategies as st
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import CastVote
-from tests.dishonest_federations import ACTS, WEIR, Quarrel, quarrel
-from tests.operation_delivery import deliver, meet, portrait
-from tests.strategies import at_most, orders
+from tests.dishonest_federations import ACTS, WEIR, DishonestFederation, play_federation
+from tests.operation_delivery import build_replica, comparable_state, deliver
+from tests.strategies import limit_examples, orders
 
 _number = st.integers(0, 255)
-quarrels = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _number), max_size=14).map(quarrel)
+quarrels = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _number), max_size=14).map(
+    play_federation
+)
 
 
 @dataclass
@@ -36,7 +38,7 @@ class Stance:
     told: dict[str, Any] | None = None
 
 
-def read_stance(q: Quarrel, index: int, ballot: bytes, epoch: int) -> Stance:
+def read_stance(q: DishonestFederation, index: int, ballot: bytes, epoch: int) -> Stance:
     """Return what the commune number `index` had decided, by its epoch `epoch`, about its vote in a ballot."""
     stance, delegates = Stance(), []
     for link in q.top.below[index].world.council.branch.links[: epoch + 1]:
@@ -54,7 +56,7 @@ def read_stance(q: Quarrel, index: int, ballot: bytes, epoch: int) -> Stance:
     return stance
 
 
-def get_counted_votes(q: Quarrel, ballot: bytes) -> dict[Membership, CastVote]:
+def get_counted_votes(q: DishonestFederation, ballot: bytes) -> dict[Membership, CastVote]:
     """Return the vote of each voter that counted in a ballot of the federation."""
     found = q.top.world.council.box.ballots[ballot]
     (certified,) = found.certified.values()
@@ -65,9 +67,9 @@ def get_counted_votes(q: Quarrel, ballot: bytes) -> dict[Membership, CastVote]:
 
 
 @pytest.mark.long
-@at_most(20)
+@limit_examples(20)
 @given(quarrels)
-def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: Quarrel) -> None:
+def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: DishonestFederation) -> None:
     for ballot, known in q.known.items():
         votes, asked = get_counted_votes(q, ballot), q.top.world.council.box.ballots[ballot]
         for index, seat in enumerate(q.top.seats[:WEIR]):
@@ -91,27 +93,27 @@ def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: Qu
 
 
 @pytest.mark.long
-@at_most(15)
+@limit_examples(15)
 @given(quarrels, orders)
-def test_in_any_order_nodes_agree_on_seats_votes_and_texts_in_force(q: Quarrel, order: Random) -> None:
+def test_in_any_order_nodes_agree_on_seats_votes_and_texts_in_force(q: DishonestFederation, order: Random) -> None:
     council, envelopes = q.top.world.council, q.top.world.said
     for index, seat in enumerate(q.top.seats[:WEIR]):
         link = council.head.seats[seat]
         assert link.digest == q.top.below[index].world.council.branch.links[link.number].digest
     shuffled = envelopes[1:] + order.sample(envelopes, len(envelopes) // 3)
     order.shuffle(shuffled)
-    other = meet(envelopes[0])
+    other = build_replica(envelopes[0])
     deliver(other, shuffled)
-    assert portrait(other) == portrait(council)
+    assert comparable_state(other) == comparable_state(council)
     for ballot in q.known:
         mine, theirs = (one.box.ballots[ballot].certified for one in (council, other))
         assert {k: v.record for k, v in mine.items()} == {k: v.record for k, v in theirs.items()}
 
 
 @pytest.mark.long
-@at_most(15)
+@limit_examples(15)
 @given(quarrels)
-def test_only_texts_endorsed_by_most_councils_and_most_people_are_in_force(q: Quarrel) -> None:
+def test_only_texts_endorsed_by_most_councils_and_most_people_are_in_force(q: DishonestFederation) -> None:
     council = q.top.world.council
     for link in council.branch.links:
         for effect in link.effects:

@@ -17,7 +17,7 @@ from node.spreadsheets.text_tables import parse_rows
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
 from tests.strategies import letters
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 Reader = Callable[[list[str]], ElectionFile]
 
@@ -118,7 +118,7 @@ def test_huge_points_are_refused_as_grades() -> None:
     assert "Majority judgement takes grades from 0 to 100 at most" in " ".join(collect_refusals(read_pabulib, lines))
 
 
-@holds_for("name", SAMPLES)
+@for_each_row("name", SAMPLES)
 def test_truncated_file_is_read_or_refused(name: str) -> None:
     reader, sample = SAMPLES[name]
     for end in range(len(sample)):

@@ -8,23 +8,23 @@ from typing import Any
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.account_entries import write
-from tests.attacks.councils import founded, membership
-from tests.councils_v3 import Street
-from tests.councils_v4 import RULES, alike
-from tests.simulation.changing_membership import evening
+from tests.account_entries import write_entry
+from tests.attacks.councils import found_with_members, membership
+from tests.councils_v3 import V3World
+from tests.councils_v4 import RULES, assert_converges
+from tests.simulation.changing_membership import simulate_evening
 from tests.small_councils import Person, World
-from tests.strategies import at_most
-from tests.vectors.council_histories import decide, tell
+from tests.strategies import limit_examples
+from tests.vectors.council_histories import decide, run_tellers
 
 ADA, BEN, CYD, DOV, EVE, FAY = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eve", "Fay")]
 TILL = ("place", "till")
 
 
-@at_most(60)
+@limit_examples(60)
 @given(st.integers(0, 10**9))
 def test_ballots_ask_the_right_people_while_members_join_and_leave(seed: int) -> None:
-    evening(seed)
+    simulate_evening(seed)
 
 
 # What Ben and Dov try after the others have chosen Cyd: the kind of operation, its author, and positions of its deps.
@@ -43,7 +43,7 @@ def build_treasurer_effect(who: bytes) -> dict[str, Any]:
     return {"kind": "office", "office": "treasurer", "members": [who]}
 
 
-def deceive(world: World, tricks: list[tuple[str, Person, list[int]]], motion: bytes | None, old: int) -> None:
+def attempt_rollback(world: World, tricks: list[tuple[str, Person, list[int]]], motion: bytes | None, old: int) -> None:
     """Write operations that build on random ones, in an attempt to make an earlier state of the council count again.
 
     tricks: the type of each operation, its author, and the positions in the log on which it builds, in percent.
@@ -54,7 +54,7 @@ def deceive(world: World, tricks: list[tuple[str, Person, list[int]]], motion: b
         since = [one.operation.id for one in world.said[old:]]
         deps = tuple(sorted({since[place * len(since) // 100] for place in places} | {since[0]}))
         if kind == "word":
-            write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=deps)
+            write_entry(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=deps)
         elif kind == "yes" and motion is not None and who is DOV:
             world.say(who, "motion.assent", {"motion": motion}, deps=tuple(sorted({*deps, motion})))
         elif kind == "back" and motion is not None:
@@ -64,12 +64,12 @@ def deceive(world: World, tricks: list[tuple[str, Person, list[int]]], motion: b
             world.say(who, "comment.write", {"on": deps[0], "text": 0}, deps=deps, texts=("Fine",))
 
 
-@at_most(60)
+@limit_examples(60)
 @given(TRICKS, st.booleans(), st.integers(0, 2))
 def test_replaced_treasurer_and_an_accomplice_cannot_empty_the_fund(
     tricks: list[tuple[str, Person, list[int]]], by_vote: bool, epochs: int
 ) -> None:
-    street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", **RULES)
+    street = V3World("Ben", "Cyd", "Dov", "Eve", "Fay", **RULES)
     world, ids = street.world, street.ids
     decide(world, PEOPLE, build_treasurer_effect(ids["Ben"]))
     street.sleep()
@@ -77,10 +77,10 @@ def test_replaced_treasurer_and_an_accomplice_cannot_empty_the_fund(
     if by_vote:
         ballot = street.vote(build_treasurer_effect(ids["Cyd"]))
         street.say(ballot, "yes", "no", "yes", "no", "yes", "yes")
-        tell(world, street.duty, 900, "teller.certify")
+        run_tellers(world, street.duty, 900, "teller.certify")
     else:
         motion = decide(world, [ADA, CYD, EVE, FAY], build_treasurer_effect(ids["Cyd"]))
-    deceive(world, tricks, motion, old)
+    attempt_rollback(world, tricks, motion, old)
     for _ in range(epochs):
         world.epoch()
     street.sleep()
@@ -88,15 +88,15 @@ def test_replaced_treasurer_and_an_accomplice_cannot_empty_the_fund(
     street.sleep()
     assert world.council.book.keepers() == {ids["Cyd"]}
     assert not world.council.book.balances("EUR")
-    alike(world)
+    assert_converges(world)
 
 
-@at_most(40)
+@limit_examples(40)
 @given(st.integers(3, 9), st.data())
 def test_no_one_is_removed_with_too_few_assents(people: int, data: st.DataObject) -> None:
     """A group that tries to remove all others needs two thirds of all members, including those it would remove."""
     names = ("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", "Hal", "Ida")[: people - 1]
-    world, members = founded(*names, **RULES)
+    world, members = found_with_members(*names, **RULES)
     supporters = data.draw(st.integers(1, people - 1))
     needed = min(-(-2 * people // 3), people - 1)
     for who in members[supporters:]:

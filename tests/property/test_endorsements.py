@@ -12,11 +12,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from protocol.council.charter import parse_charter
-from tests.endorsing_federations import Assembly, assembly, hamlet
+from tests.endorsing_federations import TieredWorld, found_commune, found_federation
 from tests.federations import VALLEY
-from tests.operation_delivery import deliver, meet, portrait
+from tests.operation_delivery import build_replica, comparable_state, deliver
 from tests.random_councils import pick
-from tests.strategies import at_most, orders
+from tests.strategies import limit_examples, orders
 
 Act = tuple[int, int, int, int]
 HALF = ["more_than", 1, 2]
@@ -24,14 +24,16 @@ LOW = {"admission": ["at_least", 1, 2], "adoption": ["at_least", 1, 2], "charter
 """Thresholds of a federation's charter that its four founders can reach without any commune."""
 
 
-class Land:
+class FederationScenario:
     """A federation of three communes with 3, 3 and 8 people.
 
     Each method is one random action. Its arguments `who`, `what` and `how` are numbers that select a variant.
     """
 
     def __init__(self) -> None:
-        self.top: Assembly = assembly(hamlet("mill"), hamlet("barn"), hamlet("weir", 8), thresholds=LOW)
+        self.top: TieredWorld = found_federation(
+            found_commune("mill"), found_commune("barn"), found_commune("weir", 8), thresholds=LOW
+        )
         self.texts: list[bytes] = []
         self.subjects: list[bytes] = []
         self.ballots: list[bytes] = []
@@ -90,20 +92,20 @@ class Land:
             self.top.count(pick(running, what))
 
 
-ACTS: tuple[Callable[[Land, int, int, int], None], ...] = (
-    Land.adopt,
-    Land.ask,
-    Land.answer,
-    Land.answer,
-    Land.answer,
-    Land.count,
-    Land.change,
-    Land.amend,
+ACTS: tuple[Callable[[FederationScenario, int, int, int], None], ...] = (
+    FederationScenario.adopt,
+    FederationScenario.ask,
+    FederationScenario.answer,
+    FederationScenario.answer,
+    FederationScenario.answer,
+    FederationScenario.count,
+    FederationScenario.change,
+    FederationScenario.amend,
 )
 
 
-def play_actions(acts: list[Act]) -> Land:
-    land = Land()
+def play_actions(acts: list[Act]) -> FederationScenario:
+    land = FederationScenario()
     for act, *numbers in acts:
         ACTS[act % len(ACTS)](land, *numbers)
     return land
@@ -118,7 +120,7 @@ lands = _acts.map(
 )
 
 
-def find_endorsers(land: Land, ballot: bytes) -> set[bytes]:
+def find_endorsers(land: FederationScenario, ballot: bytes) -> set[bytes]:
     """Return the seats of the communes that endorsed the text in this ballot, according to their own logs."""
     return {
         seat
@@ -130,24 +132,24 @@ def find_endorsers(land: Land, ballot: bytes) -> set[bytes]:
 
 
 @pytest.mark.long
-@at_most(20)
+@limit_examples(20)
 @given(lands, orders)
-def test_in_any_order_nodes_agree_on_the_texts_in_force(land: Land, order: Random) -> None:
+def test_in_any_order_nodes_agree_on_the_texts_in_force(land: FederationScenario, order: Random) -> None:
     council, said = land.top.world.council, land.top.world.said
-    expected = portrait(council)
+    expected = comparable_state(council)
     shuffled = said[1:] + order.sample(said, len(said) // 3)
     order.shuffle(shuffled)
-    other = meet(said[0])
+    other = build_replica(said[0])
     deliver(other, shuffled)
-    assert portrait(other) == expected
+    assert comparable_state(other) == expected
     assert other.head.referred == council.head.referred
     assert other.charter == council.charter
 
 
 @pytest.mark.long
-@at_most(20)
+@limit_examples(20)
 @given(lands)
-def test_nothing_is_in_force_without_its_endorsements(land: Land) -> None:
+def test_nothing_is_in_force_without_its_endorsements(land: FederationScenario) -> None:
     council = land.top.world.council
     bound: dict[bytes, bytes] = {}
     for number, link in enumerate(council.branch.links):

@@ -9,12 +9,12 @@ from hypothesis import strategies as st
 
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
-from tests.attacks.councils import again, founded, leave, membership, revoke
+from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.attacks.test_roll import enrol
-from tests.councils_v3 import Street, cashier
+from tests.councils_v3 import V3World, cashier_effect
 from tests.small_councils import Person
-from tests.strategies import at_most
-from tests.vectors.council_histories import cast_in, decide, tell
+from tests.strategies import limit_examples
+from tests.vectors.council_histories import cast_in_ballot, decide, run_tellers
 
 PARENT = bytes([7]) * 32
 ROADS = {"committee": "Roads"}
@@ -29,14 +29,14 @@ They write no motions, since others can agree to those until the tellers have si
 """
 
 
-class Lane:
+class TimingScenario:
     """A council of six people, of whom two have two devices, with a committee, a proposal, and a request to join.
 
     rules: the version of its rules.
     """
 
     def __init__(self, rules: str) -> None:
-        self.world, self.people = founded("Ben", "Cyd", "Dov", "Eve", "Fay", rules=[rules])
+        self.world, self.people = found_with_members("Ben", "Cyd", "Dov", "Eve", "Fay", rules=[rules])
         self.nobody_comes = rules == "folkmoot/4"
         """Whether no one joins or returns: under these rules, an epoch between that and the next decision matters."""
         self.ids = {person.name: membership(self.world, person) for person in self.people}
@@ -135,7 +135,7 @@ RULES = pytest.mark.parametrize("rules", ["folkmoot/3", "folkmoot/4"])
 def compute_final_state(
     rules: str, actions: list[tuple[str, int, int, bool]], awake: Callable[[bool], bool]
 ) -> dict[str, Any]:
-    lane = Lane(rules)
+    lane = TimingScenario(rules)
     for act, who, what, cut in actions:
         lane.do(act, who, what)
         if awake(cut):
@@ -154,7 +154,7 @@ REMOVED: Final = [
 
 
 @RULES
-@at_most(40)
+@limit_examples(40)
 @example(night=REMOVED)
 @given(night=NIGHTS)
 def test_one_epoch_or_many_lead_to_the_same_state(rules: str, night: list[tuple[str, int, int, bool]]) -> None:
@@ -165,7 +165,7 @@ def test_one_epoch_or_many_lead_to_the_same_state(rules: str, night: list[tuple[
 
 @pytest.mark.long
 @RULES
-@at_most(40)
+@limit_examples(40)
 @given(night=NIGHTS, cuts=st.lists(st.integers(0, 99), max_size=6))
 def test_epochs_on_parts_of_the_operations_lead_to_the_same_state(
     rules: str, night: list[tuple[str, int, int, bool]], cuts: list[int]
@@ -175,11 +175,11 @@ def test_epochs_on_parts_of_the_operations_lead_to_the_same_state(
     night: what people do.
     cuts: how much of the log, in percent, the teller has received each time.
     """
-    lane = Lane(rules)
+    lane = TimingScenario(rules)
     begin = len(lane.world.said)
     for act, who, what, _ in night:
         lane.do(act, who, what)
-    slow = again(lane.world)
+    slow = copy_council(lane.world)
     said = [envelope.operation.id for envelope in lane.world.said[begin:]]
     for cut in sorted(cuts):
         sign_epoch(lane, slow, (said[cut * len(said) // 100],) if said else ())
@@ -190,7 +190,7 @@ def test_epochs_on_parts_of_the_operations_lead_to_the_same_state(
     assert lane.state(slow) == lane.state()
 
 
-def sign_epoch(lane: Lane, council: Council, basis: tuple[bytes, ...]) -> bool:
+def sign_epoch(lane: TimingScenario, council: Council, basis: tuple[bytes, ...]) -> bool:
     """Let the teller sign an epoch on the operations `basis` if anything changed; return whether it did."""
     rows = [council.dag.rows[one] for one in basis]
     if not rows or max(council.dag.epoch[row] for row in rows) < council.head.number:
@@ -212,13 +212,13 @@ def play_votes(rules: str, actions: list[tuple[str, int, int, bool]], *, awake: 
 
     awake: whether the teller signs the changes after each action, and not only when a vote ends.
     """
-    street = Street(rules=[rules])
+    street = V3World(rules=[rules])
     world, people = street.world, street.people
     decide(world, people, {"kind": "form", **ROADS, "remit": "r", "members": [street.ids["Ben"], street.ids["Cyd"]]})
     world.epoch()
     text = world.proposal(people[1])
     effects: list[tuple[dict[str, Any], tuple[bytes, ...]]] = [
-        *((cashier(street, *names), ()) for names in (["Ben"], ["Cyd"], [])),
+        *((cashier_effect(street, *names), ()) for names in (["Ben"], ["Cyd"], [])),
         *(({"kind": "reform", **ROADS, "remit": remit}, ()) for remit in ("up to 100", "up to 9000")),
         ({"kind": "dissolve", **ROADS}, ()),
         ({"kind": "adopt", "proposal": text, "version": text}, (text,)),
@@ -237,16 +237,16 @@ def play_votes(rules: str, actions: list[tuple[str, int, int, bool]], *, awake: 
             ballot = list(ballots)[what % len(ballots)]
             if who not in ballots[ballot]:
                 ballots[ballot].add(who)
-                cast_in(world, ballot, people[who], "yes" if yes else "no")
+                cast_in_ballot(world, ballot, people[who], "yes" if yes else "no")
         elif act == "withdraw" and who == 1:
             world.say(people[1], "proposal.withdraw", {"proposal": text}, (text,))
         elif act == "end" and ballots:
-            tell(world, street.duty, 900)
+            run_tellers(world, street.duty, 900)
             ballots.clear()
         while awake and world.epoch():
             pass
     if ballots:
-        tell(world, street.duty, 900)
+        run_tellers(world, street.duty, 900)
     while world.epoch():
         pass
     head = world.council.head
@@ -256,7 +256,7 @@ def play_votes(rules: str, actions: list[tuple[str, int, int, bool]], *, awake: 
 
 @pytest.mark.long
 @RULES
-@at_most(40)
+@limit_examples(40)
 @given(night=VOTES)
 def test_one_epoch_or_many_lead_to_the_same_result_of_votes(
     rules: str, night: list[tuple[str, int, int, bool]]
@@ -270,14 +270,17 @@ ASSENTS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 4), st.booleans()
 @given(ASSENTS)
 def test_the_latest_majority_decision_applies(night: list[tuple[int, int, bool]]) -> None:
     """There are four motions about one office. Agreement to one of them no longer counts once another has been decided."""
-    street = Street()
+    street = V3World()
     wishes = ["Ben", "Cyd", "Dov", "Eve"]
     motions: dict[int, bytes] = {}
     yes: dict[int, set[int]] = {}
     holder = ""
     for wish, who, awake in night:
         if wish not in motions:
-            motions[wish], yes[wish] = street.world.move(street.people[who], cashier(street, wishes[wish])), set()
+            motions[wish], yes[wish] = (
+                street.world.move(street.people[who], cashier_effect(street, wishes[wish])),
+                set(),
+            )
         else:
             street.world.assent(street.people[who], motions[wish])
         yes[wish].add(who)

@@ -56,7 +56,7 @@ def _decode_support(number: int, count: int) -> Support:
     return tuple((project, points) for project, points in digits if points or project % 2)
 
 
-def worth(rule: EqualShares, election: BudgetElection, project: int, points: Weight) -> Fraction:
+def utility(rule: EqualShares, election: BudgetElection, project: int, points: Weight) -> Fraction:
     if rule is equal_shares_points:
         return Fraction(points)
     value = election.projects[project].cost if rule is equal_shares_cost else 1
@@ -76,7 +76,7 @@ def count_naively(rule: EqualShares, election: BudgetElection) -> set[frozenset[
         offers: dict[int, Fraction] = {}
         for project in range(len(election.projects)):
             if project not in bought:
-                gains = [w * worth(rule, election, project, points.get(project, 0)) for w, points in voters]
+                gains = [w * utility(rule, election, project, points.get(project, 0)) for w, points in voters]
                 rho = compute_price(Fraction(election.projects[project].cost), gains, purses)
                 if rho is not None:
                     offers[project] = rho
@@ -85,7 +85,7 @@ def count_naively(rule: EqualShares, election: BudgetElection) -> set[frozenset[
             continue
         for project, rho in offers.items():
             if rho == min(offers.values()):
-                gains = [w * worth(rule, election, project, points.get(project, 0)) for w, points in voters]
+                gains = [w * utility(rule, election, project, points.get(project, 0)) for w, points in voters]
                 left = tuple(purse - min(purse, rho * gain) for purse, gain in zip(purses, gains, strict=True))
                 state = (bought | {project}, left)
                 if state not in seen:

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from node.features.ideas.order import compute_resistance, count_exclusive_likes, order_ideas, weigh_objections
 from protocol.ids import Membership
-from tests.property.idea_groups import Marks, answer
+from tests.property.idea_groups import Marks, random_answers
 from tests.strategies import orders
 
 WORDS = ("yes", "if need be", "no")
@@ -99,7 +99,7 @@ def test_exactly_a_fifth_can_be_left_out() -> None:
 @given(st.integers(0, 1 << 20))
 def test_one_more_like_never_increases_resistance(seed: int) -> None:
     order = Random(seed)
-    marks = answer(12, 9, order)
+    marks = random_answers(12, 9, order)
     idea, count = order.choice(sorted(marks)), len(get_respondents(marks))
     liked = {**marks[idea], Membership(b"friend"): "yes"}
     assert compute_resistance(liked, count) <= compute_resistance(marks[idea], count)
@@ -109,7 +109,7 @@ def test_one_more_like_never_increases_resistance(seed: int) -> None:
 def test_few_friends_never_put_an_idea_first_that_no_one_else_has_seen(seed: int, ideas: int) -> None:
     """Eight of forty like only their own idea, and reject all others."""
     order = Random(seed)
-    marks = {idea: dict(said) for idea, said in answer(40, ideas, order).items()}
+    marks = {idea: dict(said) for idea, said in random_answers(40, ideas, order).items()}
     friends = order.sample(PEOPLE, 8)
     for said in marks.values():
         said |= dict.fromkeys(friends, "no")
@@ -122,7 +122,7 @@ def test_rejecting_everything_else_rarely_puts_a_known_idea_first() -> None:
     """Eight of forty push the middle one of twelve ideas. If each "no" counted twice, they would succeed in most groups."""
     pushed = []
     for seed in range(40):
-        marks = {idea: dict(said) for idea, said in answer(40, 12, Random(seed)).items()}
+        marks = {idea: dict(said) for idea, said in random_answers(40, 12, Random(seed)).items()}
         ranked = [idea for ids in order_ideas(marks, get_respondents(marks)) for idea in ids]
         ranked.sort(key=lambda idea: compute_resistance(marks[idea], len(get_respondents(marks))))
         friends = Random(seed).sample(PEOPLE, 8)

@@ -11,22 +11,22 @@ from node.features.ideas.queries import list_questions
 from node.features.ideas.schemas import IdeaQuestionAnswer
 from protocol.council.council import Council
 from protocol.ids import parse_operation_id
-from tests.attacks.councils import founded, leave, membership
-from tests.life.commune import Shelf
-from tests.operation_delivery import deliver, meet, portrait
+from tests.attacks.councils import found_with_members, leave, membership
+from tests.life.commune import MemoryService
+from tests.operation_delivery import build_replica, comparable_state, deliver
 from tests.small_councils import World
-from tests.strategies import at_most, orders
+from tests.strategies import limit_examples, orders
 
 _ACTS = (*["idea"] * 4, *["merge"] * 3, *["mark"] * 5, "erase", "erase", "hide", "ask", "end", "leave")
 _number = st.integers(0, 30)
 acts = st.lists(st.tuples(st.sampled_from(_ACTS), _number, _number, _number), min_size=4, max_size=30)
 
 
-class House:
+class IdeasScenario:
     """Four people who answer questions with ideas, while some of them have not received the latest operations."""
 
     def __init__(self) -> None:
-        self.world, self.people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+        self.world, self.people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
         self.ids = [membership(self.world, one) for one in self.people]
         self.heads = [tuple(self.world.council.heads())]
         self.asked = [self.world.say(self.people[0], "topic.ask", {"title": 0, "until": 10**13}, texts=("Noise?",))]
@@ -75,23 +75,23 @@ class House:
 
 def list_shown_questions(council: Council, world: World) -> list[IdeaQuestionAnswer]:
     """Return the idea questions as a node with this council shows them to one of its members."""
-    shelf = Shelf(SimpleNamespace(council=council, said=world.said, clock=world.clock))
+    shelf = MemoryService(SimpleNamespace(council=council, said=world.said, clock=world.clock))
     reader = min(council.head.members, default=council.id)
     return list_questions(shelf, council, reader, world.clock)
 
 
-@at_most(40)
+@limit_examples(40)
 @given(acts, orders)
 def test_any_order_of_arrival_gives_the_same_page(some: list[tuple[str, int, int, int]], order: Random) -> None:
-    house = House()
+    house = IdeasScenario()
     for act in some:
         house.act(*act)
     world = house.world
-    node, envelopes = meet(world.said[0]), list(world.said[1:])
+    node, envelopes = build_replica(world.said[0]), list(world.said[1:])
     order.shuffle(envelopes)
     deliver(node, envelopes)
     shown = list_shown_questions(world.council, world)
-    assert portrait(node) == portrait(world.council)
+    assert comparable_state(node) == comparable_state(world.council)
     assert msgspec.json.encode(list_shown_questions(node, world)) == msgspec.json.encode(shown)
     for question in shown:
         for idea in question.ideas:

@@ -10,12 +10,12 @@ from hypothesis import given
 from protocol.errors import Refusal
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.epoch_link import EpochLink
-from tests.federations import Parts, begun, epochs_of, roll_shown
-from tests.random_councils import Village
+from tests.federations import Parts, epochs_of, new_light_client, roll_summary
+from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
 
-def list_all_epochs(village: Village) -> list[Parts]:
+def list_all_epochs(village: RandomCouncil) -> list[Parts]:
     """Return every epoch (signed state) ever written in a random council, including false ones and copies."""
     return [
         (parts[0], parts[1])
@@ -26,9 +26,9 @@ def list_all_epochs(village: Village) -> list[Parts]:
     ]
 
 
-def deliver_epochs(chain: EpochChain, village: Village, parts: list[Parts], order: Random) -> None:
+def deliver_epochs(chain: EpochChain, village: RandomCouncil, parts: list[Parts], order: Random) -> None:
     """Deliver the epochs `parts` to a light client in random orders, until it accepts no more of them."""
-    rolls = [roll_shown(village.sites[0], number) for number in range(len(village.sites[0].branch.links))]
+    rolls = [roll_summary(village.sites[0], number) for number in range(len(village.sites[0].branch.links))]
     moving = True
     while moving:
         order.shuffle(parts)
@@ -50,10 +50,10 @@ def flip_bit(parts: Parts, order: Random) -> Parts:
 
 
 @given(villages, orders)
-def test_client_follows_the_true_chain_despite_reordering_and_forgeries(village: Village, order: Random) -> None:
+def test_client_follows_the_true_chain_despite_reordering_and_forgeries(village: RandomCouncil, order: Random) -> None:
     council = village.sites[0]
     true = epochs_of(council, village.pool.values())
-    chain = begun(village.founding)
+    chain = new_light_client(village.founding)
     forged = [flip_bit(one, order) for one in true]
     deliver_epochs(chain, village, [*true, *forged], order)
     assert [(link.number, link.digest) for link in chain.links] == [
@@ -66,14 +66,14 @@ def test_client_follows_the_true_chain_despite_reordering_and_forgeries(village:
 
 
 @given(villages, orders)
-def test_later_rival_epochs_are_shown_and_change_nothing(village: Village, order: Random) -> None:
+def test_later_rival_epochs_are_shown_and_change_nothing(village: RandomCouncil, order: Random) -> None:
     council = village.sites[0]
-    chain = begun(village.founding)
+    chain = new_light_client(village.founding)
     deliver_epochs(chain, village, epochs_of(council, village.pool.values()), order)
     links = list(chain.links)
     for record, signatures in list_all_epochs(village):
         for number in range(len(links)):
-            answer = chain.take(record, signatures, roll_shown(council, number), decided=True)
+            answer = chain.take(record, signatures, roll_summary(council, number), decided=True)
             if isinstance(answer, EpochLink):
                 # A lie signed by a quorum can continue the true chain, for a client that receives nothing else.
                 chain.links.pop()
@@ -84,6 +84,6 @@ def test_later_rival_epochs_are_shown_and_change_nothing(village: Village, order
         assert rival.link.previous == links[rival.link.number - 1].digest
         again = EpochChain(links[: rival.link.number])
         assert not isinstance(
-            again.take(rival.record, rival.signatures, roll_shown(council, rival.link.number - 1), decided=True),
+            again.take(rival.record, rival.signatures, roll_summary(council, rival.link.number - 1), decided=True),
             Refusal,
         )

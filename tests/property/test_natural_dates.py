@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from node.errors import Refused
 from node.parsing.natural_dates import LANGUAGES, parse_time, parse_worded_duration
 from tests.strategies import letters
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 # Local times have no zone.
 # ruff: noqa: DTZ001
@@ -81,7 +81,7 @@ def test_any_text_is_parsed_or_refused(now: datetime, text: str) -> None:
         assert parse_time(text, now).tzinfo is None
 
 
-@holds_for(
+@for_each_row(
     ("text", "meant"),
     [
         ("8pm", "2026-12-20 20:00"),
@@ -125,7 +125,7 @@ def test_dates_typed_on_a_sunday_are_understood(text: str, meant: str) -> None:
     assert parse_time(text, SUNDAY) == datetime.fromisoformat(meant)
 
 
-@holds_for(
+@for_each_row(
     "text",
     [
         "",

@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 from protocol.council.council import Council
 from protocol.council.household.order_shares import OrderShares
 from protocol.council.household.orders import Order
-from tests.attacks.councils import founded
-from tests.operation_delivery import deliver, meet
+from tests.attacks.councils import found_with_members
+from tests.operation_delivery import build_replica, deliver
 from tests.small_councils import World
-from tests.strategies import at_most, orders
+from tests.strategies import limit_examples, orders
 
 ARTICLES = [["Flour", "kg", 2749, 25, 0], ["Oil", "l", 900, 1, 4]]
 _number = st.integers(0, 30)
@@ -26,7 +26,7 @@ acts = st.lists(
 
 def play_actions(actions: list[tuple[str, int, int, int]]) -> World:
     """Return a council in which Ada, Ben and Cyd have carried out these actions, some on an outdated log."""
-    world, people = founded("Ben", "Cyd")
+    world, people = found_with_members("Ben", "Cyd")
     opened = [world.say(people[0], "order.open", _build_terms(0), texts=("Flour",))]
     heads, requests = [tuple(world.council.heads())], list[bytes]()
     for action, who, which, lag in actions:
@@ -61,11 +61,11 @@ def snapshot_orders(council: Council) -> list[tuple[Order, OrderShares]]:
     return [(order, order.parts()) for order in council.orders.all()]
 
 
-@at_most(40)
+@limit_examples(40)
 @given(acts, orders)
 def test_nodes_agree_on_shares_in_any_order_of_arrival(some: list[tuple[str, int, int, int]], order: Random) -> None:
     world = play_actions(some)
-    expected, node, told = snapshot_orders(world.council), meet(world.said[0]), list(world.said[1:])
+    expected, node, told = snapshot_orders(world.council), build_replica(world.said[0]), list(world.said[1:])
     order.shuffle(told)
     deliver(node, told)
     assert snapshot_orders(node) == expected

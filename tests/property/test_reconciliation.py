@@ -43,7 +43,9 @@ def sides(draw: st.DrawFn) -> tuple[list[Pair], list[Pair]]:
     return held[0], held[1]
 
 
-def exchange(initiator: Reconciliation, responder: Reconciliation) -> tuple[list[bytes], set[bytes], set[bytes]]:
+def run_reconciliation(
+    initiator: Reconciliation, responder: Reconciliation
+) -> tuple[list[bytes], set[bytes], set[bytes]]:
     """Run the comparison of two logs to its end.
 
     Return all messages, the ids that only the initiator has, and those that only the responder has.
@@ -70,7 +72,7 @@ def test_an_exchange_finds_exactly_the_difference(
     held: tuple[list[Pair], list[Pair]], limit: int, other_limit: int
 ) -> None:
     ours, theirs = ({id for _, id in part} for part in held)
-    messages, have, need = exchange(
+    messages, have, need = run_reconciliation(
         Reconciliation(SortedItems(held[0]), True, limit), Reconciliation(SortedItems(held[1]), False, other_limit)
     )
     assert have == ours - theirs
@@ -162,7 +164,9 @@ def test_messages_do_not_depend_on_the_order_of_insertion(
         transcripts = []
         for mine in (grown, at_once):
             first, second = (mine, other) if initiator else (other, mine)
-            transcripts.append(exchange(Reconciliation(first, True, limit), Reconciliation(second, False, limit)))
+            transcripts.append(
+                run_reconciliation(Reconciliation(first, True, limit), Reconciliation(second, False, limit))
+            )
         assert transcripts[0] == transcripts[1]
 
 
@@ -211,7 +215,9 @@ def altered(draw: st.DrawFn, message: bytes) -> bytes:
 def test_whatever_a_peer_sends_is_answered_within_bounds_or_refused(
     held: tuple[list[Pair], list[Pair]], limit: int, initiator: bool, data: st.DataObject
 ) -> None:
-    messages, _, _ = exchange(Reconciliation(SortedItems(held[0]), True), Reconciliation(SortedItems(held[1]), False))
+    messages, _, _ = run_reconciliation(
+        Reconciliation(SortedItems(held[0]), True), Reconciliation(SortedItems(held[1]), False)
+    )
     message = data.draw(altered(data.draw(st.sampled_from(messages))) | st.binary(max_size=200).map(b"a".__add__))
     items = SortedItems(held[1])
     result = try_receive(Reconciliation(items, initiator, limit), message)

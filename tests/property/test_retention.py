@@ -6,20 +6,20 @@ from hypothesis import given
 
 from protocol.council.council import Council
 from protocol.log.operation import Envelope
-from tests.operation_delivery import closure, meet, portrait
-from tests.random_councils import Village
+from tests.operation_delivery import build_replica, closure, comparable_state
+from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
 
-def apply_retention(village: Village, envelopes: list[Envelope]) -> tuple[Council, list[Envelope]]:
+def apply_retention(village: RandomCouncil, envelopes: list[Envelope]) -> tuple[Council, list[Envelope]]:
     """Return the council that results from these operations, and those of them that its log keeps."""
-    council = meet(village.founding, envelopes)
+    council = build_replica(village.founding, envelopes)
     dag = council.dag
     kept = [e for e in envelopes if e.operation.id in council and dag.is_kept(dag.rows[e.operation.id])]
     return council, kept
 
 
-def pick_subset(village: Village, order: Random) -> list[Envelope]:
+def pick_subset(village: RandomCouncil, order: Random) -> list[Envelope]:
     """Return some of the random council's operations and everything that they build on, in random order."""
     pool = list(village.pool.values())
     tips = order.sample(pool, order.randint(1, len(pool)))
@@ -33,18 +33,18 @@ def union(a: list[Envelope], b: list[Envelope]) -> list[Envelope]:
 
 
 @given(villages, orders)
-def test_merging_kept_logs_keeps_the_same_operations(village: Village, order: Random) -> None:
+def test_merging_kept_logs_keeps_the_same_operations(village: RandomCouncil, order: Random) -> None:
     a, b = pick_subset(village, order), pick_subset(village, order)
     whole, kept = apply_retention(village, union(a, b))
     parts, kept_of_kept = apply_retention(
         village, union(apply_retention(village, a)[1], apply_retention(village, b)[1])
     )
     assert {e.operation.id for e in kept} == {e.operation.id for e in kept_of_kept}
-    assert portrait(parts) == portrait(whole)
+    assert comparable_state(parts) == comparable_state(whole)
 
 
 @given(villages, orders)
-def test_an_operation_is_kept_if_an_author_with_standing_refers_to_it(village: Village, order: Random) -> None:
+def test_an_operation_is_kept_if_an_author_with_standing_refers_to_it(village: RandomCouncil, order: Random) -> None:
     """The test computes from the finished council, in the simplest way, which operations must be kept."""
     envelopes = pick_subset(village, order)
     council, kept = apply_retention(village, envelopes)

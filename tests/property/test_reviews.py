@@ -6,16 +6,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.operation_delivery import deliver, meet, portrait
-from tests.reviewed_federations import SPAN, Checked
-from tests.strategies import at_most, orders
+from tests.operation_delivery import build_replica, comparable_state, deliver
+from tests.reviewed_federations import SPAN, ReviewedFederation
+from tests.strategies import limit_examples, orders
 
 Delay = tuple[str, int]
 """An action with which the reviewing coalition delays a text, and the number of the reason that it gives."""
 _delays = st.tuples(st.sampled_from(["ask", "stay", "instruct", "wait"]), st.integers(0, 5))
 
 
-def _delay_text(valley: Checked, version: bytes, action: Delay) -> None:
+def _delay_text(valley: ReviewedFederation, version: bytes, action: Delay) -> None:
     """Let the reviewing coalition carry out an action that may delay the federation's text `version`."""
     kind, number = action
     if kind == "instruct":
@@ -30,10 +30,10 @@ def _delay_text(valley: Checked, version: bytes, action: Delay) -> None:
 
 
 @pytest.mark.long
-@at_most(12)
+@limit_examples(12)
 @given(st.lists(st.lists(_delays, max_size=4), min_size=5, max_size=5), orders)
 def test_text_takes_effect_after_at_most_two_readings_and_two_answers(whims: list[list[Delay]], order: Random) -> None:
-    valley = Checked()
+    valley = ReviewedFederation()
     proposal, version = valley.top.adopt()
     moves = {"endorse": 0, "answer": 0}
     for round in whims:
@@ -56,7 +56,7 @@ def test_text_takes_effect_after_at_most_two_readings_and_two_answers(whims: lis
     council, said = valley.top.world.council, valley.top.world.said
     shuffled = said[1:]
     order.shuffle(shuffled)
-    other = meet(said[0])
+    other = build_replica(said[0])
     deliver(other, shuffled)
-    assert portrait(other) == portrait(council)
+    assert comparable_state(other) == comparable_state(council)
     assert (other.head.stayed, other.head.answered) == (council.head.stayed, council.head.answered)

@@ -20,7 +20,7 @@ from protocol.council.household.rota_fairness import (
     divide_shifts,
 )
 from protocol.council.household.rota_schedule import OpenShift, assign_shifts
-from tests.strategies import at_most
+from tests.strategies import limit_examples
 
 _before = st.tuples(*[st.integers(-90, 90)] * (ALL_KINDS_INDEX + 1))
 doers = st.lists(st.builds(RotaWorker, st.integers(1, 5), _before), min_size=1, max_size=3)
@@ -105,7 +105,7 @@ def test_working_times_differ_by_at_most_one_shift_of_each_kind(people: int, tas
     assert max(every) - min(every) <= sum(longest)
 
 
-@at_most(60)
+@limit_examples(60)
 @given(st.integers(2, 9), st.integers(1, 3), st.integers(7, 40), st.randoms(use_true_random=False))
 def test_no_one_has_a_task_twice_a_day_and_everyone_gets_their_share(
     people: int, each: int, days: int, order: Random

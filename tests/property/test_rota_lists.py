@@ -8,10 +8,10 @@ from hypothesis import strategies as st
 
 from protocol.council.council import Council
 from protocol.council.household.rota_lists import list_active_shift_lists, list_shifts
-from tests.attacks.councils import founded, leave, membership
-from tests.operation_delivery import deliver, meet, portrait
+from tests.attacks.councils import found_with_members, leave, membership
+from tests.operation_delivery import build_replica, comparable_state, deliver
 from tests.small_councils import World
-from tests.strategies import at_most, orders
+from tests.strategies import limit_examples, orders
 
 _number = st.integers(0, 30)
 acts = st.lists(
@@ -23,11 +23,11 @@ acts = st.lists(
 )
 
 
-class House:
+class RotaScenario:
     """Four members with an adopted rota. Some write without having received the latest operations."""
 
     def __init__(self) -> None:
-        self.world, self.people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+        self.world, self.people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
         self.ids = [membership(self.world, one) for one in self.people]
         self.heads = [tuple(self.world.council.heads())]
         self.lists: list[bytes] = []
@@ -91,7 +91,7 @@ def snapshot_rota(council: Council) -> dict[str, Any]:
     """Return everything about a council's rota that must be equal on all nodes."""
     rota = council.rota
     return {
-        **portrait(council),
+        **comparable_state(council),
         "tasks": rota.tasks(),
         "sorts": [rota.sort_of(task) for task in ("Cooking", "Bins")],
         "wishes": rota.wishes(),
@@ -102,20 +102,20 @@ def snapshot_rota(council: Council) -> dict[str, Any]:
 
 
 def play_actions(actions: list[tuple[str, int, int, int]]) -> World:
-    house = House()
+    house = RotaScenario()
     for action in actions:
         house.act(*action)
     return house.world
 
 
-@at_most(40)
+@limit_examples(40)
 @given(acts, orders)
 def test_nodes_agree_on_the_rota_in_any_order_of_arrival(some: list[tuple[str, int, int, int]], order: Random) -> None:
     world = play_actions(some)
     expected = snapshot_rota(world.council)
     assert expected["shifts"]
     nodes, deliveries = (
-        [meet(world.said[0]) for _ in range(2)],
+        [build_replica(world.said[0]) for _ in range(2)],
         [list(world.said[1:]), order.sample(world.said[1:], len(world.said) // 2)],
     )
     for node, envelopes in zip(nodes, deliveries, strict=True):

@@ -13,14 +13,14 @@ from protocol.council.council import Council
 from protocol.ids import Membership
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.epoch_link import EpochLink
-from tests.federations import begun
-from tests.operation_delivery import deliver, meet, portrait
-from tests.random_federations import ACTS, Valley, happen
-from tests.strategies import at_most, orders
+from tests.federations import new_light_client
+from tests.operation_delivery import build_replica, comparable_state, deliver
+from tests.random_federations import ACTS, RandomFederation, run_steps
+from tests.strategies import limit_examples, orders
 
 _number = st.integers(0, 255)
 acts = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _number), max_size=12)
-valleys = acts.map(lambda some: happen([(0, 0, 0, 0), (0, 1, 0, 0), (2, 0, 1, 0), (3, 0, 0, 0), *some]))
+valleys = acts.map(lambda some: run_steps([(0, 0, 0, 0), (0, 1, 0, 0), (2, 0, 1, 0), (3, 0, 0, 0), *some]))
 """Random federations of which the commune called mill is a member at the beginning."""
 
 
@@ -28,7 +28,7 @@ def snapshot_seats(council: Council) -> dict[str, object]:
     """Return the part of a federation's state, with its member councils, that must be equal on all nodes."""
     book = council.fold.seats
     return {
-        **portrait(council),
+        **comparable_state(council),
         "carried": {id: book.carried[id] for id in sorted(book.carried)},
         "rivals": {seat: book.rivals(seat) for seat in sorted({one.seat for one in book.carried.values()})},
         "carriers": [
@@ -37,26 +37,28 @@ def snapshot_seats(council: Council) -> dict[str, object]:
     }
 
 
-@at_most(40)
+@limit_examples(40)
 @given(valleys, orders)
-def test_in_any_order_nodes_agree_on_the_seats(valley: Valley, order: Random) -> None:
+def test_in_any_order_nodes_agree_on_the_seats(valley: RandomFederation, order: Random) -> None:
     founding, pool = valley.parent.said[0], list(valley.pool.values())
     expected = snapshot_seats(valley.parent.council)
     for _ in range(2):
         shuffled = pool + order.sample(pool, len(pool) // 3)
         order.shuffle(shuffled)
-        other = meet(founding)
+        other = build_replica(founding)
         deliver(other, shuffled)
         assert snapshot_seats(other) == expected
 
 
 @pytest.mark.long
-@at_most(40)
+@limit_examples(40)
 @given(valleys)
-def test_every_seat_has_an_epoch_chain_back_to_its_founding(valley: Valley) -> None:
+def test_every_seat_has_an_epoch_chain_back_to_its_founding(valley: RandomFederation) -> None:
     """For each member council, the federation's log contains its signed states back to its founding."""
     council = valley.parent.council
-    chains: dict[bytes, EpochChain] = {child.council.id: begun(child.said[0]) for child, _ in valley.children}
+    chains: dict[bytes, EpochChain] = {
+        child.council.id: new_light_client(child.said[0]) for child, _ in valley.children
+    }
     for seat, link in council.head.seats.items():
         assert council.id in link.parents
         member = council.head.members[Membership(seat)]

@@ -5,23 +5,23 @@ from random import Random
 from hypothesis import given
 
 from node.councils.state_cache import pack_state, unpack_state
-from tests.operation_delivery import deliver, meet, portrait
-from tests.property.test_batch_insert import columns
-from tests.random_councils import Village
+from tests.operation_delivery import build_replica, comparable_state, deliver
+from tests.property.test_batch_insert import stored_columns
+from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
 
 @given(villages, orders)
-def test_a_restored_state_continues_like_an_uninterrupted_one(village: Village, order: Random) -> None:
+def test_a_restored_state_continues_like_an_uninterrupted_one(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())
     order.shuffle(pool)
     first = order.randrange(len(pool) + 1)
-    council = meet(village.founding, pool[:first])
+    council = build_replica(village.founding, pool[:first])
     again, rows = unpack_state(pack_state(council, range(first)))
     assert list(rows) == list(range(first))
-    assert columns(again) == columns(council)
+    assert stored_columns(again) == stored_columns(council)
     # Operations that were waiting are not in the cache; they are delivered once more, as after a start.
     deliver(again, pool)
     deliver(council, pool)
-    assert portrait(again) == portrait(council)
-    assert columns(again) == columns(council)
+    assert comparable_state(again) == comparable_state(council)
+    assert stored_columns(again) == stored_columns(council)

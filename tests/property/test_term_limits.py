@@ -10,15 +10,15 @@ from hypothesis import strategies as st
 from protocol.council.epoch.record import LapsedEffect
 from protocol.council.federation.mandates import give_mandate, recall_delegate
 from protocol.council.operations.seats import Mandated, Recall
-from tests.federations import commune, delegate
+from tests.federations import found_test_commune, make_delegate
 from tests.small_councils import seed
-from tests.strategies import at_most
+from tests.strategies import limit_examples
 
 PARENT = seed("a parent")
 TERMS = 2
 LIMITS = {"term": 1000, "terms": TERMS, "notice": 0, "petition": ["at_least", 1, 3]}
-CHILD, PEOPLE = commune("mill", mandates=LIMITS)
-DELEGATES = [delegate(who, CHILD.council.id, PARENT) for who in PEOPLE]
+CHILD, PEOPLE = found_test_commune("mill", mandates=LIMITS)
+DELEGATES = [make_delegate(who, CHILD.council.id, PARENT) for who in PEOPLE]
 
 steps = st.lists(
     st.one_of(
@@ -31,7 +31,7 @@ who is recalled.
 """
 
 
-@at_most(80)
+@limit_examples(80)
 @given(steps)
 def test_only_people_within_the_term_limit_represent_a_council(happened: list[list[int] | int]) -> None:
     state = replace(CHILD.council.head, parents=frozenset({PARENT}))

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from protocol.errors import Malformed, Refusal
 from protocol.light_client.trace import VerifiedTrace, read_trace, verify_trace
-from tests.traced_decisions import Floor, Tower
+from tests.traced_decisions import ChainLevel, CouncilChain
 
 
 @cache
@@ -17,7 +17,7 @@ def build_trace() -> bytes:
 
     A trace is the chain of votes that connects a decision with one person's vote.
     """
-    tower = Tower(Floor("roof", 4), Floor("ground"))
+    tower = CouncilChain(ChainLevel("roof", 4), ChainLevel("ground"))
     return tower.trace(tower.decide()[0]).encode()
 
 

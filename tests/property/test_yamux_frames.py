@@ -26,7 +26,7 @@ class FakeConnection:
         return self.left.pop(0)
 
 
-class Streams:
+class StreamRecorder:
     """Records the data that arrived for each stream of a connection."""
 
     def __init__(self) -> None:
@@ -58,7 +58,7 @@ def test_everything_arrives_in_order_for_any_messages(frames: list[tuple[int, by
         for frame in frames
     )
     places = sorted({0, len(sent), *(cut for cut in cuts if cut < len(sent))})
-    streams = Streams()
+    streams = StreamRecorder()
     heads: list[bytes] = []
 
     async def read() -> None:
@@ -77,7 +77,7 @@ def test_data_frames_with_flags_are_returned_to_the_caller() -> None:
     last = build_header(TYPE_DATA, FLAG_FIN, 1, 3)
 
     async def read() -> tuple[bytes, bytes, bytes]:
-        reading = FrameReader(FakeConnection([last + b"en", b"d" + build_header(TYPE_PING, 1, 0, 1)]), Streams())
+        reading = FrameReader(FakeConnection([last + b"en", b"d" + build_header(TYPE_PING, 1, 0, 1)]), StreamRecorder())
         return await reading.read(12), await reading.read_body(3), await reading.read(12)
 
     assert trio.run(read) == (last, b"end", build_header(TYPE_PING, 1, 0, 1))
@@ -87,6 +87,6 @@ def test_a_frame_beyond_the_window_is_returned_without_waiting() -> None:
     giant = build_header(TYPE_DATA, 0, 1, MAX_WINDOW + 1)
 
     async def read() -> bytes:
-        return await FrameReader(FakeConnection([giant]), Streams()).read(12)
+        return await FrameReader(FakeConnection([giant]), StreamRecorder()).read(12)
 
     assert trio.run(read) == giant

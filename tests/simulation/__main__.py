@@ -8,7 +8,7 @@ import json
 import sys
 from time import perf_counter
 
-from .simulation import Broken, Setting, Simulation
+from .simulation import InvariantViolation, Simulation, SimulationConfig
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -20,13 +20,13 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--minutes", type=int, help="for how long people write, in simulated minutes")
     parser.add_argument("--json", action="store_true", help="print one JSON object for each seed")
     options = parser.parse_args(arguments)
-    setting = Setting.of(options.nodes, options.minutes)
+    setting = SimulationConfig.of(options.nodes, options.minutes)
     exit_code = 0
     for seed in range(options.first, options.first + options.seeds):
         started = perf_counter()
         try:
             report = Simulation(setting, seed).run()
-        except Broken as broken:
+        except InvariantViolation as broken:
             print(broken, file=sys.stderr)
             exit_code = 1
             continue

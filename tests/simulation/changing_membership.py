@@ -1,6 +1,6 @@
 """Simulate evenings under `folkmoot/4` in which people vote, join, leave and change keys while tellers sleep or lie.
 
-`evening(seed)` runs one. It raises `Broken` if the computers end in different states, or if a ballot's voters or
+`simulate_evening(seed)` runs one. It raises `InvariantViolation` if the computers end in different states, or if a ballot's voters or
 counted votes differ from those in a simple reference model of who was a member at the time.
 """
 
@@ -14,15 +14,15 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
 from protocol.keys import LEAVE_DOMAIN, sign
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers
-from tests.councils_v4 import RULES, asks_again, recounted
-from tests.operation_delivery import meet
+from tests.councils_v4 import RULES, assert_verifiable, make_rejoin_request
+from tests.operation_delivery import build_replica
 from tests.small_councils import Person, Teller
 
-from .simulation import Broken
+from .simulation import InvariantViolation
 
-__all__ = ["evening"]
+__all__ = ["simulate_evening"]
 
 _ACTS: Final = ("ask", *["vote"] * 7, "leave", "back", "join", "remove", "rekey", "sleep", "lie")
 _NAMES: Final = ("Ben", "Cyd", "Dov", "Eve", "Fay")
@@ -62,7 +62,7 @@ class _Evening:
         self.f = chance.choice((0, 1))
         halls = tuple(Teller(f"hall {number}") for number in range(4 if self.f else 1))
         durations = {**RULES["durations"], "extension": 3_600}
-        self.world, people = founded(*_NAMES, halls=halls, **{**RULES, "durations": durations})
+        self.world, people = found_with_members(*_NAMES, halls=halls, **{**RULES, "durations": durations})
         self.invitation = self.world.invite(people[0], 50)
         self.net = Computers(self.world, "ada")
         self.all = {person.name: _Resident(person) for person in people}
@@ -137,7 +137,9 @@ class _Evening:
             self.all[name].moves.append((self.net.now, False))
 
     def _admit(self, resident: _Resident) -> bool:
-        envelope = asks_again(self.world.council.id, self.invitation, resident.person, resident.phone, self.net.now)
+        envelope = make_rejoin_request(
+            self.world.council.id, self.invitation, resident.person, resident.phone, self.net.now
+        )
         request = self.net.enter("ada", envelope)
         admitted = self.agree({"kind": "admit", "request": request}, request)
         resident.moves += [(self.net.now, True)] if admitted else []
@@ -216,7 +218,7 @@ class _Evening:
         state = self.council.box.ballots[ballot]
         if not state.certified:
             if not state.refused():
-                raise Broken("a vote has no result, and was not declined")
+                raise InvariantViolation("a vote has no result, and was not declined")
             return
         record = read_decision(state.certified[max(state.certified)].record)
         instance = state.instances[record["instance"]]
@@ -224,13 +226,13 @@ class _Evening:
         names = {Person(name, number).key: name for name in self.all for number in range(9)}
         voter_names = {who: names[(state.whole.get(who) or member).person] for who, member in roll.items()}
         if sorted(voter_names.values()) != sorted(eligible) or record["people"] != len(eligible):
-            raise Broken(f"it asked {sorted(voter_names.values())}, and not {sorted(eligible)}")
+            raise InvariantViolation(f"it asked {sorted(voter_names.values())}, and not {sorted(eligible)}")
         counted = {
             voter_names[Membership(cast.voter)]: cast.choice for cast in state.counted(instance, record["value"])
         }
         voted = {name: choice for name, choice in self.votes[ballot].items() if name in eligible}
         if counted != voted:
-            raise Broken(f"it counted {counted}, and not {voted}")
+            raise InvariantViolation(f"it counted {counted}, and not {voted}")
 
     def end(self) -> None:
         for computer in self.net.all.values():
@@ -239,23 +241,23 @@ class _Evening:
         self.net.run(_THREE_DAYS)
         self.net.sync()
         if len({computer.council.digest() for computer in self.net.all.values()}) > 1:
-            raise Broken("computers differ")
+            raise InvariantViolation("computers differ")
         log = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
         others = log[1:]
         self.chance.shuffle(others)
-        replica = meet(log[0], others)
+        replica = build_replica(log[0], others)
         for ballot, state in self.council.box.ballots.items():
             if [proof.record for proof in replica.box.ballots[ballot].certified.values()] != [
                 proof.record for proof in state.certified.values()
             ]:
-                raise Broken("who heard it in another order has another result")
+                raise InvariantViolation("who heard it in another order has another result")
             if state.certified:
-                recounted(self.council, log, ballot)
+                assert_verifiable(self.council, log, ballot)
         if replica.digest() != self.council.digest():
-            raise Broken("who heard it in another order has another council")
+            raise InvariantViolation("who heard it in another order has another council")
 
 
-def evening(seed: int, acts: int = 25) -> int:
+def simulate_evening(seed: int, acts: int = 25) -> int:
     """Simulate one evening of a council with this many actions; return the number of votes that reached a result."""
     simulation = _Evening(seed)
     for _ in range(acts):

@@ -2,10 +2,10 @@
 
 from protocol.log.operation import Envelope, decode_envelope
 
-__all__ = ["Reader"]
+__all__ = ["EnvelopeCache"]
 
 
-class Reader:
+class EnvelopeCache:
     """Decodes each operation with its attachments once, however many simulated nodes read it."""
 
     def __init__(self) -> None:

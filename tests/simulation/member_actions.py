@@ -24,53 +24,53 @@ from tests.small_councils import Person, Teller, attachment
 from .node import Ticket
 
 if TYPE_CHECKING:
-    from .people import People, Villager, Voice
+    from .people import Actor, People, SimulatedPerson
 
-__all__ = ["ACTS", "Act", "comment", "rekey", "remove"]
+__all__ = ["ACTS", "Act", "move_rekey", "move_removal", "write_comment"]
 
-Act = Callable[["People", "Voice"], None]
+Act = Callable[["People", "Actor"], None]
 
 
 # --- discussion -------------------------------------------------------------------------------
 
 
-def _pick_recent_operation(people: "People", voice: "Voice") -> bytes:
+def _pick_recent_operation(people: "People", voice: "Actor") -> bytes:
     """Return the id of a recent operation in the log of the member who acts."""
     dag = voice.council.dag
     kept = [id for id in dag.ids[-60:] if id in dag and dag.is_kept(dag.rows[id])]
     return people.chance.choice(kept or voice.council.heads())
 
 
-def comment(people: "People", voice: "Voice") -> None:
+def write_comment(people: "People", voice: "Actor") -> None:
     on = _pick_recent_operation(people, voice)
     people.say(voice, "comment.write", {"on": on, "text": 0}, (on,), (attachment(f"words {people.acts}"),))
 
 
-def _open(people: "People", voice: "Voice") -> None:
+def _open(people: "People", voice: "Actor") -> None:
     contents = (attachment(f"title {people.acts}"), attachment("text " * people.chance.randrange(1, 80)))
     people.say(voice, "proposal.open", {"title": 0, "text": 1}, (), contents)
 
 
-def _amend_proposal(people: "People", voice: "Voice") -> None:
+def _amend_proposal(people: "People", voice: "Actor") -> None:
     version = _pick_version(people, voice)
     if version is not None:
         body = {"proposal": voice.council.talk.proposal_of[version], "replaces": version, "text": 0}
         people.say(voice, "proposal.amend", body, (version,), (attachment(f"better {people.acts}"),))
 
 
-def _pick_version(people: "People", voice: "Voice") -> bytes | None:
+def _pick_version(people: "People", voice: "Actor") -> bytes | None:
     versions = sorted(voice.council.talk.proposal_of)
     return people.chance.choice(versions) if versions else None
 
 
-def _withdraw_proposal(people: "People", voice: "Voice") -> None:
+def _withdraw_proposal(people: "People", voice: "Actor") -> None:
     own_ids = [p.id for _, p in sorted(voice.council.talk.proposals.items()) if p.author == voice.member.membership]
     if own_ids:
         proposal = people.chance.choice(own_ids)
         people.say(voice, "proposal.withdraw", {"proposal": proposal}, (proposal,))
 
 
-def _erase_own_comment(people: "People", voice: "Voice") -> None:
+def _erase_own_comment(people: "People", voice: "Actor") -> None:
     remarks = voice.council.talk.remarks
     own_ids = sorted(id for id, remark in remarks.items() if remark.author == voice.member.membership)
     if own_ids:
@@ -81,11 +81,11 @@ def _erase_own_comment(people: "People", voice: "Voice") -> None:
 # --- deciding ---------------------------------------------------------------------------------
 
 
-def _move(people: "People", voice: "Voice", effect: dict[str, Any], needs: tuple[bytes, ...] = ()) -> None:
+def _move(people: "People", voice: "Actor", effect: dict[str, Any], needs: tuple[bytes, ...] = ()) -> None:
     people.say(voice, "motion.move", {"effect": effect}, needs)
 
 
-def _move_and_gather_assents(people: "People", voice: "Voice", effect: dict[str, Any]) -> None:
+def _move_and_gather_assents(people: "People", voice: "Actor", effect: dict[str, Any]) -> None:
     """Write a motion that needs more than half of the council, and ask the others to agree to it.
 
     voice: the member who writes it. effect: the change that it proposes.
@@ -100,7 +100,7 @@ def _move_and_gather_assents(people: "People", voice: "Voice", effect: dict[str,
     people.say(voice, "motion.move", {"effect": effect}, then=moved)
 
 
-def _assent(people: "People", voice: "Voice") -> None:
+def _assent(people: "People", voice: "Actor") -> None:
     """Let a member agree to some of the pending motions, and write motions to admit those who have asked to join."""
     state, me = voice.council.pending(), voice.member.membership
     moved = {m.effect.request for m in state.motions.values() if isinstance(m.effect, Admit)}
@@ -115,7 +115,7 @@ def _assent(people: "People", voice: "Voice") -> None:
         people.say(voice, "motion.assent", {"motion": motion}, (motion,))
 
 
-def _withdraw_assent(people: "People", voice: "Voice") -> None:
+def _withdraw_assent(people: "People", voice: "Actor") -> None:
     me = voice.member.membership
     assents = sorted(
         a for m in voice.council.pending().motions.values() for a, (who, _) in m.assents.items() if who == me
@@ -125,7 +125,7 @@ def _withdraw_assent(people: "People", voice: "Voice") -> None:
         people.say(voice, "motion.withdraw", {"assent": assent}, (assent,))
 
 
-def _move_adoption(people: "People", voice: "Voice") -> None:
+def _move_adoption(people: "People", voice: "Actor") -> None:
     version = _pick_version(people, voice)
     if version is not None:
         proposal = voice.council.talk.proposal_of[version]
@@ -134,13 +134,13 @@ def _move_adoption(people: "People", voice: "Voice") -> None:
         _move(people, voice, effect | ({} if adopted is None else {"replaces": adopted.version}), (version,))
 
 
-def _move_erasure(people: "People", voice: "Voice") -> None:
+def _move_erasure(people: "People", voice: "Actor") -> None:
     version = _pick_version(people, voice)
     if version is not None:
         _move(people, voice, {"kind": "erase", "operation": version, "attachment": 0}, (version,))
 
 
-def someone(people: "People", voice: "Voice") -> "tuple[Villager, bytes] | None":
+def pick_other_member(people: "People", voice: "Actor") -> "tuple[SimulatedPerson, bytes] | None":
     """Return a random member other than the one who acts, and the id of her membership; None if there is no other.
 
     It is never the founder, who runs the tellers.
@@ -151,19 +151,19 @@ def someone(people: "People", voice: "Voice") -> "tuple[Villager, bytes] | None"
     return people.chance.choice(others) if others else None
 
 
-def remove(people: "People", voice: "Voice", whom: "tuple[Villager, bytes] | None" = None) -> None:
-    target = whom or someone(people, voice)
+def move_removal(people: "People", voice: "Actor", whom: "tuple[SimulatedPerson, bytes] | None" = None) -> None:
+    target = whom or pick_other_member(people, voice)
     if target is not None:
         _move_and_gather_assents(people, voice, {"kind": "remove", "membership": target[1]})
 
 
-def rekey(people: "People", voice: "Voice", whom: "tuple[Villager, bytes] | None" = None) -> None:
+def move_rekey(people: "People", voice: "Actor", whom: "tuple[SimulatedPerson, bytes] | None" = None) -> None:
     """Write a motion that gives new keys to a member who has lost hers.
 
     voice: the member who writes it.
     whom: the member who gets the keys; by default, a random one.
     """
-    target = whom or someone(people, voice)
+    target = whom or pick_other_member(people, voice)
     if target is None:
         return
     other, membership = target
@@ -175,14 +175,14 @@ def rekey(people: "People", voice: "Voice", whom: "tuple[Villager, bytes] | None
     _move_and_gather_assents(people, voice, effect)
 
 
-def _change_charter(people: "People", voice: "Voice") -> None:
+def _change_charter(people: "People", voice: "Actor") -> None:
     charter = {**voice.council.charter.data(), "purpose": f"purpose {people.acts}"}
     _move_and_gather_assents(
         people, voice, {"kind": "charter", "charter": charter, "replaces": voice.council.charter.digest()}
     )
 
 
-def _replace_tellers(people: "People", voice: "Voice") -> None:
+def _replace_tellers(people: "People", voice: "Actor") -> None:
     """Write a motion to replace the tellers, by one at another place or by three, of whom one may be absent.
 
     voice: the member who writes it.
@@ -201,11 +201,11 @@ def _replace_tellers(people: "People", voice: "Voice") -> None:
 # --- a member's own absence, devices and nodes ------------------------------------------------
 
 
-def _toggle_absence(people: "People", voice: "Voice") -> None:
+def _toggle_absence(people: "People", voice: "Actor") -> None:
     people.say(voice, "member.return" if voice.member.absent else "member.absent", {})
 
 
-def _enrol_device(people: "People", voice: "Voice") -> None:
+def _enrol_device(people: "People", voice: "Actor") -> None:
     who, member = voice.who, voice.member
     if member.person != who.person.key or len(member.devices) >= voice.council.charter.limits.devices:
         return
@@ -222,7 +222,7 @@ def _enrol_device(people: "People", voice: "Voice") -> None:
     people.say(voice, "device.enrol", body)
 
 
-def _revoke_device(people: "People", voice: "Voice") -> None:
+def _revoke_device(people: "People", voice: "Actor") -> None:
     member = voice.member
     if member.person != voice.who.person.key or len(member.devices) < 2:
         return
@@ -233,7 +233,7 @@ def _revoke_device(people: "People", voice: "Voice") -> None:
     people.say(voice, "device.revoke", {"membership": member.membership, "device": device, "grant": grant})
 
 
-def _add_second_node(people: "People", voice: "Voice") -> None:
+def _add_second_node(people: "People", voice: "Actor") -> None:
     """Add another node for the member who acts, which fetches the council from her first one and from the founder's."""
     who, simulation = voice.who, people.simulation
     if len(voice.member.nodes) >= 2 or who.home is simulation.hall:
@@ -253,13 +253,13 @@ def _add_second_node(people: "People", voice: "Voice") -> None:
     people.say(voice, "node.enrol", {"node": node, "possession": possession, "addresses": []}, then=listed)
 
 
-def _revoke_node(people: "People", voice: "Voice") -> None:
+def _revoke_node(people: "People", voice: "Actor") -> None:
     other_nodes = sorted(voice.member.nodes.keys() - {voice.who.home.key})
     if other_nodes and voice.who.home is not people.simulation.hall:
         people.say(voice, "node.revoke", {"node": people.chance.choice(other_nodes)})
 
 
-def _leave(people: "People", voice: "Voice") -> None:
+def _leave(people: "People", voice: "Actor") -> None:
     if voice.who is people.everybody[0] or voice.member.person != voice.who.person.key:
         return
     grant = sign(voice.who.person.seed, LEAVE_DOMAIN, leave_message(voice.council.id, voice.member.membership))
@@ -270,7 +270,7 @@ def _leave(people: "People", voice: "Voice") -> None:
 
 
 ACTS: Final[dict[Act, float]] = {
-    comment: 30,
+    write_comment: 30,
     _open: 6,
     _amend_proposal: 6,
     _withdraw_proposal: 1,
@@ -279,8 +279,8 @@ ACTS: Final[dict[Act, float]] = {
     _withdraw_assent: 2,
     _move_adoption: 4,
     _move_erasure: 0.5,
-    remove: 0.6,
-    rekey: 0.4,
+    move_removal: 0.6,
+    move_rekey: 0.4,
     _change_charter: 0.2,
     _replace_tellers: 0.3,
     _toggle_absence: 2,

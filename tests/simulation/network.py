@@ -8,11 +8,11 @@ from typing import Final
 
 from .virtual_time import Timeline
 
-__all__ = ["Network", "Weather"]
+__all__ = ["Network", "NetworkConditions"]
 
 
 @dataclass(frozen=True, slots=True)
-class Weather:
+class NetworkConditions:
     """The quality of the simulated connections. delay: the shortest and the longest delay of a message, in ms.
 
     loss: the share of messages that are lost if no one waits for an answer. breaks: the probability that a message
@@ -24,7 +24,7 @@ class Weather:
     breaks: float = 0.01
 
 
-CALM: Final = Weather((5, 50), 0.0, 0.0)
+CALM: Final = NetworkConditions((5, 50), 0.0, 0.0)
 
 
 @dataclass(slots=True)
@@ -33,7 +33,7 @@ class Network:
 
     timeline: Timeline
     chance: random.Random
-    weather: Weather
+    weather: NetworkConditions
     up: set[bytes] = field(default_factory=set)
     """The keys of the nodes that are running."""
     sides: dict[bytes, int] = field(default_factory=dict)

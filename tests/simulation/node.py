@@ -20,8 +20,8 @@ from protocol.log.operation import Content, Draft, Envelope
 from protocol.log.waiting_operations import WaitingQueue
 from tests.small_councils import Teller
 
-from .sync_exchange import Conversation
-from .sync_protocol import Report
+from .sync_exchange import SyncExchange
+from .sync_protocol import SyncReport
 
 if TYPE_CHECKING:
     from .simulation import Simulation
@@ -327,11 +327,11 @@ class Node:
             return
         if self.simulation.network.reaches(self.key, peer):
             self._asking.add(peer)
-            conversation = Conversation(self, self.simulation.nodes[peer])
+            conversation = SyncExchange(self, self.simulation.nodes[peer])
             self.simulation.conversations.append(conversation)
             conversation.go_on(())
 
-    def asked(self, peer: bytes, report: Report, broken: bool) -> None:
+    def asked(self, peer: bytes, report: SyncReport, broken: bool) -> None:
         """Handle the end of a conversation that this node started. broken: whether the connection broke."""
         self._asking.discard(peer)
         ticket = self.disk.ticket

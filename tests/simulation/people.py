@@ -11,17 +11,17 @@ from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
 from tests.small_councils import Person, seed
 
-from .member_actions import ACTS, Act, comment, rekey, remove
+from .member_actions import ACTS, Act, move_rekey, move_removal, write_comment
 from .node import Node, Ticket
 
 if TYPE_CHECKING:
     from .simulation import Simulation
 
-__all__ = ["People", "Villager", "Voice", "enrolled"]
+__all__ = ["Actor", "People", "SimulatedPerson", "is_enrolled"]
 
 
 @dataclass(slots=True)
-class Villager:
+class SimulatedPerson:
     """A simulated person and her node.
 
     number: how often she has received new keys.
@@ -39,16 +39,16 @@ class Villager:
         return Person(self.name, self.number)
 
 
-def enrolled(council: Council, device: bytes) -> bool:
+def is_enrolled(council: Council, device: bytes) -> bool:
     """Return whether a device belongs to a current member of the council."""
     return any(device in member.devices for member in council.head.members.values())
 
 
 @dataclass(frozen=True, slots=True)
-class Voice:
+class Actor:
     """A simulated person who can act now: her node lists her as a member, and she has a device with which she can sign."""
 
-    who: Villager
+    who: SimulatedPerson
     council: Council
     member: Member
     device: bytes
@@ -61,14 +61,14 @@ class People:
     def __init__(self, simulation: "Simulation") -> None:
         self.simulation = simulation
         self.chance = simulation.chance
-        self.everybody: list[Villager] = []
+        self.everybody: list[SimulatedPerson] = []
         self.devices: dict[bytes, bytes] = {}
         """Device key -> its seed."""
         self.invitations = 0
         self.acts = 0
         self.silent = False
 
-    def add(self, who: Villager) -> Villager:
+    def add(self, who: SimulatedPerson) -> SimulatedPerson:
         """Add a person to the simulation, and return her."""
         self.everybody.append(who)
         self.hold(who.person.device_seed())
@@ -80,7 +80,7 @@ class People:
         self.devices[key] = device
         return key
 
-    def voice(self, who: Villager) -> Voice | None:
+    def voice(self, who: SimulatedPerson) -> Actor | None:
         """Return an object with which someone can act as a member now, or None if she cannot."""
         council = who.home.council
         if council is None:
@@ -92,7 +92,7 @@ class People:
             if membership is not None:
                 member = council.head.members[membership]
                 held = sorted(member.devices & self.devices.keys())
-                return Voice(who, council, member, self.devices[self.chance.choice(held)]) if held else None
+                return Actor(who, council, member, self.devices[self.chance.choice(held)]) if held else None
         return None
 
     def act(self) -> None:
@@ -103,7 +103,7 @@ class People:
                 who.home.do(partial(self._act, who, action))
                 return
 
-    def _act(self, who: Villager, action: Act) -> None:
+    def _act(self, who: SimulatedPerson, action: Act) -> None:
         voice = self.voice(who)
         if voice is not None and not self.silent:
             action(self, voice)
@@ -124,13 +124,13 @@ class People:
         simulation.timeline.after(chance.uniform(120_000, 240_000), lambda: simulation.network.join(homes))
         for _ in range(3):
             simulation.timeline.after(
-                chance.uniform(1_000, 90_000), lambda: victim.home.do(lambda: self._act(victim, comment))
+                chance.uniform(1_000, 90_000), lambda: victim.home.do(lambda: self._act(victim, write_comment))
             )
-        (remove if chance.random() < 0.7 else rekey)(self, mover, (victim, persons[victim.person.key]))
+        (move_removal if chance.random() < 0.7 else move_rekey)(self, mover, (victim, persons[victim.person.key]))
         if chance.random() < 0.5:
             simulation.timeline.after(chance.uniform(120_000, 400_000), lambda: self.come_back(victim))
 
-    def agree(self, who: Villager, motion: bytes) -> None:
+    def agree(self, who: SimulatedPerson, motion: bytes) -> None:
         """Let someone agree to a motion, if her node has received it."""
 
         def agree() -> None:
@@ -142,7 +142,7 @@ class People:
 
     def say(
         self,
-        voice: Voice,
+        voice: Actor,
         kind: str,
         body: dict[str, Any],
         needs: tuple[bytes, ...] = (),
@@ -159,7 +159,7 @@ class People:
 
     def _say(
         self,
-        voice: Voice,
+        voice: Actor,
         kind: str,
         body: dict[str, Any],
         needs: tuple[bytes, ...],
@@ -167,7 +167,7 @@ class People:
         then: Callable[[bytes, Draft], None],
     ) -> None:
         simulation, home, council = self.simulation, voice.who.home, voice.council
-        if home.council is not council or not enrolled(council, derive_public_key(voice.device)):
+        if home.council is not council or not is_enrolled(council, derive_public_key(voice.device)):
             return  # the node has restarted since, or the device was revoked
         heads = council.draft(needs)
         if not isinstance(heads, Heads):
@@ -199,20 +199,20 @@ class People:
             return
         simulation.timeline.after(20_000, lambda: self.come(name, shared))  # in case this attempt fails
 
-        def invited(secret: bytes, invitation: bytes, draft: Draft, host: Voice) -> None:
+        def invited(secret: bytes, invitation: bytes, draft: Draft, host: Actor) -> None:
             if all(who.name != name for who in self.everybody):
                 home = simulation.hall if shared else simulation.add_node(name, Person(name).node)
-                who = self.add(Villager(name, home))
+                who = self.add(SimulatedPerson(name, home))
                 if not shared:
                     home.start()
                 self._ask(who, 0, secret, invitation, draft.depth, host)
 
         self._invite(invited)
 
-    def come_back(self, who: Villager) -> None:
+    def come_back(self, who: SimulatedPerson) -> None:
         """Let a former member ask to join again, with a new device, since no device can be registered twice."""
 
-        def invited(secret: bytes, invitation: bytes, draft: Draft, host: Voice) -> None:
+        def invited(secret: bytes, invitation: bytes, draft: Draft, host: Actor) -> None:
             if who.person.key not in host.council.head.persons() and who.home.up:
                 self.hold(who.person.device_seed(who.devices))
                 who.devices += 1
@@ -221,7 +221,7 @@ class People:
         if not self.silent:
             self._invite(invited)
 
-    def _invite(self, then: Callable[[bytes, bytes, Draft, Voice], None]) -> None:
+    def _invite(self, then: Callable[[bytes, bytes, Draft, Actor], None]) -> None:
         """Let a member create an invitation.
 
         then: is called with the secret in the invitation code, the id of the invitation, its draft, and the member who
@@ -237,7 +237,9 @@ class People:
         host = voices[0]
         self.say(host, "council.invite", body, then=lambda id, draft: then(secret, id, draft, host))
 
-    def _ask(self, who: Villager, device: int, secret: bytes, invitation: bytes, depth: int, host: Voice) -> None:
+    def _ask(
+        self, who: SimulatedPerson, device: int, secret: bytes, invitation: bytes, depth: int, host: Actor
+    ) -> None:
         """Let `who` ask to join the council, on her own node or on the founder's.
 
         device: the number of her device. secret: the one in her invitation code. invitation, depth: the id of the

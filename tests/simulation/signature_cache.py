@@ -6,11 +6,11 @@ from unittest.mock import patch
 
 from protocol import ed25519
 
-__all__ = ["checked_once"]
+__all__ = ["cache_signatures"]
 
 
 @contextmanager
-def checked_once() -> Iterator[None]:
+def cache_signatures() -> Iterator[None]:
     """Check each signature only once until the block ends, since libsodium's answer is the same for every node."""
     answers: dict[tuple[bytes, bytes], int] = {}
     check = ed25519._open

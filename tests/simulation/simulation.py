@@ -2,7 +2,7 @@
 
 All logic is the real code: operations and their signatures, the state computed from them, Negentropy, the messages
 between nodes, and the teller. Only the clock, the connections and the disks are simulated. `Simulation(setting,
-seed).run()` returns a `Report`, and raises `Broken` if a rule that must always hold is broken.
+seed).run()` returns a `Report`, and raises `InvariantViolation` if a rule that must always hold is broken.
 """
 
 import random
@@ -17,18 +17,18 @@ from protocol.council.operations.kinds import node_message
 from protocol.ids import OperationId, format_operation_id
 from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Envelope
-from tests.operation_delivery import portrait
+from tests.operation_delivery import comparable_state
 from tests.small_councils import Person, Teller, World
 
-from .envelope_cache import Reader
-from .network import CALM, Network, Weather
+from .envelope_cache import EnvelopeCache
+from .network import CALM, Network, NetworkConditions
 from .node import COMMIT, Node
-from .people import People, Villager, enrolled
-from .signature_cache import checked_once
-from .sync_exchange import Conversation
+from .people import People, SimulatedPerson, is_enrolled
+from .signature_cache import cache_signatures
+from .sync_exchange import SyncExchange
 from .virtual_time import Timeline
 
-__all__ = ["Broken", "Report", "Setting", "Simulation"]
+__all__ = ["InvariantViolation", "Report", "Simulation", "SimulationConfig"]
 
 MINUTE: Final = 60_000
 HALLS: Final = ("hall", "barn", "mill")
@@ -38,12 +38,12 @@ PATIENCE: Final = 60 * MINUTE
 """The longest time after the last fault until all nodes must be equal, in simulated ms."""
 
 
-class Broken(AssertionError):
+class InvariantViolation(AssertionError):
     """Raised if a simulation violates a rule that must always hold."""
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class SimulationConfig:
     """The size of a simulation and its faults.
 
     minutes: for how long people write. acts: how often someone tries to act in that time.
@@ -58,10 +58,10 @@ class Setting:
     expulsions: int = 3
     friends: int = 4
     """The number of other nodes to which a simulated node pushes new operations."""
-    weather: Weather = field(default_factory=Weather)
+    weather: NetworkConditions = field(default_factory=NetworkConditions)
 
     @classmethod
-    def of(cls, nodes: int, minutes: int | None = None) -> "Setting":
+    def of(cls, nodes: int, minutes: int | None = None) -> "SimulationConfig":
         """Return the usual faults for this many nodes. minutes: by default, as many as suit that number."""
         return cls(nodes, minutes or max(20, nodes // 5), nodes * 7, 4, nodes // 2, 2 + nodes // 40, 3 + nodes // 10)
 
@@ -116,15 +116,15 @@ class Report:
 class Simulation:
     """A simulation of one council on many nodes. sort: the class of these nodes, which tests replace to plant a fault."""
 
-    def __init__(self, setting: Setting, seed: int, sort: type[Node] = Node) -> None:
+    def __init__(self, setting: SimulationConfig, seed: int, sort: type[Node] = Node) -> None:
         self.setting, self.seed, self._node_class = setting, seed, sort
         self.chance = random.Random(seed)
         self.timeline = Timeline(1_790_000_000_000)
         self.network = Network(self.timeline, self.chance, setting.weather)
-        self.read = Reader()
+        self.read = EnvelopeCache()
         self.report = Report(seed)
         self.nodes: dict[bytes, Node] = {}
-        self.conversations: list[Conversation] = []
+        self.conversations: list[SyncExchange] = []
         self.acknowledged: dict[bytes, tuple[Node, bytes]] = {}
         """Operation that was written and saved -> the node that saved it, and the author's device."""
         self.undone: set[bytes] = set()
@@ -147,7 +147,7 @@ class Simulation:
         """Record an event that must not happen among honest nodes."""
         self.wrong.append(message)
 
-    def conversed(self, conversation: Conversation, broken: bool) -> None:
+    def conversed(self, conversation: SyncExchange, broken: bool) -> None:
         """Add a finished conversation between two nodes to the statistics. broken: whether the connection broke."""
         self.conversations.remove(conversation)
         self.report.conversations += 1
@@ -183,8 +183,8 @@ class Simulation:
     # --- running ----------------------------------------------------------------------------
 
     def run(self) -> Report:
-        """Run the whole simulation and check the rules that must always hold; raise `Broken` if one is broken."""
-        with checked_once():
+        """Run the whole simulation and check the rules that must always hold; raise `InvariantViolation` if one is broken."""
+        with cache_signatures():
             self._found_council()
             self._schedule_events()
             self.timeline.run(self.timeline.now + self.setting.minutes * MINUTE)
@@ -192,7 +192,7 @@ class Simulation:
             begin = self.timeline.now
             while not self._has_converged():
                 if self.timeline.now - begin > PATIENCE:
-                    raise Broken(f"seed {self.seed}: {self._describe_divergence()}")
+                    raise InvariantViolation(f"seed {self.seed}: {self._describe_divergence()}")
                 self.timeline.run(self.timeline.now + 1_000)
             self.report.together_after = (self.timeline.now - begin) / 1000
             self._check()
@@ -223,7 +223,7 @@ class Simulation:
             node.start()
         self.hall = self.nodes[Teller("hall").node]
         self.people = People(self)
-        self.people.add(Villager("hall", self.hall))
+        self.people.add(SimulatedPerson("hall", self.hall))
 
     def _schedule_events(self) -> None:
         """Schedule all events and faults of the simulation at random times."""
@@ -331,19 +331,19 @@ class Simulation:
     def _check(self) -> None:
         listed, newest = self._listed(), self._find_newest_council()
         faults = self.wrong[:5]
-        expected = portrait(newest)
+        expected = comparable_state(newest)
         fresh = Council.found(self.read(self.hall.envelopes[self.council])[1])
         assert isinstance(fresh, Council)
         for _, id in newest.items:
             fresh.insert(self.read(self.hall.envelopes[id])[1])
         for name, council in [("a fresh replica", fresh), *[(node.name, node.council) for node in listed]]:
             assert council is not None
-            actual = portrait(council)
+            actual = comparable_state(council)
             faults += [f"{name} differs in {key}" for key in expected if actual[key] != expected[key]]
         faults += self._find_lost_operations(newest)
         faults += self._find_leaks(newest)
         if faults:
-            raise Broken(f"seed {self.seed}: " + "\n".join(faults))
+            raise InvariantViolation(f"seed {self.seed}: " + "\n".join(faults))
 
     def _find_lost_operations(self, newest: Council) -> list[str]:
         """Return descriptions of operations that a node had acknowledged as saved, and that are missing in the end.
@@ -356,7 +356,7 @@ class Simulation:
         return [
             f"{format_operation_id(OperationId(operation))}, acknowledged by {node.name}, is lost"
             for operation, (node, author) in self.acknowledged.items()
-            if node.key in entitled and enrolled(newest, author) and operation not in newest
+            if node.key in entitled and is_enrolled(newest, author) and operation not in newest
             if operation in received or operation not in self.undone
         ]
 

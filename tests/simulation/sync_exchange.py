@@ -5,23 +5,23 @@ from typing import TYPE_CHECKING
 
 from node.p2p.sync_messages import Frame, Operations, decode_frame, encode_frame
 
-from .sync_protocol import Answering, Report, Save, asking
+from .sync_protocol import SaveStep, SyncReport, SyncResponder, initiate_sync
 
 if TYPE_CHECKING:
     from .node import Node
 
-__all__ = ["Conversation"]
+__all__ = ["SyncExchange"]
 
 
-class Conversation:
+class SyncExchange:
     """Passes questions and answers between two nodes until the first one has finished, or the connection breaks."""
 
     def __init__(self, asker: "Node", other: "Node") -> None:
         self.between = asker, other
-        self.report = Report()
+        self.report = SyncReport()
         self._network = asker.simulation.network
-        self._steps = asking(asker, other.key, self.report)
-        self._answering = Answering(other, asker.key)
+        self._steps = initiate_sync(asker, other.key, self.report)
+        self._answering = SyncResponder(other, asker.key)
         self._has_started = False
         self._has_ended = False
 
@@ -34,7 +34,7 @@ class Conversation:
             self.end(False)
             return
         self._has_started = True
-        if isinstance(step, Save):
+        if isinstance(step, SaveStep):
             asker.take(step.envelopes, other.key, lambda: self._deliver_frames(asker, self.go_on, ()))
         else:
             self._send_frames(step.frames, asker, other, self._answer)

@@ -30,7 +30,7 @@ from protocol.log.sorted_items import SortedItems, decode_item_key
 if TYPE_CHECKING:
     from .node import Node
 
-__all__ = ["Answering", "Ask", "Report", "Save", "asking"]
+__all__ = ["RequestStep", "SaveStep", "SyncReport", "SyncResponder", "initiate_sync"]
 
 _MAX_COMPARISON_BYTES: Final = 256 * 1024
 _MAX_EPOCHS: Final = 64
@@ -38,21 +38,21 @@ _CLOSED: Final = RefusalFrame("closed", "This node does not speak with you about
 
 
 @dataclass(frozen=True, slots=True)
-class Ask:
+class RequestStep:
     """A step of the simulated node that asks: send these frames, and wait for the answer."""
 
     frames: tuple[Frame, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Save:
+class SaveStep:
     """A step of the simulated node that asks: insert these encoded operations, and wait until they are on disk."""
 
     envelopes: tuple[bytes, ...]
 
 
 @dataclass(slots=True)
-class Report:
+class SyncReport:
     """What happened when two nodes compared their logs.
 
     rounds: how many messages that took. got, gave: the number of operations received and sent. complete: whether both
@@ -65,10 +65,10 @@ class Report:
     complete: bool = False
 
 
-Asking = Generator[Ask | Save, tuple[Frame, ...], None]
+Asking = Generator[RequestStep | SaveStep, tuple[Frame, ...], None]
 
 
-def hello(council: bytes, replica: Council | None) -> Hello:
+def build_hello(council: bytes, replica: Council | None) -> Hello:
     """Return the first message about a council to another node: its number of operations and its latest epochs.
 
     replica: this node's copy of the council, if it has one.
@@ -80,7 +80,7 @@ def hello(council: bytes, replica: Council | None) -> Hello:
     return Hello(council, len(replica), first, tuple([bytes(link.digest) for link in links[first:]]))
 
 
-def asking(node: "Node", peer: bytes, report: Report) -> Asking:
+def initiate_sync(node: "Node", peer: bytes, report: SyncReport) -> Asking:
     """Yield the steps in which a node compares its log with that of a peer, and fetches and sends what is missing."""
     theirs = yield from _greet(node, peer)
     if theirs is None:
@@ -99,14 +99,14 @@ def asking(node: "Node", peer: bytes, report: Report) -> Asking:
     report.complete = node.may(peer)
 
 
-def _greet(node: "Node", peer: bytes) -> Generator[Ask | Save, tuple[Frame, ...], Hello | None]:
+def _greet(node: "Node", peer: bytes) -> Generator[RequestStep | SaveStep, tuple[Frame, ...], Hello | None]:
     while node.may(peer):
-        answers = yield Ask((hello(node.id, node.council),))
+        answers = yield RequestStep((build_hello(node.id, node.council),))
         match answers:
             case (Hello() as theirs,):
                 return theirs
             case (EpochsRequest(after),):
-                yield Ask((*_split_into_batches(node, _list_operations_since(node, after)), EndOfOperations()))
+                yield RequestStep((*_split_into_batches(node, _list_operations_since(node, after)), EndOfOperations()))
             case _:
                 return None
     return None
@@ -131,15 +131,15 @@ def _list_operations_since(node: "Node", after: int) -> list[bytes]:
 
 
 def _compare(
-    node: "Node", peer: bytes, council: Council, report: Report
-) -> Generator[Ask | Save, tuple[Frame, ...], tuple[list[bytes], list[bytes]]]:
+    node: "Node", peer: bytes, council: Council, report: SyncReport
+) -> Generator[RequestStep | SaveStep, tuple[Frame, ...], tuple[list[bytes], list[bytes]]]:
     reconciliation = Reconciliation(council.items.snapshot(), True, _MAX_COMPARISON_BYTES, MAX_FRAME)
     message: bytes | None = reconciliation.initiate()
     have: dict[bytes, None] = {}
     need: dict[bytes, None] = {}
     while message is not None and node.may(peer):
         report.rounds += 1
-        answers = yield Ask((Comparison(message),))
+        answers = yield RequestStep((Comparison(message),))
         match answers:
             case (Comparison(answer),):
                 result = reconciliation.receive(answer)
@@ -151,22 +151,24 @@ def _compare(
     return list(have), list(need)
 
 
-def _fetch(node: "Node", peer: bytes, question: OperationsRequest | OperationRangeRequest, report: Report) -> Asking:
+def _fetch(
+    node: "Node", peer: bytes, question: OperationsRequest | OperationRangeRequest, report: SyncReport
+) -> Asking:
     if node.may(peer):
-        for frame in (yield Ask((question,))):
+        for frame in (yield RequestStep((question,))):
             if isinstance(frame, Operations):
                 report.got += len(frame.envelopes)
-                yield Save(frame.envelopes)
+                yield SaveStep(frame.envelopes)
 
 
-def _send_operations(node: "Node", peer: bytes, operations: list[bytes], report: Report) -> Asking:
-    for batch in _split_into_batches(node, sendable(node, operations)):
+def _send_operations(node: "Node", peer: bytes, operations: list[bytes], report: SyncReport) -> Asking:
+    for batch in _split_into_batches(node, sendable_operations(node, operations)):
         if node.may(peer):
             report.gave += len(batch.envelopes)
-            yield Ask((batch,))
+            yield RequestStep((batch,))
 
 
-def sendable(node: "Node", operations: list[bytes] | tuple[bytes, ...]) -> list[bytes]:
+def sendable_operations(node: "Node", operations: list[bytes] | tuple[bytes, ...]) -> list[bytes]:
     """Return those of these operations that the node's log keeps, in `(depth, id)` order."""
     if node.council is None:
         return []
@@ -190,7 +192,7 @@ def _split_into_batches(node: "Node", operations: list[bytes]) -> Iterator[Opera
         yield Operations(tuple(batch))
 
 
-class Answering:
+class SyncResponder:
     """The simulated node that answers when another one compares logs with it."""
 
     def __init__(self, node: "Node", peer: bytes) -> None:
@@ -209,7 +211,7 @@ class Answering:
                 council = node.council
                 items = SortedItems() if council is None else council.items.snapshot()
                 self._reconciliation = Reconciliation(items, False, _MAX_COMPARISON_BYTES, MAX_FRAME)
-                reply((hello(node.id, council),))
+                reply((build_hello(node.id, council),))
             case (Hello() as theirs,):
                 after = self._find_epoch_if_behind(theirs)
                 reply((_CLOSED if after is None else EpochsRequest(after),))
@@ -222,7 +224,7 @@ class Answering:
                 assert answer is not None
                 reply((Comparison(answer),))
             case (OperationsRequest(ids),):
-                reply((*_split_into_batches(node, sendable(node, ids)), EndOfOperations()))
+                reply((*_split_into_batches(node, sendable_operations(node, ids)), EndOfOperations()))
             case (OperationRangeRequest(depth, id),):
                 assert node.council is not None
                 bound = depth.to_bytes(8, "big") + id

@@ -9,14 +9,14 @@ from tests.repetitions import repetitions
 
 from .__main__ import main
 from .node import Node
-from .simulation import Broken, Setting, Simulation
+from .simulation import InvariantViolation, Simulation, SimulationConfig
 
-SMALL = Setting(nodes=12, acts=150, cuts=2, crashes=15, restores=1, expulsions=12)
+SMALL = SimulationConfig(nodes=12, acts=150, cuts=2, crashes=15, restores=1, expulsions=12)
 
 
 @pytest.mark.parametrize("seed", repetitions((1, 2), quick=0, long=1))
 def test_forty_nodes_converge_to_one_state(seed: int) -> None:
-    report = Simulation(Setting.of(40), seed).run()
+    report = Simulation(SimulationConfig.of(40), seed).run()
     # The network was bad enough for faults to appear.
     assert report.listed > 25
     assert report.operations > 200
@@ -33,7 +33,7 @@ def test_forty_nodes_converge_to_one_state(seed: int) -> None:
 
 @pytest.mark.long
 def test_same_seed_gives_same_report() -> None:
-    setting = Setting.of(8, 6)
+    setting = SimulationConfig.of(8, 6)
     first = Simulation(setting, 5).run()
     assert first == Simulation(setting, 5).run()
     assert first.digest != Simulation(setting, 6).run().digest
@@ -98,5 +98,5 @@ def test_a_planted_fault_is_found(kind: type[Node], found: str) -> None:
         for seed in range(1, 9):
             Simulation(SMALL, seed, kind).run()
 
-    with pytest.raises(Broken, match=found):
+    with pytest.raises(InvariantViolation, match=found):
         play()

@@ -14,10 +14,10 @@ import tempfile
 import time
 from pathlib import Path
 
-from tests.node_processes import Broken
+from tests.node_processes import InvariantError
 
-from .network_links import namespaces_work, proxies, spaces
-from .soak import NODES, Report, Soak, clocks_can_differ
+from .network_links import can_use_namespaces, create_namespaces, create_proxies
+from .soak import NODES, Report, Soak, can_fake_clocks
 
 
 def main() -> int:
@@ -36,7 +36,7 @@ def main() -> int:
     parser.add_argument("--json", action="store_true", help="print the result as JSON")
     options = parser.parse_args()
     logging.basicConfig(level=logging.WARNING)
-    network = proxies if options.proxies or not namespaces_work() else spaces
+    network = create_proxies if options.proxies or not can_use_namespaces() else create_namespaces
 
     def show_progress(report: Report) -> None:
         if sys.stderr.isatty():
@@ -48,10 +48,10 @@ def main() -> int:
     resource.setrlimit(resource.RLIMIT_CORE, (hard_limit, hard_limit))
     folder = options.keep or Path(tempfile.mkdtemp(prefix="moot-soak-"))
     with network(NODES) as places:
-        soak = Soak(places, folder, options.seed, clocks=clocks_can_differ())
+        soak = Soak(places, folder, options.seed, clocks=can_fake_clocks())
         try:
             soak.run(options.minutes, options.kills, options.patience, show_progress)
-        except Broken as broken:
+        except InvariantError as broken:
             print(f"\nseed {options.seed}: {broken}\nThe homes are kept in {folder}.", file=sys.stderr)
             return 1
         if sys.stderr.isatty():

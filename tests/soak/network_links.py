@@ -23,7 +23,7 @@ from typing import Protocol, TypeVar
 
 from node.demo.village import free_ports
 
-__all__ = ["Places", "namespaces_work", "proxies", "spaces"]
+__all__ = ["SimulatedNetwork", "can_use_namespaces", "create_namespaces", "create_proxies"]
 
 T = TypeVar("T")
 _NEW_NET = 0x40000000  # CLONE_NEWNET
@@ -32,7 +32,7 @@ _TUN_FLAGS = 0x1001  # IFF_TUN | IFF_NO_PI
 _DEVICE_NAME = "line"
 
 
-class Places(Protocol):
+class SimulatedNetwork(Protocol):
     """Several simulated places, numbered from 0, each with a node of its own, and the connections between them."""
 
     sort: str
@@ -56,12 +56,12 @@ class Places(Protocol):
         """Change the delays and losses of the connections at random."""
 
 
-def namespaces_work() -> bool:
+def can_use_namespaces() -> bool:
     """Whether this machine allows network namespaces with connections between them."""
     if os.geteuid() or not shutil.which("ip"):
         return False
     try:
-        with spaces(1):
+        with create_namespaces(1):
             return True
     except (OSError, subprocess.CalledProcessError):
         return False
@@ -190,7 +190,7 @@ def _open_tun_device() -> int:
 
 
 @contextmanager
-def spaces(count: int) -> Iterator[Places]:
+def create_namespaces(count: int) -> Iterator[SimulatedNetwork]:
     """Create network namespaces with connections between them; remove them at the end of the block."""
     network = _Namespaces(count)
     try:
@@ -314,7 +314,7 @@ class _Proxies:
 
 
 @contextmanager
-def proxies(count: int) -> Iterator[Places]:
+def create_proxies(count: int) -> Iterator[SimulatedNetwork]:
     """Create places on loopback, with a proxy for each direction between two of them."""
     network = _Proxies(count)
     network.begin()

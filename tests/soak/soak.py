@@ -17,12 +17,12 @@ from node.councils.council_service import CouncilService
 from node.home.config import load_config
 from node.storage.store import Store
 from protocol.ids import format_node_key, format_operation_id
-from tests.network.councils import HALL, everything, keys_of
-from tests.node_processes import Broken, NodeProcess
+from tests.network.councils import HALL, all_envelopes, keys_of
+from tests.node_processes import InvariantError, NodeProcess
 from tests.small_councils import Person, Teller, World
-from tests.soak.network_links import Places
+from tests.soak.network_links import SimulatedNetwork
 
-__all__ = ["Broken", "Report", "Soak"]
+__all__ = ["InvariantError", "Report", "Soak"]
 
 NODES = 7
 _PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eva", "Fay")]
@@ -77,7 +77,7 @@ class Soak:
     determines everything that does not depend on the machine.
     """
 
-    def __init__(self, places: Places, folder: Path, seed: int, *, clocks: bool) -> None:
+    def __init__(self, places: SimulatedNetwork, folder: Path, seed: int, *, clocks: bool) -> None:
         self.report = Report(places.sort, clocks)
         self._places = places
         self._chance = random.Random(seed)
@@ -108,7 +108,7 @@ class Soak:
         patience: the seconds after each round within which all nodes must hold the same operations.
         tell: called with the results so far.
 
-        Raises `Broken` if an invariant is violated.
+        Raises `InvariantError` if an invariant is violated.
         """
         try:
             self._store_council()
@@ -134,7 +134,7 @@ class Soak:
     def _store_council(self) -> None:
         """Store the same council on the disk of every node of the soak test before any of them runs."""
         for node in self._nodes:
-            node.hold(everything(self._world))
+            node.hold(all_envelopes(self._world))
 
     def _run_round(self, *, long: bool) -> None:
         """Run one round: bad connections, perhaps a cut, writers at every node, killed nodes, and jumping clocks.
@@ -179,13 +179,15 @@ class Soak:
         self._check_alive(node)
         code = node.end(signal_number)
         if code != (0 if signal_number == signal.SIGTERM else -signal_number):
-            raise Broken(f"node {node.place} ended with {code} when it got {signal_number.name}.\n{node.words()}")
+            raise InvariantError(
+                f"node {node.place} ended with {code} when it got {signal_number.name}.\n{node.words()}"
+            )
 
     def _check_alive(self, *nodes: NodeProcess) -> None:
-        """Raise `Broken` if a node has ended by itself."""
+        """Raise `InvariantError` if a node has ended by itself."""
         died = [message for node in nodes if (message := node.died()) is not None]
         if died:
-            raise Broken("\n".join(died))
+            raise InvariantError("\n".join(died))
 
     def _cut(self) -> None:
         places = list(range(NODES))
@@ -234,7 +236,7 @@ class Soak:
             except (OSError, http.client.HTTPException) as error:
                 self._check_alive(*self._nodes)
                 logs = "\n".join(node.words() for node in self._nodes)
-                raise Broken(f"a node does not answer: {error}\n{logs}") from error
+                raise InvariantError(f"a node does not answer: {error}\n{logs}") from error
             elapsed = time.monotonic() - began
             if len({status["state_digest"] for status in statuses}) == 1 and all(
                 status["operations"] >= expected for status in statuses
@@ -242,7 +244,7 @@ class Soak:
                 break
             if elapsed > patience:
                 states = [(n, status["operations"], status["epoch"]) for n, status in enumerate(statuses)]
-                raise Broken(
+                raise InvariantError(
                     f"after {elapsed:.0f} s the nodes differ (node, operations, epoch): {states}; accepted: {expected}"
                 )
             timer.wait(0.1)
@@ -259,12 +261,12 @@ class Soak:
                 council = service.get_council(self._id)
                 missing = [id for id in self._acknowledged if id not in council]
                 if missing:
-                    raise Broken(f"{len(missing)} accepted operations are not on the disk of node {node.place}")
+                    raise InvariantError(f"{len(missing)} accepted operations are not on the disk of node {node.place}")
                 digests.add(council.digest())
         if len(digests) != 1:
-            raise Broken(f"the disks hold {len(digests)} different states")
+            raise InvariantError(f"the disks hold {len(digests)} different states")
 
 
-def clocks_can_differ() -> bool:
+def can_fake_clocks() -> bool:
     """Whether this machine can give a program its own clock, with the command `faketime`."""
     return shutil.which("faketime") is not None

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from .network_links import namespaces_work, proxies, spaces
-from .soak import NODES, Soak, clocks_can_differ
+from .network_links import can_use_namespaces, create_namespaces, create_proxies
+from .soak import NODES, Soak, can_fake_clocks
 
 PATIENCE = 240.0
 """The time, in seconds, after which a node that lacks operations is a fault.
@@ -19,9 +19,9 @@ PATIENCE = 240.0
 @pytest.mark.slow
 @pytest.mark.long
 def test_seven_nodes_on_bad_connections_lose_no_accepted_operation(tmp_path: Path) -> None:
-    network = spaces if namespaces_work() else proxies
+    network = create_namespaces if can_use_namespaces() else create_proxies
     with network(NODES) as places:
-        report = Soak(places, tmp_path, 1, clocks=clocks_can_differ()).run(1.0, 1, PATIENCE)
+        report = Soak(places, tmp_path, 1, clocks=can_fake_clocks()).run(1.0, 1, PATIENCE)
     logging.getLogger(__name__).info("%s", report.data())
     assert report.rounds
     assert report.kills

@@ -25,7 +25,7 @@ HEAVY = {"libp2p", "litestar", "hypercorn", "rich", "nacl", "trio", "msgspec", "
 """Modules that take long to load; `moot --help` and completion must not import them."""
 
 
-class Done(NamedTuple):
+class CommandResult(NamedTuple):
     code: int
     out: str
     err: str
@@ -46,7 +46,7 @@ def lines() -> Iterator[list[int]]:
         os.close(descriptor)
 
 
-def typed(lines: list[int], *text: str) -> str:
+def pipe_input(lines: list[int], *text: str) -> str:
     """Return a new file descriptor that yields each `text` as a line, and add it to `lines` to be closed later."""
     reader, writer = os.pipe()
     os.write(writer, "".join(f"{line}\n" for line in text).encode())
@@ -66,12 +66,12 @@ class Moot:
     def __init__(self, capsys: pytest.CaptureFixture[str]) -> None:
         self._capsys = capsys
 
-    def __call__(self, *args: str) -> Done:
+    def __call__(self, *args: str) -> CommandResult:
         with pytest.raises(SystemExit) as end:
             cli.main(args)
         shown = self._capsys.readouterr()
         assert end.value.code is None or isinstance(end.value.code, int)
-        return Done(end.value.code or 0, shown.out, shown.err)
+        return CommandResult(end.value.code or 0, shown.out, shown.err)
 
 
 def run_and_list_modules(*args: str, **environment: str) -> tuple[set[str], str]:
@@ -222,7 +222,7 @@ def test_a_refusal_is_one_sentence_and_ends_with_1(
         raise fault
 
     monkeypatch.setattr(Keystore, "names", refuse)
-    assert moot("key", "list") == Done(1, "", "moot: Say it to a person.\n")
+    assert moot("key", "list") == CommandResult(1, "", "moot: Say it to a person.\n")
 
 
 @pytest.mark.parametrize(
@@ -284,7 +284,7 @@ def test_command_works_with_closed_standard_streams(typed_in: str, code: int, sa
 
 
 def test_key_is_created_exported_and_recovered(moot: Moot, home: Path, lines: list[int]) -> None:
-    made = moot("key", "new", "ana", "--json", "--passphrase-fd", typed(lines, "two words"))
+    made = moot("key", "new", "ana", "--json", "--passphrase-fd", pipe_input(lines, "two words"))
     ana = json.loads(made.out)
     assert (made.code, made.err, list(ana)) == (0, "", ["name", "person", "device"])
     assert ana["person"].startswith("did:key:z6Mk")
@@ -294,28 +294,28 @@ def test_key_is_created_exported_and_recovered(moot: Moot, home: Path, lines: li
     assert json.loads(moot("key", "show", "--json").out) == ana
     assert moot("key", "show", "ana").out == f"ana: {ana['person']}\n"
 
-    pair = typed(lines, "two words", "three other words")
+    pair = pipe_input(lines, "two words", "three other words")
     changed = moot("key", "passphrase", "--passphrase-fd", pair, "--new-passphrase-fd", pair)
-    assert changed == Done(0, "ana's passphrase has been changed.\n", "")
-    refused = moot("key", "export", "--passphrase-fd", typed(lines, "two words"))
+    assert changed == CommandResult(0, "ana's passphrase has been changed.\n", "")
+    refused = moot("key", "export", "--passphrase-fd", pipe_input(lines, "two words"))
     assert (refused.code, refused.out) == (1, "")
     assert refused.err.startswith("moot: Wrong passphrase for ana. Try again, or ")
 
-    exported = moot("key", "export", "--json", "--passphrase-fd", typed(lines, "three other words"))
+    exported = moot("key", "export", "--json", "--passphrase-fd", pipe_input(lines, "three other words"))
     paper = json.loads(exported.out)
     assert list(paper) == ["name", "person", "words"]
-    shown = moot("key", "export", "--passphrase-fd", typed(lines, "three other words")).out.split()
+    shown = moot("key", "export", "--passphrase-fd", pipe_input(lines, "three other words")).out.split()
     assert [word for word in shown if not word.isdigit()] == paper["words"].split()
-    numbered = moot("key", "export", "--numbers", "--json", "--passphrase-fd", typed(lines, "three other words"))
+    numbered = moot("key", "export", "--numbers", "--json", "--passphrase-fd", pipe_input(lines, "three other words"))
     assert words_to_seed(json.loads(numbered.out)["words"]) == words_to_seed(paper["words"])
 
-    other = typed(lines, paper["words"], "new words")
+    other = pipe_input(lines, paper["words"], "new words")
     again = json.loads(moot("key", "import", "ana-laptop", "--json", "--words-fd", other, "--passphrase-fd", other).out)
     assert again["person"] == ana["person"]
     rows = moot(
-        "key", "export", "ana", "--language", "french", "--passphrase-fd", typed(lines, "three other words")
+        "key", "export", "ana", "--language", "french", "--passphrase-fd", pipe_input(lines, "three other words")
     ).out
-    other = typed(lines, *rows.splitlines(), "new words")
+    other = pipe_input(lines, *rows.splitlines(), "new words")
     moot("key", "import", "ana-rows", "--words-fd", other, "--passphrase-fd", other)
     assert json.loads(moot("key", "show", "ana-rows", "--json").out)["person"] == ana["person"]
     assert again["device"] != ana["device"]
@@ -325,10 +325,12 @@ def test_key_is_created_exported_and_recovered(moot: Moot, home: Path, lines: li
 def test_prompts_for_piped_words_are_printed_to_stderr(
     moot: Moot, monkeypatch: pytest.MonkeyPatch, lines: list[int]
 ) -> None:
-    moot("key", "new", "ana", "--passphrase-fd", typed(lines, "one"))
-    paper = json.loads(moot("key", "export", "--json", "--passphrase-fd", typed(lines, "one")).out)["words"].split()
+    moot("key", "new", "ana", "--passphrase-fd", pipe_input(lines, "one"))
+    paper = json.loads(moot("key", "export", "--json", "--passphrase-fd", pipe_input(lines, "one")).out)[
+        "words"
+    ].split()
     monkeypatch.setattr(sys, "stdin", io.StringIO(f"{' '.join(paper[:6])}\n{' '.join(paper[6:])}\n"))
-    back = moot("key", "import", "old", "--json", "--passphrase-fd", typed(lines, "two"))
+    back = moot("key", "import", "old", "--json", "--passphrase-fd", pipe_input(lines, "two"))
     assert json.loads(back.out)["name"] == "old"
     assert "Your 24 recovery words: " in back.err
     assert "6 of 24 words so far. Type the next ones: " in back.err
@@ -336,7 +338,7 @@ def test_prompts_for_piped_words_are_printed_to_stderr(
 
 def test_the_as_option_selects_the_person(moot: Moot, home: Path, lines: list[int]) -> None:
     for name in ("ana", "ben"):
-        assert moot("key", "new", name, "--passphrase-fd", typed(lines, name)).code == 0
+        assert moot("key", "new", name, "--passphrase-fd", pipe_input(lines, name)).code == 0
     assert moot("--as", "ben", "key", "show").out.startswith("ben: did:key:")
     undecided = moot("key", "show")
     assert undecided.code == 1
@@ -344,15 +346,17 @@ def test_the_as_option_selects_the_person(moot: Moot, home: Path, lines: list[in
 
 
 def test_a_taken_name_is_refused_before_anything_is_asked(moot: Moot, lines: list[int]) -> None:
-    assert moot("key", "new", "ana", "--passphrase-fd", typed(lines, "words")).code == 0
-    untouched = typed(lines, "kept")
+    assert moot("key", "new", "ana", "--passphrase-fd", pipe_input(lines, "words")).code == 0
+    untouched = pipe_input(lines, "kept")
     done = moot("key", "new", "ana", "--passphrase-fd", untouched)
-    assert done == Done(1, "", "moot: There is already a key called 'ana' here. Choose another name.\n")
+    assert done == CommandResult(1, "", "moot: There is already a key called 'ana' here. Choose another name.\n")
     assert os.read(int(untouched), 10) == b"kept\n"
 
 
 def test_an_empty_key_list_explains_how_to_make_one(moot: Moot) -> None:
-    assert moot("key", "list") == Done(0, "No one has a key here yet. To create yours: moot key new NAME\n", "")
+    assert moot("key", "list") == CommandResult(
+        0, "No one has a key here yet. To create yours: moot key new NAME\n", ""
+    )
     assert json.loads(moot("key", "list", "--json").out) == {"people": []}
 
 

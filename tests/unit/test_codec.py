@@ -5,12 +5,12 @@ import pytest
 
 from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head
 from protocol.errors import Malformed, Misuse
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 LIMIT = 1 << 16
 
 
-@holds_for(
+@for_each_row(
     ("value", "bytes_hex"),
     [
         # RFC 8949, appendix A
@@ -149,7 +149,7 @@ HOSTILE = {
 }
 
 
-@holds_for("name", HOSTILE)
+@for_each_row("name", HOSTILE)
 def test_hostile_bytes_are_malformed(name: str) -> None:
     data, rule = HOSTILE[name]
     with pytest.raises(Malformed) as caught:
@@ -159,7 +159,7 @@ def test_hostile_bytes_are_malformed(name: str) -> None:
     assert caught.value.message.endswith(".")
 
 
-@holds_for("tag", [*range(300), 1001, 1003, 1004, 1040, 43000, 55799, 55800, 1 << 16, 1 << 32])
+@for_each_row("tag", [*range(300), 1001, 1003, 1004, 1040, 43000, 55799, 55800, 1 << 16, 1 << 32])
 def test_every_tag_is_refused_whatever_it_contains(tag: int) -> None:
     raw = bytes([0xC0 | tag]) if tag < 24 else b"\xdb" + tag.to_bytes(8, "big")
     for content in (b"\x00", b"\x40", b"\x60", b"\x80", b"\xa0", b"\x82\x01\x02"):
@@ -197,7 +197,7 @@ class Word(str):
     pass
 
 
-@holds_for(
+@for_each_row(
     "value",
     [
         1.0,

@@ -20,9 +20,9 @@ import pytest
 
 import bench
 import cli
+from bench.__main__ import list_benchmarks as benchmarks
 from bench.__main__ import main as bench_main
-from bench.__main__ import middle
-from bench.__main__ import names as benchmarks
+from bench.__main__ import merge_runs
 from node.gc_pause import paused_gc
 from node.home.config import Settings
 from node.isolated_tasks import PART_DESCRIPTIONS
@@ -53,7 +53,7 @@ LAYERS = {
 
 
 @cache
-def everything() -> tuple[Path, ...]:
+def all_files() -> tuple[Path, ...]:
     """Return the project's own files, sorted, without built and installed ones."""
     found = []
     for folder, inner, names in os.walk(ROOT):
@@ -62,22 +62,22 @@ def everything() -> tuple[Path, ...]:
     return tuple(sorted(found))
 
 
-def files(*patterns: str) -> list[Path]:
+def find_files(*patterns: str) -> list[Path]:
     """Return the project's own files that match a pattern; `**/` stands for any number of folders."""
     parts = "|".join(re.escape(pattern).replace(r"\*\*/", "(?:.*/)?").replace(r"\*", "[^/]*") for pattern in patterns)
-    return [path for path in everything() if re.fullmatch(parts, named(path))]
+    return [path for path in all_files() if re.fullmatch(parts, relative_path(path))]
 
 
 @cache
-def parsed(path: Path) -> ast.Module:
+def parse_file(path: Path) -> ast.Module:
     with paused_gc():
         return ast.parse(path.read_bytes())
 
 
 @cache
-def statements(path: Path) -> list[ast.stmt]:
+def all_statements(path: Path) -> list[ast.stmt]:
     """Return all statements of a file, at any depth. Expressions, which are most of a file, contain none."""
-    found = list[ast.stmt](parsed(path).body)
+    found = list[ast.stmt](parse_file(path).body)
     for statement in found:
         for inner in ("body", "orelse", "finalbody"):
             found += getattr(statement, inner, ())
@@ -86,13 +86,13 @@ def statements(path: Path) -> list[ast.stmt]:
     return found
 
 
-def named(path: Path) -> str:
+def relative_path(path: Path) -> str:
     return str(path).removeprefix(f"{ROOT}/")
 
 
-def imports(path: Path) -> Iterator[tuple[int, str]]:
+def iter_imports(path: Path) -> Iterator[tuple[int, str]]:
     """Yield each import of a module as its level (0 is absolute) and its dotted name."""
-    for statement in statements(path):
+    for statement in all_statements(path):
         if isinstance(statement, ast.Import):
             for alias in statement.names:
                 yield 0, alias.name
@@ -107,9 +107,9 @@ def imports(path: Path) -> Iterator[tuple[int, str]]:
 
 def test_protocol_imports_only_pure_modules() -> None:
     impure = [
-        f"{named(path)}: {name}"
-        for path in files("protocol/**/*.py")
-        for level, name in imports(path)
+        f"{relative_path(path)}: {name}"
+        for path in find_files("protocol/**/*.py")
+        for level, name in iter_imports(path)
         if path.name != "_moved.py"  # finds modules by their old paths
         and level == 0
         and name.split(".")[0] not in THIRD_PARTY | PURE
@@ -119,13 +119,13 @@ def test_protocol_imports_only_pure_modules() -> None:
 
 def test_layers_import_downwards() -> None:
     upwards = []
-    for path in files("protocol/*/**/*.py"):
+    for path in find_files("protocol/*/**/*.py"):
         inside = path.relative_to(ROOT / "protocol").parts
-        for level, name in imports(path):
+        for level, name in iter_imports(path):
             # One dot is the module's own package; each further dot leaves one package.
             reached = [*inside[: len(inside) - level], *name.split(".")][0]
             if level > 0 and reached != inside[0] and reached not in LAYERS[inside[0]]:
-                upwards.append(f"{named(path)}: {'.' * level}{name}")
+                upwards.append(f"{relative_path(path)}: {'.' * level}{name}")
     assert not upwards, "\n".join(upwards)
 
 
@@ -148,14 +148,14 @@ def test_node_tasks_are_isolated_except_in_listed_files() -> None:
 
     With a bare `start_soon`, an error about one peer, record, connection or file ends the node.
     """
-    plain = {named(path) for path in files("node/**/*.py") if ".start_soon(" in path.read_text()}
+    plain = {relative_path(path) for path in find_files("node/**/*.py") if ".start_soon(" in path.read_text()}
     assert plain == PLAIN_NURSERY_FILES.keys()
 
 
 def test_faults_are_counted_by_parts_with_a_description() -> None:
     used = {
         part
-        for path in files("node/**/*.py")
+        for path in find_files("node/**/*.py")
         for part in re.findall(r"""(?:IsolatedNursery\([\w.]+, |faults\.isolate\()"(\w+)\"""", path.read_text())
     }
     assert used == PART_DESCRIPTIONS.keys()
@@ -205,7 +205,7 @@ def test_lint_leaves_pure_code_alone() -> None:
     ) == ("All checks passed!\n")
 
 
-def public(tree: ast.Module) -> Iterator[str]:
+def public_names(tree: ast.Module) -> Iterator[str]:
     """Yield the public names of a module. Decorated functions, such as routes, are often reached otherwise."""
     for statement in tree.body:
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
@@ -215,7 +215,7 @@ def public(tree: ast.Module) -> Iterator[str]:
 
 
 def iter_defined_names(path: Path) -> Iterator[str]:
-    for statement in statements(path):
+    for statement in all_statements(path):
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
             yield statement.name
         elif isinstance(statement, ast.Import | ast.ImportFrom):
@@ -240,33 +240,36 @@ def test_all_is_the_public_api() -> None:
     Other modules of node/ do so only for names that they re-export.
     """
     wrong = []
-    for path in files("cli.py", "protocol/**/*.py", "node/**/*.py", "scripts/*.py"):
-        tree = parsed(path)
+    for path in find_files("cli.py", "protocol/**/*.py", "node/**/*.py", "scripts/*.py"):
+        tree = parse_file(path)
         names = read_exports(tree)
-        inside = named(path).startswith("node/") and named(path) not in ("node/client.py", "node/testing.py")
+        inside = relative_path(path).startswith("node/") and relative_path(path) not in (
+            "node/client.py",
+            "node/testing.py",
+        )
         if names is None:
-            if not inside and not path.name.startswith("_") and list(public(tree)):
-                wrong.append(f"{named(path)} has no __all__")
+            if not inside and not path.name.startswith("_") and list(public_names(tree)):
+                wrong.append(f"{relative_path(path)} has no __all__")
             continue
         if repeated := {name for name in names if names.count(name) > 1}:
-            wrong.append(f"{named(path)} has twice in __all__: {repeated}")
+            wrong.append(f"{relative_path(path)} has twice in __all__: {repeated}")
         if missing := set(names) - set(iter_defined_names(path)):
-            wrong.append(f"{named(path)} does not have, but has in __all__: {missing}")
-        if left_out := set(public(tree)) - set(names):
-            wrong.append(f"{named(path)} wants in __all__, or with an underscore: {left_out}")
-        if inside and set(names) <= set(public(tree)):
-            wrong.append(f"{named(path)} re-exports nothing, so it needs no __all__")
+            wrong.append(f"{relative_path(path)} does not have, but has in __all__: {missing}")
+        if left_out := set(public_names(tree)) - set(names):
+            wrong.append(f"{relative_path(path)} wants in __all__, or with an underscore: {left_out}")
+        if inside and set(names) <= set(public_names(tree)):
+            wrong.append(f"{relative_path(path)} re-exports nothing, so it needs no __all__")
     assert not wrong, "\n".join(wrong)
 
 
 def test_modules_and_classes_have_specific_names() -> None:
     vague = []
-    for path in files("**/*.py"):
+    for path in find_files("**/*.py"):
         if path.stem in {"utils", "util", "helpers", "helper", "misc", "common", "manager", "handlers"}:
-            vague.append(named(path))
+            vague.append(relative_path(path))
         if not re.search(r"class \w*(Manager|Handler|Helper|Utils?)\b", path.read_text()):
             continue  # avoids parsing most files
-        for node in statements(path):
+        for node in all_statements(path):
             word = isinstance(node, ast.ClassDef) and re.search(r"(Manager|Handler|Helper|Utils?)$", node.name)
             # A subclass of a library's class may use the same word in its name.
             if (
@@ -274,13 +277,13 @@ def test_modules_and_classes_have_specific_names() -> None:
                 and word
                 and not any(ast.unparse(base).endswith(word[0]) for base in node.bases)
             ):
-                vague.append(f"{named(path)}: {node.name}")
+                vague.append(f"{relative_path(path)}: {node.name}")
     assert not vague, "\n".join(vague)
 
 
 def test_every_ignore_has_its_reason() -> None:
     bare = []
-    for path in files("**/*.py"):
+    for path in find_files("**/*.py"):
         lines = path.read_text().splitlines()
         # A reason given once in a file also covers the same ignore further down.
         explained: set[str] = set()
@@ -293,7 +296,7 @@ def test_every_ignore_has_its_reason() -> None:
             if ignore and (ignore["reason"] or above.strip().startswith("#")):
                 explained.add(ignore["what"])
             if ignore and ignore["what"] not in explained and path != Path(__file__):
-                bare.append(f"{named(path)}:{number}")
+                bare.append(f"{relative_path(path)}:{number}")
     assert not bare, "\n".join(bare)
 
 
@@ -307,22 +310,22 @@ def test_every_ignore_of_the_linters_has_its_reason() -> None:
 
 def test_no_file_mentions_the_folder_of_one_machine() -> None:
     wrong = []
-    for path in files("**/*"):
+    for path in find_files("**/*"):
         text = path.read_text(errors="replace")
         if str(ROOT) in text:
-            wrong.append(f"{named(path)} names the folder of one machine")
+            wrong.append(f"{relative_path(path)} names the folder of one machine")
         marks = (mark for mark in ("TODO", "FIXME", "XXX") if mark in text)
         if path != Path(__file__) and any(re.search(rf"\b{mark}\b", text) for mark in marks):
-            wrong.append(f"{named(path)} leaves something unfinished")
+            wrong.append(f"{relative_path(path)} leaves something unfinished")
     assert not wrong, "\n".join(wrong)
 
 
 def test_only_the_store_imports_sqlite_and_only_the_host_imports_libp2p() -> None:
     importers: dict[str, set[str]] = {"sqlite3": set(), "libp2p": set()}
-    for path in files("cli.py", "node/**/*.py", "protocol/**/*.py"):
-        for level, name in imports(path):
+    for path in find_files("cli.py", "node/**/*.py", "protocol/**/*.py"):
+        for level, name in iter_imports(path):
             if level == 0 and name.split(".")[0] in importers:
-                importers[name.split(".")[0]].add(named(path))
+                importers[name.split(".")[0]].add(relative_path(path))
     # `salvage.py` reads damaged databases that `database.py` can no longer open.
     assert importers["sqlite3"] == {"node/storage/database.py", "node/storage/salvage.py"}
     assert all(name.startswith("node/transport/") for name in importers["libp2p"])
@@ -336,8 +339,8 @@ def test_declared_dependencies_match_the_imports() -> None:
     offered = packages_distributions()
     imported = {
         offered[name.split(".")[0]][0].lower().replace("_", "-")
-        for path in files("cli.py", "node/**/*.py", "protocol/**/*.py")
-        for level, name in imports(path)
+        for path in find_files("cli.py", "node/**/*.py", "protocol/**/*.py")
+        for level, name in iter_imports(path)
         if level == 0 and name.split(".")[0] not in {*sys.stdlib_module_names, "node", "protocol", "cli"}
     }
     for_types_alone, for_the_pages = {"trio-typing"}, {"nh3"}
@@ -346,8 +349,8 @@ def test_declared_dependencies_match_the_imports() -> None:
 
 
 def test_nothing_imports_the_cli_module() -> None:
-    for path in files("node/**/*.py", "protocol/**/*.py", "bench/**/*.py"):
-        assert "cli" not in {name.split(".")[0] for level, name in imports(path) if level == 0}, path
+    for path in find_files("node/**/*.py", "protocol/**/*.py", "bench/**/*.py"):
+        assert "cli" not in {name.split(".")[0] for level, name in iter_imports(path) if level == 0}, path
 
 
 def test_tests_of_pages_wait_for_functions() -> None:
@@ -366,17 +369,17 @@ def test_tests_of_pages_wait_for_functions() -> None:
 
 def test_every_folder_of_tests_is_a_package() -> None:
     # Otherwise two files of the same name are one module to the type checker.
-    folders = {path.parent for path in files("tests/**/*.py")}
-    assert [named(folder) for folder in folders if not (folder / "__init__.py").exists()] == []
+    folders = {path.parent for path in find_files("tests/**/*.py")}
+    assert [relative_path(folder) for folder in folders if not (folder / "__init__.py").exists()] == []
 
 
 def test_the_command_reference_is_up_to_date() -> None:
-    assert docs.REFERENCE.read_text() == docs.reference(), "run: make docs"
+    assert docs.REFERENCE.read_text() == docs.command_reference(), "run: make docs"
 
 
 def test_the_reference_has_every_command_and_option() -> None:
     text = docs.REFERENCE.read_text()
-    for path, command in commands("moot", cli.moot):
+    for path, command in walk_commands("moot", cli.moot):
         assert re.search(rf"(?m)^#+ {path}$", text), path
         section = re.split(rf"(?m)^#+ {path}$", text)[1].split("\n#")[0]
         for parameter in command.params:
@@ -385,7 +388,7 @@ def test_the_reference_has_every_command_and_option() -> None:
                 assert parameter.help, f"{path} {parameter.opts[0]} has no help"
 
 
-def commands(path: str, command: click.Command) -> Iterator[tuple[str, click.Command]]:
+def walk_commands(path: str, command: click.Command) -> Iterator[tuple[str, click.Command]]:
     yield path, command
     if isinstance(command, click.Group):
         context = click.Context(command)
@@ -393,7 +396,7 @@ def commands(path: str, command: click.Command) -> Iterator[tuple[str, click.Com
             inner = command.get_command(context, name)
             assert inner is not None
             if not inner.hidden:
-                yield from commands(f"{path} {name}", inner)
+                yield from walk_commands(f"{path} {name}", inner)
 
 
 def test_every_command_receives_its_parameters() -> None:
@@ -402,7 +405,7 @@ def test_every_command_receives_its_parameters() -> None:
     So a command lists only its own parameters.
     """
     wrong = []
-    for path, command in commands("moot", cli.moot):
+    for path, command in walk_commands("moot", cli.moot):
         if command.callback is not None:
             given = {parameter.name for parameter in command.params if parameter.expose_value} | {"caller", "ctx"}
             named = inspect.signature(command.callback).parameters.values()
@@ -421,14 +424,14 @@ def test_every_setting_is_documented_with_its_default() -> None:
 
 
 def test_docs_have_no_broken_links() -> None:
-    assert docs.broken_links(docs.sources()) == []
+    assert docs.find_broken_links(docs.list_sources()) == []
 
 
 def test_every_page_can_be_reached_from_the_first() -> None:
     reached = {ROOT / "docs" / "index.md"}
-    while new := {page for at in reached for page in docs.linked(at)} - reached:
+    while new := {page for at in reached for page in docs.list_linked_files(at)} - reached:
         reached |= new
-    assert set(docs.sources()) <= reached, "link it from docs/index.md"
+    assert set(docs.list_sources()) <= reached, "link it from docs/index.md"
 
 
 def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -437,7 +440,7 @@ def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch)
     page.write_text(
         "# A page's `title`\n\n[a](page.md) [b](#a-pages-title) [c](#none) [d](no.md) [e](https://example.org/x)\n"
     )
-    assert docs.broken_links([page]) == ["page.md: #none", "page.md: no.md"]
+    assert docs.find_broken_links([page]) == ["page.md: #none", "page.md: no.md"]
 
 
 def test_built_docs_index_links_to_existing_pages(tmp_path: Path) -> None:
@@ -459,7 +462,7 @@ def test_the_map_names_every_package() -> None:
         for folder in re.match(r"\s*((?:\w+/ ?)*)", line)[1].split():
             inside[depth:] = [folder.rstrip("/")]
             mapped.add("/".join(inside))
-    packages = {named(path.parent) for path in files("node/**/__init__.py", "protocol/**/__init__.py")}
+    packages = {relative_path(path.parent) for path in find_files("node/**/__init__.py", "protocol/**/__init__.py")}
     assert {one for one in packages if not one.startswith("node/features/")} <= mapped
     assert [one for one in mapped if not (ROOT / one).is_dir()] == []
 
@@ -473,7 +476,7 @@ def test_every_file_named_in_hacking_exists() -> None:
 
 def test_every_make_target_in_the_docs_exists() -> None:
     targets = set(re.findall(r"(?m)^([a-z-]+):", (ROOT / "Makefile").read_text()))
-    for path in [*files("*.md", "docs/**/*.md"), ROOT / ".ci" / "run"]:
+    for path in [*find_files("*.md", "docs/**/*.md"), ROOT / ".ci" / "run"]:
         mentioned = re.findall(r"(?m)(?:^|`)make ([a-z-]+)", path.read_text())
         assert set(mentioned) <= targets, path
     help_text = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
@@ -519,7 +522,7 @@ def test_a_benchmark_reports_the_median_of_several_runs() -> None:
         {"ratio": ratio, "cpu": {"node": 1.0}, "of": [count], "sort": "plain"}
         for ratio, count in ((0.9, 3), (0.7, 9), (0.8, 5))
     ]
-    assert middle(runs) == {"ratio": 0.8, "cpu": {"node": 1.0}, "of": [3], "sort": "plain"}
+    assert merge_runs(runs) == {"ratio": 0.8, "cpu": {"node": 1.0}, "of": [3], "sort": "plain"}
 
 
 def test_a_benchmark_that_does_not_exist_is_wrong_usage(capsys: pytest.CaptureFixture[str]) -> None:

@@ -13,7 +13,7 @@ from protocol.ids import (
     parse_operation_id,
 )
 from protocol.keys import derive_public_key
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 KEY = derive_public_key(bytes(range(32)))
 OTHER = derive_public_key(bytes(32))
@@ -70,7 +70,7 @@ def test_text_forms_are_parsed_back(key: bytes) -> None:
     assert parse_node_key(format_node_key(key)) == key
 
 
-@holds_for(
+@for_each_row(
     "text",
     [
         "",
@@ -93,7 +93,7 @@ def test_invalid_operation_ids_are_refused(text: str) -> None:
     assert caught.value.rule == "operation-text"
 
 
-@holds_for(
+@for_each_row(
     "text",
     [
         "",
@@ -128,7 +128,7 @@ def test_every_form_of_a_peer_id_is_parsed(text: str) -> None:
     assert parse_node_key(text) == bytes(range(32))
 
 
-@holds_for(
+@for_each_row(
     "text",
     [
         "",

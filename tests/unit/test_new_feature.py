@@ -20,7 +20,7 @@ from pathlib import Path
 import trio
 import node
 from node.web.static_files import find_static_file
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import Person, World
 
 assert Path(node.__file__).parent.parent == Path.cwd(), node.__file__
@@ -30,7 +30,7 @@ async def visit() -> None:
     world = World(ADA)
     kind, body = ("lend.offer", {}) if sys.argv[2:] else ("list.add", {"to": "lend"})
     entry = world.say(ADA, kind, {**body, "title": 0}, texts=("A ladder",))
-    async with opened(Path(sys.argv[1]), world) as hall:
+    async with open_pages(Path(sys.argv[1]), world) as hall:
         print(await hall.page(ADA, "/us"), await hall.page(ADA, "/lend"))
     print(gzip.decompress(find_static_file("page.js").gzipped).decode())
 
@@ -38,16 +38,16 @@ trio.run(visit)
 """
 PRESSES = """
 from playwright.sync_api import expect
-from tests.pages.halls import BEN, CLEO, Phones, Street, barriers
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers
 
 
-def test_entries_are_added_and_removed(phones: Phones, hall: Street) -> None:
+def test_entries_are_added_and_removed(phones: Phones, hall: RunningHall) -> None:
     cleo, ben = phones.of(CLEO), phones.of(BEN)
     cleo.goto(f"{hall.path}/lend")
     cleo.get_by_label("What do you want to add?").fill("A ladder")
     cleo.get_by_role("button", name="Add it").click()
     expect(cleo.get_by_text("A ladder")).to_be_visible()
-    assert barriers(cleo) == []
+    assert find_barriers(cleo) == []
     ben.goto(f"{hall.path}/lend")
     expect(ben.get_by_text("A ladder")).to_be_visible()
     cleo.get_by_role("button", name="Remove: A ladder").click()

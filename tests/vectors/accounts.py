@@ -13,22 +13,22 @@ from protocol.council.accounting.accounts import (
 from protocol.council.accounting.closed_periods import Balances, compute_balances_digest
 from protocol.council.council import Council
 from protocol.log.operation import Envelope
-from tests.account_entries import account, bill, keep, sign, write
-from tests.attacks.councils import founded, leave, membership
+from tests.account_entries import account, confirm_entries, record_bill, record_settlement, write_entry
+from tests.attacks.councils import found_with_members, leave, membership
 from tests.small_councils import World
 from tests.vectors.council_histories import charter_change, decide
-from tests.vectors.council_vectors import told
+from tests.vectors.council_vectors import build_council_vector
 
-__all__ = ["book", "silence"]
+__all__ = ["accounts_vector", "unconfirmed_vector"]
 
 TILL, KITCHEN, FLAT = (PLACE_ACCOUNT, "till"), (COMMON_ACCOUNT, "Kitchen"), (HOUSEHOLD_ACCOUNT, "flat 07")
 
 
-def book() -> dict[str, Any]:
+def accounts_vector() -> dict[str, Any]:
     """Return the test vector of a council with accounts, and the final state of these accounts."""
     founding, envelopes = _story()
     what = "A council that keeps a book (chapter 5): every kind, with and without effect. `book` is how it stands in the end."
-    vector = told(what, founding, envelopes)
+    vector = build_council_vector(what, founding, envelopes)
     council = Council.found(founding)
     assert isinstance(council, Council)
     for envelope in envelopes:
@@ -36,14 +36,14 @@ def book() -> dict[str, Any]:
     return {**vector, "book": _describe_book(council)}
 
 
-def silence() -> dict[str, Any]:
+def unconfirmed_vector() -> dict[str, Any]:
     """Return the test vector of a council whose members leave accounting entries unconfirmed."""
     founding, envelopes = _build_unconfirmed_history()
     what = (
         "A council with the rules `folkmoot/5` (chapter 5), in which entries count that no one disputes for three days. "
         "`book` is how it stands in the end; `unconfirmed` are the entries that count only because of that."
     )
-    vector = told(what, founding, envelopes)
+    vector = build_council_vector(what, founding, envelopes)
     council = Council.found(founding)
     assert isinstance(council, Council)
     for envelope in envelopes:
@@ -89,7 +89,7 @@ def _called(owner: Account) -> list[str]:
 
 
 def _story() -> tuple[Envelope, list[Envelope]]:
-    world, people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+    world, people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
     ada, ben, cyd, dov = people
     before = tuple(world.council.heads())
 
@@ -105,26 +105,28 @@ def _story() -> tuple[Envelope, list[Envelope]]:
         decide(world, people, {"kind": "adopt", "proposal": text, "version": text}, (text,))
         world.epoch()
 
-    shelves = write(world, ben, (ben, 120), (ada, -120))
-    sign(world, ada, shelves)
-    sign(world, ada, shelves, no=True)
-    sign(world, cyd, write(world, ben, (ben, 60), (None, -60)))
-    asked = write(world, ben, (ben, 45), (dov, -45))
-    write(world, ada, (ben, 60), (cyd, 60), (ada, -120))
+    shelves = write_entry(world, ben, (ben, 120), (ada, -120))
+    confirm_entries(world, ada, shelves)
+    confirm_entries(world, ada, shelves, no=True)
+    confirm_entries(world, cyd, write_entry(world, ben, (ben, 60), (None, -60)))
+    asked = write_entry(world, ben, (ben, 45), (dov, -45))
+    write_entry(world, ada, (ben, 60), (cyd, 60), (ada, -120))
     say(
         "entry",
         {"day": "2027-03-01", "unit": "min", "lines": [[*account(world, ada), -30], [COUNCIL_ACCOUNT, b"\7" * 32, 30]]},
     )
-    write(world, cyd, (ada, 30), (cyd, -30), on=(gift := say("gift", {})), needs=(gift,))
-    supper = bill(world, ada, 3001)
-    parts = [write(world, ada, (ada, 1000), (one, -1000), unit="EUR", needs=(supper,), on=supper) for one in (ben, cyd)]
-    sign(world, ben, *parts)
-    keep(world, cyd, (ben, ada, 1000))
+    write_entry(world, cyd, (ada, 30), (cyd, -30), on=(gift := say("gift", {})), needs=(gift,))
+    supper = record_bill(world, ada, 3001)
+    parts = [
+        write_entry(world, ada, (ada, 1000), (one, -1000), unit="EUR", needs=(supper,), on=supper) for one in (ben, cyd)
+    ]
+    confirm_entries(world, ben, *parts)
+    record_settlement(world, cyd, (ben, ada, 1000))
     say("receipt", {"on": supper, "files": [0]}, supper, texts=("30.01",))
     # Ada is the founder and looks after the money; later Ben and Cyd do.
-    paid = write(world, ada, (TILL, -5000), (KITCHEN, 5000), unit="EUR", mark=bytes(32))
+    paid = write_entry(world, ada, (TILL, -5000), (KITCHEN, 5000), unit="EUR", mark=bytes(32))
     say("mark", {"marks": [[paid, b"\1" * 32]]}, paid)
-    write(world, ada, (TILL, 1000), (dov, -1000), unit="EUR")
+    write_entry(world, ada, (TILL, 1000), (dov, -1000), unit="EUR")
     first = world.proposal(ada)
     closed = close(first, asked)
     adopt(first)
@@ -134,16 +136,16 @@ def _story() -> tuple[Envelope, list[Envelope]]:
         {"kind": "office", "office": "Treasurer", "members": sorted(membership(world, one) for one in (ben, cyd))},
     )
     world.epoch()
-    write(world, ada, (TILL, 40000), (None, -40000), unit="EUR", deps=before)
-    fee = write(world, ben, (FLAT, 700), (("ours", "KITCHEN"), -700), unit="EUR")
-    sign(world, ben, fee)
+    write_entry(world, ada, (TILL, 40000), (None, -40000), unit="EUR", deps=before)
+    fee = write_entry(world, ben, (FLAT, 700), (("ours", "KITCHEN"), -700), unit="EUR")
+    confirm_entries(world, ben, fee)
     leave(world, dov)
     people.remove(dov)
     world.epoch()
     wrong = world.proposal(ada)
     close(wrong)  # This one does not name the first close as its predecessor.
     adopt(wrong)
-    sign(world, cyd, fee)
+    confirm_entries(world, cyd, fee)
     second = world.proposal(ada)
     close(second, after=closed)
     adopt(second)
@@ -157,7 +159,7 @@ def _build_unconfirmed_history() -> tuple[Envelope, list[Envelope]]:
     Some disputes come in time and some too late, and a period is closed in the meantime.
     """
     at_once = {"discussion": 0, "notice": 0}
-    world, people = founded("Ben", "Cyd", "Dov", durations=at_once, rules=["folkmoot/4"])
+    world, people = found_with_members("Ben", "Cyd", "Dov", durations=at_once, rules=["folkmoot/4"])
     ada, ben, cyd, dov = people
     day = 86_400_000
 
@@ -165,30 +167,30 @@ def _build_unconfirmed_history() -> tuple[Envelope, list[Envelope]]:
         body = {"entries": sorted(entries), "at": round(at * day)}
         world.insert(world.draft(world.teller.seed, "teller.entries", body, entries))
 
-    old = write(world, ada, (ada, 5), (ben, -5))
+    old = write_entry(world, ada, (ada, 5), (ben, -5))
     decide(world, people, charter_change(world, rules=["folkmoot/5"]))
     world.epoch()
-    quiet = write(world, ada, (ada, 60), (ben, -60))
-    paid = write(world, ada, (ada, 700), (cyd, -700), unit="EUR")
-    disputed = write(world, ada, (ada, 90), (cyd, -90))
-    away = write(world, ada, (ada, 15), (dov, -15))
-    fee = write(world, ada, (KITCHEN, 2000), (ben, -2000), unit="EUR")
-    common = write(world, ben, (ben, 30), (None, -30))
-    into_till = write(world, cyd, (TILL, 400), (ben, -400), unit="EUR")
+    quiet = write_entry(world, ada, (ada, 60), (ben, -60))
+    paid = write_entry(world, ada, (ada, 700), (cyd, -700), unit="EUR")
+    disputed = write_entry(world, ada, (ada, 90), (cyd, -90))
+    away = write_entry(world, ada, (ada, 15), (dov, -15))
+    fee = write_entry(world, ada, (KITCHEN, 2000), (ben, -2000), unit="EUR")
+    common = write_entry(world, ben, (ben, 30), (None, -30))
+    into_till = write_entry(world, cyd, (TILL, 400), (ben, -400), unit="EUR")
     all_entries = old, quiet, paid, disputed, away, fee, common, into_till
     confirm_seen(100, *all_entries)
     confirm_seen(101, *all_entries)
-    sign(world, ben, disputed, no=True)
+    confirm_entries(world, ben, disputed, no=True)
     world.say(dov, "member.absent", {})
     world.epoch()
     confirm_seen(3000, *all_entries)  # The clock jumps ahead, which counts as one day.
     confirm_seen(102, *all_entries)  # The clock is corrected, which counts as no time.
-    late = write(world, dov, (dov, 45), (ben, -45))
+    late = write_entry(world, dov, (dov, 45), (ben, -45))
     confirm_seen(102.5, late, *all_entries)
     before = tuple(world.council.heads())
     confirm_seen(103, late, *all_entries)
-    sign(world, ben, quiet, no=True)  # too late
-    sign(world, ben, quiet, no=True, deps=tuple(sorted({*before, quiet})))
+    confirm_entries(world, ben, quiet, no=True)  # too late
+    confirm_entries(world, ben, quiet, no=True, deps=tuple(sorted({*before, quiet})))
     text = world.proposal(ada)
     balances = compute_balances_digest(world.council.book.closing().balances)
     world.say(ada, "book.close", {"on": text, "balances": balances}, (text,))
@@ -198,7 +200,7 @@ def _build_unconfirmed_history() -> tuple[Envelope, list[Envelope]]:
     world.epoch()
     world.say(dov, "member.return", {})
     world.epoch()
-    sign(world, cyd, paid)
+    confirm_entries(world, cyd, paid)
     confirm_seen(120, away)
     world.say(ben, "teller.entries", {"entries": [late], "at": 0}, (late,))
     leave(world, cyd)
@@ -230,4 +232,4 @@ def _write_invalid_operations(world: World, entry: bytes) -> None:
     world.say(ada, "book.sign", {"entries": [text]}, (text,))
     world.say(ada, "book.mark", {"marks": [[entry, bytes(32)]]}, deps=before)
     world.insert(world.draft(world.teller.seed, "book.sign", {"entries": [entry]}, (entry,)))
-    bill(world, ada, 0)
+    record_bill(world, ada, 0)

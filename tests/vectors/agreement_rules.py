@@ -8,15 +8,15 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.ids import digest, format_operation_id
 from protocol.tellers.votes_hidden_until_close import compute_commitment
 from tests.small_councils import Person, Teller, small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, RuleCases, office
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, RuleCases, office_effect
 
-__all__ = ["agreement_rules"]
+__all__ = ["agreement_rules_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _SALT = bytes(16)
 
 
-def agreement_rules() -> dict[str, Any]:
+def agreement_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council with four tellers, whose lists, messages and certificates each break a rule."""
     charter = small_charter(tellers="4", rules=["folkmoot/5"], durations={"extensions": 1})
     cases = RuleCases(charter=charter, tellers=FOUR_TELLERS)
@@ -219,17 +219,17 @@ def _add_effect_cases(cases: RuleCases) -> None:
         cases.expect(f"10.2: {shows}", effect)
 
     ada, ben = cases.membership(ADA), cases.membership(BEN)
-    settle("one vote of four is no quorum", cases.ask(office("Cook")), ["yes"], "decision")
-    settle("a question that is rejected makes nothing due", cases.ask(office("Cook")), ["yes", "no"], "decision")
+    settle("one vote of four is no quorum", cases.ask(office_effect("Cook")), ["yes"], "decision")
+    settle("a question that is rejected makes nothing due", cases.ask(office_effect("Cook")), ["yes", "no"], "decision")
     cooks = {"name": "cooks", "members": [format_operation_id(ada)]}
-    divided = cases.ask(office("Cook"), classes={"by": "each", "of": [cooks, {"name": "others"}]})
+    divided = cases.ask(office_effect("Cook"), classes={"by": "each", "of": [cooks, {"name": "others"}]})
     settle("one class rejects the question", divided, ["no", "yes", "yes", "yes"], "decision")
-    weighed = cases.ask(office("Cook"), weights=[[ada, 5, 1]])
+    weighed = cases.ask(office_effect("Cook"), weights=[[ada, 5, 1]])
     settle("only `equal` adopts the question", weighed, ["no", "yes", "yes", "yes"], "decision")
     shares = {"by": "shares", "of": [{**cooks, "share": [3, 4]}, {"name": "others", "share": [1, 4]}]}
     settle(
         "only the opener's classes adopt the question",
-        cases.ask(office("Cook"), classes=shares),
+        cases.ask(office_effect("Cook"), classes=shares),
         ["yes", "no", "no"],
         "decision",
     )
@@ -255,7 +255,7 @@ def _add_effect_cases(cases: RuleCases) -> None:
     cases.epoch()
     settle(
         "the charter's classes adopt the question without `equal`",
-        cases.ask(office("Cook")),
+        cases.ask(office_effect("Cook")),
         ["yes", "no", "no"],
         "office",
     )

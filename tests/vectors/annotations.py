@@ -4,20 +4,20 @@ from typing import Any
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
-__all__ = ["beside"]
+__all__ = ["annotations_history"]
 
 
-def beside() -> tuple[Envelope, list[Envelope]]:
+def annotations_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of annotation, and a counted ballot.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
-    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
 
     def say(who: Person, word: str, on: bytes, *also: bytes, words: str | None = None, **body: Any) -> bytes:
         texts = () if words is None else (words,)
@@ -26,7 +26,7 @@ def beside() -> tuple[Envelope, list[Envelope]]:
     yard, bench = world.proposal(ben), world.proposal(cyd)
     ballot = open_ballot(world, tellers, {"rule": "majority-simple/1"}, (yard,), proposal=yard, pins=[yard])
     lots = open_ballot(world, tellers, {"rule": "sortition/1", "options": ["Ada", "Ben"]})
-    cast_in(world, ballot, ada, "yes")
+    cast_in_ballot(world, ballot, ada, "yes")
     say(cyd, "touch", yard, touched=True)
     touched = say(cyd, "touch", ballot, touched=True, text=0, words="Below my window.")
     say(cyd, "touch", lots, touched=True)
@@ -62,8 +62,8 @@ def beside() -> tuple[Envelope, list[Envelope]]:
     say(ben, "edit", yard, text=0, words="Another yard.")
     world.insert(world.draft(world.teller.seed, "talk.touch", {"on": yard, "touched": True}, (yard,)))
     world.say(cyd, "talk.erase", {"operation": touched, "attachments": [0]}, (touched,))
-    cast_in(world, ballot, ben, "yes")
-    tell(world, tellers, 700)
+    cast_in_ballot(world, ballot, ben, "yes")
+    run_tellers(world, tellers, 700)
     _write_app_entries(world, ben, cyd)
     return world.said[0], world.said[1:]
 

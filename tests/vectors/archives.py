@@ -3,15 +3,15 @@
 from collections.abc import Sequence
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person
 
-__all__ = ["archived"]
+__all__ = ["archives_history"]
 
 
-def archived() -> tuple[Envelope, list[Envelope]]:
+def archives_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of archive operation, both valid and without effect for each possible reason."""
-    world, (ada, ben, _) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, _) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
     def add(who: Person, on: bytes, pages: Sequence[tuple[int, int, str | None]], texts: int = 0) -> bytes:
         written = tuple(f"text {index}" for index in range(texts or len(pages)))

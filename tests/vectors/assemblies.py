@@ -10,13 +10,19 @@ from protocol.council.voting.certificate import Certificate
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope, decode_envelope
-from tests.assembly_certificates import certify, forge
-from tests.assembly_evenings import DAY, RULES, SHARED_RULES, Evening
+from tests.assembly_certificates import certify, forge_certificate
+from tests.assembly_evenings import DAY, RULES, SHARED_RULES, AssemblyEvening
 from tests.unit.council.assembly import test_notice, test_refusals
-from tests.vectors.certificates import holds, refused_by, show_certificate
+from tests.vectors.certificates import is_valid_without_recount, refusal_rule, show_certificate
 from tests.vectors.council_vectors import jsonable
 
-__all__ = ["assembly", "assembly_certificates", "assembly_charters", "invalid_assembly", "shares"]
+__all__ = [
+    "assembly_certificates",
+    "assembly_charters",
+    "assembly_history",
+    "invalid_assembly_history",
+    "shares_history",
+]
 
 EVENING: Final = (
     "-30 10:00 Eve writes rules",
@@ -75,27 +81,27 @@ HOUSE: Final = (
 )
 
 
-def _split_log(evening: Evening) -> tuple[Envelope, list[Envelope]]:
+def _split_log(evening: AssemblyEvening) -> tuple[Envelope, list[Envelope]]:
     first, *others = map(decode_envelope, evening["street"].log)
     return first, others
 
 
-def assembly() -> tuple[Envelope, list[Envelope]]:
+def assembly_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of an assembly with a second call, proxies, a changed text, a secret election and a power cut."""
-    return _split_log(Evening(EVENING, "3-absence"))
+    return _split_log(AssemblyEvening(EVENING, "3-absence"))
 
 
-def shares() -> tuple[Envelope, list[Envelope]]:
+def shares_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a house whose owners have different shares, and in which a tenant calls an assembly alone."""
-    evening = Evening(HOUSE, shares=0)
+    evening = AssemblyEvening(HOUSE, shares=0)
     evening.happen("4 10:00 Tom calls garden=ordinary")
     test_notice.confirm(evening)
     return _split_log(evening)
 
 
-def invalid_assembly() -> tuple[Envelope, list[Envelope]]:
+def invalid_assembly_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with operations about assemblies that have no effect."""
-    evening = test_refusals.begin()
+    evening = test_refusals.begin_assembly()
     test_refusals.test_what_has_no_effect_is_refused_for_its_rule(evening)
     test_refusals.test_a_close_lists_who_may_vote_for_whom(evening)
     return _split_log(evening)
@@ -172,7 +178,7 @@ def _describe_refused_charter(why: str, data: dict[str, Any]) -> dict[str, str]:
 
 def assembly_certificates() -> dict[str, Any]:
     """Return the certificates of an assembly and of a house, and others that must be refused."""
-    evening, house = Evening(EVENING, "3-absence"), Evening(HOUSE, shares=0)
+    evening, house = AssemblyEvening(EVENING, "3-absence"), AssemblyEvening(HOUSE, shares=0)
     certificates = [certify(evening, name) for name in ("accounts", "party", "laws", "money")]
     certificates += [
         certify(evening, "party", casts=False),
@@ -184,9 +190,12 @@ def assembly_certificates() -> dict[str, Any]:
     bad: list[tuple[str, Certificate]] = [
         (
             "another title than on the agenda, signed by all",
-            forge(evening, certificates[4], "Ana", title="Sell the house"),
+            forge_certificate(evening, certificates[4], "Ana", title="Sell the house"),
         ),
-        ("an invitation that came late, signed by all", forge(evening, certificates[4], "Ana", late=8 * DAY)),
+        (
+            "an invitation that came late, signed by all",
+            forge_certificate(evening, certificates[4], "Ana", late=8 * DAY),
+        ),
         ("no invitation", replace(law, assembly=None)),
         ("the invitation to something else", replace(law, assembly=replace(law.assembly, call=law.opening))),
         ("a confirmation less", replace(law, assembly=replace(law.assembly, noticed=law.assembly.noticed[1:]))),
@@ -205,8 +214,8 @@ def assembly_certificates() -> dict[str, Any]:
         "refused": [
             {
                 "why": why,
-                "rule": refused_by(certificate.encode()),
-                "counting": holds(certificate.encode()),
+                "rule": refusal_rule(certificate.encode()),
+                "counting": is_valid_without_recount(certificate.encode()),
                 "file": certificate.encode().hex(),
             }
             for why, certificate in bad

@@ -9,9 +9,9 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.ids import digest, format_operation_id
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment
 from tests.small_councils import seed, small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, MAJORITY, Agreed, RuleCases
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 
-__all__ = ["ballot_rules"]
+__all__ = ["ballot_rules_vector"]
 
 _OPTIONS = ["Stove", "Pump"]
 _APPROVAL = {"rule": "approval/1", "options": _OPTIONS}
@@ -20,7 +20,7 @@ _SALT = bytes(16)
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 
 
-def ballot_rules() -> dict[str, Any]:
+def ballot_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council with four tellers, whose operations each break one rule of chapter 10."""
     cases = RuleCases(charter=small_charter(tellers="4", rules=["folkmoot/4"]), tellers=FOUR_TELLERS)
     for number, who in enumerate((BEN, CYD, DAN), 1):
@@ -216,7 +216,7 @@ def _add_agreement_cases(cases: RuleCases) -> None:
     cases.send(_ONE, "prevote", other, named, "V1: precommits of another instance", instance=1, round=1, value=b"")
 
 
-def _add_justification_cases(cases: RuleCases, agreed: Agreed, other: Agreed) -> None:
+def _add_justification_cases(cases: RuleCases, agreed: AgreementMessages, other: AgreementMessages) -> None:
     """Send messages that each lack one part of their justification.
 
     other: the agreement about another ballot.

@@ -10,10 +10,10 @@ from protocol.log.bundle import Bundle, BundleHeader, LargeAttachment, pack_cont
 from protocol.log.operation import Content, Envelope
 from tests.small_councils import Person, World, seed, small_charter
 
-__all__ = ["bundles"]
+__all__ = ["bundles_vector"]
 
 
-def bundles() -> dict[str, Any]:
+def bundles_vector() -> dict[str, Any]:
     """Return the test vector of bundles (files with a part of a council's log).
 
     It has a small council's log, and one with an attachment that is not inside its operation.

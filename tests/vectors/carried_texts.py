@@ -12,10 +12,10 @@ from protocol.light_client.mandate import Delegate
 from tests.small_councils import Person, Teller, seed
 from tests.vectors.council_vectors import jsonable
 
-__all__ = ["papers"]
+__all__ = ["carried_texts_vector"]
 
 
-def papers() -> dict[str, Any]:
+def carried_texts_vector() -> dict[str, Any]:
     """Return the vector of texts that people copy between computers: valid ones with their values, and invalid ones."""
     ana, council, membership = Person("Ada"), seed("council"), seed("membership")
     nodes = ((ana.node, ("/ip4/192.0.2.7/tcp/4747", "/dns/mill.example/tcp/4747")),)

@@ -11,11 +11,11 @@ from protocol.council.voting.decision_record import decision_message, read_decis
 from protocol.errors import Malformed
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import decode_envelope
-from tests.operation_delivery import meet
+from tests.operation_delivery import build_replica
 from tests.small_councils import Teller
 from tests.vectors.false_certificates import list_false_certificates
 
-__all__ = ["certificates", "holds", "refused_by", "show_certificate"]
+__all__ = ["certificates_vector", "is_valid_without_recount", "refusal_rule", "show_certificate"]
 
 _TELLERS = {teller.key: teller for teller in map(Teller, ("hall", "barn", "mill", "forge"))}
 _CERTIFICATES_PER_VECTOR = {
@@ -30,7 +30,7 @@ _CERTIFICATES_PER_VECTOR = {
 """How many certificates to take from each council's vector. Those with the most fields are chosen."""
 
 
-def certificates(councils: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+def certificates_vector(councils: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
     """Return the vector of certificates for ballots that were decided in other vectors.
 
     councils: those vectors, by name.
@@ -48,7 +48,7 @@ def certificates(councils: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
         "certificates": [show_certificate(vector, one) for vector, one in chosen],
         "also": [show_certificate("", read_certificate(later_device)) | {"from": "a device that was enrolled later"}],
         "refused": [
-            {"why": why, "rule": refused_by(data), "counting": holds(data), "file": data.hex()}
+            {"why": why, "rule": refusal_rule(data), "counting": is_valid_without_recount(data), "file": data.hex()}
             for why, data in [*_list_invalid_files(plain, secret, other), *forged.items()]
         ],
     }
@@ -58,7 +58,7 @@ def _pick_certificates(vector: Mapping[str, Any], limit: int) -> list[Certificat
     founding, *envelopes = [
         decode_envelope(bytes.fromhex(step["envelope"])) for step in vector["steps"] if step["outcome"] == "inserted"
     ]
-    council, by_id = meet(founding, envelopes), {one.operation.id: one for one in (founding, *envelopes)}
+    council, by_id = build_replica(founding, envelopes), {one.operation.id: one for one in (founding, *envelopes)}
     built = [
         build_certificate(ballot, certified, by_id.__getitem__, casts=True)
         for ballot in council.box.ballots.values()
@@ -87,7 +87,7 @@ def show_certificate(vector: str, certificate: Certificate) -> dict[str, Any]:
     }
 
 
-def refused_by(data: bytes) -> str:
+def refusal_rule(data: bytes) -> str:
     """Return the rule by which an encoded certificate is refused."""
     try:
         refusal = verify_certificate(read_certificate(data)).refusal
@@ -97,7 +97,7 @@ def refused_by(data: bytes) -> str:
     return refusal.rule
 
 
-def holds(data: bytes) -> bool:
+def is_valid_without_recount(data: bytes) -> bool:
     """Return whether a certificate is valid for a reader that checks the signatures but does not recount."""
     try:
         certificate = read_certificate(data)

@@ -7,7 +7,7 @@ from protocol.log.operation import Envelope
 from tests.attacks.councils import leave
 from tests.small_councils import Person, World, attachment, seed, small_charter
 
-__all__ = ["accept", "answer", "choose", "found_group", "group"]
+__all__ = ["choose", "choose_and_accept", "found_group", "group_history", "sign_acceptance"]
 
 ELSEWHERE = seed("the invitation with which someone joined another council")
 
@@ -23,7 +23,7 @@ def choose(world: World, by: Person, who: Person, deps: tuple[bytes, ...] | None
     return world.say(by, "council.choose", {"person": who.key}, deps=deps)
 
 
-def answer(
+def sign_acceptance(
     world: World, choice: bytes, who: Person, author: Person | None = None, device: int = 0, **changed: object
 ) -> Envelope:
     """Return the signed `council.accept` with which `who` accepts being chosen. Its grant is from another council.
@@ -40,12 +40,12 @@ def answer(
     return world.draft(signer, "council.accept", body, deps=(choice,), contents=contents)
 
 
-def accept(world: World, by: Person, who: Person) -> None:
+def choose_and_accept(world: World, by: Person, who: Person) -> None:
     """Let a member choose a person, and the person accept."""
-    world.insert(answer(world, choose(world, by, who), who))
+    world.insert(sign_acceptance(world, choose(world, by, who), who))
 
 
-def group() -> tuple[Envelope, list[Envelope]]:
+def group_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a group: two people join by accepting, one needs assents, and one finds it full."""
     world = found_group()
     ada, ben, cyd, dov, eva = map(Person, ("Ada", "Ben", "Cyd", "Dov", "Eva"))
@@ -54,18 +54,18 @@ def group() -> tuple[Envelope, list[Envelope]]:
     withdrawn = choose(world, ada, dov, founding)
     world.say(ada, "council.uninvite", {"invitation": withdrawn}, (withdrawn,))
     for choice, who in zip((*choices[:2], withdrawn), (ben, cyd, dov), strict=True):
-        world.insert(answer(world, choice, who))
+        world.insert(sign_acceptance(world, choice, who))
     world.epoch()
-    accept(world, ben, dov)
+    choose_and_accept(world, ben, dov)
     request = max(
         world.council.pending().requests, key=lambda one: world.council.dag.depth[world.council.dag.rows[one]]
     )
     motion = world.move(ada, {"kind": "admit", "request": request}, (request,))
     world.assent(cyd, motion)
     world.epoch()
-    world.insert(answer(world, choices[2], eva))
+    world.insert(sign_acceptance(world, choices[2], eva))
     leave(world, ben)
     world.epoch()
-    world.insert(answer(world, choices[0], ben))
+    world.insert(sign_acceptance(world, choices[0], ben))
     world.proposal(dov)
     return world.said[0], world.said[1:]

@@ -4,11 +4,11 @@ from typing import Any
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, leave, membership
+from tests.attacks.councils import found_with_members, leave, membership
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import OnTime, cast_in, charter_change, decide, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 
-__all__ = ["committees"]
+__all__ = ["committees_history"]
 
 PLAIN = {"rule": "majority-simple/1"}
 
@@ -20,21 +20,21 @@ def _ask(world: World, tellers: list[TellerTasks], who: Person, committee: str, 
     """
     opened = {"epoch": world.council.head.digest, "question": PLAIN, "deadline": world.clock + 600_000}
     ballot = world.say(who, "ballot.open", {"title": 0, **opened, "committee": committee, **terms}, texts=("Gravel?",))
-    tell(world, tellers, 0, "teller.accept")
+    run_tellers(world, tellers, 0, "teller.accept")
     return ballot
 
 
-def committees() -> tuple[Envelope, list[Envelope]]:
+def committees_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history in which committees are formed, changed, overruled and dissolved, and exceed their powers."""
-    world, people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+    world, people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
     ada, ben, cyd, dov = people
-    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     ids = {person.name: membership(world, person) for person in people}
 
     def enact(*effects: dict[str, Any]) -> None:
         for effect in effects:
             decide(world, people, effect)
-        tell(world, tellers, 1)
+        run_tellers(world, tellers, 1)
 
     roads = {"kind": "form", "committee": "Roads", "remit": "Repairs of the lane.", "members": [ids["Ben"], ids["Cyd"]]}
     enact(roads, {**roads, "committee": "Brücken", "members": [ids["Dov"], bytes(32)]})
@@ -60,8 +60,8 @@ def committees() -> tuple[Envelope, list[Envelope]]:
     enact({"kind": "office", "office": "Chair", "members": [ids["Ada"]]}, charter_change(world, ballots=ballots))
     first = _ask(world, tellers, ben, "Roads")
     for person, choice in ((ben, "yes"), (ada, "no"), (cyd, "abstain")):
-        cast_in(world, first, person, choice)
-    tell(world, tellers, 700)
+        cast_in_ballot(world, first, person, choice)
+    run_tellers(world, tellers, 700)
     _ask(world, tellers, ada, "Roads")
     _ask(world, tellers, ben, "Walls")
     _ask(world, tellers, ben, "Roads", effect={"kind": "office", "office": "Chair", "members": [ids["Ben"]]})
@@ -71,19 +71,19 @@ def committees() -> tuple[Envelope, list[Envelope]]:
 
     # The members may change during a ballot, but not the remit.
     second = _ask(world, tellers, ben, "Roads", weights=[[ids["Ben"], 1, 2]])
-    cast_in(world, second, cyd, "yes")
+    cast_in_ballot(world, second, cyd, "yes")
     enact(
         {"kind": "reform", "committee": "Roads", "remit": "Repairs of the lane.", "members": [ids["Dov"], ids["Cyd"]]}
     )
-    tell(world, tellers, 700)
+    run_tellers(world, tellers, 700)
     third = _ask(world, tellers, dov, "Roads")
-    cast_in(world, third, dov, "yes")
+    cast_in_ballot(world, third, dov, "yes")
     enact({"kind": "reform", "committee": "Roads", "remit": "The lane's north side."})
-    tell(world, tellers, 700)
+    run_tellers(world, tellers, 700)
     fourth = _ask(world, tellers, cyd, "Roads")
-    cast_in(world, fourth, cyd, "yes")
+    cast_in_ballot(world, fourth, cyd, "yes")
     enact({"kind": "dissolve", "committee": "Roads"})
-    tell(world, tellers, 700)
+    run_tellers(world, tellers, 700)
     leave(world, dov)  # This leaves the other committee without members.
-    tell(world, tellers, 1)
+    run_tellers(world, tellers, 1)
     return world.said[0], world.said[1:]

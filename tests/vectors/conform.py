@@ -84,7 +84,7 @@ def _ask(program: subprocess.Popen[str], question: Question) -> dict[str, Any] |
     return answer
 
 
-def check(program: subprocess.Popen[str], questions: Iterable[Question], out: IO[str]) -> bool:
+def check_program(program: subprocess.Popen[str], questions: Iterable[Question], out: IO[str]) -> bool:
     """Ask a program all questions, and print its wrong answers and the totals of each chapter to `out`.
 
     Return whether it gave at least one answer and no wrong one.
@@ -156,7 +156,7 @@ def main(arguments: list[str]) -> int:
         with subprocess.Popen(
             options.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, encoding="utf-8"
         ) as program:
-            return 0 if check(program, questions, sys.stdout) else 1
+            return 0 if check_program(program, questions, sys.stdout) else 1
     except (OSError, ValueError) as error:
         sys.stderr.write(f"{error}\n")
         return 2

@@ -10,22 +10,22 @@ from protocol.errors import Refusal
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.attacks.councils import Hall, founded, leave, membership, new_tellers, remove, revoke
-from tests.small_councils import Person, Teller, World, attachment, carry, seed
+from tests.attacks.councils import QuorumWorld, found_with_members, leave, membership, new_tellers, remove, revoke
+from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, seed
 
 __all__ = [
-    "OnTime",
-    "balloting",
-    "cast_in",
-    "changes",
+    "PunctualWitness",
+    "ballots_history",
+    "cast_in_ballot",
+    "changes_history",
     "charter_change",
     "decide",
-    "lapses",
+    "lapses_history",
     "list_node",
     "open_ballot",
     "replace_tellers",
-    "tell",
-    "turnover",
+    "run_tellers",
+    "teller_change_history",
 ]
 
 
@@ -97,13 +97,14 @@ def replace_tellers(world: World, people: list[Person], *tellers: Teller, profil
         world.say(person, "replacement.sign", body, (offer.operation.id,))
         signatures.append((person.device(), signature))
     assert isinstance(
-        world.insert(carry(world.council, record, signatures, people[0].device_seed())), InsertedOperation
+        world.insert(build_epoch_operation(world.council, record, signatures, people[0].device_seed())),
+        InsertedOperation,
     )
 
 
-def changes() -> tuple[Envelope, list[Envelope]]:
+def changes_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every change that needs no ballot, forks, and a removed member who keeps writing."""
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov", limits={"devices": 2})
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov", limits={"devices": 2})
     fork = tuple(world.council.heads())
     # Devices: one too many, one that is revoked before its enrolment arrives, and one enrolled twice.
     revoke(world, cyd, 2)
@@ -172,9 +173,9 @@ def changes() -> tuple[Envelope, list[Envelope]]:
     return world.said[0], world.said[1:]
 
 
-def lapses() -> tuple[Envelope, list[Envelope]]:
+def lapses_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history in which an agreed motion lapses for each possible reason."""
-    world, (ada, ben, cyd) = founded(
+    world, (ada, ben, cyd) = found_with_members(
         "Ben", "Cyd", size={"min": 1, "max": 4, "reason": "a test"}, durations={"motion_epochs": 2}
     )
     people = [ada, ben, cyd]
@@ -258,7 +259,7 @@ def lapses() -> tuple[Envelope, list[Envelope]]:
     return world.said[0], world.said[1:]
 
 
-class OnTime:
+class PunctualWitness:
     """A stand-in for a teller's node that received every operation in time and is in contact with all other tellers."""
 
     def received(self, operation: bytes) -> int | None:
@@ -271,7 +272,7 @@ class OnTime:
         return True
 
 
-def tell(world: World, tellers: list[TellerTasks], until: int, last_of: str = "") -> None:
+def run_tellers(world: World, tellers: list[TellerTasks], until: int, last_of: str = "") -> None:
     """Run the tellers' tasks for `until` seconds of simulated time.
 
     last_of: stop as soon as an operation of this kind has been written.
@@ -312,25 +313,25 @@ def open_ballot(
     """
     terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + 600_000}
     ballot = world.say(world.founder, "ballot.open", {"title": 0, **terms, **more}, needs, texts=(title,))
-    tell(world, tellers, 0, "teller.accept" if len(tellers) == 1 else "")
+    run_tellers(world, tellers, 0, "teller.accept" if len(tellers) == 1 else "")
     return ballot
 
 
-def cast_in(world: World, ballot: bytes, person: Person, choice: Any, **more: Any) -> bytes:
+def cast_in_ballot(world: World, ballot: bytes, person: Person, choice: Any, **more: Any) -> bytes:
     needs = (ballot, *([more["replaces"]] if "replaces" in more else []))
     return world.say(person, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice, **more}, needs)
 
 
-def balloting() -> tuple[Envelope, list[Envelope]]:
+def ballots_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with ballots of four tellers.
 
     They are open or hidden, have weighted votes or change the council, are extended, or end without a result.
     """
     halls = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
     durations = {"discussion": 0, "notice": 0, "extension": 3600, "extensions": 1}
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", halls=halls, durations=durations)
-    assert isinstance(world, Hall)
-    tellers = [TellerTasks(world.council, teller.seed, OnTime()) for teller in halls]
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", halls=halls, durations=durations)
+    assert isinstance(world, QuorumWorld)
+    tellers = [TellerTasks(world.council, teller.seed, PunctualWitness()) for teller in halls]
 
     proposal = world.proposal(ben)
     support = world.say(cyd, "ballot.support", {"proposal": proposal}, (proposal,))
@@ -346,16 +347,16 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
         supports=[support],
         effect=adopt,
     )
-    cast_in(world, first, ada, "yes")
-    early = cast_in(world, first, ben, "no")
-    cast_in(world, first, ben, "yes", revision=1, replaces=early)
-    cast_in(world, first, ben, "no", revision=1, replaces=early)  # same revision, but replaces the first
-    cast_in(world, first, cyd, "abstain")
+    cast_in_ballot(world, first, ada, "yes")
+    early = cast_in_ballot(world, first, ben, "no")
+    cast_in_ballot(world, first, ben, "yes", revision=1, replaces=early)
+    cast_in_ballot(world, first, ben, "no", revision=1, replaces=early)  # same revision, but replaces the first
+    cast_in_ballot(world, first, cyd, "abstain")
     for choice in ("yes", "no"):  # These conflict with her first vote; the latest counts.
         body = {"ballot": first, "revision": 0, "choice": choice}
         world.insert(world.draft(cyd.device_seed(), "ballot.cast", body, deps=(first,)))
-    cast_in(world, first, cyd, "perhaps")
-    tell(world, tellers[:3], 700)
+    cast_in_ballot(world, first, cyd, "perhaps")
+    run_tellers(world, tellers[:3], 700)
     weights = [[membership(world, ada), 3, 2], [membership(world, ben), 0, 1]]
     qualified = {
         "rule": "majority-qualified/1",
@@ -363,16 +364,16 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
     }
     second = open_ballot(world, tellers[:3], qualified, weights=weights)
     for person, choice in ((ada, "yes"), (ben, "no"), (cyd, "yes")):
-        cast_in(world, second, person, choice)
-    tell(world, tellers[:3], 700)
+        cast_in_ballot(world, second, person, choice)
+    run_tellers(world, tellers[:3], 700)
     third = open_ballot(
         world, tellers[:3], {"rule": "consent/1"}, effect={"kind": "remove", "membership": membership(world, cyd)}
     )
     for person, choice in ((ada, "agree"), (ben, "agree"), (cyd, "block")):
-        cast_in(world, third, person, choice)
-    tell(world, tellers[:3], 700)
+        cast_in_ballot(world, third, person, choice)
+    run_tellers(world, tellers[:3], 700)
     open_ballot(world, tellers[:3], plain)  # no one votes
-    tell(world, tellers[:3], 700)
+    run_tellers(world, tellers[:3], 700)
     fifth = open_ballot(
         world, tellers[:3], {"rule": "majority-absolute/1"}, hidden=True, effect=charter_change(world, purpose="hidden")
     )
@@ -388,23 +389,23 @@ def balloting() -> tuple[Envelope, list[Envelope]]:
         }
         envelope = world.draft(person.device_seed(), "ballot.cast", body, (fifth,), contents=(boxes,))
         assert isinstance(world.insert(envelope), InsertedOperation)
-    tell(world, tellers[:3], 700)
+    run_tellers(world, tellers[:3], 700)
     # The tellers are late twice, so the ballot is extended, and then lapses.
     sixth = open_ballot(world, tellers[:3], plain)
-    cast_in(world, sixth, ada, "yes")
+    cast_in_ballot(world, sixth, ada, "yes")
     for late in (800_000, 4_000_000):
         world.clock += late
-        tell(world, tellers[:3], 120)
+        run_tellers(world, tellers[:3], 120)
     return world.said[0], world.said[1:]
 
 
-def withdrawals() -> tuple[Envelope, list[Envelope]]:
+def withdrawals_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council in which ballots are withdrawn by those who opened them, or by most members.
 
     Some attempts to withdraw one fail.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
-    hall = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    hall = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     question = {"rule": "majority-simple/1"}
 
     def withdraw(person: Person, ballot: bytes) -> None:
@@ -413,27 +414,27 @@ def withdrawals() -> tuple[Envelope, list[Envelope]]:
     first = open_ballot(world, hall, question)
     world.say(ada, "talk.erase", {"operation": first, "attachments": [0]}, (first,))
     withdraw(ada, first)
-    tell(world, hall, 20, "teller.certify")
+    run_tellers(world, hall, 20, "teller.certify")
     second = open_ballot(world, hall, question)
-    cast_in(world, second, ben, "yes")
+    cast_in_ballot(world, second, ben, "yes")
     withdraw(ada, second)
-    tell(world, hall, 20)
+    run_tellers(world, hall, 20)
     withdraw(cyd, second)
-    tell(world, hall, 20, "teller.certify")
+    run_tellers(world, hall, 20, "teller.certify")
     lots = open_ballot(world, hall, {"rule": "sortition/1", "options": ["Ada", "Ben"]})
     withdraw(ada, lots)
-    tell(world, hall, 700)
+    run_tellers(world, hall, 700)
     return world.said[0], world.said[1:]
 
 
-def turnover() -> tuple[Envelope, list[Envelope]]:
+def teller_change_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history in which the tellers are replaced during ballots.
 
     A former teller finishes one of the ballots, and others have no result.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", size={"min": 3}, durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", size={"min": 3}, durations={"discussion": 0, "notice": 0})
     halls = [Teller(name) for name in ("hall", "barn", "mill")]
-    hall, barn, mill = ([TellerTasks(world.council, teller.seed, OnTime())] for teller in halls)
+    hall, barn, mill = ([TellerTasks(world.council, teller.seed, PunctualWitness())] for teller in halls)
     question = {"rule": "majority-simple/1"}
 
     def ballot(teller: list[TellerTasks]) -> bytes:
@@ -441,21 +442,21 @@ def turnover() -> tuple[Envelope, list[Envelope]]:
         effect = {"kind": "adopt", "proposal": proposal, "version": proposal}
         named = open_ballot(world, teller, question, (proposal,), effect=effect)
         for person in (ada, ben, cyd):
-            cast_in(world, named, person, "yes")
+            cast_in_ballot(world, named, person, "yes")
         return named
 
     ballot(hall)
     decide(world, [ada, ben, cyd], _build_tellers_effect(world, "1", halls[1]))
-    tell(world, hall, 0, "council.epoch")
-    tell(world, hall, 700, "teller.certify")
-    tell(world, barn, 0, "council.epoch")
+    run_tellers(world, hall, 0, "council.epoch")
+    run_tellers(world, hall, 700, "teller.certify")
+    run_tellers(world, barn, 0, "council.epoch")
     ballot(barn)
-    tell(world, barn, 700, "teller.certify")
+    run_tellers(world, barn, 700, "teller.certify")
     replace_tellers(world, [ada, ben], halls[2])
-    tell(world, mill, 0, "council.epoch")
+    run_tellers(world, mill, 0, "council.epoch")
     ballot(mill)
     leave(world, cyd)
-    tell(world, mill, 0, "council.epoch")
-    tell(world, mill, 700, "teller.certify")
-    tell(world, mill, 0, "council.epoch")
+    run_tellers(world, mill, 0, "council.epoch")
+    run_tellers(world, mill, 700, "teller.certify")
+    run_tellers(world, mill, 0, "council.epoch")
     return world.said[0], world.said[1:]

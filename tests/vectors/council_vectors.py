@@ -13,9 +13,9 @@ from protocol.council.operation_outcomes import (
 )
 from protocol.ids import OperationId
 from protocol.log.operation import Envelope
-from tests.vectors.subject_outcomes import standing
+from tests.vectors.subject_outcomes import final_subject_states
 
-__all__ = ["jsonable", "told"]
+__all__ = ["build_council_vector", "jsonable"]
 
 
 def jsonable(value: Any) -> Any:
@@ -29,7 +29,7 @@ def jsonable(value: Any) -> Any:
     return value
 
 
-def told(
+def build_council_vector(
     what: str,
     founding: Envelope,
     envelopes: Iterable[Envelope],
@@ -61,7 +61,7 @@ def told(
         "heads": sorted(head.hex() for head in council.heads()),
         "state": jsonable(council.data()),
         "state_digest": council.digest().hex(),
-        **({"beside": beside} if (beside := standing(council)) else {}),
+        **({"beside": beside} if (beside := final_subject_states(council)) else {}),
     }
 
 

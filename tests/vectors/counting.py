@@ -12,7 +12,7 @@ from protocol.ids import digest
 from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
 from tests.small_councils import seed
 
-__all__ = ["at_random", "counting"]
+__all__ = ["counting_vector", "random_counts"]
 
 _QUESTIONS: list[tuple[str, dict[str, Any]]] = [
     ("majority-simple/1", {}),
@@ -126,7 +126,7 @@ def _count(question: BallotQuestion, cast: list[tuple[Fraction, Any]], tie_seed:
     }
 
 
-def at_random(number: int) -> dict[str, Any]:
+def random_counts(number: int) -> dict[str, Any]:
     """Return one random count by each voting rule, different for every `number`."""
     cases = []
     for index, (question, _, _) in enumerate(_list_questions()):
@@ -140,7 +140,7 @@ def at_random(number: int) -> dict[str, Any]:
     return {"counts": cases}
 
 
-def counting() -> dict[str, Any]:
+def counting_vector() -> dict[str, Any]:
     """Return the test vector with counts by each voting rule."""
     cases = [
         _build_random_case(question, votes, is_weighted, Random(number), seed("lots", number))

@@ -4,7 +4,7 @@ from typing import Any
 
 from protocol.council.accounting.units import get_decimal_places
 
-__all__ = ["units"]
+__all__ = ["currencies_vector"]
 
 _CURRENCIES = (
     "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF BHD IQD JOD KWD LYD OMR TND "
@@ -12,7 +12,7 @@ _CURRENCIES = (
 )
 
 
-def units() -> dict[str, Any]:
+def currencies_vector() -> dict[str, Any]:
     """Return the vector of currencies: all without two decimal places, some with two, and some invalid codes."""
     return {
         "what": "How many places an amount of money has after the point (chapter 5); `null` for a unit that is no money.",

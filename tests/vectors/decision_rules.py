@@ -5,16 +5,16 @@ from typing import Any
 from protocol.council.operations.kinds import enrolment_message, teller_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
 from tests.small_councils import Person, Teller, public_key, seed, small_charter
-from tests.vectors.chosen_people import answer
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adopt, office
+from tests.vectors.chosen_people import sign_acceptance
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 
-__all__ = ["decision_rules"]
+__all__ = ["decision_rules_vector"]
 
 _ALL = (ADA, BEN, CYD, DAN)
 _SIZE = {"min": 1, "max": 24, "reason": "a test"}
 
 
-def decision_rules() -> dict[str, Any]:
+def decision_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council whose epochs each depend on one rule of 7.2."""
     charter = small_charter(rules=["folkmoot/1"], limits={"devices": 2, "nodes": 1}, durations={"motion_epochs": 2})
     cases = RuleCases(charter=charter)
@@ -77,7 +77,7 @@ def _add_act_cases(cases: RuleCases) -> None:
 
 
 def _add_assent_cases(cases: RuleCases) -> None:
-    motion = cases.decide(office("Cook"), ADA, BEN)
+    motion = cases.decide(office_effect("Cook"), ADA, BEN)
     cases.assent(BEN, motion)
     cases.expect("7.2: each person counts once")
     assent = cases.assent(CYD, motion)
@@ -88,7 +88,7 @@ def _add_assent_cases(cases: RuleCases) -> None:
     cases.expect("7.2: no one withdraws the assent of another member", "office")
     _enrol(cases, DAN, 1)
     cases.epoch()
-    motion = cases.move(DAN, office("Baker"), device=1)
+    motion = cases.move(DAN, office_effect("Baker"), device=1)
     cases.revoke(DAN, DAN.device(1))
     cases.epoch()
     for who in (ADA, BEN):
@@ -97,7 +97,7 @@ def _add_assent_cases(cases: RuleCases) -> None:
     cases.say(CYD, "member.absent", {})
     cases.expect("7.2: the roll of the epoch before says which motions are due", "absent")
     cases.expect("7.2: absent members who did not assent do not count", "office")
-    motion = cases.decide(office("Smith"), ADA, CYD)
+    motion = cases.decide(office_effect("Smith"), ADA, CYD)
     cases.expect("7.2: an absent member who assented counts among all")
     cases.assent(BEN, motion)
     cases.say(CYD, "member.return", {})
@@ -110,8 +110,8 @@ def _add_assent_cases(cases: RuleCases) -> None:
 
 def _add_age_cases(cases: RuleCases) -> None:
     """Let two motions age by two epochs with decisions. The two that `_add_assent_cases` left open expire as well."""
-    first, second = (cases.decide(office(name), ADA, BEN) for name in ("Miller", "Tailor"))
-    cases.decide(office("Cook"), *_ALL)
+    first, second = (cases.decide(office_effect(name), ADA, BEN) for name in ("Miller", "Tailor"))
+    cases.decide(office_effect("Cook"), *_ALL)
     cases.epoch()
     _enrol(cases, DAN, 2)
     cases.revoke(CYD, BEN.device(3))
@@ -139,8 +139,8 @@ def _add_order_cases(cases: RuleCases) -> None:
         {"kind": "rekey", "membership": leaving, "replaces": eva.key, **Person("Eva", 2).enrolment(leaving)},
         {"kind": "admit", "request": fay},
         {"kind": "erase", "operation": cases.proposal(ADA, "Another"), "attachment": 0},
-        adopt(proposal),
-        office("Cook", leaving, ada),
+        adoption_effect(proposal),
+        office_effect("Cook", leaving, ada),
         cases.amend(purpose="to keep order"),
         cases.appoint("1", cases.teller),
         {"kind": "suspend", "seat": ada, "suspended": True},
@@ -161,7 +161,7 @@ def _add_order_cases(cases: RuleCases) -> None:
         *("erase", "adopt", "office", "charter", "tellers", "no such council sits here", "join", "part", "form"),
         *("reform", "dissolve", "no committee decided that, or it is set aside already"),
     )
-    cases.decide(office("Driver", fay), *_ALL)
+    cases.decide(office_effect("Driver", fay), *_ALL)
     cases.decide({"kind": "form", **garden, "members": [fay]}, *_ALL)
     cases.epoch()
     cases.leave(Person("Fay"))
@@ -176,7 +176,9 @@ def _add_lapse_cases(cases: RuleCases) -> None:
         cases.expect(f"7.2: {shows}", why)
 
     choice = cases.write(ADA, "council.choose", {"person": EVA.key}, breaks="7.9: the rules do not allow choosing")
-    cases.refuse("4, standing for `council.accept`: the rules do not allow choosing", answer(cases, choice, EVA))
+    cases.refuse(
+        "4, standing for `council.accept`: the rules do not allow choosing", sign_acceptance(cases, choice, EVA)
+    )
     invitation = cases.invite(ADA, uses=2, expires=cases.clock)
     unproven = cases.draft(invitation.seed, "council.request", EVA.enrolment(bytes(32)), deps=(invitation.id,))
     cases.insert(unproven)
@@ -204,11 +206,11 @@ def _add_lapse_cases(cases: RuleCases) -> None:
     text = cases.proposal(BEN, "A bench")
     lapse(
         "it replaces a version, but none is adopted",
-        adopt(text, replaces=text),
+        adoption_effect(text, replaces=text),
         "another version was adopted meanwhile",
     )
     cases.say(BEN, "talk.erase", {"operation": text, "attachments": [0]}, (text,))
-    lapse("the author erased the title", adopt(text), "the text was erased")
+    lapse("the author erased the title", adoption_effect(text), "the text was erased")
     lapse("a charter can allow exactly the members that there are", cases.amend(size={"min": 4, "max": 4}), "charter")
     lapse("the size of the charter at that point applies", cases.amend(size=_SIZE), "charter")
 
@@ -221,7 +223,7 @@ def _prove_for(person: Person, membership: bytes, device: bytes) -> dict[str, by
 
 
 def _add_certificate_cases(cases: RuleCases) -> None:
-    ballots = [cases.ask(office(name)) for name in ("Cook", "Baker", "Smith")]
+    ballots = [cases.ask(office_effect(name)) for name in ("Cook", "Baker", "Smith")]
     for ballot in ballots:
         record = cases.settle(ballot, ["yes"] * 3)
         precommits = cases.received[-1].operation.deps
@@ -240,7 +242,7 @@ def _add_minimum_cases(cases: RuleCases) -> None:
     motions = [
         cases.decide(effect, ADA, BEN) for effect in (cases.amend(purpose="to meet"), cases.appoint("1", cases.teller))
     ]
-    cases.decide(office("Cook"), ADA, BEN)
+    cases.decide(office_effect("Cook"), ADA, BEN)
     cases.expect("7.2: two of four are below the minimum, which offices do not have", "office")
     for motion in motions:
         cases.assent(CYD, motion)
@@ -263,7 +265,7 @@ def _add_forming_cases(cases: RuleCases) -> None:
     cases.leave(DAN)
     cases.epoch()
     cases.decide(cases.appoint("1", cases.teller), ADA, BEN, CYD)
-    cases.decide(office("Cook"), ADA, BEN, CYD)
+    cases.decide(office_effect("Cook"), ADA, BEN, CYD)
     cases.say(BEN, "member.absent", {})
     cases.expect("7.2: while the council is forming, tellers are due, but offices and absences wait", "tellers")
     for shows, (ballot, voters, effect) in ballots.items():

@@ -2,19 +2,19 @@
 
 from protocol.council.charter import parse_charter
 from protocol.log.operation import Envelope
-from tests.endorsing_federations import assembly, hamlet
+from tests.endorsing_federations import found_commune, found_federation
 
-__all__ = ["endorsed"]
+__all__ = ["endorsements_history"]
 
 
-def endorsed() -> tuple[Envelope, list[Envelope]]:
+def endorsements_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a federation with a text that its communes endorse, and a newer version that they do not.
 
     It also has a text about a subject that communes handed up, and a charter.
     """
     half = ["more_than", 1, 2]
     low = {"admission": half, "adoption": half, "charter": half, "removal": half}
-    top = assembly(hamlet("mill"), hamlet("barn"), hamlet("weir", 8), thresholds=low)
+    top = found_federation(found_commune("mill"), found_commune("barn"), found_commune("weir", 8), thresholds=low)
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")

@@ -9,10 +9,10 @@ from protocol.log.operation import Content, Draft, Envelope
 from tests.small_councils import World, attachment, small_charter
 from tests.vectors.council_vectors import jsonable
 
-__all__ = ["operations"]
+__all__ = ["envelopes_vector"]
 
 
-def operations() -> dict[str, Any]:
+def envelopes_vector() -> dict[str, Any]:
     """Return the vector of envelopes: valid ones, and invalid ones with a description of each fault."""
     world = World(charter=small_charter(rules=[FIRST_RULES]))
     world.proposal(world.founder)

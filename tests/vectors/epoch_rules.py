@@ -12,11 +12,11 @@ from protocol.ids import digest
 from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
 from tests.small_councils import Person, Teller, public_key, seed, small_charter
-from tests.vectors.chosen_people import answer, choose
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office
+from tests.vectors.chosen_people import choose, sign_acceptance
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 
-__all__ = ["epoch_rules", "group_rules", "order_rules"]
+__all__ = ["epoch_rules_vector", "group_rules_vector", "order_rules_vector"]
 
 _BAD_SIGNATURE = bytes(64)
 _SIZE = {"min": 3, "max": 24, "reason": "a test"}
@@ -38,12 +38,12 @@ def _change_rules(cases: RuleCases, rules: str, *by: Person) -> None:
 # --- folkmoot/1 -----------------------------------------------------------------------------------
 
 
-def epoch_rules() -> dict[str, Any]:
+def epoch_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council under `folkmoot/1` in which each rule of 7.1, 7.2 and 7.5 matters once."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"], size=_SIZE, limits={"nodes": 1}))
     cases.say(ADA, "member.absent", {})  # This and the motion wait while the council is forming.
     cases.say(ADA, "member.return", {})
-    cases.move(ADA, office("Cook", cases.council.id))
+    cases.move(ADA, office_effect("Cook", cases.council.id))
     cases.admit(BEN, ADA)
     cases.admit(CYD, ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["absent", "return"]
@@ -80,7 +80,7 @@ def _add_request_cases(cases: RuleCases) -> None:
 
 def _add_reference_cases(cases: RuleCases) -> None:
     proposal, other, invitation = cases.proposal(BEN), cases.proposal(BEN, "Another"), cases.invite(BEN)
-    request, motion = cases.request(invitation, DAN), cases.move(BEN, office("Baker"))
+    request, motion = cases.request(invitation, DAN), cases.move(BEN, office_effect("Baker"))
     later = cases.say(BEN, "merge", {})
     adopt = {"kind": "adopt", "proposal": proposal, "version": proposal}
     amend = {"proposal": proposal, "replaces": proposal, "text": 0}
@@ -145,8 +145,8 @@ def _add_own_act_cases(cases: RuleCases) -> None:
 def _add_motion_cases(cases: RuleCases) -> None:
     """Decide motions that take effect in the order of their assents, and new keys that lapse."""
     for number in range(3):
-        cases.decide(office(f"Gardener {number}"), ADA, BEN)
-        cases.decide(office(f"Driver {number}"), ADA, BEN, CYD)
+        cases.decide(office_effect(f"Gardener {number}"), ADA, BEN)
+        cases.decide(office_effect(f"Driver {number}"), ADA, BEN, CYD)
     cyd = cases.membership(CYD)
     rekey = {"kind": "rekey", "membership": cyd, "replaces": CYD.key}
     cases.decide({**rekey, **Person("Cyd", 1).enrolment(cyd), "possession": _BAD_SIGNATURE}, ADA, BEN)
@@ -162,7 +162,7 @@ def _add_false_epoch_cases(cases: RuleCases) -> None:
         body = {"number": fields["number"], "record": 0, "signatures": 1}
         return cases.draft(cases.teller.seed, "council.epoch", body, contents=parts, deps=tuple(fields["basis"]))
 
-    cases.decide(office("Smith"), ADA, BEN)
+    cases.decide(office_effect("Smith"), ADA, BEN)
     record = cases.council.compose()
     assert record is not None
     cases.refuse("7: the signatures have a field too many", publish(record.data, more=1))
@@ -182,7 +182,7 @@ def _add_former_teller_cases(cases: RuleCases) -> None:
     cases.refuse("7.5: a former teller whose ballot too few accepted", cases.draft(three[0].seed, "merge", {}))
     well, shed = cases.teller, Teller("shed")
     cases.accept(well, cases.open())
-    cases.decide(office("Smith"), ADA, BEN)
+    cases.decide(office_effect("Smith"), ADA, BEN)
     cases.epoch()
     cases.replace_without_tellers(shed, ADA, BEN)
     cases.refuse("7.5: a former teller whom the members replaced", cases.draft(well.seed, "merge", {}))
@@ -216,13 +216,13 @@ def _add_unkept_request_cases(cases: RuleCases) -> None:
 # --- folkmoot/3 to folkmoot/5 ---------------------------------------------------------------------
 
 
-def order_rules() -> dict[str, Any]:
+def order_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council in which rules of 7.6, 7.7 and 7.8 each decide one epoch."""
     cases = RuleCases(charter=small_charter(size=_SIZE))
     cases.admit(BEN, ADA)
     cases.say(BEN, "member.absent", {})
     cases.say(BEN, "member.return", {})
-    cases.decide(office("Cook"), ADA, BEN)
+    cases.decide(office_effect("Cook"), ADA, BEN)
     _request_admission(cases, CYD, ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["admit", "absent", "return", "office"]
     for add_cases in (_add_assent_cases, _add_admission_cases):
@@ -245,21 +245,21 @@ def _request_admission(cases: RuleCases, who: Person, mover: Person, *others: Pe
 
 def _add_assent_cases(cases: RuleCases) -> None:
     # The withdrawal of this motion is applied first, although it is deeper in the log than the assent.
-    motion = cases.move(ADA, office("Baker"))
+    motion = cases.move(ADA, office_effect("Baker"))
     cases.write(BEN, "motion.assent", {"motion": motion}, [motion])
     cases.write(ADA, "motion.withdraw", {"assent": motion}, [motion, cases.write(ADA, "merge", {}, [motion])])
-    cases.decide(office("Cook"), CYD, ADA)
+    cases.decide(office_effect("Cook"), CYD, ADA)
     assert _list_kinds(cases.epoch()) == ["office"]
     for name, choices in (("Smith", ["no"]), ("Driver", ["no", "yes"])):  # only a later vote allows the assent again
-        ballot, motion = cases.open(effect=office(name)), cases.move(ADA, office(name))
+        ballot, motion = cases.open(effect=office_effect(name)), cases.move(ADA, office_effect(name))
         vote = cases.cast(BEN, ballot, choices[0])
         for choice in choices[1:]:
             cases.cast(BEN, ballot, choice, revision=1, replaces=vote)
-        cases.decide(office("Cook"), ADA, CYD)
+        cases.decide(office_effect("Cook"), ADA, CYD)
         cases.epoch()
         cases.say(BEN, "motion.assent", {"motion": motion}, deps=(motion,))
         assert _list_kinds(cases.epoch()) == ["office"] * (len(choices) - 1)
-    motion = cases.move(ADA, office("Miller"))
+    motion = cases.move(ADA, office_effect("Miller"))
     for _ in range(2):  # neither has the other in its past, so the second one is ignored
         cases.write(ADA, "motion.assent", {"motion": motion}, [motion])
 
@@ -295,7 +295,7 @@ def _add_former_member_cases(cases: RuleCases) -> None:
     first = cases.cast(EVA, ballot, "no")
     casts = [first, cases.cast(EVA, ballot, "no", revision=1, replaces=first)]
     cases.leave(EVA)
-    cases.move(EVA, office("Tailor"))  # neither this nor the withdrawal is in the state
+    cases.move(EVA, office_effect("Tailor"))  # neither this nor the withdrawal is in the state
     cases.say(EVA, "proposal.withdraw", {"proposal": proposal}, (proposal,))
     cases.epoch()
     meanwhile, request = cases.open(), _admit_again(cases, EVA, 1)
@@ -311,8 +311,8 @@ def _add_former_member_cases(cases: RuleCases) -> None:
     cases.close(cases.teller, meanwhile, people=[third], breaks="7.7: it is not the first membership after the opening")
     cases.decide({"kind": "remove", "membership": third}, ADA, BEN, CYD, DAN)
     cases.epoch()
-    rival = cases.open(effect=office("Cook", cases.membership(BEN)))
-    cases.decide(office("Cook", cases.membership(ADA)), ADA, BEN, DAN)
+    rival = cases.open(effect=office_effect("Cook", cases.membership(BEN)))
+    cases.decide(office_effect("Cook", cases.membership(ADA)), ADA, BEN, DAN)
     dan = cases.membership(DAN)
     cases.leave(DAN)
     cases.epoch()
@@ -332,31 +332,31 @@ def _add_program_cases(cases: RuleCases) -> None:
 # --- folkmoot/group/1 -----------------------------------------------------------------------------
 
 
-def group_rules() -> dict[str, Any]:
+def group_rules_vector() -> dict[str, Any]:
     """Return the test vector of a group whose members choose people (7.9), with the answers that are refused."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/5", GROUP_RULES]))
     choice = choose(cases, ADA, BEN)
-    body, contents = answer(cases, choice, BEN).operation.body, answer(cases, choice, BEN).contents
+    body, contents = sign_acceptance(cases, choice, BEN).operation.body, sign_acceptance(cases, choice, BEN).contents
     by_teller = cases.write(cases.teller, "council.choose", {"person": BEN.key}, breaks="5: signed by a teller")
     invitation = cases.invite(ADA).id
     two_deps = tuple(sorted((choice, invitation)))
     for breaks, envelope in {
-        "another person was chosen": answer(cases, choice, CYD),
-        "its author is not the device": answer(cases, choice, BEN, author=CYD),
-        "the grant is not valid": answer(cases, choice, BEN, grant=_BAD_SIGNATURE),
-        "the proof of possession is not valid": answer(cases, choice, BEN, possession=_BAD_SIGNATURE),
-        "the node's proof is not valid": answer(cases, choice, BEN, node=BEN.node, node_possession=_BAD_SIGNATURE),
-        "a node without its proof": answer(cases, choice, BEN, node=BEN.node),
-        "the body has an unknown field": answer(cases, choice, BEN, more=1),
-        "the choice has no effect": answer(cases, by_teller, BEN),
-        "the dep is an invitation": answer(cases, invitation, BEN),
+        "another person was chosen": sign_acceptance(cases, choice, CYD),
+        "its author is not the device": sign_acceptance(cases, choice, BEN, author=CYD),
+        "the grant is not valid": sign_acceptance(cases, choice, BEN, grant=_BAD_SIGNATURE),
+        "the proof of possession is not valid": sign_acceptance(cases, choice, BEN, possession=_BAD_SIGNATURE),
+        "the node's proof is not valid": sign_acceptance(cases, choice, BEN, node=BEN.node, node_possession=_BAD_SIGNATURE),
+        "a node without its proof": sign_acceptance(cases, choice, BEN, node=BEN.node),
+        "the body has an unknown field": sign_acceptance(cases, choice, BEN, more=1),
+        "the choice has no effect": sign_acceptance(cases, by_teller, BEN),
+        "the dep is an invitation": sign_acceptance(cases, invitation, BEN),
         "the deps are more than the choice": cases.draft(BEN.device_seed(), "council.accept", dict(body), contents=contents, deps=two_deps),
     }.items():  # fmt: skip
         cases.refuse(f"4, standing for `council.accept`: {breaks}", envelope)
-    cases.insert(answer(cases, choice, BEN))
+    cases.insert(sign_acceptance(cases, choice, BEN))
     assert _list_kinds(cases.epoch()) == ["admit"]
-    cases.insert(answer(cases, choose(cases, ADA, CYD), CYD))
-    cases.decide(office("Cook"), ADA, BEN)
+    cases.insert(sign_acceptance(cases, choose(cases, ADA, CYD), CYD))
+    cases.decide(office_effect("Cook"), ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["office"]  # two members admit Cyd only by a motion
     return cases.vector(
         "A group whose members choose people (7.9). `breaks` names the one rule that an operation breaks."

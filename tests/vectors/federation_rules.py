@@ -6,12 +6,21 @@ import msgspec
 
 from protocol.council.charter import parse_charter
 from protocol.council.voting.decision_record import read_decision
-from tests.federations import apply, carry_up, commune, decide, delegate, mandate, pack, shown
+from tests.federations import (
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_test_commune,
+    make_delegate,
+    pack_epochs,
+    submit_application,
+)
 from tests.small_councils import Person, World, seed, small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adopt, office
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 
-__all__ = ["parent_rules", "seat_rules"]
+__all__ = ["parent_rules_vector", "seat_rules_vector"]
 
 _ALL = (ADA, BEN, CYD, DAN)
 _THREE = (ADA, BEN, CYD)
@@ -26,7 +35,7 @@ _ENDORSEMENT = {"rule": "majority-qualified/1", "settings": {"base": "roll", "th
 # --- a council that belongs to others -------------------------------------------------------------
 
 
-def parent_rules() -> dict[str, Any]:
+def parent_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council that joins others, and gives mandates and instructions."""
     mandates = {"term": 1, "terms": 2, "notice": 0, "petition": ["at_least", 1, 5]}
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"], mandates=mandates, durations={"motion_epochs": 1000}))
@@ -46,7 +55,7 @@ def _mandate(cases: RuleCases, *people: Person, **fields: Any) -> dict[str, Any]
 
     fields: fields of the effect to override.
     """
-    delegates = [msgspec.structs.asdict(delegate(who, cases.council.id, _PARENT)) for who in people]
+    delegates = [msgspec.structs.asdict(make_delegate(who, cases.council.id, _PARENT)) for who in people]
     return _build_effect("mandate", delegates=delegates, since=0, until=1000) | fields
 
 
@@ -135,7 +144,7 @@ def _add_mandate_cases(cases: RuleCases) -> None:
     cases.admit(EVA, *_ALL)
     _decide(cases, "a term after a pause", _mandate(cases, EVA, BEN), "mandate")
     cases.leave(EVA)
-    _decide(cases, "mandates end after all other effects", office("Cook"), "leave", "office", "recall")
+    _decide(cases, "mandates end after all other effects", office_effect("Cook"), "leave", "office", "recall")
 
 
 def _add_subject_cases(cases: RuleCases) -> None:
@@ -144,7 +153,7 @@ def _add_subject_cases(cases: RuleCases) -> None:
     cases.admit(fay, *_ALL)
     cases.decide(_mandate(cases, fay, BEN), *_ALL)
     cases.leave(fay)
-    cases.decide(office("Cook"), *_ALL)
+    cases.decide(office_effect("Cook"), *_ALL)
     cases.expect("7.6: a mandate ends right after the effect that ends it", "mandate", "leave", "recall", "office")
     yes, no = (_build_effect("instruct", ballot=bytes(32), allowed=[answer]) for answer in ("yes", "no"))
     roads, recall = _build_effect("hand-up", matter="Roads", handed=True), _build_effect("recall", person=BEN.key)
@@ -183,14 +192,17 @@ class _SeatCases(RuleCases):
         self.gather(BEN, CYD, DAN)
         key = prove_ballot_key(5, 7, self.council.id + self.teller.key)
         self.key = self.write(self.teller, "teller.key", {"key": key[:32], "proof": key[32:]})
-        self.mill, (self.miller,) = commune("mill", "Miller")
+        self.mill, (self.miller,) = found_test_commune("mill", "Miller")
         self.seat = b""
 
     def bring(self, effect: dict[str, Any]) -> None:
         """Let the mill decide an effect, carry its epoch here, and absorb it."""
         decide(self.mill, [self.miller], effect)
-        carry_up(
-            self, seed("node", "mill 0"), self.seat, shown(self.mill, self.council.head.seats[self.seat].number + 1)
+        deliver_epochs(
+            self,
+            seed("node", "mill 0"),
+            self.seat,
+            epochs_from(self.mill, self.council.head.seats[self.seat].number + 1),
         )
         self.epoch()
 
@@ -207,7 +219,7 @@ class _SeatCases(RuleCases):
         self.count(ballot, [self.write(ADA, "seat.tell", {"ballot": ballot, "seat": self.seat}, [ballot])])
 
 
-def seat_rules() -> dict[str, Any]:
+def seat_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council in which another has a seat, and endorses what it adopts."""
     charter = small_charter(
         rules=["folkmoot/5", "folkmoot/secret/1"],
@@ -232,7 +244,7 @@ def seat_rules() -> dict[str, Any]:
 
 def _add_seating_cases(cases: _SeatCases) -> None:
     def grant(shows: str, child: World, effect: str) -> bytes:
-        application = apply(cases, ADA, child)
+        application = submit_application(cases, ADA, child)
         _decide(cases, shows, {"kind": "seat", "application": application}, effect)
         return application
 
@@ -242,16 +254,16 @@ def _add_seating_cases(cases: _SeatCases) -> None:
     grant("the applicant has not decided to join", cases.mill, "the council has not decided to belong to this one")
     secret, plain = cases.open(deps=[cases.key], secret=[cases.key]), cases.open()
     decide(cases.mill, [cases.miller], {"kind": "join", "parent": cases.council.id})
-    cases.seat = apply(cases, ADA, cases.mill)
+    cases.seat = submit_application(cases, ADA, cases.mill)
     later = cases.write(ADA, "merge", {}, [cases.seat])
     for breaks, named in (
         ("3: `application` is not a dep", cases.seat),
         ("5: `application` is of another kind", later),
     ):
         cases.write(ADA, "motion.move", {"effect": {"kind": "seat", "application": named}}, [later], breaks=breaks)
-    weir, keepers = commune("weir", "Keeper")
+    weir, keepers = found_test_commune("weir", "Keeper")
     decide(weir, keepers, {"kind": "join", "parent": cases.council.id})
-    idle = apply(cases, ADA, weir)
+    idle = submit_application(cases, ADA, weir)
     cases.decide({"kind": "seat", "application": idle}, *_ALL)
     cases.decide({"kind": "suspend", "seat": idle, "suspended": True}, *_ALL)
     cases.epoch()
@@ -259,18 +271,18 @@ def _add_seating_cases(cases: _SeatCases) -> None:
     cases.decide({"kind": "remove", "membership": idle}, *_ALL)
     cases.admit(EVA, *_ALL)
     cases.decide({"kind": "seat", "application": cases.seat}, *_THREE)
-    cases.decide(office("Cook"), *_THREE)
+    cases.decide(office_effect("Cook"), *_THREE)
     cases.expect("7.7: a new seat does not count for motions of that epoch", "seat", "office")
     cases.close(
         cases.teller, secret, people=[cases.seat], breaks="7.7: a council is said to have joined a secret ballot"
     )
     cases.show("7.7: a council can join an open ballot", cases.close(cases.teller, plain, people=[cases.seat]))
     grant("the applicant has a seat already", cases.mill, "the council sits here already")
-    barn, farmers = commune("barn", "Farmer")
+    barn, farmers = found_test_commune("barn", "Farmer")
     decide(barn, farmers, {"kind": "join", "parent": cases.council.id})
     grant("there is no room for a seat", barn, "the council is full")
     cases.leave(EVA)
-    cases.bring(mandate(cases.mill, cases, cases.miller))
+    cases.bring(build_mandate(cases.mill, cases, cases.miller))
     cases.open(deps=[cases.key], secret=[cases.key], breaks="17.1: a council is on the roll")
     ballot = cases.open()
     cases.write(ADA, "ballot.early", {"ballot": ballot}, [ballot], breaks="10.1: a ballot with a seat cannot end early")
@@ -292,14 +304,14 @@ def _add_carrier_cases(cases: _SeatCases) -> None:
     cases.write(ADA, "seat.tell", {**body, "ballot": hidden}, [hidden], breaks="15.4: the ballot is hidden")
     number = cases.mill.council.head.number
     for name in ("Cook", "Baker"):
-        decide(cases.mill, [cases.miller], office(name))
-    first, second = shown(cases.mill, number + 1)
-    after = carry_up(cases, node, cases.seat, [first])
+        decide(cases.mill, [cases.miller], office_effect(name))
+    first, second = epochs_from(cases.mill, number + 1)
+    after = deliver_epochs(cases, node, cases.seat, [first])
     body, later = {"seat": cases.seat, "epochs": 0, "after": after}, cases.write(ADA, "merge", {}, [after])
     cases.write(
-        ADA, "seat.carry", body, [later], parts=[pack([second])], breaks="3: `after` of seat.carry is not a dep"
+        ADA, "seat.carry", body, [later], parts=[pack_epochs([second])], breaks="3: `after` of seat.carry is not a dep"
     )
-    cases.write(ADA, "seat.carry", body, [after], parts=[pack([second])])
+    cases.write(ADA, "seat.carry", body, [after], parts=[pack_epochs([second])])
     cases.say(cases.miller, "member.absent", {}, device=5)
     cases.enrol_node(ADA)
     cases.expect("7.2: own acts do not apply to a seat", "carried", "enrol-node")
@@ -318,7 +330,7 @@ def _add_suspension_cases(cases: _SeatCases) -> None:
     cases.assent(CYD, waiting)
     cases.expect("7.6: `suspend` decides about that seat", "suspend")
     _decide(cases, "the seat is suspended twice", suspend, "the seat is suspended already")
-    cases.assent(cases.miller, cases.decide(office("Baker"), ADA, BEN), device=5)
+    cases.assent(cases.miller, cases.decide(office_effect("Baker"), ADA, BEN), device=5)
     cases.expect("7.2: the assent of a suspended seat does not count")
     ballot = cases.open()
     vote = cases.say(
@@ -351,12 +363,12 @@ def _add_support_cases(cases: _SeatCases) -> None:
 def _add_endorsement_cases(cases: _SeatCases) -> None:
     def adopt_text(title: str) -> bytes:
         text = cases.proposal(BEN, title)
-        cases.decide(adopt(text), *_ALL)
+        cases.decide(adoption_effect(text), *_ALL)
         cases.epoch()
         return text
 
     text = cases.proposal(BEN, "A road")
-    cases.decide(adopt(text, matter="Roads"), *_ALL)
+    cases.decide(adoption_effect(text, matter="Roads"), *_ALL)
     cases.epoch()
     cases.ask_seats(text, "10.2: it would ask no one, because no council handed up the matter")
     text = adopt_text("A bench")
@@ -373,7 +385,7 @@ def _add_endorsement_cases(cases: _SeatCases) -> None:
     cases.expect("7.2: a text is endorsed twice", "the text is in force already")
     text = adopt_text("A swing")
     ballot = cases.ask_seats(text)
-    cases.decide(adopt(text, replaces=text), *_ALL)
+    cases.decide(adoption_effect(text, replaces=text), *_ALL)
     cases.endorse(ballot)
     cases.expect(
         "7.2: a text is adopted again while the seats are asked", "it was adopted anew after the ballot was opened"
@@ -396,7 +408,7 @@ def _add_endorsement_cases(cases: _SeatCases) -> None:
     cases.expect("7.2: a text comes into force although its author erased it", "in-force")
     for shows, change, why in (
         ("the council erases a text", lambda text: {"kind": "erase", "operation": text, "attachment": 1}, "the text was erased"),
-        ("another version is adopted", lambda text: adopt(text, version=_amend(cases, text), replaces=text), "another version was adopted meanwhile"),
+        ("another version is adopted", lambda text: adoption_effect(text, version=_amend(cases, text), replaces=text), "another version was adopted meanwhile"),
     ):  # fmt: skip
         text = adopt_text(shows)
         ballot = cases.ask_seats(text)

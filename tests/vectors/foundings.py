@@ -6,10 +6,10 @@ from protocol.council.council import Council
 from protocol.errors import Malformed
 from protocol.keys import OPERATION_DOMAIN, sign
 from protocol.log.operation import Envelope
-from tests.small_councils import Person, Teller, World, refused, seed, small_charter
-from tests.unit.council.membership.test_founding import BARN, HALL, AdasDevice, founding
+from tests.small_councils import Person, Teller, World, broken_rule, seed, small_charter
+from tests.unit.council.membership.test_founding import BARN, HALL, AdasDevice, make_founding
 
-__all__ = ["foundings"]
+__all__ = ["foundings_vector"]
 
 _NONCE = seed("nonce", "Ada")
 _THREE = small_charter(tellers="3-absence").data()
@@ -32,17 +32,17 @@ _FAULTS: list[tuple[str, dict[str, Any]]] = [
 ]
 
 
-def foundings() -> dict[str, Any]:
+def foundings_vector() -> dict[str, Any]:
     """Return the vector of founding operations: valid ones with their council's id, invalid ones with their rule."""
     good = [
         World().said[0],
         World(charter=small_charter(tellers="3-absence"), tellers=tuple(map(Teller, "abc"))).said[0],
     ]
     assert all(isinstance(Council.found(one), Council) for one in good)
-    valid = founding()
+    valid = make_founding()
     signature = sign(Person("Ben").device_seed(), OPERATION_DOMAIN, valid.operation.header)
     forged = Envelope(_with_signature(valid, signature), valid.contents)
-    wrong = [("the signature of another key", forged), *((why, founding(**changes)) for why, changes in _FAULTS)]
+    wrong = [("the signature of another key", forged), *((why, make_founding(**changes)) for why, changes in _FAULTS)]
     return {
         "what": "Founding operations (chapter 5): those that found a council, with its id, and those that found none.",
         "accepted": [{"envelope": one.encode().hex(), "council": one.operation.id.hex()} for one in good],
@@ -58,6 +58,6 @@ def _with_signature(envelope: Envelope, signature: bytes) -> Any:
 
 def _rule(envelope: Envelope) -> str:
     try:
-        return refused(Council.found(envelope))
+        return broken_rule(Council.found(envelope))
     except Malformed as error:
         return error.rule

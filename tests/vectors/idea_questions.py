@@ -3,18 +3,18 @@
 from typing import Any
 
 from protocol.log.operation import Content, Envelope
-from tests.attacks.councils import founded, leave
+from tests.attacks.councils import found_with_members, leave
 from tests.small_councils import Person
 
-__all__ = ["ideas", "surveys"]
+__all__ = ["ideas_history", "surveys_history"]
 
 
-def ideas() -> tuple[Envelope, list[Envelope]]:
+def ideas_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about idea questions, to which all members add ideas.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
 
     def ask(who: Person, *needs: bytes, **body: Any) -> bytes:
         return world.say(who, "topic.ask", {"title": 0, "until": 1_900_000_000_000, **body}, needs, texts=("Noise?",))
@@ -72,9 +72,9 @@ def ideas() -> tuple[Envelope, list[Envelope]]:
     return world.said[0], world.said[1:]
 
 
-def surveys() -> tuple[Envelope, list[Envelope]]:
+def surveys_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with each kind of operation about surveys, with an effect and without one."""
-    world, (ada, ben, _) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, _) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
     body = {"title": 0, "statements": ["The last bus waits", "Bicycles ride free"], "until": 1_900_000_000_000}
     ask = world.say(ada, "survey.ask", body, texts=("The bus",))
     world.say(ada, "survey.ask", {**body, "statements": ["The last bus waits"] * 2}, texts=("The bus",))

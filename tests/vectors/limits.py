@@ -8,10 +8,10 @@ from typing import Any
 from protocol.codec import encode
 from protocol.council.epoch.transition_v3 import MAX_EFFECTS
 from tests.small_councils import Person, Teller, small_charter
-from tests.vectors.rule_cases import ADA, BEN, RuleCases, office
+from tests.vectors.rule_cases import ADA, BEN, RuleCases, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 
-__all__ = ["large_council", "long_promise", "room_in_turn", "room_of_first_rules"]
+__all__ = ["full_epoch_v1_vector", "full_epoch_v3_vector", "large_council_vector", "uncounted_ballot_vector"]
 
 _ANYONE = ["at_least", 1, 1000]
 """A threshold that the mover meets alone."""
@@ -29,7 +29,7 @@ def _grow(cases: RuleCases, size: int) -> None:
         cases.epoch()
 
 
-def large_council() -> dict[str, Any]:
+def large_council_vector() -> dict[str, Any]:
     """Return the test vector of a council that grows to 261 members, and opens the largest ballots on the way."""
     size = {"min": 1, "max": 500, "reason": "a test"}
     rules = ["folkmoot/1", "folkmoot/secret/1"]
@@ -61,7 +61,7 @@ def large_council() -> dict[str, Any]:
     return cases.vector("A council of 261 members: the voters' share (10.2), and the size of a turn (17.1).")
 
 
-def long_promise() -> dict[str, Any]:
+def uncounted_ballot_vector() -> dict[str, Any]:
     """Return the test vector of a council whose former teller has a ballot that is never counted."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"]))
     former = cases.teller
@@ -80,7 +80,7 @@ def long_promise() -> dict[str, Any]:
     return cases.vector("A former teller keeps its standing for 256 epochs (7.5).")
 
 
-def room_of_first_rules() -> dict[str, Any]:
+def full_epoch_v1_vector() -> dict[str, Any]:
     """Return the test vector of a council under `folkmoot/1` that decides one more than an epoch has room for."""
     size = {"min": 1, "max": 100, "reason": "a test"}
     thresholds = {"admission": _ANYONE, "adoption": _ANYONE}
@@ -90,7 +90,7 @@ def room_of_first_rules() -> dict[str, Any]:
     cases.expect("7.2: an epoch has room for 32 ballots", *["decision"] * 32)
     cases.expect("7.2: the ballot for which there was no room follows", "decision")
     for _ in range(49):
-        cases.move(ADA, office("Cook"))
+        cases.move(ADA, office_effect("Cook"))
     cases.expect("7.2: an epoch has room for 48 motions", *["office"] * 48)
     cases.expect("7.2: the motion for which there was no room follows", "office")
     cases.decide(cases.amend(durations={"motion_epochs": 1}), ADA)
@@ -103,12 +103,12 @@ def room_of_first_rules() -> dict[str, Any]:
     _grow(cases, 33)
     people = [ADA, *(Person(f"Member {number}") for number in range(1, 33))]
     for assents in (*[33] * 45, 15, 1):
-        cases.decide(office("Cook"), *people[:assents])
+        cases.decide(office_effect("Cook"), *people[:assents])
     cases.expect("7.2: an epoch has room for 1,500 assents", *["office"] * 46)
     return cases.vector("The room in an epoch under `folkmoot/1` (7.2). `shows` names the limit that an epoch reaches.")
 
 
-def room_in_turn() -> dict[str, Any]:
+def full_epoch_v3_vector() -> dict[str, Any]:
     """Return the test vector of a council under `folkmoot/3` that decides more than an epoch has room for."""
     cases = RuleCases()
     for _ in range(97):
@@ -129,7 +129,7 @@ def room_in_turn() -> dict[str, Any]:
             cases.move(ADA, _pad_tellers(cases, left))
             count += 1
         assert left == 0
-        cases.move(ADA, office("Cook"))
+        cases.move(ADA, office_effect("Cook"))
         cases.expect(f"7.6: an epoch {shows}", *["tellers"] * count, *effects)
     cases.expect("7.6: the motion for which the record was too long follows", "office")
     cases.admit(BEN, ADA)

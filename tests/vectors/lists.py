@@ -1,18 +1,18 @@
 """Build a council's history for the vector of shared lists: a shopping list and a lending list."""
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person
 
-__all__ = ["listed"]
+__all__ = ["lists_history"]
 
 
-def listed() -> tuple[Envelope, list[Envelope]]:
+def lists_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about shared lists.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
     def add(who: Person, title: str, to: str = "shopping") -> bytes:
         return world.say(who, "list.add", {"to": to, "title": 0}, texts=(title,))

@@ -20,58 +20,70 @@ from protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_c
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 from protocol.log.operation import Envelope
-from tests.federation_ballots import Sitting
+from tests.federation_ballots import FederationBallot
 from tests.federations import decide
-from tests.random_federations import ACTS, happen
-from tests.small_councils import Person, World, carry, seed, small_charter
-from tests.vectors.accounts import book, silence
-from tests.vectors.annotations import beside
-from tests.vectors.archives import archived
-from tests.vectors.assemblies import assembly, assembly_certificates, assembly_charters, invalid_assembly, shares
-from tests.vectors.ballot_rules import ballot_rules
-from tests.vectors.bundles import bundles
-from tests.vectors.carried_texts import papers
-from tests.vectors.certificates import certificates
-from tests.vectors.committees import committees
-from tests.vectors.council_histories import balloting, changes, lapses, turnover, withdrawals
-from tests.vectors.council_vectors import jsonable, told
-from tests.vectors.counting import counting
-from tests.vectors.currency_units import units
-from tests.vectors.early_close import early_ends
-from tests.vectors.endorsements import endorsed
-from tests.vectors.envelopes import operations
-from tests.vectors.epoch_rules import epoch_rules, group_rules, order_rules
-from tests.vectors.foundings import foundings
-from tests.vectors.idea_questions import ideas, surveys
+from tests.random_federations import ACTS, run_steps
+from tests.small_councils import Person, World, build_epoch_operation, seed, small_charter
+from tests.vectors.accounts import accounts_vector, unconfirmed_vector
+from tests.vectors.annotations import annotations_history
+from tests.vectors.archives import archives_history
+from tests.vectors.assemblies import (
+    assembly_certificates,
+    assembly_charters,
+    assembly_history,
+    invalid_assembly_history,
+    shares_history,
+)
+from tests.vectors.ballot_rules import ballot_rules_vector
+from tests.vectors.bundles import bundles_vector
+from tests.vectors.carried_texts import carried_texts_vector
+from tests.vectors.certificates import certificates_vector
+from tests.vectors.committees import committees_history
+from tests.vectors.council_histories import (
+    ballots_history,
+    changes_history,
+    lapses_history,
+    teller_change_history,
+    withdrawals_history,
+)
+from tests.vectors.council_vectors import build_council_vector, jsonable
+from tests.vectors.counting import counting_vector
+from tests.vectors.currency_units import currencies_vector
+from tests.vectors.early_close import early_close_history
+from tests.vectors.endorsements import endorsements_history
+from tests.vectors.envelopes import envelopes_vector
+from tests.vectors.epoch_rules import epoch_rules_vector, group_rules_vector, order_rules_vector
+from tests.vectors.foundings import foundings_vector
+from tests.vectors.idea_questions import ideas_history, surveys_history
 from tests.vectors.kind_fields import add_new_kinds
-from tests.vectors.lists import listed
-from tests.vectors.meetings import meetings
-from tests.vectors.member_classes import divisions
-from tests.vectors.operation_bodies import assembly_shapes, shapes
+from tests.vectors.lists import lists_history
+from tests.vectors.meetings import meetings_history
+from tests.vectors.member_classes import member_classes_history
+from tests.vectors.operation_bodies import assembly_bodies_vector, bodies_vector
 from tests.vectors.operations_without_effect import invalid_ballots, invalid_secret_ballots, refused_openings
-from tests.vectors.orders import orders
-from tests.vectors.quick_questions import quickly
+from tests.vectors.orders import orders_history
+from tests.vectors.quick_questions import quick_questions_history
 from tests.vectors.refused_operations import refusals, refused_programs
-from tests.vectors.reviews import checked
-from tests.vectors.rota import rota
+from tests.vectors.reviews import reviews_history
+from tests.vectors.rota import rota_history
 from tests.vectors.rule_councils import RULE_COUNCILS
-from tests.vectors.rules_v2 import floored
-from tests.vectors.rules_v3 import in_turn
-from tests.vectors.rules_v4 import living_here
-from tests.vectors.rules_v5 import rarely_on
-from tests.vectors.seats import carried_up, claims, false_records, replaced
-from tests.vectors.secret_ballot_proofs import secret_ballot
-from tests.vectors.secret_ballot_rules import secret_ballot_rules
-from tests.vectors.secret_ballots import sealed_votes
-from tests.vectors.signups import signed_up
-from tests.vectors.traces import traces
+from tests.vectors.rules_v2 import rules_v2_history
+from tests.vectors.rules_v3 import rules_v3_history
+from tests.vectors.rules_v4 import rules_v4_history
+from tests.vectors.rules_v5 import rules_v5_history
+from tests.vectors.seats import false_records, replacement_epochs, sample_epochs, sample_rolls
+from tests.vectors.secret_ballot_proofs import secret_ballot_vector
+from tests.vectors.secret_ballot_rules import secret_rules_vector
+from tests.vectors.secret_ballots import secret_ballots_history
+from tests.vectors.signups import signups_history
+from tests.vectors.traces import traces_vector
 
-__all__ = ["FOLDER", "files", "seats"]
+__all__ = ["FOLDER", "build_files", "light_clients_vector"]
 
 FOLDER = Path(__file__).parent
 
 
-def codec() -> dict[str, Any]:
+def codec_vector() -> dict[str, Any]:
     """Return the test vector of the codec: values with their only valid encoding, and bytes that a decoder must refuse."""
     nested: Any = 1
     for _ in range(16):
@@ -99,7 +111,7 @@ def _find_refusal_rule(data: bytes) -> str:
     raise AssertionError(f"{data.hex()} was taken for {value!r}")
 
 
-def ids() -> dict[str, Any]:
+def ids_vector() -> dict[str, Any]:
     """Return the test vector of ids, with the texts that represent them."""
     return {
         "what": "32-byte ids and keys, and their text forms (chapter 2).",
@@ -115,7 +127,7 @@ def ids() -> dict[str, Any]:
     }
 
 
-def signatures() -> dict[str, Any]:
+def signatures_vector() -> dict[str, Any]:
     """Return the test vector of signatures: valid and invalid ones for each purpose."""
     domains = {name.removesuffix("_DOMAIN"): getattr(keys, name) for name in keys.__all__ if name.isupper()}
     secret, message = seed("signer"), b"what is signed"
@@ -230,7 +242,7 @@ def _describe_refused_charter(plain: dict[str, Any], why: str, **changed: Any) -
     raise AssertionError(f"taken for a charter: {why}")
 
 
-def charters() -> dict[str, Any]:
+def charters_vector() -> dict[str, Any]:
     """Return the vector of charters: the templates and variants of them, invalid charters, and thresholds."""
     valid = [create_charter(kind, "Mill Lane", "to decide together") for kind in TEMPLATES]
     valid += [
@@ -308,15 +320,15 @@ def _build_unsigned_epoch(world: World) -> Envelope:
     world.assent(Person("Dan"), motion)
     record = world.council.compose()
     assert record is not None
-    return carry(world.council, record, [(world.teller.key, bytes(64))], world.teller.seed)
+    return build_epoch_operation(world.council, record, [(world.teller.key, bytes(64))], world.teller.seed)
 
 
-def council() -> dict[str, Any]:
+def council_vector() -> dict[str, Any]:
     """Return the test vector of a whole council, with the outcome of each operation."""
     world, others = _build_history()
     hidden = set(others[-1][1].operation.deps)
     queue = [("inserted", envelope) for envelope in world.said[1:] if envelope.operation.id not in hidden]
-    vector = told(
+    vector = build_council_vector(
         "A council (chapters 4 to 9): its operations in an order in which they can come, and what becomes of each. Signatures in proofs that are all zero are invalid on purpose.",
         world.said[0],
         [envelope for _, envelope in [*queue, *others]],
@@ -326,55 +338,55 @@ def council() -> dict[str, Any]:
     return vector
 
 
-def stories() -> dict[str, dict[str, Any]]:
+def history_vectors() -> dict[str, dict[str, Any]]:
     """Return the test vectors of councils with long histories, by subject."""
     histories: dict[str, tuple[str, Callable[[], tuple[Envelope, list[Envelope]]]]] = {
-        "changes": ("Every way in which members change a council (chapters 5 to 9), forks, and who was removed and writes on.", changes),
-        "lapses": ("What is due and does not fit any more: every reason why an effect lapses (chapter 7).", lapses),
-        "ballots": ("Ballots of several tellers (chapter 10): open, hidden, weighed, with effects, extended, lapsed.", balloting),
-        "withdrawals": ("Ballots that are withdrawn (chapter 10): by their opener, by most members, and what cannot be.", withdrawals),
-        "early": ("Ballots that end once all have voted (chapter 10), and words for it that have no effect.", early_ends),
-        "quick": ("Quick questions (chapter 5), with and without effect. `beside` is how they stand in the end.", quickly),
-        "ideas": ("Idea questions (chapter 5), with and without effect. `beside` is which ideas take part, and what members think of them.", ideas),
-        "lists": ("Lists that all members add to (chapter 5), with and without effect. `beside` is how their items stand in the end.", listed),
-        "archives": ("Archives (chapter 5), with and without effect. `beside` is which text is at each place in the end.", archived),
-        "signups": ("Sign-up lists (chapter 5), with and without effect.", signed_up),
-        "surveys": ("Surveys (chapter 5), with and without effect.", surveys),
-        "beside": ("What is said beside the state (chapter 5), with and without effect; a ballot that it changes nothing in. `beside` is what came of it.", beside),
-        "divisions": ("Ballots with classes, in each of which there must be a majority or which have shares; elections to offices; lots (chapters 7 and 10).", divisions),
-        "committees": ("Committees (chapter 16): formed, changed, asked, overruled, dissolved, and what they cannot do.", committees),
-        "floor": ("A council with the rules `folkmoot/2` (chapter 7.2), most of whose members are absent: each matter that has a floor, just below it and at it.", floored),
-        "meetings": ("Meetings (chapter 5): called, put off, held, written down and confirmed, with and without effect. `beside` is how they stand in the end.", meetings),
-        "orders": ("Orders (chapter 5): what is offered, wanted, left open for longer and sent, with and without effect. `beside` is who gets what, and pays what.", orders),
-        "rota": ("Tasks, lists of shifts and who takes them (chapter 5), with and without effect. `beside` is who does what in the end.", rota),
-        "turns": ("A council with the rules `folkmoot/3` (chapter 7.6), whose teller sleeps for nights: rivals for an office, votes beside motions, what authors take back, and what an epoch has no room for.", in_turn),
-        "here": ("A council with the rules `folkmoot/4` (chapter 7.7): people come, go and come back while votes run, classes die out, somebody is removed; who comes back in the night of a decision, and who is elected after she came back; a close that says of people what is not so, and the way to older rules and back.", living_here),
-        "rare": ("A council with the rules `folkmoot/5` (chapter 7.8), whose only teller is on now and then: votes that are extended once and then counted, texts that are erased while others adopt them, and the way to older rules and back.", rarely_on),
-        "secret": ("Secret ballots (chapter 17): one whose first quorum falls silent, one with too few votes, a copied vote, false turns, and a result that all tellers signed and no votes say.", sealed_votes),
+        "changes": ("Every way in which members change a council (chapters 5 to 9), forks, and who was removed and writes on.", changes_history),
+        "lapses": ("What is due and does not fit any more: every reason why an effect lapses (chapter 7).", lapses_history),
+        "ballots": ("Ballots of several tellers (chapter 10): open, hidden, weighed, with effects, extended, lapsed.", ballots_history),
+        "withdrawals": ("Ballots that are withdrawn (chapter 10): by their opener, by most members, and what cannot be.", withdrawals_history),
+        "early": ("Ballots that end once all have voted (chapter 10), and words for it that have no effect.", early_close_history),
+        "quick": ("Quick questions (chapter 5), with and without effect. `beside` is how they stand in the end.", quick_questions_history),
+        "ideas": ("Idea questions (chapter 5), with and without effect. `beside` is which ideas take part, and what members think of them.", ideas_history),
+        "lists": ("Lists that all members add to (chapter 5), with and without effect. `beside` is how their items stand in the end.", lists_history),
+        "archives": ("Archives (chapter 5), with and without effect. `beside` is which text is at each place in the end.", archives_history),
+        "signups": ("Sign-up lists (chapter 5), with and without effect.", signups_history),
+        "surveys": ("Surveys (chapter 5), with and without effect.", surveys_history),
+        "beside": ("What is said beside the state (chapter 5), with and without effect; a ballot that it changes nothing in. `beside` is what came of it.", annotations_history),
+        "divisions": ("Ballots with classes, in each of which there must be a majority or which have shares; elections to offices; lots (chapters 7 and 10).", member_classes_history),
+        "committees": ("Committees (chapter 16): formed, changed, asked, overruled, dissolved, and what they cannot do.", committees_history),
+        "floor": ("A council with the rules `folkmoot/2` (chapter 7.2), most of whose members are absent: each matter that has a floor, just below it and at it.", rules_v2_history),
+        "meetings": ("Meetings (chapter 5): called, put off, held, written down and confirmed, with and without effect. `beside` is how they stand in the end.", meetings_history),
+        "orders": ("Orders (chapter 5): what is offered, wanted, left open for longer and sent, with and without effect. `beside` is who gets what, and pays what.", orders_history),
+        "rota": ("Tasks, lists of shifts and who takes them (chapter 5), with and without effect. `beside` is who does what in the end.", rota_history),
+        "turns": ("A council with the rules `folkmoot/3` (chapter 7.6), whose teller sleeps for nights: rivals for an office, votes beside motions, what authors take back, and what an epoch has no room for.", rules_v3_history),
+        "here": ("A council with the rules `folkmoot/4` (chapter 7.7): people come, go and come back while votes run, classes die out, somebody is removed; who comes back in the night of a decision, and who is elected after she came back; a close that says of people what is not so, and the way to older rules and back.", rules_v4_history),
+        "rare": ("A council with the rules `folkmoot/5` (chapter 7.8), whose only teller is on now and then: votes that are extended once and then counted, texts that are erased while others adopt them, and the way to older rules and back.", rules_v5_history),
+        "secret": ("Secret ballots (chapter 17): one whose first quorum falls silent, one with too few votes, a copied vote, false turns, and a result that all tellers signed and no votes say.", secret_ballots_history),
         "invalid": ("Openings, votes and messages of tellers that have no effect (chapter 10), each because of one rule, and the same without the fault.", invalid_ballots),
         "openings": ("Ballots that the charter or the state of the council does not allow (chapter 10), each because of one rule, and the same once it does.", refused_openings),
         "secret-invalid": ("Secret ballots, votes and turns that have no effect (chapter 17), each because of one rule.", invalid_secret_ballots),
-        "assembly": ("An assembly (chapter 18): a second call, votes for others, a text that changed, a secret election while two of three tellers are off, and a person who leaves.", assembly),
-        "assembly-invalid": ("Calls, openings, votes for others and messages of tellers that have no effect (chapter 18), each because of one rule.", invalid_assembly),
-        "shares": ("A house whose owners have different shares (18.9): majorities of people, of shares and of both.", shares),
-        "turnover": ("Ballots whose tellers change meanwhile, or whose council (chapters 7 and 10).", turnover),
+        "assembly": ("An assembly (chapter 18): a second call, votes for others, a text that changed, a secret election while two of three tellers are off, and a person who leaves.", assembly_history),
+        "assembly-invalid": ("Calls, openings, votes for others and messages of tellers that have no effect (chapter 18), each because of one rule.", invalid_assembly_history),
+        "shares": ("A house whose owners have different shares (18.9): majorities of people, of shares and of both.", shares_history),
+        "turnover": ("Ballots whose tellers change meanwhile, or whose council (chapters 7 and 10).", teller_change_history),
     }  # fmt: skip
-    return {f"council-{name}": told(what, *story()) for name, (what, story) in histories.items()}
+    return {f"council-{name}": build_council_vector(what, *story()) for name, (what, story) in histories.items()}
 
 
-def refused() -> dict[str, Any]:
+def refusals_vector() -> dict[str, Any]:
     """Return the vector of a council that receives operations that must not enter its log."""
     what = "Operations that are refused for ever, and a rival epoch (chapters 3, 4, 5 and 7). `breaks` names the one rule that each of them breaks."
-    return told(what, *refusals())
+    return build_council_vector(what, *refusals())
 
 
-def programs() -> dict[str, Any]:
+def programs_vector() -> dict[str, Any]:
     """Return the vector of a council that receives operations from members' programs that may not write them."""
     what = "Operations by members' programs (7.8) that are refused for ever. `breaks` names the one rule that each of them breaks."
-    return told(what, *refused_programs())
+    return build_council_vector(what, *refused_programs())
 
 
-def tickets() -> dict[str, Any]:
+def tickets_vector() -> dict[str, Any]:
     """Return the test vector of tickets, which are invitation codes as text, with what they contain."""
     node = Person("Ada").node
     ticket = Ticket(
@@ -400,20 +412,20 @@ def tickets() -> dict[str, Any]:
     }
 
 
-def seats() -> dict[str, Any]:
+def light_clients_vector() -> dict[str, Any]:
     """Return the vector of light clients, which follow a council by its epochs alone, with each epoch's outcome."""
     return {
         "what": "A light client of a council (chapter 15): its founding, then what is carried to it, in this order, with the roll that comes along, and the rule that refuses it, if one does; `decided` where the one who follows has decided to believe members that replaced the tellers. In the end the epochs that are held, and the rivals. `rolls`: on which other councils sit, with how many people that makes, or null where it is no roll.",
-        "chains": [carried_up(), replaced(), false_records()],
-        "rolls": claims(),
+        "chains": [sample_epochs(), replacement_epochs(), false_records()],
+        "rolls": sample_rolls(),
     }
 
 
-def federation() -> dict[str, Any]:
+def federation_vector() -> dict[str, Any]:
     """Return the vector of a federation whose member councils join, send epochs, lie, are suspended and leave."""
     rng = Random(23)
     acts = [(rng.randrange(len(ACTS)), rng.randrange(256), rng.randrange(256), rng.randrange(256)) for _ in range(30)]
-    valley = happen(
+    valley = run_steps(
         [
             (0, 0, 0, 0),
             (0, 1, 0, 0),
@@ -427,12 +439,12 @@ def federation() -> dict[str, Any]:
         ]
     )
     what = "A council in which others sit (chapter 15): applications, seats, what was carried by whom, false epochs, replacements, suspensions."
-    return told(what, valley.parent.said[0], valley.pool.values())
+    return build_council_vector(what, valley.parent.said[0], valley.pool.values())
 
 
-def instructions() -> dict[str, Any]:
+def instructions_vector() -> dict[str, Any]:
     """Return the vector of a federation's ballot in which a council overrules its delegate and recalls her."""
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.says("no")
     sitting.instruct(allowed=["yes", "abstain"])
     sitting.instruct(split=[[1, 2, "yes"], [1, 4, "no"]])
@@ -443,32 +455,32 @@ def instructions() -> dict[str, Any]:
     assert sitting.answers() == {"voted": 5, "yes": "1/2", "no": "17/4"}
     what = "A ballot in which another council has a seat (chapter 15): its delegate casts, it instructs its seat twice, recalls her, and its node tells so."
     said = sitting.parent.said
-    return told(what, said[0], said[1:])
+    return build_council_vector(what, said[0], said[1:])
 
 
-def check() -> dict[str, Any]:
+def reviews_vector() -> dict[str, Any]:
     """Return the vector of a federation whose decisions a coalition reviews, including the limits of that review."""
     what = "A council that a coalition checks (15.8): questions, one too many; a second reading, and another that is none; a text that was in force before anything was said of it; a charter that names the coalition no more, and waits for its answer too."
-    return told(what, *checked())
+    return build_council_vector(what, *reviews_history())
 
 
-def endorsement() -> dict[str, Any]:
+def endorsement_vector() -> dict[str, Any]:
     """Return the test vector of a federation's texts that wait until the communes endorse them."""
     what = "A council that refers what it adopts to those that sit in it (15.5, 15.6): a text that they endorse, its next version that they do not, one about a matter that one of them handed up, and a charter."
-    return told(what, *endorsed())
+    return build_council_vector(what, *endorsements_history())
 
 
-def files() -> dict[str, str]:
+def build_files() -> dict[str, str]:
     """Return the text of each file with test vectors, by file name."""
     builders = {
-        "codec": codec, "ids": ids, "keys": signatures, "operations": operations, "charter": charters,
-        "council": council, "tickets": tickets, "seats": seats, "federation": federation, "federation-ballot": instructions, "federation-endorsement": endorsement, "federation-check": check, "counting": counting, "bundles": bundles,
-        "traces": traces, "papers": papers, "shapes": shapes, "secret": secret_ballot, "units": units, "council-book": book, "council-silence": silence, "council-refused": refused, "council-programs": programs, "foundings": foundings,
-        "council-ballot-rules": ballot_rules, "council-secret-rules": secret_ballot_rules, "council-epoch-rules": epoch_rules, "council-order-rules": order_rules, "council-group": group_rules,
-        "shapes-assembly": assembly_shapes, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
+        "codec": codec_vector, "ids": ids_vector, "keys": signatures_vector, "operations": envelopes_vector, "charter": charters_vector,
+        "council": council_vector, "tickets": tickets_vector, "seats": light_clients_vector, "federation": federation_vector, "federation-ballot": instructions_vector, "federation-endorsement": endorsement_vector, "federation-check": reviews_vector, "counting": counting_vector, "bundles": bundles_vector,
+        "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector,
+        "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
+        "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
     }  # fmt: skip
-    vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | stories()
-    vectors["certificates"] = certificates(vectors)
+    vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | history_vectors()
+    vectors["certificates"] = certificates_vector(vectors)
     return {f"{name}.json": _to_json(vector) for name, vector in vectors.items()}
 
 
@@ -478,5 +490,7 @@ def _to_json(vector: dict[str, Any]) -> str:
 
 if __name__ == "__main__":
     add_new_kinds()
-    for name, text in ({"shapes.json": _to_json(shapes())} if sys.argv[1:] == ["shapes"] else files()).items():
+    for name, text in (
+        {"shapes.json": _to_json(bodies_vector())} if sys.argv[1:] == ["shapes"] else build_files()
+    ).items():
         (FOLDER / name).write_text(text)

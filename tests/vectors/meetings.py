@@ -4,18 +4,18 @@ from typing import Any
 
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, leave
+from tests.attacks.councils import found_with_members, leave
 from tests.small_councils import Person
 
-__all__ = ["meetings"]
+__all__ = ["meetings_history"]
 
 
-def meetings() -> tuple[Envelope, list[Envelope]]:
+def meetings_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about meetings.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
     def say(who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
         texts = ("In the hall",) if {"title", "text"} & body.keys() else ()

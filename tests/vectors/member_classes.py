@@ -5,14 +5,21 @@ from typing import Any
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, leave, membership
+from tests.attacks.councils import found_with_members, leave, membership
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import OnTime, cast_in, charter_change, decide, open_ballot, tell
+from tests.vectors.council_histories import (
+    PunctualWitness,
+    cast_in_ballot,
+    charter_change,
+    decide,
+    open_ballot,
+    run_tellers,
+)
 
-__all__ = ["divisions"]
+__all__ = ["member_classes_history"]
 
 
-def certified(
+def hold_ballot(
     world: World, tellers: list[TellerTasks], question: dict[str, Any], choices: dict[str, Any], **more: Any
 ) -> bytes:
     """Hold a ballot until its result takes effect, and return its id.
@@ -22,22 +29,22 @@ def certified(
     """
     ballot = open_ballot(world, tellers, question, **more)
     for name, choice in choices.items():
-        cast_in(world, ballot, Person(name), choice)
-    tell(world, tellers, 700)
+        cast_in_ballot(world, ballot, Person(name), choice)
+    run_tellers(world, tellers, 700)
     return ballot
 
 
 def _decide_openers(world: World, people: list[Person], tellers: list[TellerTasks], office: str) -> None:
     ballots = {**world.council.charter.data()["ballots"], "openers": office}
     decide(world, people, charter_change(world, ballots=ballots))
-    tell(world, tellers, 1)
+    run_tellers(world, tellers, 1)
 
 
-def divisions() -> tuple[Envelope, list[Envelope]]:
+def member_classes_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with ballots counted by classes of members, elections to offices, and lots."""
-    world, people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+    world, people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
     ada, ben, cyd, dov = people
-    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     ids = {person.name: membership(world, person) for person in people}
     members = sorted(format_operation_id(ids[name]) for name in ("Ada", "Ben"))
     plain = {"rule": "majority-simple/1"}
@@ -47,8 +54,8 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
     each = {"by": "each", "of": [{"name": "users"}, {"name": "workers", "members": members}]}
     yes_in_one = {"Ada": "no", "Ben": "no", "Cyd": "yes", "Dov": "yes"}
     yes_in_both = {"Ada": "yes", "Cyd": "yes", "Ben": "abstain"}
-    certified(world, tellers, plain, {**yes_in_one, "Ada": "yes", "Ben": "abstain"}, classes=each, effect=treasurer)
-    certified(world, tellers, plain, {**yes_in_one, "Ben": "yes"}, classes=each, effect=treasurer)
+    hold_ballot(world, tellers, plain, {**yes_in_one, "Ada": "yes", "Ben": "abstain"}, classes=each, effect=treasurer)
+    hold_ballot(world, tellers, plain, {**yes_in_one, "Ben": "yes"}, classes=each, effect=treasurer)
     thirds = {
         "by": "shares",
         "of": [
@@ -57,7 +64,7 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
             {"name": "workers", "members": members[:1], "share": [1, 3]},
         ],
     }
-    certified(world, tellers, plain, {"Cyd": "yes", "Dov": "yes", "Ada": "no", "Ben": "no"}, classes=thirds)
+    hold_ballot(world, tellers, plain, {"Cyd": "yes", "Dov": "yes", "Ada": "no", "Ben": "no"}, classes=thirds)
     wrong: list[dict[str, Any]] = [
         {"classes": {"by": "each", "of": [{"name": "others"}, {"name": "users"}]}},
         {"classes": {"by": "each", "of": [{"name": "a"}, {"name": "b", "members": members}, {"name": "b"}]}},
@@ -80,29 +87,29 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
 
     # Classes set by the charter: its weighting decides, and newcomers are in the class that names no one.
     decide(world, people, charter_change(world, ballots={**ballots, "classes": thirds}))
-    tell(world, tellers, 1)
-    certified(world, tellers, plain, {"Ada": "no", "Ben": "yes", "Cyd": "yes", "Dov": "yes"}, effect=treasurer)
+    run_tellers(world, tellers, 1)
+    hold_ballot(world, tellers, plain, {"Ada": "no", "Ben": "yes", "Cyd": "yes", "Dov": "yes"}, effect=treasurer)
     open_ballot(world, tellers, plain, classes=each)
     open_ballot(world, tellers, plain, weights=[[ids["Ada"], 2, 1]])
     decide(world, people, charter_change(world, ballots={**ballots, "classes": each}))
-    tell(world, tellers, 1)
-    certified(world, tellers, plain, yes_in_both, effect=treasurer)
+    run_tellers(world, tellers, 1)
+    hold_ballot(world, tellers, plain, yes_in_both, effect=treasurer)
     board = {"kind": "elect", "office": "Board", "candidates": [ids["Ada"], ids["Ben"], None, ids["Dov"]]}
     question = {"rule": "approval/1", "options": ["Ada", "Ben", "Nobody", "Dov"], "seats": 2}
-    certified(world, tellers, question, {"Ada": [1, 2], "Ben": [2, 3], "Cyd": [1], "Dov": [2]}, effect=board)
+    hold_ballot(world, tellers, question, {"Ada": [1, 2], "Ben": [2, 3], "Cyd": [1], "Dov": [2]}, effect=board)
     jury = {"kind": "elect", "office": "Jury", "candidates": [ids["Cyd"], ids["Ada"], ids["Dov"]]}
     lots = {"classes": ["users", "workers", "users"], "shares": [["users", 1, 2], ["workers", 1, 2]]}
     drawn = {"rule": "sortition/1", "options": ["Cyd", "Ada", "Dov"], "seats": 2, "settings": lots}
-    certified(world, tellers, drawn, {"Ada": "yes"}, effect=jury)
+    hold_ballot(world, tellers, drawn, {"Ada": "yes"}, effect=jury)
     decide(world, people, charter_change(world, ballots=ballots))
-    tell(world, tellers, 1)
+    run_tellers(world, tellers, 1)
     weights = [[ids["Ada"], 5, 1]]
     chair = {"kind": "elect", "office": "Chair", "candidates": [ids["Ada"], ids["Ben"]]}
     irv = {"rule": "irv/1", "options": ["Ada", "Ben"]}
     for cyd_ranking in ([[1], [0]], [[0], [1]]):
         choices = {"Ada": [[0], [1]], "Ben": [[1], [0]], "Cyd": cyd_ranking}
-        certified(world, tellers, irv, choices, effect=chair, weights=weights)
-    certified(world, tellers, {"rule": "irv/1", "options": ["Nobody", "Ben"]}, {"Ada": [[0]], "Cyd": [[0]]}, effect={"kind": "elect", "office": "Chair", "candidates": [None, ids["Ben"]]})  # fmt: skip
+        hold_ballot(world, tellers, irv, choices, effect=chair, weights=weights)
+    hold_ballot(world, tellers, {"rule": "irv/1", "options": ["Nobody", "Ben"]}, {"Ada": [[0]], "Cyd": [[0]]}, effect={"kind": "elect", "office": "Chair", "candidates": [None, ids["Ben"]]})  # fmt: skip
 
     # Ballots can be opened by the holders of an office, or by everyone while no one holds it.
     _decide_openers(world, people, tellers, "Chair")
@@ -114,8 +121,8 @@ def divisions() -> tuple[Envelope, list[Envelope]]:
 
     # A member who leaves the roll no longer holds any office.
     leave(world, dov)
-    tell(world, tellers, 1)
+    run_tellers(world, tellers, 1)
     for holders in ([ids["Ada"], ids["Ada"]], [ids["Dov"]], []):
         decide(world, [ada, ben, cyd], {"kind": "office", "office": "Treasurer", "members": holders})
-        tell(world, tellers, 1)
+        run_tellers(world, tellers, 1)
     return world.said[0], world.said[1:]

@@ -6,10 +6,10 @@ from protocol.council.charter import GROUP_RULES
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from tests.small_councils import Person, public_key, seed, small_charter
-from tests.vectors.chosen_people import answer
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adopt, office
+from tests.vectors.chosen_people import sign_acceptance
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 
-__all__ = ["newer_rules"]
+__all__ = ["newer_rules_vector"]
 
 _ALL = (ADA, BEN, CYD, DAN, EVA)
 _THREE = (ADA, BEN, CYD)
@@ -30,7 +30,7 @@ _DECIDING_PREFIXES = (
 )
 
 
-def newer_rules() -> dict[str, Any]:
+def newer_rules_vector() -> dict[str, Any]:
     """Return the test vector of a group under `folkmoot/4` and `folkmoot/5` whose steps each depend on one rule."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/4", GROUP_RULES], size={"min": 1, "max": 3, "reason": "a test"}, limits={"devices": 2}))  # fmt: skip
     for add_cases in (
@@ -64,12 +64,12 @@ def _add_chosen_cases(cases: RuleCases) -> None:
     cases.say(ADA, "council.uninvite", {"invitation": choices[3]}, (choices[3],))
     cases.enrol_node(ADA)
     cases.epoch()
-    cases.insert(answer(cases, choices[3], EVA))
+    cases.insert(sign_acceptance(cases, choices[3], EVA))
     cases.expect("7.9: a choice that was withdrawn admits no one")
     for choice, who in zip(choices[:2], (BEN, CYD), strict=True):
-        cases.insert(answer(cases, choice, who))
+        cases.insert(sign_acceptance(cases, choice, who))
     cases.expect("7.9: the only member has decided for all whom she chose", "admit", "admit")
-    request = answer(cases, choices[2], DAN)
+    request = sign_acceptance(cases, choices[2], DAN)
     cases.insert(request)
     cases.expect("7.9: an answer waits while the council is full")
     cases.decide(cases.amend(size={"max": 24}), *_THREE)
@@ -80,24 +80,24 @@ def _add_chosen_cases(cases: RuleCases) -> None:
 
 def _add_motion_cases(cases: RuleCases) -> None:
     _admit(cases, _FAY, *_THREE)
-    cases.decide(office("Cook"), *_THREE)
+    cases.decide(office_effect("Cook"), *_THREE)
     cases.decide(cases.appoint("1", cases.teller), *_THREE)
     cases.expect("7.7: someone who is admitted counts neither for motions of that epoch nor in their minimum", "admit", "office", "tellers")  # fmt: skip
     cases.say(_FAY, "member.absent", {})
     cases.epoch()
     cases.say(_FAY, "member.return", {})
-    cases.decide(office("Baker"), *_THREE)
-    cases.decide(office("Smith"), ADA, BEN, _FAY)
+    cases.decide(office_effect("Baker"), *_THREE)
+    cases.decide(office_effect("Smith"), ADA, BEN, _FAY)
     cases.expect("7.7: someone who returns only counts in that epoch if she assents", "return", "office")
-    motion = cases.decide(office("Miller"), *_THREE)
+    motion = cases.decide(office_effect("Miller"), *_THREE)
     cases.leave(_FAY)
     cases.assent(_FAY, motion)
-    moved = cases.move(_FAY, office("Tailor"))
+    moved = cases.move(_FAY, office_effect("Tailor"))
     for who in _THREE:
         cases.assent(who, moved)
     cases.expect("7.7: someone who has left neither moves nor assents", "leave")
     text = cases.proposal(BEN)
-    ballot, motion = cases.ask(adopt(text)), cases.decide(adopt(text, matter="Heat"), ADA, BEN)
+    ballot, motion = cases.ask(adoption_effect(text)), cases.decide(adoption_effect(text, matter="Heat"), ADA, BEN)
     cases.cast(BEN, ballot, "no", cases.council.heads())
     cases.assent(CYD, motion)
     cases.expect("7.7: a vote against `adopt` ends assents whatever `matter` they name")
@@ -179,7 +179,7 @@ def _add_missed_end_cases(cases: RuleCases) -> None:
     cases.epoch()
     older = cases.open()
     cases.decide(cases.amend(rules=["folkmoot/5"]), *_ALL)
-    cases.decide(office("Cook"), *_THREE)
+    cases.decide(office_effect("Cook"), *_THREE)
     cases.expect("7.8: an epoch decides nothing after the charter by which these rules begin", "charter")
     cases.expect("7.8: what waited follows under the new rules", "office")
     _miss_deadline(
@@ -202,7 +202,7 @@ def _add_erasure_cases(cases: RuleCases) -> None:
         ("the erasure of another text does not count", False, False, "adopt"),
     ):
         text = cases.proposal(DAN, shows)
-        cases.decide(adopt(text), *_THREE)
+        cases.decide(adoption_effect(text), *_THREE)
         heard = cases.say(EVA, "merge", {})
         erased = text if same else other
         cases.write(DAN, "talk.erase", {"operation": erased, "attachments": [1]}, [erased, *[heard] * knows])
@@ -251,5 +251,5 @@ def _add_forming_case(cases: RuleCases) -> None:
     cases.epoch()
     _admit(cases, Person("Jon"), *_THREE)
     _admit(cases, Person("Kim"), *_THREE)
-    cases.decide(office("Porter"), *_THREE)
+    cases.decide(office_effect("Porter"), *_THREE)
     cases.expect("7.7: after an epoch at which the council was forming, new members count", "admit", "admit")

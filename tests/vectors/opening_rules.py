@@ -6,9 +6,9 @@ from protocol.codec import encode
 from protocol.ids import format_operation_id
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE
 from tests.small_councils import small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, MAJORITY, RuleCases, office
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, MAJORITY, RuleCases, office_effect
 
-__all__ = ["opening_rules"]
+__all__ = ["opening_rules_vector"]
 
 _OPTIONS = ["Stove", "Pump"]
 _HALF = ["at_least", 1, 2]
@@ -111,7 +111,7 @@ _CHOICES: list[tuple[dict[str, Any], Any, dict[str, Any]]] = [
 """Questions, each with one valid choice and with invalid choices keyed by their fault."""
 
 
-def opening_rules() -> dict[str, Any]:
+def opening_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council under `folkmoot/1` whose openings and votes each break one rule."""
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"]))
     cases.gather(BEN, CYD)
@@ -148,11 +148,11 @@ def _add_term_cases(cases: RuleCases) -> None:
     cases.open(weights=[[ben, 1, 1]] * 2, breaks="10.1: two weights for one member")
     cases.open(_LOT, hidden=True, breaks="10.1: a hidden lot")
     cases.open(effect={"kind": "party"}, breaks="10.1: an unknown effect")
-    cases.open(effect={**office("Cook"), "term": 1}, breaks="10.1: an effect with an unknown field")
-    cases.open(effect=office("Cook", ben, ben), breaks="10.1: an effect that no motion could have")
-    cases.open(_APPROVAL, effect=office("Cook"), breaks="10.1: an effect of a question that is not adopted")
+    cases.open(effect={**office_effect("Cook"), "term": 1}, breaks="10.1: an effect with an unknown field")
+    cases.open(effect=office_effect("Cook", ben, ben), breaks="10.1: an effect that no motion could have")
+    cases.open(_APPROVAL, effect=office_effect("Cook"), breaks="10.1: an effect of a question that is not adopted")
     for threshold, breaks in ((_HALF, "10.1: an effect with a threshold of half"), (["more_than", 1, 3], "10.1: an effect with a threshold of more than a third"), (["more_than", 1, 2], "")):  # fmt: skip
-        cases.open(_question("consent", threshold=threshold), effect=office("Cook"), breaks=breaks)
+        cases.open(_question("consent", threshold=threshold), effect=office_effect("Cook"), breaks=breaks)
     body = dict(cases.received[-1].operation.body)
     cases.write(cases.teller, "ballot.open", body, texts=["A stove?"], breaks="10.1: a teller opens a ballot")
     cases.open(secret=[cases.base], breaks="17: `secret` under rules that do not allow it")
@@ -299,11 +299,11 @@ def _add_charter_cases(cases: RuleCases) -> None:
     cases.open(breaks="10.1: a class of the charter is empty")
     cases.show("10.1: a lot does not divide the roll", cases.open(_LOT))
     cases.show("10.2: the charter's classes do not divide a part of the roll", cases.open(committee="Garden"))
-    cases.decide(office("Chair", ben), ADA, BEN, DAN)
+    cases.decide(office_effect("Chair", ben), ADA, BEN, DAN)
     cases.epoch()
     cases.open(_LOT, breaks="10.1: the opener does not hold the office")
     cases.show("10.1: the office does not apply to a committee", cases.open(committee="Garden"))
-    cases.decide(office("Chair", ben, cases.council.id), ADA, BEN, DAN)
+    cases.decide(office_effect("Chair", ben, cases.council.id), ADA, BEN, DAN)
     cases.decide(cases.amend(ballots={"supporters": 2}), ADA, BEN, DAN)
     cases.epoch()
     proposal = cases.proposal(BEN, "A pump")

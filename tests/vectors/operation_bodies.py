@@ -13,7 +13,7 @@ from protocol.council.operations.assemblies import ASSEMBLY_KINDS
 from protocol.council.operations.kinds import OPERATION_KINDS, Effect, SetShares
 from protocol.errors import Malformed
 
-__all__ = ["assembly_shapes", "build_smallest_body", "shapes"]
+__all__ = ["assembly_bodies_vector", "bodies_vector", "build_smallest_body"]
 
 _MAX_LENGTH: Final = 300
 """The greatest length that is tested. Without this limit, the file would consist mostly of repeated characters."""
@@ -21,8 +21,8 @@ _DAYS: Final = ("2027-03-01", "0999-12-31", "2027-3-1", "2027-03-01T00:00")
 _CODES: Final = ("EUR", "eur", "EU", "EURO")
 
 
-def assembly_shapes() -> dict[str, Any]:
-    """Return the vector of bodies, as `shapes` does, for the kinds and the effect of chapter 18."""
+def assembly_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for the kinds and the effect of chapter 18."""
     kinds: dict[str, type] = {**ASSEMBLY_KINDS, "effect shares": SetShares}
     return {
         "what": "Bodies of operations about assemblies (chapter 18), as in `shapes.json`.",
@@ -30,7 +30,7 @@ def assembly_shapes() -> dict[str, Any]:
     }
 
 
-def shapes() -> dict[str, Any]:
+def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
     The kinds of chapter 18 have a file of their own.

@@ -20,7 +20,7 @@ from tests.unit.council.voting import test_secret_ballots as secret_ballots
 
 __all__ = ["invalid_ballots", "invalid_secret_ballots", "refused_openings"]
 
-_OPEN_BALLOT_TESTS: list[Callable[[open_ballots.Hall], None]] = [
+_OPEN_BALLOT_TESTS: list[Callable[[open_ballots.BallotCouncil], None]] = [
     open_ballots.test_teller_proposal_must_list_one_close_each_from_a_quorum,
     open_ballots.test_ballot_opened_on_an_old_roll_is_refused,
     open_ballots.test_ballot_with_an_impossible_quorum_is_refused,
@@ -55,7 +55,7 @@ _SECRET_BALLOT_TESTS: list[Callable[[SecretCouncil], None]] = [
 
 def invalid_ballots() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with ballots, votes and messages of tellers that have no effect (chapter 10)."""
-    hall = open_ballots.Hall("4", 4)
+    hall = open_ballots.BallotCouncil("4", 4)
     hall.admit(open_ballots.BEN, open_ballots.ADA)
     hall.admit(open_ballots.CYD, open_ballots.ADA, open_ballots.BEN)
     for story in (*_OPEN_BALLOT_TESTS, _send_unjustified_messages, _open_invalid_questions, _propose_invalid_epochs):
@@ -65,9 +65,9 @@ def invalid_ballots() -> tuple[Envelope, list[Envelope]]:
     return hall.world.said[0], hall.world.said[1:]
 
 
-def _send_unjustified_messages(hall: open_ballots.Hall) -> None:
+def _send_unjustified_messages(hall: open_ballots.BallotCouncil) -> None:
     """Let tellers send agreement messages that lack the messages which would justify them (10.3, V1 to V4)."""
-    ballot = open_ballots.closed(hall)
+    ballot = open_ballots.make_closed_ballot(hall)
     instance = hall.world.council.box.ballots[ballot].instances[0]
     closes, agreement = sorted(instance.closes), instance.agreement
     numbers = {teller.key: number for number, (teller, _) in enumerate(hall.tellers)}
@@ -98,7 +98,7 @@ def _send_unjustified_messages(hall: open_ballots.Hall) -> None:
     send(0, "precommit", prevotes, None, value=value, signature=signed(0))
 
 
-def _open_invalid_questions(hall: open_ballots.Hall) -> None:
+def _open_invalid_questions(hall: open_ballots.BallotCouncil) -> None:
     """Open ballots with questions that cannot be counted (10.4), and a secret one, which the charter does not allow."""
     options = ["Stove", "Pump"]
     for question, expected in (
@@ -113,14 +113,14 @@ def _open_invalid_questions(hall: open_ballots.Hall) -> None:
         ),
         ({"rule": "score/1", "options": options, "settings": {"best": 5}}, None),
     ):
-        body = open_ballots.opening(hall, question=question)
-        assert open_ballots.ada(hall, "ballot.open", body, title="A stove?") == expected, question
+        body = open_ballots.opening_body(hall, question=question)
+        assert open_ballots.try_as_ada(hall, "ballot.open", body, title="A stove?") == expected, question
     (key, *_) = hall.world.council.heads()
-    body = open_ballots.opening(hall, secret=[key])
-    assert open_ballots.ada(hall, "ballot.open", body, (key,), title="A stove?") == "secret-rules"
+    body = open_ballots.opening_body(hall, secret=[key])
+    assert open_ballots.try_as_ada(hall, "ballot.open", body, (key,), title="A stove?") == "secret-rules"
 
 
-def _propose_invalid_epochs(hall: open_ballots.Hall) -> None:
+def _propose_invalid_epochs(hall: open_ballots.BallotCouncil) -> None:
     """Let a teller propose the next epoch with an instance other than 0, and without a record (7.4)."""
     body = {"of": hall.world.council.head.digest, "instance": 0, "round": 0, "valid_round": -1}
     record = (encode({}),)
@@ -132,7 +132,7 @@ def _propose_invalid_epochs(hall: open_ballots.Hall) -> None:
 
 def refused_openings() -> tuple[Envelope, list[Envelope]]:
     """Return a history with ballots opened while the council is too small, or without valid supporters (10.1)."""
-    hall = open_ballots.Hall("1", 1, size={"min": 3, "max": 24, "reason": "a test"}, ballots={"supporters": 2})
+    hall = open_ballots.BallotCouncil("1", 1, size={"min": 3, "max": 24, "reason": "a test"}, ballots={"supporters": 2})
     ada, ben, cyd = open_ballots.ADA, open_ballots.BEN, open_ballots.CYD
     hall.admit(ben, ada)
     world = hall.world
@@ -142,8 +142,8 @@ def refused_openings() -> tuple[Envelope, list[Envelope]]:
     elsewhere = world.say(ben, "ballot.support", {"proposal": other}, (other,))
 
     def open_with(supports: list[bytes], expected: str | None) -> None:
-        body = open_ballots.opening(hall, proposal=proposal, supports=supports)
-        assert open_ballots.ada(hall, "ballot.open", body, (proposal, *supports), title="A stove?") == expected
+        body = open_ballots.opening_body(hall, proposal=proposal, supports=supports)
+        assert open_ballots.try_as_ada(hall, "ballot.open", body, (proposal, *supports), title="A stove?") == expected
 
     open_with([support], "ballot-forming")
     hall.admit(cyd, ada, ben)

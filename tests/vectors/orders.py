@@ -3,18 +3,18 @@
 from typing import Any
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person
 
-__all__ = ["orders"]
+__all__ = ["orders_history"]
 
 
-def orders() -> tuple[Envelope, list[Envelope]]:
+def orders_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about group orders.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
 
     def say(who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
         return world.say(who, f"order.{what}", body, needs)

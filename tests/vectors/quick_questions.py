@@ -3,18 +3,18 @@
 from typing import Any
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person
 
-__all__ = ["quickly"]
+__all__ = ["quick_questions_history"]
 
 
-def quickly() -> tuple[Envelope, list[Envelope]]:
+def quick_questions_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about quick questions.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
     until = 1_900_000_000_000
 
     def ask(who: Person, **body: Any) -> bytes:

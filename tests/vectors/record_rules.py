@@ -10,10 +10,10 @@ from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, W
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import new_tellers
 from tests.small_councils import Person, Teller, seed, small_charter
-from tests.vectors.chosen_people import answer, choose
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office
+from tests.vectors.chosen_people import choose, sign_acceptance
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect
 
-__all__ = ["record_rules"]
+__all__ = ["record_rules_vector"]
 
 _ALL = (ADA, BEN, CYD, DAN)
 
@@ -41,7 +41,7 @@ class _RecordCases(RuleCases):
         return fields
 
 
-def record_rules() -> dict[str, Any]:
+def record_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council that receives operations without standing, false epochs and replacements."""
     cases = _RecordCases(charter=small_charter(rules=["folkmoot/1", GROUP_RULES]))
     cases.gather(BEN, CYD, DAN)
@@ -77,7 +77,7 @@ def _add_log_cases(cases: _RecordCases) -> None:
     invitation, choice = cases.invite(ADA), choose(cases, ADA, EVA)
     by_invitation = cases.draft(invitation.seed, "council.accept", EVA.enrolment(invitation.id), deps=(invitation.id,))
     cases.refuse("4, standing for `council.accept`: signed with the key of an invitation", by_invitation)
-    accepted = answer(cases, choice, EVA)
+    accepted = sign_acceptance(cases, choice, EVA)
     for kind in ("council.request", "merge"):
         other = cases.draft(EVA.device_seed(), kind, dict(accepted.operation.body), deps=(choice,))
         cases.refuse(f"4, standing: someone who was chosen writes `{kind}`", other)
@@ -88,7 +88,7 @@ def _add_log_cases(cases: _RecordCases) -> None:
 
 
 def _forms(cases: _RecordCases) -> None:
-    cases.decide(office("Cook"), ADA, BEN, CYD)
+    cases.decide(office_effect("Cook"), ADA, BEN, CYD)
     record = cases.compose()
     invalid: Any
     for breaks, invalid in {
@@ -131,7 +131,7 @@ def _forms(cases: _RecordCases) -> None:
 
 def _add_copy_cases(cases: _RecordCases) -> None:
     rival = cases.compose_replacement(Teller("rival"))
-    cases.decide(office("Baker"), ADA, BEN, CYD)
+    cases.decide(office_effect("Baker"), ADA, BEN, CYD)
     record = cases.compose()
     cases.epoch()
     more = {**record, "basis": sorted([*record["basis"], cases.council.id])}
@@ -197,7 +197,7 @@ def _add_replacement_cases(cases: _RecordCases) -> None:
     cases.say(CYD, "device.enrol", cases.prove_device(CYD, Person("Old phone").device_seed()))
     cases.revoke(CYD, Person("Old phone").device())
     cases.epoch()
-    cases.decide(office("Smith"), ADA, BEN)
+    cases.decide(office_effect("Smith"), ADA, BEN)
     shed = Teller("shed")
     record = cases.compose_replacement(shed)
     (effect,) = record["effects"]

@@ -10,10 +10,10 @@ from protocol.codec import encode
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.operation import Envelope
 from tests.small_councils import small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adopt, office
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases
 
-__all__ = ["references"]
+__all__ = ["references_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _SEEDS = {who.device(): who.device_seed() for who in (ADA, BEN, CYD, DAN)} | {one.key: one.seed for one in FOUR_TELLERS}
@@ -101,7 +101,7 @@ class _ReferenceCases(SecretCases):
         return id
 
 
-def references() -> dict[str, Any]:
+def references_vector() -> dict[str, Any]:
     """Return the test vector of a council whose operations each have one false reference to another operation."""
     charter = small_charter(tellers="4", rules=["folkmoot/5", "folkmoot/secret/1"])
     cases = _ReferenceCases(charter=charter, tellers=FOUR_TELLERS)
@@ -125,10 +125,10 @@ def _add_motion_cases(cases: _ReferenceCases) -> None:
     proposal, invitation = cases.proposal(BEN), cases.invite(BEN)
     cases.refer(BEN, "proposal.amend", {"proposal": proposal, "text": 0}, replaces=proposal)
     cases.refer(BEN, "comment.write", {"text": 0}, "on", on=proposal)
-    cases.refer(BEN, "motion.move", {"effect": adopt(proposal)}, effect=proposal)
+    cases.refer(BEN, "motion.move", {"effect": adoption_effect(proposal)}, effect=proposal)
     erase = {"kind": "erase", "operation": proposal, "attachment": 0}
     cases.refer(BEN, "motion.move", {"effect": erase}, "effect", effect=proposal)
-    motion = cases.write(BEN, "motion.move", {"effect": office("Cook")})
+    motion = cases.write(BEN, "motion.move", {"effect": office_effect("Cook")})
     assent = cases.refer(CYD, "motion.assent", {}, motion=motion)
     cases.refer(CYD, "motion.withdraw", {}, "assent", assent=assent)
     cases.refer(BEN, "council.uninvite", {}, "invitation", invitation=invitation.id)
@@ -218,7 +218,7 @@ def _ballots(cases: _ReferenceCases) -> None:
     cases.misname(cases.open(deps=[proposal], pins=[proposal]), "pins", proposal)
     cases.misname(cases.open(deps=[proposal], proposal=proposal), "proposal", proposal, anything=True)
     cases.misname(cases.open(deps=[support], supports=[support]), "supports", support, anything=True)
-    cases.misname(cases.open(deps=[proposal], effect=adopt(proposal)), "effect", proposal)
+    cases.misname(cases.open(deps=[proposal], effect=adoption_effect(proposal)), "effect", proposal)
     ballot = cases.open()
     first = cases.refer(BEN, "ballot.cast", {"revision": 0, "choice": "yes"}, ballot=ballot)
     cases.misname(cases.cast(BEN, ballot, "no", revision=1, replaces=first), "replaces", first)

@@ -13,9 +13,9 @@ from protocol.council.operation_outcomes import InsertedOperation, RefusedOperat
 from protocol.ids import OperationId, digest
 from protocol.keys import EPOCH_DOMAIN, OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
-from tests.attacks.councils import founded, leave, membership, new_tellers, revoke
-from tests.small_councils import Person, Teller, World, attachment, carry, public_key, seed
-from tests.unit.council.membership.test_program_keys import Bot, enrol, remark
+from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
+from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, public_key, seed
+from tests.unit.council.membership.test_program_keys import Bot, draft_comment, enrol
 
 __all__ = ["refusals", "refused_programs"]
 
@@ -47,15 +47,15 @@ def refused_programs() -> tuple[Envelope, list[Envelope], dict[OperationId, str]
     # These stay in the log, but no key gets standing by them.
     for kinds in (["quick.ask", "comment.write"], ["comment.write"] * 2, ["ballot.cast"], ["talk.erase"]):
         assert enrol(world, ada, kinds, bot=seed("bot", *kinds)) in world.council.without_effect
-    story.breaks(f"{why}the next epoch will add its key", remark(world, bots[0]))
+    story.breaks(f"{why}the next epoch will add its key", draft_comment(world, bots[0]))
     old = tuple(world.council.heads())
     story.epoch()
-    story.enters(remark(world, bots[0]))
+    story.enters(draft_comment(world, bots[0]))
     story.breaks(f"{why}it may not write operations of this kind", world.draft(bots[0], "merge", {}))
     on_old = {"on": world.council.id, "text": 0}
     early = world.draft(bots[0], "comment.write", on_old, deps=old, contents=(attachment("Too early."),))
     story.breaks(f"{why}on an epoch before the one that added its key", early)
-    story.breaks(f"{why}its kinds were not allowed", remark(world, seed("bot", "ballot.cast")))
+    story.breaks(f"{why}its kinds were not allowed", draft_comment(world, seed("bot", "ballot.cast")))
     revoke(world, Bot("Ben", bots[0]), carrier=ada)
     leave(world, cyd)
     story.epoch()
@@ -63,9 +63,9 @@ def refused_programs() -> tuple[Envelope, list[Envelope], dict[OperationId, str]
     motion = world.move(ada, {"kind": "rekey", "membership": who, **fresh.enrolment(who), "replaces": dov.key})
     world.assent(ben, motion)
     story.epoch()
-    story.breaks(f"{why}its key was revoked", remark(world, bots[0]))
-    story.breaks(f"{why}its owner has left", remark(world, bots[1]))
-    story.breaks(f"{why}its owner has new keys", remark(world, bots[2]))
+    story.breaks(f"{why}its key was revoked", draft_comment(world, bots[0]))
+    story.breaks(f"{why}its owner has left", draft_comment(world, bots[1]))
+    story.breaks(f"{why}its owner has new keys", draft_comment(world, bots[2]))
     return world.said[0], story.arrived, story.broken
 
 
@@ -73,7 +73,7 @@ class _History:
     """A council founded by Ada, with every operation that it received, including those that it refused."""
 
     def __init__(self, *others: str, **founding: Any) -> None:
-        self.world, self.people = founded(*others, **founding)
+        self.world, self.people = found_with_members(*others, **founding)
         self.arrived: list[Envelope] = self.world.said[1:]
         self._seen = len(self.world.said)
         self.broken: dict[OperationId, str] = {}
@@ -271,14 +271,14 @@ def _add_epoch_cases(story: _History) -> None:
     assert isinstance(record, ComposedEpoch)
     story.breaks(
         "7.1, condition 2: the basis does not reach the latest epoch",
-        carry(world.council, record, _seals(record, *FOUR[:3]), FOUR[0].seed),
+        build_epoch_operation(world.council, record, _seals(record, *FOUR[:3]), FOUR[0].seed),
     )
-    story.enters(carry(world.council, due, _seals(due, *FOUR[:3]), FOUR[0].seed))
+    story.enters(build_epoch_operation(world.council, due, _seals(due, *FOUR[:3]), FOUR[0].seed))
     story.breaks(
         "7: another copy of a valid epoch, signed by too few",
-        carry(world.council, due, _seals(due, FOUR[1]), FOUR[1].seed),
+        build_epoch_operation(world.council, due, _seals(due, FOUR[1]), FOUR[1].seed),
     )
-    story.enters(carry(world.council, due, _seals(due, *FOUR[1:]), FOUR[1].seed))
+    story.enters(build_epoch_operation(world.council, due, _seals(due, *FOUR[1:]), FOUR[1].seed))
     del before, fork
 
 
@@ -355,15 +355,15 @@ def _add_rival_cases(story: _History) -> None:
     small, large = world.council.compose([one]), world.council.compose([both])
     assert isinstance(small, ComposedEpoch)
     assert isinstance(large, ComposedEpoch)
-    story.enters(carry(world.council, large, _seals(large, *FOUR[:3]), FOUR[0].seed))
+    story.enters(build_epoch_operation(world.council, large, _seals(large, *FOUR[:3]), FOUR[0].seed))
     story.breaks(
         "7.1: another record of an epoch that the council has, signed by enough tellers",
-        carry(world.council, small, _seals(small, *FOUR[1:]), FOUR[1].seed),
+        build_epoch_operation(world.council, small, _seals(small, *FOUR[1:]), FOUR[1].seed),
         RivalEpoch,
     )
     story.breaks(
         "7.1: another record of an epoch that the council has, signed by too few",
-        carry(world.council, small, _seals(small, *FOUR[2:]), FOUR[2].seed),
+        build_epoch_operation(world.council, small, _seals(small, *FOUR[2:]), FOUR[2].seed),
     )
 
 
@@ -380,7 +380,7 @@ def _add_replacement_cases(story: _History) -> None:
         return [(who.device(device), sign(who.device_seed(device), domain, record.digest)) for who in signers]
 
     def arrive(rule: str, signatures: list[tuple[bytes, bytes]], record: ComposedEpoch = record) -> None:
-        story.breaks(f"7.3: {rule}", carry(world.council, record, signatures, ada.device_seed()))
+        story.breaks(f"7.3: {rule}", build_epoch_operation(world.council, record, signatures, ada.device_seed()))
 
     arrive("two of four members signed, which is less than two thirds", pairs(ada, ben))
     arrive("two devices of one member count once", [*pairs(ada, ben), *pairs(ben, device=1)])
@@ -394,6 +394,6 @@ def _add_replacement_cases(story: _History) -> None:
         [(who.device(), sign_replacement(who.device_seed(), more.digest)) for who in people],
         more,
     )
-    story.enters(carry(world.council, record, pairs(*people), ada.device_seed()))
+    story.enters(build_epoch_operation(world.council, record, pairs(*people), ada.device_seed()))
     story.breaks("4, standing: a former teller without a running ballot", world.draft(FOUR[0].seed, "merge", {}))
     story.enters(world.draft(barn.seed, "merge", {}))

@@ -2,18 +2,18 @@
 
 from protocol.council.charter import parse_charter
 from protocol.log.operation import Envelope
-from tests.reviewed_federations import SPAN, Checked
+from tests.reviewed_federations import SPAN, ReviewedFederation
 
-__all__ = ["checked"]
+__all__ = ["reviews_history"]
 
 
-def checked() -> tuple[Envelope, list[Envelope]]:
+def reviews_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a federation with texts that a coalition reviews.
 
     The coalition asks more questions about the first text than it may, and sends it back once. The second text takes
     effect before the coalition responds. In the end, the charter no longer names a coalition.
     """
-    valley = Checked()
+    valley = ReviewedFederation()
     _, version = valley.top.adopt()
     for text in ("Who pays?", "Who cleans?", "Who else?"):
         valley.says("ask", version, text)
@@ -38,7 +38,7 @@ def checked() -> tuple[Envelope, list[Envelope]]:
     return valley.top.world.said[0], valley.top.world.said[1:]
 
 
-def _remove_coalition(valley: Checked) -> None:
+def _remove_coalition(valley: ReviewedFederation) -> None:
     """Remove the coalition from the charter, after which it can vote like the other member councils."""
     charter = valley.top.world.council.charter
     reinstate = {"kind": "suspend", "seat": valley.seat, "suspended": False}

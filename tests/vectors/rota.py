@@ -3,18 +3,18 @@
 from typing import Any
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.small_councils import Person
 
-__all__ = ["rota"]
+__all__ = ["rota_history"]
 
 
-def rota() -> tuple[Envelope, list[Envelope]]:
+def rota_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about the rota.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, cyd) = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
 
     def say(who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
         return world.say(who, f"rota.{what}", body, needs)

@@ -25,10 +25,22 @@ from protocol.keys import (
 from protocol.log.operation import Content, Envelope
 from protocol.tellers.ballot_close import compute_close_value
 from tests.attacks.councils import new_tellers
-from tests.small_councils import Person, Teller, World, attachment, carry, public_key, seed
-from tests.vectors.council_vectors import told
+from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, public_key, seed
+from tests.vectors.council_vectors import build_council_vector
 
-__all__ = ["ADA", "BEN", "CYD", "DAN", "EVA", "FOUR_TELLERS", "MAJORITY", "Agreed", "RuleCases", "adopt", "office"]
+__all__ = [
+    "ADA",
+    "BEN",
+    "CYD",
+    "DAN",
+    "EVA",
+    "FOUR_TELLERS",
+    "MAJORITY",
+    "AgreementMessages",
+    "RuleCases",
+    "adoption_effect",
+    "office_effect",
+]
 
 ADA, BEN, CYD, DAN, EVA = map(Person, ("Ada", "Ben", "Cyd", "Dan", "Eva"))
 FOUR_TELLERS = tuple(sorted(map(Teller, ("hall", "barn", "mill", "forge")), key=lambda teller: teller.key))
@@ -38,12 +50,12 @@ _HOUR = 3_600_000
 Signer = Person | Teller
 
 
-def office(name: str, *members: bytes) -> dict[str, Any]:
+def office_effect(name: str, *members: bytes) -> dict[str, Any]:
     """Return the effect that gives an office to these memberships."""
     return {"kind": "office", "office": name, "members": list(members)}
 
 
-def adopt(proposal: bytes, **fields: Any) -> dict[str, Any]:
+def adoption_effect(proposal: bytes, **fields: Any) -> dict[str, Any]:
     """Return the effect that adopts the first version of a proposal. fields: other fields of the effect."""
     return {"kind": "adopt", "proposal": proposal, "version": proposal, **fields}
 
@@ -54,7 +66,7 @@ def _list_needs(effect: dict[str, Any]) -> tuple[bytes, ...]:
 
 
 @dataclass
-class Agreed:
+class AgreementMessages:
     """The messages by which three tellers agreed on the votes of a ballot in round 0, as ids, and what they signed."""
 
     ballot: bytes
@@ -80,7 +92,7 @@ class RuleCases(World):
 
     def vector(self, what: str) -> dict[str, Any]:
         """Return the test vector of the council. what: a sentence that describes it."""
-        return told(what, self.said[0], self.received, self.broken, self.shown)
+        return build_council_vector(what, self.said[0], self.received, self.broken, self.shown)
 
     def insert(self, envelope: Envelope) -> InsertOutcome:
         """Insert an operation, and record it for the test vector."""
@@ -97,7 +109,7 @@ class RuleCases(World):
         record = self.council.compose()
         if record is not None:
             signatures = sorted((teller.key, sign_epoch(teller.seed, record.digest)) for teller in self.tellers)
-            envelope = carry(self.council, record, signatures, self.teller.seed, time=time)
+            envelope = build_epoch_operation(self.council, record, signatures, self.teller.seed, time=time)
             assert isinstance(self.insert(envelope), InsertedOperation)
             self.base = envelope.operation.id
         return record
@@ -219,7 +231,7 @@ class RuleCases(World):
         record = self.council.compose_replacement(new_tellers(self.council, teller))
         assert isinstance(record, ComposedEpoch)
         signatures = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in by]
-        envelope = carry(self.council, record, signatures, by[0].device_seed())
+        envelope = build_epoch_operation(self.council, record, signatures, by[0].device_seed())
         assert isinstance(self.insert(envelope), InsertedOperation)
         self.tellers, self.base = (teller,), envelope.operation.id
 
@@ -317,7 +329,7 @@ class RuleCases(World):
         """Write a message of the tellers' agreement, and return its id. sort: `propose`, `prevote` or `precommit`."""
         return self.write(who, f"teller.{sort}", {"of": of, "instance": 0, "round": 0, **fields}, deps, breaks=breaks)
 
-    def agree(self, ballot: bytes, closes: Iterable[bytes], instance: int = 0) -> Agreed:
+    def agree(self, ballot: bytes, closes: Iterable[bytes], instance: int = 0) -> AgreementMessages:
         """Let the first three tellers, or all if there are fewer, agree on these closes in round 0."""
         closes, tellers = sorted(closes), self.tellers[:3]
         value, send = compute_close_value(closes), partial(self.send, instance=instance)
@@ -328,7 +340,7 @@ class RuleCases(World):
             send(teller, "precommit", ballot, [closes[0], *prevotes], value=value, signature=signature)
             for teller, (_, signature) in zip(tellers, self.sign_record(record), strict=True)
         ]
-        return Agreed(ballot, closes, proposal, prevotes, precommits, value, record)
+        return AgreementMessages(ballot, closes, proposal, prevotes, precommits, value, record)
 
     def sign_record(self, record: bytes, round: int = 0, *others: bytes) -> list[tuple[bytes, bytes]]:
         """Return the keys and signatures of the first three tellers for a result. others: seeds that also sign."""

@@ -3,33 +3,38 @@
 from collections.abc import Callable
 from typing import Any
 
-from tests.vectors.agreement_rules import agreement_rules
-from tests.vectors.decision_rules import decision_rules
-from tests.vectors.federation_rules import parent_rules, seat_rules
-from tests.vectors.limits import large_council, long_promise, room_in_turn, room_of_first_rules
-from tests.vectors.newer_rules import newer_rules
-from tests.vectors.opening_rules import opening_rules
-from tests.vectors.record_rules import record_rules
-from tests.vectors.references import references
-from tests.vectors.sealed_vote_rules import sealed_vote_rules
-from tests.vectors.turn_rules import turn_rules
+from tests.vectors.agreement_rules import agreement_rules_vector
+from tests.vectors.decision_rules import decision_rules_vector
+from tests.vectors.federation_rules import parent_rules_vector, seat_rules_vector
+from tests.vectors.limits import (
+    full_epoch_v1_vector,
+    full_epoch_v3_vector,
+    large_council_vector,
+    uncounted_ballot_vector,
+)
+from tests.vectors.newer_rules import newer_rules_vector
+from tests.vectors.opening_rules import opening_rules_vector
+from tests.vectors.record_rules import record_rules_vector
+from tests.vectors.references import references_vector
+from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
+from tests.vectors.turn_rules import turn_rules_vector
 
 __all__ = ["RULE_COUNCILS"]
 
 RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
-    "rules-references": references,
-    "rules-records": record_rules,
-    "rules-decisions": decision_rules,
-    "rules-order": turn_rules,
-    "rules-newer": newer_rules,
-    "rules-parents": parent_rules,
-    "rules-seats": seat_rules,
-    "rules-ballot-terms": opening_rules,
-    "rules-ballot-counts": agreement_rules,
-    "rules-secret": sealed_vote_rules,
-    "limits-members": large_council,
-    "limits-promise": long_promise,
-    "limits-room": room_of_first_rules,
-    "limits-room-in-order": room_in_turn,
+    "rules-references": references_vector,
+    "rules-records": record_rules_vector,
+    "rules-decisions": decision_rules_vector,
+    "rules-order": turn_rules_vector,
+    "rules-newer": newer_rules_vector,
+    "rules-parents": parent_rules_vector,
+    "rules-seats": seat_rules_vector,
+    "rules-ballot-terms": opening_rules_vector,
+    "rules-ballot-counts": agreement_rules_vector,
+    "rules-secret": sealed_vote_rules_vector,
+    "limits-members": large_council_vector,
+    "limits-promise": uncounted_ballot_vector,
+    "limits-room": full_epoch_v1_vector,
+    "limits-room-in-order": full_epoch_v3_vector,
 }
 """The function that builds each vector, by file name without `.json`."""

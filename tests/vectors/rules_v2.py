@@ -6,14 +6,14 @@ Under these rules, decisions about who decides need a minimum share of all membe
 from typing import Any
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, membership, new_tellers
+from tests.attacks.councils import found_with_members, membership, new_tellers
 from tests.small_councils import Person, Teller, World
 from tests.vectors.council_histories import charter_change
 
-__all__ = ["floored", "matters"]
+__all__ = ["effects_needing_minimum", "rules_v2_history"]
 
 
-def matters(world: World, who: Person) -> dict[str, tuple[dict[str, Any], tuple[bytes, ...]]]:
+def effects_needing_minimum(world: World, who: Person) -> dict[str, tuple[dict[str, Any], tuple[bytes, ...]]]:
     """Return, by name, each effect that needs a minimum share of all members, with the operations that it refers to.
 
     who: the member whom the effects concern.
@@ -32,12 +32,12 @@ def matters(world: World, who: Person) -> dict[str, tuple[dict[str, Any], tuple[
     }
 
 
-def floored() -> tuple[Envelope, list[Envelope]]:
+def rules_v2_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council in which four of six members are absent.
 
     Decisions about who decides wait for more than half of all members, but a text is adopted without them.
     """
-    world, (ada, ben, cyd, dov, eva, fay) = founded("Ben", "Cyd", "Dov", "Eva", "Fay")
+    world, (ada, ben, cyd, dov, eva, fay) = found_with_members("Ben", "Cyd", "Dov", "Eva", "Fay")
     for person in (cyd, dov, eva, fay):
         world.say(person, "member.absent", {})
     world.epoch()
@@ -50,7 +50,7 @@ def floored() -> tuple[Envelope, list[Envelope]]:
     # Under the older rules two assents are enough, and with them the council adopts the newer rules.
     move_and_assent(charter_change(world, rules=["folkmoot/1", "folkmoot/2"]))
     world.epoch()
-    moved = {**matters(world, eva), "removal": matters(world, fay)["removal"]}
+    moved = {**effects_needing_minimum(world, eva), "removal": effects_needing_minimum(world, fay)["removal"]}
     waiting = [move_and_assent(effect, *needs) for effect, needs in moved.values()]
     proposal = world.proposal(ada)
     move_and_assent({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)

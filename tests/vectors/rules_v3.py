@@ -6,20 +6,20 @@ Under these rules, each decision ends the other motions on its subject.
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave, remove, revoke
 from tests.attacks.test_roll import enrol
-from tests.councils_v3 import CASHIER, PLAIN, Street, cashier
+from tests.councils_v3 import CASHIER, PLAIN, V3World, cashier_effect
 from tests.small_councils import Person
-from tests.vectors.council_histories import cast_in, charter_change, decide, list_node, open_ballot
+from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, list_node, open_ballot
 
-__all__ = ["in_turn"]
+__all__ = ["rules_v3_history"]
 
 
-def in_turn() -> tuple[Envelope, list[Envelope]]:
+def rules_v3_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with six nights, after each of which the teller applies what was decided.
 
     There are conflicting motions about an office, votes on the same subjects, proposals that authors withdraw, repeated
     decisions, many at once, and a change to older rules.
     """
-    street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus")
+    street = V3World("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus")
     _move_rival_motions(street)
     _votes(street)
     _retract_by_authors(street)
@@ -29,15 +29,15 @@ def in_turn() -> tuple[Envelope, list[Envelope]]:
     return street.world.said[0], street.world.said[1:]
 
 
-def _move_rival_motions(street: Street) -> None:
+def _move_rival_motions(street: V3World) -> None:
     world, (ada, ben, cyd, dov, eve, fay, gus) = street.world, street.people
     enrol(world, ben, ben.device_seed(1))
     world.epoch()
     # Five members assent to Ben as cashier, all to Cyd, and one more to Dov, who had three supporters before.
-    waiting = street.decide(3, cashier(street, "Dov"))
-    street.decide(5, cashier(street, "Ben"))
+    waiting = street.decide(3, cashier_effect(street, "Dov"))
+    street.decide(5, cashier_effect(street, "Ben"))
     old = tuple(world.council.heads())
-    street.decide(7, cashier(street, "Cyd"))
+    street.decide(7, cashier_effect(street, "Cyd"))
     world.assent(gus, waiting)
     # With old deps: an assent, one that is withdrawn, and one from a revoked phone.
     removal = world.say(ada, "motion.move", {"effect": {"kind": "remove", "membership": street.ids["Fay"]}}, deps=old)
@@ -63,18 +63,18 @@ def _move_rival_motions(street: Street) -> None:
     street.sleep()
 
 
-def _votes(street: Street) -> None:
+def _votes(street: V3World) -> None:
     world, people = street.world, street.people[:5]
     ada, ben, cyd, dov, _ = people
     larger = street.vote(
         {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], street.ids["Cyd"]]}, **CASHIER
     )
     street.say(larger, [0], [0], [0], [0], [0])
-    decide(world, people[:4], cashier(street, "Eve"))
+    decide(world, people[:4], cashier_effect(street, "Eve"))
     street.end(larger)
-    smaller = street.vote(cashier(street, "Dov"))
+    smaller = street.vote(cashier_effect(street, "Dov"))
     street.say(smaller, "yes", "yes", "yes", "no")
-    decide(world, people[:4], cashier(street, "Cyd"))
+    decide(world, people[:4], cashier_effect(street, "Cyd"))
     street.end(smaller)
     # A vote against ends the voter's assent. A hidden vote does so once it is counted.
     for hidden in (False, True):
@@ -93,7 +93,7 @@ def _votes(street: Street) -> None:
         street.sleep()
 
 
-def _retract_by_authors(street: Street) -> None:
+def _retract_by_authors(street: V3World) -> None:
     world, people = street.world, street.people[:5]
     ada, ben, cyd, dov, eve = people
     for by_ballot in (False, True):
@@ -133,45 +133,45 @@ def _retract_by_authors(street: Street) -> None:
     street.sleep()
 
 
-def _decide_twice(street: Street) -> None:
+def _decide_twice(street: V3World) -> None:
     """Decide the same subject twice: after an equal decision, in overlapping ballots, and by electing no one."""
     world = street.world
     people = [person for person in street.people if person.key in world.council.head.persons()]
-    motion = world.move(people[0], cashier(street, "Ben"))
+    motion = world.move(people[0], cashier_effect(street, "Ben"))
     world.assent(people[1], motion)
     candidates = [street.ids["Ben"], None]
     election = {"kind": "elect", "office": "Cashier", "candidates": candidates}
     ballot = street.vote(election, **{**CASHIER, "options": ["Ben", "nobody"]})
     for person in people:
-        cast_in(world, ballot, person, [1])
+        cast_in_ballot(world, ballot, person, [1])
     street.end(ballot)
     world.assent(people[2], motion)
     street.sleep()
-    votes = [street.vote(cashier(street, name)) for name in ("Ben", "Cyd")]
+    votes = [street.vote(cashier_effect(street, name)) for name in ("Ben", "Cyd")]
     for ballot in votes:
         for person in people:
-            cast_in(world, ballot, person, "yes")
+            cast_in_ballot(world, ballot, person, "yes")
     street.end(votes[1])
     text = world.proposal(people[1], "Who mows")
     erasure = world.move(people[0], {"kind": "erase", "operation": text, "attachment": 1}, (text,))
     world.assent(people[1], erasure)
     barn = {"profile": "1", "tellers": [{**world.teller.keys(world.council.id), "addresses": []}]}
     for effect, needs in (
-        (cashier(street, "Ben"), ()),
+        (cashier_effect(street, "Ben"), ()),
         ({"kind": "adopt", "proposal": text, "version": text}, (text,)),
         (charter_change(world, purpose="to mow"), ()),
         ({"kind": "tellers", **barn, "replaces": bytes(32)}, ()),
     ):
         ballot = street.vote(effect, *needs)
         for person in people:
-            cast_in(world, ballot, person, "yes")
+            cast_in_ballot(world, ballot, person, "yes")
         decide(world, people, effect, needs)
         street.end(ballot)
     world.assent(people[2], erasure)
     street.sleep()
 
 
-def _add_acts_and_hidden_vote(street: Street) -> None:
+def _add_acts_and_hidden_vote(street: V3World) -> None:
     """Change a node's address nine times and revoke it, then hold a hidden vote on a motion that has assents."""
     world = street.world
     people = [person for person in street.people if person.key in world.council.head.persons()]
@@ -190,7 +190,7 @@ def _add_acts_and_hidden_vote(street: Street) -> None:
     street.sleep()
 
 
-def _switch_rules(street: Street) -> None:
+def _switch_rules(street: V3World) -> None:
     """Decide more than fits in one epoch, and continue after the charter has changed to older rules."""
     world = street.world
     people = [person for person in street.people if person.key in world.council.head.persons()]
@@ -200,5 +200,5 @@ def _switch_rules(street: Street) -> None:
         world.move(people[0], {"kind": "office", "office": f"Task {number}", "members": [street.ids["Ben"]]})
     world.epoch()
     decide(world, people, charter_change(world, rules=["folkmoot/2"]))
-    world.move(people[0], cashier(street, "Ben"))
+    world.move(people[0], cashier_effect(street, "Ben"))
     street.sleep()

@@ -7,21 +7,21 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Content, Envelope
 from tests.attacks.councils import leave, remove
 from tests.attacks.test_roll import enrol, rekey
-from tests.councils_v3 import PLAIN, Street, cashier
-from tests.councils_v4 import RULES, let_in_again
+from tests.councils_v3 import PLAIN, V3World, cashier_effect
+from tests.councils_v4 import RULES, readmit
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import cast_in, charter_change, decide, open_ballot
+from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot
 
-__all__ = ["living_here"]
+__all__ = ["rules_v4_history"]
 
 
-def living_here() -> tuple[Envelope, list[Envelope]]:
+def rules_v4_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with votes during which people leave, join and return.
 
     It also has removals, rejected texts, a night with many changes before the teller signs them, and changes to older
     rules and back.
     """
-    street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", **RULES)
+    street = V3World("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", **RULES)
     _votes(street)
     _hold_committee_vote(street)
     _remove_members(street)
@@ -58,7 +58,7 @@ def _pass_motion(world: World, effect: dict[str, Any], *needs: bytes, but: int =
     return motion
 
 
-def _votes(street: Street) -> None:
+def _votes(street: V3World) -> None:
     world, (ada, ben, cyd, dov, eve, fay, gus) = street.world, street.people
     invitation, fresh, hal = world.invite(ada, 5), Person("Dov", 1), Person("Hal")
     # Hal is admitted, but no epoch contains that when the vote is opened.
@@ -83,7 +83,7 @@ def _votes(street: Street) -> None:
         leave(world, leaver)
         leave(world, returner)
         street.sleep()
-        let_in_again(world, returner, 1, ada, ben, dov, hal, invitation=invitation)
+        readmit(world, returner, 1, ada, ben, dov, hal, invitation=invitation)
         street.sleep()
         _cast(world, ballot, returner, "yes", 1)
         _cast(world, ballot, leaver, "yes")  # someone who has left can no longer vote
@@ -111,7 +111,7 @@ def _votes(street: Street) -> None:
     street.end(ballot)
 
 
-def _hold_committee_vote(street: Street) -> None:
+def _hold_committee_vote(street: V3World) -> None:
     world, ids = street.world, street.ids
     members = [ids["Ada"], ids["Ben"], world.council.head.persons()[Person("Eve").key]]
     _pass_motion(world, {"kind": "form", "committee": "Roads", "remit": "up to 100", "members": members})
@@ -125,7 +125,7 @@ def _hold_committee_vote(street: Street) -> None:
     street.sleep()
 
 
-def _remove_members(street: Street) -> None:
+def _remove_members(street: V3World) -> None:
     """Remove members by vote and by motion. Both need the same majority of all, including the member concerned."""
     world, (ada, ben, *_) = street.world, street.people
     fresh, hal = Person("Dov", 1), Person("Hal")
@@ -143,7 +143,7 @@ def _remove_members(street: Street) -> None:
     street.sleep()
 
 
-def _texts(street: Street) -> None:
+def _texts(street: V3World) -> None:
     """Reject a text in a vote, which also ends assents to adopt it under another matter.
 
     Then let a member leave, which ends that member's support for motions.
@@ -157,14 +157,14 @@ def _texts(street: Street) -> None:
     street.end(ballot)
     world.assent(Person("Dov", 1), motion)
     old = tuple(world.council.heads())
-    _pass_motion(world, cashier(street, "Ada"))
+    _pass_motion(world, cashier_effect(street, "Ada"))
     leave(world, ben)
-    other = world.say(ada, "motion.move", {"effect": cashier(street, "Ben")}, deps=old)
+    other = world.say(ada, "motion.move", {"effect": cashier_effect(street, "Ben")}, deps=old)
     world.say(Person("Dov", 1), "motion.assent", {"motion": other}, deps=(other,))
     street.sleep()
 
 
-def _change_roll_overnight(street: Street) -> None:
+def _change_roll_overnight(street: V3World) -> None:
     """Admit people to the council and let others return. They count once the teller has signed that.
 
     Someone who leaves and returns during an election is elected with her new membership.
@@ -193,7 +193,7 @@ def _change_roll_overnight(street: Street) -> None:
     ballot = street.vote(election, rule="approval/1", options=["Eve", "Fay"])
     leave(world, eve)
     street.sleep()
-    let_in_again(world, eve, 1, ada, dov, hal, invitation=invitation)
+    readmit(world, eve, 1, ada, dov, hal, invitation=invitation)
     street.sleep()
     for who in (ada, dov, hal):
         _cast(world, ballot, who, [0])
@@ -201,15 +201,15 @@ def _change_roll_overnight(street: Street) -> None:
     street.sleep()
 
 
-def _switch_rules(street: Street) -> None:
+def _switch_rules(street: V3World) -> None:
     world, ada = street.world, street.people[0]
     running = street.vote(None)
-    cast_in(world, running, ada, "yes")
+    cast_in_ballot(world, running, ada, "yes")
     for rules in ("folkmoot/3", "folkmoot/4"):
         _pass_motion(world, charter_change(world, rules=[rules]))
         _pass_motion(world, {"kind": "office", "office": rules, "members": [street.ids["Ada"]]})
         street.sleep()
         ballot = street.vote(None)
-        cast_in(world, ballot, ada, "yes")
+        cast_in_ballot(world, ballot, ada, "yes")
         street.end(ballot)
     street.end(running)

@@ -3,23 +3,23 @@
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave, revoke
-from tests.councils_v3 import Street, cashier
+from tests.councils_v3 import V3World, cashier_effect
 from tests.small_councils import Person, World, seed
-from tests.unit.council.membership.test_program_keys import Bot, enrol, remark
-from tests.vectors.council_histories import cast_in, charter_change, tell
+from tests.unit.council.membership.test_program_keys import Bot, draft_comment, enrol
+from tests.vectors.council_histories import cast_in_ballot, charter_change, run_tellers
 
-__all__ = ["rarely_on"]
+__all__ = ["rules_v5_history"]
 
 DAY = 86_400_000
 
 
-def rarely_on() -> tuple[Envelope, list[Envelope]]:
+def rules_v5_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with votes whose end the teller misses, once or twice.
 
     It also has texts that are erased while others adopt them, programs that may comment, and changes to older rules and
     back.
     """
-    street = Street("Ben", "Cyd", "Dov", "Eve", rules=["folkmoot/5"])
+    street = V3World("Ben", "Cyd", "Dov", "Eve", rules=["folkmoot/5"])
     _votes(street)
     _texts(street)
     _switch_rules(street)
@@ -27,15 +27,15 @@ def rarely_on() -> tuple[Envelope, list[Envelope]]:
     return street.world.said[0], street.world.said[1:]
 
 
-def _miss_deadlines(street: Street, times: int) -> None:
+def _miss_deadlines(street: V3World, times: int) -> None:
     """Let the council's teller start a day after the end of a vote, `times` times."""
     for _ in range(times):
         street.world.clock += DAY + 700_000
-        tell(street.world, street.duty, 60)
+        run_tellers(street.world, street.duty, 60)
 
 
-def _votes(street: Street) -> None:
-    elected = street.vote(cashier(street, "Ben"))
+def _votes(street: V3World) -> None:
+    elected = street.vote(cashier_effect(street, "Ben"))
     street.say(elected, "yes", "yes", "no", "yes")
     few = street.vote(None)
     street.say(few, "yes")
@@ -43,7 +43,7 @@ def _votes(street: Street) -> None:
     street.sleep()
 
 
-def _adopt(street: Street, text: bytes, *, erased: bool, late: bool) -> None:
+def _adopt(street: V3World, text: bytes, *, erased: bool, late: bool) -> None:
     """Let three of five members assent to a text, the last one without having received the latest operations.
 
     text: the id of the proposal.
@@ -64,12 +64,12 @@ def _adopt(street: Street, text: bytes, *, erased: bool, late: bool) -> None:
     street.sleep()
 
 
-def _texts(street: Street) -> None:
+def _texts(street: V3World) -> None:
     for erased, late in ((False, False), (True, False), (True, True)):
         _adopt(street, street.world.proposal(street.people[4]), erased=erased, late=late)
 
 
-def _enrol_programs(street: Street) -> None:
+def _enrol_programs(street: V3World) -> None:
     """Authorize two programs to comment; one is revoked, and the owner of the other leaves."""
     world, (ada, ben, cyd, *_) = street.world, street.people
     for owner, name in ((ben, "bot"), (cyd, "clock")):
@@ -77,14 +77,14 @@ def _enrol_programs(street: Street) -> None:
     enrol(world, ben, ["ballot.cast"], bot=seed("voter"))
     street.sleep()
     for name in ("bot", "clock"):
-        comment = remark(world, seed(name))
+        comment = draft_comment(world, seed(name))
         assert isinstance(world.insert(comment), InsertedOperation)
     revoke(world, Bot("Ben"), carrier=ada)
     leave(world, cyd)
     street.sleep()
 
 
-def _switch_rules(street: Street) -> None:
+def _switch_rules(street: V3World) -> None:
     """Change to an older version of the council's rules and back.
 
     Decisions after each change wait until the teller has signed it, and are judged by its rules.
@@ -94,5 +94,5 @@ def _switch_rules(street: Street) -> None:
         street.decide(5, charter_change(world, rules=[rules]))
         _adopt(street, world.proposal(street.people[4]), erased=True, late=False)
         ballot = street.vote(None)
-        cast_in(world, ballot, Person("Ada"), "yes")
+        cast_in_ballot(world, ballot, Person("Ada"), "yes")
         _miss_deadlines(street, 4)

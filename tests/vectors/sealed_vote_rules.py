@@ -17,10 +17,10 @@ from protocol.secret_ballots.elliptic_curve_group import (
 )
 from protocol.secret_ballots.threshold_encryption import seal_points, seal_vote
 from tests.small_councils import Teller, small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, Agreed, office
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases, prove_ballot_key
 
-__all__ = ["sealed_vote_rules"]
+__all__ = ["sealed_vote_rules_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _ALL = (ADA, BEN, CYD, DAN)
@@ -43,7 +43,7 @@ class _OneQuorum(SecretCases):
                 return ballot
 
 
-def sealed_vote_rules() -> dict[str, Any]:
+def sealed_vote_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council with four tellers, whose secret ballots name the keys of three."""
     charter = small_charter(tellers="4", rules=["folkmoot/3", "folkmoot/secret/1"])
     cases = _OneQuorum(charter=charter, tellers=FOUR_TELLERS)
@@ -114,7 +114,7 @@ def _add_cast_cases(cases: SecretCases) -> None:
     cases.show("17.2: two votes are no quorum", cases.certify(ballot, agreed.record, agreed.precommits))
 
 
-def _cast_and_agree(cases: SecretCases, ballot: bytes, votes: Sequence[bytes | list[bytes]]) -> Agreed:
+def _cast_and_agree(cases: SecretCases, ballot: bytes, votes: Sequence[bytes | list[bytes]]) -> AgreementMessages:
     """Cast `votes`, one per member and each given as bytes or as points, and let the tellers agree on them."""
     casts, heads = [], cases.council.heads()
     for who, vote in zip(_ALL, votes, strict=False):
@@ -189,7 +189,7 @@ def _add_turn_cases(cases: SecretCases) -> None:
     cases.show("17.1: a teller whose key is not named can sign the result", certificate)
 
 
-def _add_false_first_turn(cases: SecretCases, agreed: Agreed, turns: list[bytes], record: bytes) -> None:
+def _add_false_first_turn(cases: SecretCases, agreed: AgreementMessages, turns: list[bytes], record: bytes) -> None:
     """Publish the valid turns again, with a false proof of the layers in the first one, and a certificate for them."""
     parts = {one.operation.id: list(one.parts()) for one in cases.received if one.operation.id in turns}
     rows, proof = parts[turns[0]]
@@ -230,7 +230,7 @@ def _add_votes_against_cases(cases: SecretCases) -> None:
         ("Cook", [b"\1", b"\1", b"\0"], "more votes against end the assents of all voters", ["decision"]),
         ("Baker", [b"\1", b"\2", b"\0"], "as many votes against as for end no assents", ["decision", "office"]),
     ):
-        ballot, motion = cases.open_secret(effect=office(name)), cases.decide(office(name), CYD)
+        ballot, motion = cases.open_secret(effect=office_effect(name)), cases.decide(office_effect(name), CYD)
         _open(cases, ballot, votes, "17.2: the result of a ballot with an effect")
         for who in (BEN, DAN):
             cases.assent(who, motion)

@@ -9,11 +9,11 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.roll import MAX_PEOPLE, read_roll
-from tests.attacks.councils import forge, founded, new_tellers
-from tests.federations import begun, epochs_of, roll_bytes, seals
+from tests.attacks.councils import forge_epoch, found_with_members, new_tellers
+from tests.federations import epochs_of, new_light_client, pack_seals, roll_bytes
 from tests.small_councils import Person, Teller, World, seed
 
-__all__ = ["carried_up", "claims", "false_records", "replaced"]
+__all__ = ["false_records", "replacement_epochs", "sample_epochs", "sample_rolls"]
 
 FOUR = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 
@@ -25,21 +25,21 @@ members who replaced their tellers.
 """
 
 
-def carried_up() -> dict[str, Any]:
+def sample_epochs() -> dict[str, Any]:
     """Return valid and invalid epochs of a council whose four tellers are finally replaced by a single one."""
-    world, (ada, ben, _) = founded("Ben", "Cyd", halls=FOUR)
+    world, (ada, ben, _) = found_with_members("Ben", "Cyd", halls=FOUR)
     world.assent(ben, world.move(ada, {"kind": "tellers", **new_tellers(world.council, Teller("inn")).data()}))
     world.epoch()
     first, second, third = epochs_of(world.council, world.said)
-    rival = forge(world, [], of=world.council.head).data
-    lie = forge(world, [{"kind": "remove", "membership": world.council.id}], of=world.council.head)
+    rival = forge_epoch(world, [], of=world.council.head).data
+    lie = forge_epoch(world, [{"kind": "remove", "membership": world.council.id}], of=world.council.head)
     mixed = pack_signatures(0, [(t.key, sign_epoch(t.seed, digest(second[0]), n % 2)) for n, t in enumerate(FOUR[:3])])
-    other, _ = founded("Dan", halls=FOUR)
+    other, _ = found_with_members("Dan", halls=FOUR)
     elsewhere = epochs_of(other.council, other.said)[0]
     second_rival = _forge_rival_epoch(world)
     steps: list[Step] = [
         (*second, None, False),
-        (first[0], seals(first[0], *FOUR[:2]), None, False),
+        (first[0], pack_seals(first[0], *FOUR[:2]), None, False),
         (*first, roll_bytes(world.council, 1), False),
         (*first, None, False),
         (*elsewhere, None, False),
@@ -48,8 +48,8 @@ def carried_up() -> dict[str, Any]:
         (*second_rival, None, False),
         (*first, None, False),
         (*third, roll_bytes(world.council, 3), False),
-        (rival, seals(rival, *FOUR[:3]), None, False),
-        (lie.data, seals(lie.data, Teller("inn")), None, False),
+        (rival, pack_seals(rival, *FOUR[:3]), None, False),
+        (lie.data, pack_seals(lie.data, Teller("inn")), None, False),
         (b"\xff", b"", None, False),
     ]
     return _describe_chain(world, steps)
@@ -59,16 +59,16 @@ def _forge_rival_epoch(world: World) -> tuple[bytes, bytes]:
     """Return the record and signatures of a rival epoch number 2, which three tellers have signed."""
     state = world.council.head
     links = world.council.branch.links
-    record = forge(world, [{"kind": "return", "membership": world.council.id}], of=state).data
+    record = forge_epoch(world, [{"kind": "return", "membership": world.council.id}], of=state).data
     fields = decode(record, len(record))
     tellers = decode(epochs_of(world.council, world.said)[1][0], 1 << 17)["tellers"]
     data = encode({**fields, "number": 2, "previous": links[1].digest, "tellers": tellers})
-    return data, seals(data, *FOUR[:3])
+    return data, pack_seals(data, *FOUR[:3])
 
 
-def replaced() -> dict[str, Any]:
+def replacement_epochs() -> dict[str, Any]:
     """Return the epochs of a council in which two of three members replace the only teller."""
-    world, (ada, ben, _) = founded("Ben", "Cyd")
+    world, (ada, ben, _) = found_with_members("Ben", "Cyd")
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
 
@@ -81,7 +81,7 @@ def replaced() -> dict[str, Any]:
         (record.data, by(ada, ben), None, True),
         (record.data, by(ada, ben), earlier, True),
         (record.data, by(ada), roll, True),
-        (record.data, seals(record.data, Teller("hall")), roll, True),
+        (record.data, pack_seals(record.data, Teller("hall")), roll, True),
         (record.data, by(ada, ben), roll, False),
         (record.data, by(ada, ben), roll, True),
     ]
@@ -107,7 +107,7 @@ def false_records() -> dict[str, Any]:
         return {**valid, "effects": [{**effect, "profile": profile, "tellers": keys}], "tellers": named}
 
     def sign(record: dict[str, Any]) -> Step:
-        return encode(record), seals(encode(record), world.teller), None, False
+        return encode(record), pack_seals(encode(record), world.teller), None, False
 
     def replace(record: dict[str, Any], signed: dict[str, Any]) -> Step:
         signature = sign_replacement(world.founder.device_seed(), digest(encode(signed)))
@@ -131,7 +131,7 @@ def false_records() -> dict[str, Any]:
     return vector
 
 
-def claims() -> list[dict[str, Any]]:
+def sample_rolls() -> list[dict[str, Any]]:
     """Return rolls that contain councils, each with the number of people to compute, or None if it is invalid."""
     cases = []
     for seats in (
@@ -154,7 +154,7 @@ def claims() -> list[dict[str, Any]]:
 
 
 def _describe_chain(world: World, steps: list[Step]) -> dict[str, Any]:
-    chain = begun(world.said[0])
+    chain = new_light_client(world.said[0])
     return {
         "founding": world.said[0].encode().hex(),
         "steps": [_take_step(chain, step) for step in steps],

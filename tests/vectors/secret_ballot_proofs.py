@@ -48,32 +48,32 @@ HALF = (2**255 - 20).to_bytes(32, "little")
 """The encoded curve point (0, -1), of order 2. Added to a point of the group, it gives one outside the group."""
 
 
-def name(text: str) -> bytes:
+def fake_id(text: str) -> bytes:
     """Return 32 bytes that stand for an id or a key."""
     return sha256(text.encode()).digest()
 
 
-COUNCIL, BALLOT, VALUE = name("council"), name("ballot"), name("value")
-TELLERS = sorted(name(teller) for teller in ("ana", "ben", "cleo"))
+COUNCIL, BALLOT, VALUE = fake_id("council"), fake_id("ballot"), fake_id("value")
+TELLERS = sorted(fake_id(teller) for teller in ("ana", "ben", "cleo"))
 
 
-def voter(number: int) -> bytes:
+def voter_context(number: int) -> bytes:
     """Return the context for which a vote by this voter is valid: the ballot and the voter's id."""
-    return BALLOT + name(f"voter {number}")
+    return BALLOT + fake_id(f"voter {number}")
 
 
-def changed(data: bytes, at: int, other: bytes) -> str:
+def replace_element(data: bytes, at: int, other: bytes) -> str:
     """Return the data as hex, with the 32 bytes at `at` replaced by another valid point or scalar."""
     return (data[:at] + other + data[at + 32 :]).hex()
 
 
-def unreduced(data: bytes, at: int) -> bytes:
+def add_group_order(data: bytes, at: int) -> bytes:
     """Return the data with the order of the group added to the scalar at `at`, which keeps all equations true."""
     scalar = int.from_bytes(data[at : at + 32], "little") + GROUP_ORDER
     return data[:at] + scalar.to_bytes(32, "little") + data[at + 32 :]
 
 
-def outside(vote: bytes, keys: list[bytes], context: bytes, odd: int) -> str:
+def vote_outside_group(vote: bytes, keys: list[bytes], context: bytes, odd: int) -> str:
     """Return an encrypted vote as hex, with one point outside the group, for which all equations of the proof hold.
 
     odd: whether its challenge `e` is odd (1) or even (0). Programs that compute -e in different ways accept different
@@ -96,7 +96,7 @@ def outside(vote: bytes, keys: list[bytes], context: bytes, odd: int) -> str:
             return (encode_rows(rows) + write_scalars([e, *(y + e * x for x, y in zip(r, w, strict=True))])).hex()
 
 
-def two_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: bytes) -> list[str]:
+def turn_outside_group(rows: list[CiphertextRow], left: list[bytes], x: int, context: bytes) -> list[str]:
     """Return a teller's decryption turn in which two points are outside the group but their sum is inside.
 
     A program that accepts it would lose two votes.
@@ -123,10 +123,10 @@ def two_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: b
                 return [first.hex(), second.hex()]
 
 
-def key_outside(x: int, context: bytes, odd: int) -> bytes:
+def key_outside_group(x: int, context: bytes, odd: int) -> bytes:
     """Return the published form of a key outside the group, for which the equation of its proof holds.
 
-    x: the secret of its part inside the group. odd: as in `outside`.
+    x: the secret of its part inside the group. odd: as in `vote_outside_group`.
     """
     key = crypto_core_ed25519_add(multiply_base(x), HALF)
     for w in count(1):
@@ -136,7 +136,7 @@ def key_outside(x: int, context: bytes, odd: int) -> bytes:
     return key + write_scalars([e, w + e * x])
 
 
-def always(scalar: int) -> RandomBelow:
+def constant_random(scalar: int) -> RandomBelow:
     """Return a source of random numbers from which every scalar that is drawn is this one."""
     return lambda limit: (scalar - 1) % GROUP_ORDER if limit == GROUP_ORDER - 1 else 0
 
@@ -147,20 +147,20 @@ def neutral_turn(keys: list[bytes], x: int) -> dict[str, Any]:
     keys: those of the three tellers. x: the secret of the first one.
     """
     sums, context = compute_quorum_keys(keys, 2), encode_turn_context(BALLOT, VALUE, 0, TELLERS[0])
-    votes = [seal(bytes([answer]) * 29, sums, voter(answer), chance=always(5)) for answer in range(3)]
-    rows = [verify_sealed_vote(vote, sums, 1, voter(number))[0] for number, vote in enumerate(votes)]
-    turn = take_turn(rows, keys[:2], x, context, chance=always(-5))
+    votes = [seal(bytes([answer]) * 29, sums, voter_context(answer), chance=constant_random(5)) for answer in range(3)]
+    rows = [verify_sealed_vote(vote, sums, 1, voter_context(number))[0] for number, vote in enumerate(votes)]
+    turn = take_turn(rows, keys[:2], x, context, chance=constant_random(-5))
     return {
         "quorum": 0,
-        "votes": [{"context": voter(number).hex(), "sealed": vote.hex()} for number, vote in enumerate(votes)],
+        "votes": [{"context": voter_context(number).hex(), "sealed": vote.hex()} for number, vote in enumerate(votes)],
         "turns": [{"context": context.hex(), "parts": [part.hex() for part in turn.parts()]}],
     }
 
 
-def link_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: bytes, odd: int) -> list[str]:
+def link_outside_group(rows: list[CiphertextRow], left: list[bytes], x: int, context: bytes, odd: int) -> list[str]:
     """Return a turn in which the last point c^ is outside the group, although all equations of its proofs hold.
 
-    rows, left, x, context: as in `two_outside`. odd: as in `outside`.
+    rows, left, x, context: as in `turn_outside_group`. odd: as in `vote_outside_group`.
     """
     honest = shuffle._compute_final_challenge
 
@@ -180,16 +180,16 @@ def link_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: 
                 return [first.hex(), (move(second[:end]) + second[end:]).hex()]
 
 
-def secret_ballot() -> dict[str, Any]:
+def secret_ballot_vector() -> dict[str, Any]:
     """Return the vector of one secret ballot from its keys to the decrypted votes, with invalid data for each step."""
     key_pairs = [new_key(COUNCIL + teller) for teller in TELLERS]
     keys = [published[:32] for _, published in key_pairs]
     sums = compute_quorum_keys(keys, 2)
     plaintexts = [bytes([answer]).ljust(29, b"\0") for answer in (0, 1, 0, 2)]
-    cast = [seal(word, sums, voter(number)) for number, word in enumerate(plaintexts)]
-    cast.append(seal_points([[NEUTRAL_POINT]] * 3, sums, voter(4)))  # valid, but empty
+    cast = [seal(word, sums, voter_context(number)) for number, word in enumerate(plaintexts)]
+    cast.append(seal_points([[NEUTRAL_POINT]] * 3, sums, voter_context(4)))  # valid, but empty
     rows: list[CiphertextRow] = [
-        verify_sealed_vote(each, sums, 1, voter(number))[1] for number, each in enumerate(cast)
+        verify_sealed_vote(each, sums, 1, voter_context(number))[1] for number, each in enumerate(cast)
     ]
 
     x = secret()
@@ -199,26 +199,26 @@ def secret_ballot() -> dict[str, Any]:
             COUNCIL + TELLERS[1],
             subtract_points(multiply_base(x), keys[0]) + new_key(COUNCIL + TELLERS[1])[1][32:],
         ],
-        "a scalar that is not reduced": [COUNCIL + TELLERS[0], unreduced(key_pairs[0][1], 64)],
+        "a scalar that is not reduced": [COUNCIL + TELLERS[0], add_group_order(key_pairs[0][1], 64)],
         "the neutral point": [COUNCIL + TELLERS[0], prove_ballot_key(0, x, COUNCIL + TELLERS[0])],
         "a byte too many": [COUNCIL + TELLERS[0], key_pairs[0][1] + b"\0"],
         "a scalar too many": [COUNCIL + TELLERS[0], key_pairs[0][1] + bytes(32)],
-        "a challenge that is not reduced": [COUNCIL + TELLERS[0], unreduced(key_pairs[0][1], 32)],
-        "a point outside the group, e even": [COUNCIL + TELLERS[0], key_outside(x, COUNCIL + TELLERS[0], 0)],
-        "a point outside the group, e odd": [COUNCIL + TELLERS[0], key_outside(x, COUNCIL + TELLERS[0], 1)],
+        "a challenge that is not reduced": [COUNCIL + TELLERS[0], add_group_order(key_pairs[0][1], 32)],
+        "a point outside the group, e even": [COUNCIL + TELLERS[0], key_outside_group(x, COUNCIL + TELLERS[0], 0)],
+        "a point outside the group, e odd": [COUNCIL + TELLERS[0], key_outside_group(x, COUNCIL + TELLERS[0], 1)],
     }
     yes, no = [encode_point(plaintexts[0])], [encode_point(plaintexts[1])]
     refused = {
         "copied by the fourth voter": cast[0].hex(),
-        "another thing to the second quorum": seal_points([yes, no, yes], sums, voter(3)).hex(),
-        "another thing to the third quorum": seal_points([yes, yes, no], sums, voter(3)).hex(),
-        "a scalar that is not reduced": unreduced(cast[3], len(cast[3]) - 32).hex(),
+        "another thing to the second quorum": seal_points([yes, no, yes], sums, voter_context(3)).hex(),
+        "another thing to the third quorum": seal_points([yes, yes, no], sums, voter_context(3)).hex(),
+        "a scalar that is not reduced": add_group_order(cast[3], len(cast[3]) - 32).hex(),
         "a byte too many": (cast[3] + b"\0").hex(),
-        "a point outside the group, e even": outside(plaintexts[0], sums, voter(3), 0),
-        "a point outside the group, e odd": outside(plaintexts[0], sums, voter(3), 1),
+        "a point outside the group, e even": vote_outside_group(plaintexts[0], sums, voter_context(3), 0),
+        "a point outside the group, e odd": vote_outside_group(plaintexts[0], sums, voter_context(3), 1),
         "a scalar too many": (cast[3] + bytes(32)).hex(),
-        "a neutral a": seal(plaintexts[0], sums, voter(3), chance=always(0)).hex(),
-        "a challenge that is not reduced": unreduced(cast[3], 64 * 3).hex(),
+        "a neutral a": seal(plaintexts[0], sums, voter_context(3), chance=constant_random(0)).hex(),
+        "a challenge that is not reduced": add_group_order(cast[3], 64 * 3).hex(),
     }
     turns, left = [], list(list_quorums(keys, 2)[1])  # the second quorum, without the second teller
     for index in (0, 2):
@@ -231,18 +231,24 @@ def secret_ballot() -> dict[str, Any]:
         exchanged = take_turn([rows[1], *rows[1:]], left, x, context).parts()
         answers = 64 * len(rows)  # where the scalars of the shuffle's proof begin
         bad = {
-            "another ballot": [changed(first, 0, multiply_base(secret())), second.hex()],
-            "another layer": [changed(first, end, multiply_base(secret())), second.hex()],
+            "another ballot": [replace_element(first, 0, multiply_base(secret())), second.hex()],
+            "another layer": [replace_element(first, end, multiply_base(secret())), second.hex()],
             "two layers with the same sum": [(first[:end] + moved + first[end + 64 :]).hex(), second.hex()],
-            "two layers outside the group": two_outside(rows, left, x, context),
-            "a c^ outside the group, e even": link_outside(rows, left, x, context, 0),
-            "a c^ outside the group, e odd": link_outside(rows, left, x, context, 1),
-            "another answer": [first.hex(), changed(second, answers + 32, write_scalars([secret()]))],
+            "two layers outside the group": turn_outside_group(rows, left, x, context),
+            "a c^ outside the group, e even": link_outside_group(rows, left, x, context, 0),
+            "a c^ outside the group, e odd": link_outside_group(rows, left, x, context, 1),
+            "another answer": [first.hex(), replace_element(second, answers + 32, write_scalars([secret()]))],
             "one vote exchanged for another, with a valid proof of the layers": [part.hex() for part in exchanged],
-            "a scalar that is not reduced": [first.hex(), unreduced(second, answers + 32).hex()],
+            "a scalar that is not reduced": [first.hex(), add_group_order(second, answers + 32).hex()],
             "a scalar too many": [first.hex(), (second[:-64] + bytes(32) + second[-64:]).hex()],
-            "another answer about the layers": [first.hex(), changed(second, len(second) - 32, write_scalars([1]))],
-            "an answer about the layers that is not reduced": [first.hex(), unreduced(second, len(second) - 32).hex()],
+            "another answer about the layers": [
+                first.hex(),
+                replace_element(second, len(second) - 32, write_scalars([1])),
+            ],
+            "an answer about the layers that is not reduced": [
+                first.hex(),
+                add_group_order(second, len(second) - 32).hex(),
+            ],
             "a byte too many": [first.hex(), (second + b"\0").hex()],
             "of another quorum's opening": [part.hex() for part in elsewhere],
         }
@@ -269,8 +275,8 @@ def secret_ballot() -> dict[str, Any]:
             why: {"context": context.hex(), "published": key.hex()} for why, (context, key) in refused_keys.items()
         },
         "sums": [key.hex() for key in sums],
-        "votes": [{"context": voter(number).hex(), "sealed": each.hex()} for number, each in enumerate(cast)],
-        "refused": {why: {"context": voter(3).hex(), "sealed": sealed} for why, sealed in refused.items()},
+        "votes": [{"context": voter_context(number).hex(), "sealed": each.hex()} for number, each in enumerate(cast)],
+        "refused": {why: {"context": voter_context(3).hex(), "sealed": sealed} for why, sealed in refused.items()},
         "quorum": 1,
         "turns": turns,
         "opened": [vote and vote.hex() for vote in decode_votes(rows)],

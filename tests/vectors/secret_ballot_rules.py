@@ -16,9 +16,9 @@ from protocol.secret_ballots.elliptic_curve_group import (
 )
 from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, seal_vote
 from tests.small_councils import Person, Teller, small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, Agreed, RuleCases
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 
-__all__ = ["SecretCases", "prove_ballot_key", "secret_ballot_rules"]
+__all__ = ["SecretCases", "prove_ballot_key", "secret_rules_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _PEOPLE = (ADA, BEN, CYD, DAN)
@@ -57,7 +57,7 @@ class SecretCases(RuleCases):
         sealed = seal_vote(vote.ljust(29, b"\0"), self.sums, context, self.chance)
         return self.cast(who, ballot, None, parts=[sealed, *more.pop("parts", [])], sealed=0, **more)
 
-    def prove_turn(self, agreed: Agreed, place: int, after: bytes | None = None) -> tuple[bytes, bytes]:
+    def prove_turn(self, agreed: AgreementMessages, place: int, after: bytes | None = None) -> tuple[bytes, bytes]:
         """Return the parts of the turn that the teller at this place takes in the first quorum."""
         ballot = self.ballot(agreed.ballot)
         assert ballot.votes is not None
@@ -67,14 +67,14 @@ class SecretCases(RuleCases):
         )
 
     def unseal(
-        self, teller: Teller, agreed: Agreed, parts: Sequence[bytes], deps: Sequence[bytes], **more: Any
+        self, teller: Teller, agreed: AgreementMessages, parts: Sequence[bytes], deps: Sequence[bytes], **more: Any
     ) -> bytes:
         """Write a turn, and return its id. more: `breaks`, and other fields of the operation."""
         breaks = more.pop("breaks", "")
         body = {"ballot": agreed.ballot, "value": agreed.value, "quorum": 0, "rows": 0, "proof": 1, **more}
         return self.write(teller, "teller.unseal", body, deps, parts=parts, breaks=breaks)
 
-    def open_votes(self, agreed: Agreed) -> tuple[list[bytes], bytes]:
+    def open_votes(self, agreed: AgreementMessages) -> tuple[list[bytes], bytes]:
         """Let the first quorum take its turns. Return their ids, and the record of the result."""
         turns = [self.unseal(_ONE, agreed, self.prove_turn(agreed, 0), agreed.precommits)]
         for place in (1, 2):
@@ -84,7 +84,7 @@ class SecretCases(RuleCases):
         return turns, ballot.record(ballot.instances[0], agreed.value, turns[-1])
 
 
-def secret_ballot_rules() -> dict[str, Any]:
+def secret_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council whose operations each break one rule of chapter 17."""
     charter = small_charter(tellers="4", rules=["folkmoot/3", "folkmoot/secret/1"])
     cases = SecretCases(charter=charter, tellers=FOUR_TELLERS)
@@ -108,7 +108,7 @@ def _openings(cases: SecretCases) -> None:
     cases.open_secret(keys=[*cases.keys[:2], void], breaks="17.1: it names a key without effect")
 
 
-def _casts(cases: SecretCases) -> Agreed:
+def _casts(cases: SecretCases) -> AgreementMessages:
     """Let the tellers agree on votes of which one is in only one close, one is not proven, and two are spoiled."""
     ballot = cases.open_secret()
     cases.write(ADA, "ballot.early", {"ballot": ballot}, [ballot], breaks="10.1: a secret ballot cannot end early")
@@ -123,7 +123,7 @@ def _casts(cases: SecretCases) -> Agreed:
     return cases.agree(ballot, closes)
 
 
-def _agree_on_grades(cases: SecretCases) -> Agreed:
+def _agree_on_grades(cases: SecretCases) -> AgreementMessages:
     """Let the tellers agree on four votes with grades, of which one is above the best."""
     ballot = cases.open_secret({"rule": "score/1", "options": ["Stove", "Pump"], "settings": {"best": 2}})
     votes = (b"\3\1", b"\2\0", b"\1\2", b"\1\x09")
@@ -131,7 +131,7 @@ def _agree_on_grades(cases: SecretCases) -> Agreed:
     return cases.agree(ballot, [cases.close(teller, ballot, casts) for teller in FOUR_TELLERS[:3]])
 
 
-def _turns(cases: SecretCases, agreed: Agreed, other: Agreed) -> None:
+def _turns(cases: SecretCases, agreed: AgreementMessages, other: AgreementMessages) -> None:
     """Open the votes of two ballots, with turns and certificates that each break one rule."""
     ballot = agreed.ballot
     (turns, record), (other_turns, other_record) = cases.open_votes(agreed), cases.open_votes(other)

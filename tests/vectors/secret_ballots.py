@@ -11,10 +11,10 @@ from protocol.log.operation import Content, Envelope
 from tests.attacks.councils import membership
 from tests.secret_ballots import SecretCouncil
 
-__all__ = ["sealed_votes"]
+__all__ = ["secret_ballots_history"]
 
 
-def sealed_votes() -> tuple[Envelope, list[Envelope]]:
+def secret_ballots_history() -> tuple[Envelope, list[Envelope]]:
     """Return the history of a council with two secret ballots, and many operations about them that have no effect.
 
     In the first one, a teller stops answering after it has helped to decrypt the votes. The second one has too few

@@ -3,17 +3,17 @@
 from typing import Any
 
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 
-__all__ = ["signed_up"]
+__all__ = ["signups_history"]
 
 
-def signed_up() -> tuple[Envelope, list[Envelope]]:
+def signups_history() -> tuple[Envelope, list[Envelope]]:
     """Return a history with every kind of operation about sign-up lists.
 
     Each kind occurs with an effect, and without one for every possible reason.
     """
-    world, (ada, ben, _) = founded("Ben", "Cyd")
+    world, (ada, ben, _) = found_with_members("Ben", "Cyd")
 
     def offer(day: str) -> bytes:
         return world.say(ada, "signup.offer", {"title": 0, "day": day, "places": [1, 2]}, texts=("The lake",))

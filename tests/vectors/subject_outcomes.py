@@ -12,10 +12,10 @@ from protocol.council.household.meetings import compute_minutes_digest
 from protocol.council.household.rota_lists import list_shifts
 from protocol.council.operations.meetings import Note
 
-__all__ = ["standing"]
+__all__ = ["final_subject_states"]
 
 
-def standing(council: Council) -> dict[str, Any]:
+def final_subject_states(council: Council) -> dict[str, Any]:
     """Return the final state of each subject that occurs in the council's log, such as questions or meetings."""
     states = {
         "questions": _describe_questions(council),

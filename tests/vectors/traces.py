@@ -15,18 +15,18 @@ from tests.attacks.councils import new_tellers
 from tests.federation_ballots import SIMPLE
 from tests.federations import decide
 from tests.small_councils import Teller
-from tests.traced_decisions import Floor, Tower
+from tests.traced_decisions import ChainLevel, CouncilChain
 from tests.vectors.council_histories import open_ballot
 
-__all__ = ["says", "traces"]
+__all__ = ["describe_trace", "traces_vector"]
 
 
-def traces() -> dict[str, Any]:
+def traces_vector() -> dict[str, Any]:
     """Return the vector of two valid traces, and of damaged and forged copies of them."""
     instructed, free = _build_instructed_trace(), _build_free_trace()
     return {
         "what": "Traces (15.5): files, and what each proves from the top down: councils, their ballots (null: a motion), what the seat said above and whose choice it was (null: the council's own), and who signed the cast or assent at the end; and files that must be refused.",
-        "traces": [{"data": data.hex(), "says": says(data)} for data in (instructed, free)],
+        "traces": [{"data": data.hex(), "says": describe_trace(data)} for data in (instructed, free)],
         "refused": [
             {"why": why, "data": data.hex(), "rule": _rule(data)}
             for why, data in [
@@ -39,13 +39,13 @@ def traces() -> dict[str, Any]:
 
 def _build_instructed_trace() -> bytes:
     """Return an encoded trace through three councils, in which each seat voted as its council had instructed."""
-    tower = Tower(Floor("valley", 4), Floor("town"), Floor("mill"))
+    tower = CouncilChain(ChainLevel("valley", 4), ChainLevel("town"), ChainLevel("mill"))
     return tower.trace(tower.decide([[2, 3, "yes"], [1, 3, "no"]])[0], 1).encode()
 
 
 def _build_free_trace() -> bytes:
     """Return an encoded trace in which a delegate chose the vote, after the parent council had replaced its tellers."""
-    tower = Tower(Floor("shore", 4), Floor("port"))
+    tower = CouncilChain(ChainLevel("shore", 4), ChainLevel("port"))
     shore, port = tower.floors
     inn = Teller("inn")
     decide(shore.world, shore.people, {"kind": "tellers", **new_tellers(shore.world.council, inn).data()})
@@ -57,7 +57,7 @@ def _build_free_trace() -> bytes:
     return tower.trace(ballot, 2).encode()
 
 
-def says(data: bytes) -> dict[str, Any]:
+def describe_trace(data: bytes) -> dict[str, Any]:
     """Return what an encoded trace proves, in the form in which the vector stores it."""
     verified = verify_trace(read_trace(data))
     assert isinstance(verified, VerifiedTrace), verified

@@ -6,9 +6,9 @@ from protocol.codec import decode
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from tests.small_councils import Person, Teller, small_charter
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adopt, office
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 
-__all__ = ["turn_rules"]
+__all__ = ["turn_rules_vector"]
 
 _ALL = (ADA, BEN, CYD, DAN, EVA)
 _THREE = (ADA, BEN, CYD)
@@ -16,7 +16,7 @@ _OTHERWISE = "it was decided otherwise meanwhile"
 _DAY = 86_400_000
 
 
-def turn_rules() -> dict[str, Any]:
+def turn_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council of five whose epochs each depend on one rule of 7.6."""
     cases = RuleCases(charter=small_charter(durations={"motion_epochs": 1000}))
     cases.gather(*_ALL[1:])
@@ -55,34 +55,34 @@ def _add_phone(cases: RuleCases, who: Person, device: int) -> None:
 
 
 def _add_order_cases(cases: RuleCases) -> None:
-    motion = cases.decide(office("Cook"), ADA, BEN)
+    motion = cases.decide(office_effect("Cook"), ADA, BEN)
     second = cases.received[-1].operation.id
     cases.assent(CYD, motion)
     cases.say(DAN, "merge", {})
     cases.write(BEN, "motion.withdraw", {"assent": second}, [second])
     cases.expect("7.6: a withdrawal with old deps comes after an assent of which others have heard", "office")
     for shows, who in (("its author", CYD), ("a teller", cases.teller)):
-        motion = cases.decide(office(f"Heard by {shows}"), ADA, BEN)
+        motion = cases.decide(office_effect(f"Heard by {shows}"), ADA, BEN)
         second = cases.received[-1].operation.id
         cases.write(who, "merge", {}, [cases.assent(CYD, motion)])
         cases.write(BEN, "motion.withdraw", {"assent": second}, [cases.write(BEN, "merge", {}, [second]), second])
         cases.expect(f"7.6: an assent on which only {shows} builds was not heard, so a withdrawal comes first")
     _add_phone(cases, BEN, 1)
-    motion = cases.decide(office("Baker"), CYD, DAN)
+    motion = cases.decide(office_effect("Baker"), CYD, DAN)
     fork = cases.council.heads()
     cases.assent(BEN, motion, device=1)
     deeper = cases.write(ADA, "merge", {}, fork)
     cases.revoke(BEN, BEN.device(1), deps=(deeper,))
     cases.expect("7.6: a revocation is early", "revoke-device")
-    ballot = cases.ask(office("Smith"))
-    motion = cases.decide(office("Smith"), ADA, BEN)
+    ballot = cases.ask(office_effect("Smith"))
+    motion = cases.decide(office_effect("Smith"), ADA, BEN)
     fork = cases.council.heads()
     cases.assent(CYD, motion)
     cases.cast(BEN, ballot, "no", [cases.write(BEN, "merge", {}, fork)])
     cases.expect("7.6: a vote against is early")
     fay = Person("Fay")
     cases.admit(fay, *_THREE)
-    motion = cases.decide(office("Driver"), ADA, BEN, fay)
+    motion = cases.decide(office_effect("Driver"), ADA, BEN, fay)
     fork = cases.council.heads()
     cases.assent(CYD, motion)
     cases.leave(fay, deps=(cases.write(fay, "merge", {}, fork),))
@@ -108,7 +108,7 @@ def _add_act_cases(cases: RuleCases) -> None:
 
 
 def _add_assent_cases(cases: RuleCases) -> None:
-    motion = cases.decide(office("Miller"), ADA, BEN)
+    motion = cases.decide(office_effect("Miller"), ADA, BEN)
     for who in (DAN, EVA):
         cases.say(who, "member.absent", {})
     cases.expect("7.6: only an assent makes a motion due", "absent", "absent")
@@ -117,7 +117,7 @@ def _add_assent_cases(cases: RuleCases) -> None:
         cases.say(who, "member.return", {})
     cases.expect("7.6: a repeated assent makes a motion due", "office", "return", "return")
     _add_phone(cases, BEN, 2)
-    motion = cases.decide(office("Tailor"), ADA, BEN)
+    motion = cases.decide(office_effect("Tailor"), ADA, BEN)
     _withdraw(cases, BEN, cases.assent(BEN, motion, device=2))
     assent = cases.assent(CYD, motion)
     cases.expect("7.6: withdrawing one assent withdraws those of all devices")
@@ -126,8 +126,12 @@ def _add_assent_cases(cases: RuleCases) -> None:
     _assent(cases, BEN, motion, *cases.council.heads())
     cases.expect("7.6: no one withdraws the assent of another member", "revoke-device", "office")
     _add_phone(cases, BEN, 3)
-    motion, invitation, proposal = cases.decide(office("Porter"), BEN, ADA), cases.invite(BEN), cases.proposal(BEN)
-    ballot = cases.ask(office("Porter"))
+    motion, invitation, proposal = (
+        cases.decide(office_effect("Porter"), BEN, ADA),
+        cases.invite(BEN),
+        cases.proposal(BEN),
+    )
+    ballot = cases.ask(office_effect("Porter"))
     cases.revoke(BEN, BEN.device(3))
     cases.say(DAN, "merge", {})
     _withdraw(cases, BEN, motion, 3)
@@ -135,7 +139,7 @@ def _add_assent_cases(cases: RuleCases) -> None:
     cases.say(BEN, "council.uninvite", {"invitation": invitation.id}, (invitation.id,), device=3)
     cases.say(BEN, "proposal.withdraw", {"proposal": proposal}, (proposal,), device=3)
     cases.assent(CYD, motion)
-    cases.decide(adopt(proposal), *_THREE)
+    cases.decide(adoption_effect(proposal), *_THREE)
     cases.decide({"kind": "admit", "request": cases.request(invitation, Person("Hal"))}, *_THREE)
     cases.expect("7.6: a device that was revoked withdraws nothing", "revoke-device", "office", "adopt", "admit")
     cases.leave(Person("Hal"))
@@ -144,7 +148,7 @@ def _add_assent_cases(cases: RuleCases) -> None:
 
 def _add_repeated_assent_cases(cases: RuleCases) -> None:
     _add_phone(cases, BEN, 5)
-    motion = cases.move(ADA, office("Carter"))
+    motion = cases.move(ADA, office_effect("Carter"))
     cases.assent(BEN, motion, device=5)
     cases.enrol_node(ADA)
     cases.epoch()
@@ -152,7 +156,7 @@ def _add_repeated_assent_cases(cases: RuleCases) -> None:
     cases.revoke(BEN, BEN.device(5))
     cases.assent(CYD, motion)
     cases.expect("7.6: an assent need not know that of another device", "revoke-device", "office")
-    motion = cases.move(ADA, office("Cooper"))
+    motion = cases.move(ADA, office_effect("Cooper"))
     _withdraw(cases, BEN, cases.assent(BEN, motion))
     cases.assent(CYD, motion)
     cases.enrol_node(ADA)
@@ -174,10 +178,19 @@ def _add_rival_case(
 def _add_subject_cases(cases: RuleCases) -> None:
     ada, ben = cases.membership(ADA), cases.membership(BEN)
     _add_rival_case(
-        cases, office("Cook", ada), office("Cook", ben), "a decision ends assents on the same office", "office"
+        cases,
+        office_effect("Cook", ada),
+        office_effect("Cook", ben),
+        "a decision ends assents on the same office",
+        "office",
     )
     _add_rival_case(
-        cases, office("Judge", ada), office("Cook", ada), "another office is another subject", "office", "office"
+        cases,
+        office_effect("Judge", ada),
+        office_effect("Cook", ada),
+        "another office is another subject",
+        "office",
+        "office",
     )
     garden = {"kind": "form", "committee": "Garden", "remit": "Seeds", "members": [ada]}
     remit, members = (
@@ -194,7 +207,7 @@ def _add_subject_cases(cases: RuleCases) -> None:
     _add_rival_case(cases, remit, members, "remit and members are two subjects", "reform", "reform")
     text = cases.proposal(BEN, "A bench")
     erase = {"kind": "erase", "operation": text, "attachment": 0}
-    _add_rival_case(cases, erase, adopt(text), "`adopt` ends motions to erase its version", "adopt")
+    _add_rival_case(cases, erase, adoption_effect(text), "`adopt` ends motions to erase its version", "adopt")
     _add_rival_case(cases, {**erase, "attachment": 1}, erase, "`erase` decides nothing", "erase", "erase")
 
 
@@ -209,20 +222,20 @@ def _add_supporter_cases(cases: RuleCases) -> None:
         ("Ranger", "a later assent by a revoked device does not support the decision", 1, 4, ["office"]),
     ):
         before = cases.base
-        decided = cases.decide(office(name, ada), *_THREE)
+        decided = cases.decide(office_effect(name, ada), *_THREE)
         if late == 1:
             cases.revoke(DAN, DAN.device(1))
         if late is not None:
             cases.assent(DAN, decided, device=late)
         cases.epoch()
-        motion = cases.say(ADA, "motion.move", {"effect": office(name, ben)}, deps=(before,))
+        motion = cases.say(ADA, "motion.move", {"effect": office_effect(name, ben)}, deps=(before,))
         for who in _ALL[1:rivals]:
             _assent(cases, who, motion)
         cases.expect(f"7.6: {shows}", *effects)
     before = cases.base
-    cases.decide(office("Guide", ada), *_ALL)
+    cases.decide(office_effect("Guide", ada), *_ALL)
     cases.epoch()
-    motion = cases.say(ADA, "motion.move", {"effect": office("Guide", ben)}, deps=(before,))
+    motion = cases.say(ADA, "motion.move", {"effect": office_effect("Guide", ben)}, deps=(before,))
     for who in (BEN, CYD):
         cases.assent(who, motion)
     cases.expect("7.6: the assents that know of the decision are too few")
@@ -231,8 +244,8 @@ def _add_supporter_cases(cases: RuleCases) -> None:
 
 
 def _add_unknown_assent_cases(cases: RuleCases) -> None:
-    decided = cases.decide(office("Sexton"), ADA, BEN)
-    motion = cases.decide(office("Sexton", cases.membership(BEN)), DAN, EVA)
+    decided = cases.decide(office_effect("Sexton"), ADA, BEN)
+    motion = cases.decide(office_effect("Sexton", cases.membership(BEN)), DAN, EVA)
     cases.enrol_node(ADA)
     cases.epoch()
     _assent(cases, CYD, decided)
@@ -252,37 +265,37 @@ def _ballots(cases: RuleCases) -> None:
         ("a ballot with more votes than a later decision has supporters stands", ben, 4, "office"),
         ("a ballot that decides the same as a later decision stands", ada, 3, "office"),
     ):
-        ballot = cases.ask(office("Cook", holder))
-        cases.decide(office("Cook", ada), *_THREE)
+        ballot = cases.ask(office_effect("Cook", holder))
+        cases.decide(office_effect("Cook", ada), *_THREE)
         cases.settle(ballot, ["yes"] * voters)
         cases.expect(f"7.6: {shows}", "office", effect)
     for shows, step, effect in (("later", 1, "office"), ("earlier", -1, _OTHERWISE)):
-        for ballot in [cases.ask(office("Cook", holder)) for holder in (ada, ben)][::step]:
+        for ballot in [cases.ask(office_effect("Cook", holder)) for holder in (ada, ben)][::step]:
             record = cases.settle(ballot, ["yes"] * 3)
         cases.certify(ballot, record, cases.received[-1].operation.deps)
         cases.expect(f"7.6: of two ballots with equal numbers, the {shows} one ends last, with two certificates", "office", effect)  # fmt: skip
     question = {"rule": "approval/1", "options": ["Ben", "No one"]}
     election = {"kind": "elect", "office": "Cook", "candidates": [ben, None]}
-    ballot, motion = cases.ask(election, question), cases.decide(office("Cook", ben), ADA, BEN)
+    ballot, motion = cases.ask(election, question), cases.decide(office_effect("Cook", ben), ADA, BEN)
     cases.settle(ballot, [[1]] * 3)
     cases.assent(CYD, motion)
     cases.expect("7.6: an election of no one decides the office", "decision")
     ballot = cases.ask(election, question)
-    cases.decide(office("Cook", ada), *_ALL)
-    motion = cases.decide(office("Cook", ben), ADA, BEN)
+    cases.decide(office_effect("Cook", ada), *_ALL)
+    motion = cases.decide(office_effect("Cook", ben), ADA, BEN)
     cases.settle(ballot, [[1]] * 3)
     cases.assent(CYD, motion)
     cases.expect("7.6: an election of no one that would lapse decides nothing", "office", "decision", "office")
     for effect in (
         cases.amend(purpose="to mow"),
-        adopt(cases.proposal(BEN, "Who mows")),
+        adoption_effect(cases.proposal(BEN, "Who mows")),
         cases.appoint("1", cases.teller),
     ):
         cases.decide(effect, *_ALL)
         cases.decide({**effect, "replaces": bytes(32)}, *_ALL)
         cases.expect(f"7.6: `{effect['kind']}` is in place already", effect["kind"], "the same was decided already")
-    ballot = cases.ask(office("Cook", ben))
-    cases.decide(office("Cook", ada), *_ALL)
+    ballot = cases.ask(office_effect("Cook", ben))
+    cases.decide(office_effect("Cook", ada), *_ALL)
     cases.settle(ballot, ["yes"] * 3)
     cases.replace_without_tellers(Teller("barn"), *_ALL)
     cases.expect("7.6: the reason of 7.3 comes first", "office", "the members replaced the tellers after it was opened")
@@ -294,20 +307,20 @@ def _add_votes_against_cases(cases: RuleCases) -> None:
     listed = {**teller, "tellers": [{**teller["tellers"][0], "addresses": []}]}
     text = cases.proposal(BEN, "A swing")
     for shows, moved, asked, rule, choice, effects in (
-        ("`disagree` ends the voter's assents", office("Scribe"), office("Scribe"), "consent/1", "disagree", []),
-        ("`block` ends the voter's assents", office("Herald"), office("Herald"), "consent/1", "block", []),
-        ("`abstain` ends no assents", office("Mason"), office("Mason"), "consent/1", "abstain", ["office"]),
-        ("a vote against another effect ends no assents", office("Fisher", ada), office("Fisher", ben), "majority-simple/1", "no", ["office"]),
-        ("the order of `members` makes no difference", office("Weaver", ada, ben), office("Weaver", ben, ada), "majority-simple/1", "no", []),
+        ("`disagree` ends the voter's assents", office_effect("Scribe"), office_effect("Scribe"), "consent/1", "disagree", []),
+        ("`block` ends the voter's assents", office_effect("Herald"), office_effect("Herald"), "consent/1", "block", []),
+        ("`abstain` ends no assents", office_effect("Mason"), office_effect("Mason"), "consent/1", "abstain", ["office"]),
+        ("a vote against another effect ends no assents", office_effect("Fisher", ada), office_effect("Fisher", ben), "majority-simple/1", "no", ["office"]),
+        ("the order of `members` makes no difference", office_effect("Weaver", ada, ben), office_effect("Weaver", ben, ada), "majority-simple/1", "no", []),
         ("a teller's addresses make no difference", teller, listed, "majority-simple/1", "no", []),
-        ("a field that is left out is equal to its default", adopt(text), adopt(text, replaces=None, matter=""), "majority-simple/1", "no", []),
-        ("another `matter` is another effect", adopt(text, matter="Play"), adopt(text), "majority-simple/1", "no", ["adopt"]),
+        ("a field that is left out is equal to its default", adoption_effect(text), adoption_effect(text, replaces=None, matter=""), "majority-simple/1", "no", []),
+        ("another `matter` is another effect", adoption_effect(text, matter="Play"), adoption_effect(text), "majority-simple/1", "no", ["adopt"]),
     ):  # fmt: skip
         ballot, motion = cases.ask(asked, {"rule": rule}), cases.decide(moved, ADA, BEN)
         cases.cast(BEN, ballot, choice, cases.council.heads())
         cases.assent(CYD, motion)
         cases.expect(f"7.6: {shows}", *effects)
-    cases.decide(office("Scribe"), *_THREE)
+    cases.decide(office_effect("Scribe"), *_THREE)
     cases.expect("7.6: an assent that knows of the vote against counts", "office")
 
 
@@ -325,20 +338,20 @@ def _add_author_cases(cases: RuleCases) -> None:
         )
     ):
         text = cases.proposal(BEN, f"Erased {number}")
-        ballot = cases.ask(adopt(text), deadline=cases.clock + 1000 + lasts)
+        ballot = cases.ask(adoption_effect(text), deadline=cases.clock + 1000 + lasts)
         erase(text)
         cases.settle(ballot, ["yes"] * 3)
         cases.expect(f"7.6: a ballot {shows} a text that was erased after its opening", effect)
     text = cases.proposal(BEN, "Erased before")
     erase(text)
-    cases.settle(cases.ask(adopt(text)), ["yes"] * 3)
+    cases.settle(cases.ask(adoption_effect(text)), ["yes"] * 3)
     cases.expect("7.6: a ballot does not adopt a text that was erased before its opening", "the text was erased")
     for shows, retract, effect in (
         ("a withdrawal that the last assent does not know prevents nothing", withdraw, "adopt"),
         ("an erasure counts for a motion even if the last assent does not know it", erase, "the text was erased"),
     ):  # fmt: skip
         text = cases.proposal(BEN, shows)
-        motion = cases.decide(adopt(text), ADA, BEN)
+        motion = cases.decide(adoption_effect(text), ADA, BEN)
         retract(text)
         cases.enrol_node(ADA)
         cases.epoch()
@@ -346,18 +359,18 @@ def _add_author_cases(cases: RuleCases) -> None:
         cases.expect(f"7.6: {shows}", effect)
     text = cases.proposal(BEN, "Withdrawn")
     withdraw(text)
-    cases.decide(adopt(text), *_THREE)
+    cases.decide(adoption_effect(text), *_THREE)
     cases.expect("7.6: a withdrawal in the past of the last assent prevents the effect", "the proposal was withdrawn")
     text = cases.proposal(BEN, "Adopted")
-    cases.decide(adopt(text), *_THREE)
+    cases.decide(adoption_effect(text), *_THREE)
     withdraw(text)
-    cases.decide(adopt(text, replaces=text), *_THREE)
+    cases.decide(adoption_effect(text, replaces=text), *_THREE)
     cases.expect("7.6: a proposal that is adopted cannot be withdrawn", "adopt", "adopt")
     erase(text)
-    cases.decide(adopt(text, replaces=text), *_THREE)
+    cases.decide(adoption_effect(text, replaces=text), *_THREE)
     cases.expect("7.6: an erased text that is adopted is in place already", "the same was decided already")
     text = cases.proposal(BEN, "Withdrawn under other rules")
-    motion = cases.decide(adopt(text), ADA, BEN)
+    motion = cases.decide(adoption_effect(text), ADA, BEN)
     cases.decide(cases.amend(rules=["folkmoot/2"]), *_ALL)
     cases.epoch()
     withdraw(text)
@@ -374,12 +387,12 @@ def _add_roll_cases(cases: RuleCases) -> None:
     cases.expect("7.6: other tellers are not in place already", *["the tellers were changed meanwhile"] * 2)
     request = cases.request(cases.invite(ADA), jon)
     cases.decide({"kind": "admit", "request": request}, *_THREE)
-    cases.decide(office("Ostler"), *_THREE)
+    cases.decide(office_effect("Ostler"), *_THREE)
     cases.expect("7.6: someone who is admitted counts for other matters in that epoch", "admit")
     cases.say(jon, "member.absent", {})
     cases.epoch()
     cases.say(jon, "member.return", {})
-    cases.decide(office("Tanner"), *_THREE)
+    cases.decide(office_effect("Tanner"), *_THREE)
     cases.expect("7.6: someone who returns counts in that epoch", "return")
     cases.decide(cases.amend(thresholds={"removal": ["at_least", 1, 1]}), *_ALL)
     cases.decide({"kind": "form", "committee": "Roads", "remit": "Holes", "members": [ada, ben, request]}, *_ALL)
@@ -391,7 +404,7 @@ def _add_roll_cases(cases: RuleCases) -> None:
     cases.settle(ballot, ["yes"] * 2)
     cases.expect("7.6: a committee's ballot stands if someone whom it asked has left the council", "leave", "decision")
     guests = {"name": "guests", "members": [format_operation_id(request)]}
-    divided = cases.ask(office("Cook"), classes={"by": "each", "of": [guests, {"name": "others"}]})
+    divided = cases.ask(office_effect("Cook"), classes={"by": "each", "of": [guests, {"name": "others"}]})
     assert len(read_decision(cases.settle(divided, ["yes"] * 3))["classes"]) == 1
     cases.expect("7.6: a class without members has no say", "office")
 
@@ -399,11 +412,11 @@ def _add_roll_cases(cases: RuleCases) -> None:
 def _add_age_case(cases: RuleCases) -> None:
     cases.decide(cases.amend(durations={"motion_epochs": 2}), *_ALL)
     for _ in range(2):  # all earlier motions are then too old
-        cases.decide(office("Cook"), *_THREE)
+        cases.decide(office_effect("Cook"), *_THREE)
     cases.epoch()
-    cases.decide(office("Cook"), *_THREE)
-    first, second = (cases.decide(office(name), ADA, BEN) for name in ("Potter", "Glazier"))
-    cases.decide(office("Cook"), *_THREE)
+    cases.decide(office_effect("Cook"), *_THREE)
+    first, second = (cases.decide(office_effect(name), ADA, BEN) for name in ("Potter", "Glazier"))
+    cases.decide(office_effect("Cook"), *_THREE)
     cases.enrol_node(ADA)
     cases.assent(CYD, first)
     cases.assent(CYD, second)
@@ -413,10 +426,10 @@ def _add_age_case(cases: RuleCases) -> None:
 def _add_forming_cases(cases: RuleCases) -> None:
     cases.decide(cases.amend(size={"min": 5}, durations={"motion_epochs": 9}), *_ALL)
     cases.epoch()
-    ballot = cases.ask(office("Cook"))
+    ballot = cases.ask(office_effect("Cook"))
     cases.leave(EVA)
     cases.say(DAN, "member.absent", {})
-    cases.decide(office("Baker"), *_THREE)
+    cases.decide(office_effect("Baker"), *_THREE)
     cases.settle(ballot, ["yes"] * 3)
     cases.decide(cases.appoint("1", cases.teller), *_THREE)
     cases.expect("7.6: while the council is forming, a certificate takes effect, but no motion for an office", "leave", "office", "tellers")  # fmt: skip

@@ -21,9 +21,9 @@ from pathlib import Path
 
 from markdown_it import MarkdownIt
 
-from tests.warm_moot import Command, Warm
+from tests.warm_moot import Command, PreloadedMoot
 
-__all__ = ["Step", "Terminal", "steps"]
+__all__ = ["Step", "Terminal", "parse_steps"]
 
 _COPIED = re.compile(
     r"(?<![\w/])(?:(moot[2-9]pass|moot(?:delegate|device|have|pass|teller|way)?1|bafyrei)(?:[0-9A-Za-z]{40,}|[0-9a-z]{8}\b)|(/ip4/)\S+/p2p/\w+)"
@@ -62,7 +62,7 @@ class Step:
         return re.compile(r"\s*" + r"\n".join(parts) + r"\s*", re.DOTALL)
 
 
-def steps(page: Path) -> list[Step]:
+def parse_steps(page: Path) -> list[Step]:
     """Return the commands of a guide's `console` blocks, in order."""
     commands: list[Step] = []
     for token in MarkdownIt().parse(page.read_text()):
@@ -96,7 +96,7 @@ class Terminal:
         passphrases: Mapping[str, str],
         folder: Path | None = None,
         copied: dict[str, str] | None = None,
-        warm: Warm | None = None,
+        warm: PreloadedMoot | None = None,
     ) -> None:
         self._folder = folder or Path.cwd()
         self._passphrases = passphrases

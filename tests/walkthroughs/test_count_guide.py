@@ -9,7 +9,7 @@ import pytest
 
 from protocol.counting.rules import COUNTING_RULES
 
-from .terminal import Terminal, steps
+from .terminal import Terminal, parse_steps
 
 ROOT = Path(__file__).parents[2]
 GUIDE = ROOT / "docs" / "guides" / "count-an-election.md"
@@ -21,7 +21,7 @@ def test_the_guide_can_be_followed(tmp_path: Path, monkeypatch: pytest.MonkeyPat
     shutil.copytree(ROOT / elections, tmp_path / elections)
     monkeypatch.chdir(tmp_path)
     terminal = Terminal(tmp_path / "home", {})
-    for step in steps(GUIDE):
+    for step in parse_steps(GUIDE):
         shown = terminal.run(step)
         assert step.pattern.fullmatch(shown), (step.command, shown)
     for picture in re.findall(r"--svg (\S+)", GUIDE.read_text("utf-8")):

@@ -11,9 +11,9 @@ from node.client import Client
 from node.home.config import Config
 from node.testing import LOOPBACK
 from tests.clocks import Clock
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
-from .terminal import Step, Terminal, steps
+from .terminal import Step, Terminal, parse_steps
 
 ROOT = Path(__file__).parents[2]
 PEOPLE = ("ana", "ben", "cleo")
@@ -85,7 +85,7 @@ def list_marks(page: str) -> list[pytest.MarkDecorator]:
 
 
 @pytest.fixture
-def village(tmp_path: Path, warm_moot: Warm) -> Iterator[dict[str, Terminal]]:
+def village(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[dict[str, Terminal]]:
     """A terminal for each computer in the guides. They share one working folder, as if they exchanged its files."""
     shared = tmp_path / "shared"
     shared.mkdir()
@@ -133,11 +133,11 @@ def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in SETUP])
-def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: Warm) -> None:
+def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: PreloadedMoot) -> None:
     for who, command in SETUP[page]:
         village[who].run(Step(command))
     previous = None
-    for step in steps(ROOT / "docs" / "guides" / page):
+    for step in parse_steps(ROOT / "docs" / "guides" / page):
         if previous is not None and page not in OFFLINE_GUIDES:
             wait_for_sync(village[step.who], previous, warm_moot.clock)
         previous = village[step.who]

@@ -18,16 +18,16 @@ from node.home.recovery_words import seed_to_words
 from node.testing import hall_at
 from protocol.ids import format_operation_id
 from scripts.npm import assemble
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
-from .terminal import Step, Terminal, steps
+from .terminal import Step, Terminal, parse_steps
 
 PAGE = Path(__file__).parents[2] / "docs" / "guides" / "programs.md"
 _PROGRAM = re.compile(r"```js\n// (\w+\.mjs)\n(.*?)```", re.DOTALL)
 
 
 @pytest.fixture
-def terminal(tmp_path: Path, warm_moot: Warm) -> Iterator[Terminal]:
+def terminal(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Terminal]:
     home, folder = tmp_path / "hall", tmp_path / "noticeboard"
     home.mkdir(mode=0o700)
     (home / "settings.toml").write_text('listen = ["/ip4/127.0.0.1/tcp/0"]\napi_port = 0\nmdns = false\n')
@@ -117,6 +117,6 @@ def test_programs_of_the_guide_run(terminal: Terminal, tmp_path: Path) -> None:
     for name, text in _PROGRAM.findall(PAGE.read_text()):
         (tmp_path / "noticeboard" / name).write_text(text)
     terminal.run(Step("moot council found --name Mill --min 1 --reason few --as ana"))
-    for step in steps(PAGE):
+    for step in parse_steps(PAGE):
         shown = terminal.run(step)
         assert step.pattern.fullmatch(shown), f"$ {step.command}\n{shown}"

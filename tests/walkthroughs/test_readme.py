@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 from .terminal import Step, Terminal
 
@@ -13,7 +13,7 @@ ROOT = Path(__file__).parents[2]
 
 
 @pytest.fixture
-def terminal(tmp_path: Path, warm_moot: Warm) -> Iterator[Terminal]:
+def terminal(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Terminal]:
     home = tmp_path / "hall"
     home.mkdir(mode=0o700)
     # The default ports may be in use here, and no test listens beyond this machine.

@@ -12,14 +12,14 @@ from pathlib import Path
 
 from tests.clocks import Clock
 
-__all__ = ["Command", "Warm", "warm"]
+__all__ = ["Command", "PreloadedMoot", "start_preloaded_moot"]
 
 ROOT = Path(__file__).resolve().parents[2]
 CLIENT_SCRIPT = Path(__file__).with_name("client.py")
 
 
 @dataclass(frozen=True)
-class Warm:
+class PreloadedMoot:
     """A folder with a program `moot` that starts at once, to put into PATH.
 
     Every process started with it uses the clock `clock`, which the test can move forward.
@@ -67,7 +67,7 @@ class Command:
 
 
 @contextlib.contextmanager
-def warm(folder: Path) -> Iterator[Warm]:
+def start_preloaded_moot(folder: Path) -> Iterator[PreloadedMoot]:
     """Start the preloaded `moot` process, and on exit stop it with every command and node that it started."""
     clock = Clock(folder / "clock")
     # Without site-packages (-IS), Python starts in 10 ms.
@@ -80,5 +80,5 @@ def warm(folder: Path) -> Iterator[Warm]:
     with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
         assert server.stdout is not None
         assert server.stdout.readline() == b"warm\n"
-        yield Warm(folder, clock)
+        yield PreloadedMoot(folder, clock)
         # The process ends when the other end of its stdin is closed, however the tests end.

@@ -29,7 +29,7 @@ from node import features
 from node.api.app import build_litestar_application
 from node.home.keystore import Keystore
 from node.transport.libp2p_import import import_libp2p
-from tests.clocks import Clock, moving
+from tests.clocks import Clock, use_clock
 from tests.homes import CHEAP
 
 LAZY_MODULES = (
@@ -147,7 +147,7 @@ def serve(folder: Path) -> CommandRequest | None:
                     selector.register(client, selectors.EVENT_READ, pid)
                 elif key.fileobj is wake_reader:
                     wake_reader.recv(100)
-                    for pid, code in ended():
+                    for pid, code in reap_commands():
                         with clients.pop(pid) as client, contextlib.suppress(OSError, KeyError):
                             client.send(bytes([code]))
                             selector.unregister(client)
@@ -159,7 +159,7 @@ def serve(folder: Path) -> CommandRequest | None:
                         os.kill(key.data, signal.SIGKILL)
 
 
-def ended() -> list[tuple[int, int]]:
+def reap_commands() -> list[tuple[int, int]]:
     """Return the process id and the shell-style exit code of each command that has ended since the last call."""
     exits = []
     with contextlib.suppress(ChildProcessError):
@@ -169,7 +169,7 @@ def ended() -> list[tuple[int, int]]:
     return exits
 
 
-def do(request: CommandRequest) -> int:
+def run_request(request: CommandRequest) -> int:
     """Run the requested command to its end, and return its exit code."""
     code: object = 1
     try:
@@ -188,9 +188,9 @@ def do(request: CommandRequest) -> int:
 
 if __name__ == "__main__":
     place = Path(sys.argv[1])
-    with moving(Clock(place / "clock")) as clock:
+    with use_clock(Clock(place / "clock")) as clock:
         warm_up(place, clock)
         asked = serve(place)
         # Exit directly, to skip the interpreter's cleanup of every module.
         if asked is not None:
-            os._exit(do(asked))
+            os._exit(run_request(asked))

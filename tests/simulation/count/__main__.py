@@ -18,12 +18,12 @@ from typing import Any
 
 from .invariants import Findings
 from .planted_bugs import BUGS
-from .scenario import PROFILES, SCENES, Game, played, prepare
+from .scenario import PROFILES, SCENES, Scenario, init_worker_process, run_in_pool
 
 _BATCH = 4
 
 
-class Tally:
+class Totals:
     """The results of all simulated counts together."""
 
     def __init__(self) -> None:
@@ -34,7 +34,7 @@ class Tally:
         self.faults: list[dict[str, Any]] = []
         self.begun = time.monotonic()
 
-    def add(self, game: Game, findings: Findings) -> None:
+    def add(self, game: Scenario, findings: Findings) -> None:
         """Add the results of one simulated count. game: what was simulated."""
         self.counts[game.profile] += findings.counts
         self.scenes[game.scene] += findings.counts
@@ -80,15 +80,15 @@ def _parse_arguments(argv: Sequence[str] | None) -> argparse.Namespace:
     return parser.parse_args(argv)
 
 
-def _generate_games(options: argparse.Namespace) -> Iterator[Game]:
+def _generate_games(options: argparse.Namespace) -> Iterator[Scenario]:
     seeds = count(options.seed) if options.only is None else iter([options.only])
     for seed in seeds:
-        game = Game.drawn(seed, options.profile, options.scene, options.bug, secret=options.secret)
+        game = Scenario.drawn(seed, options.profile, options.scene, options.bug, secret=options.secret)
         if not (options.secret and game.scene == "duel"):
             yield game
 
 
-def _show_progress(tally: Tally, wanted: int) -> None:
+def _show_progress(tally: Totals, wanted: int) -> None:
     if sys.stderr.isatty():
         done = tally.counts.total()
         rate = done / (time.monotonic() - tally.begun)
@@ -98,14 +98,14 @@ def _show_progress(tally: Tally, wanted: int) -> None:
         sys.stderr.flush()
 
 
-def _simulate(options: argparse.Namespace, tally: Tally) -> None:
+def _simulate(options: argparse.Namespace, tally: Totals) -> None:
     games = _generate_games(options)
-    with get_context("spawn").Pool(options.processes, prepare) as pool:
+    with get_context("spawn").Pool(options.processes, init_worker_process) as pool:
         while tally.counts.total() < options.counts:
             batch = list(islice(games, _BATCH * options.processes * 8))
             if not batch:
                 return
-            for game, findings in pool.imap_unordered(played, batch, _BATCH):
+            for game, findings in pool.imap_unordered(run_in_pool, batch, _BATCH):
                 tally.add(game, findings)
                 _show_progress(tally, options.counts)
             if options.record is not None:
@@ -114,7 +114,7 @@ def _simulate(options: argparse.Namespace, tally: Tally) -> None:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Run the simulated counts, and print the results; return the exit code."""
-    options, tally = _parse_arguments(argv), Tally()
+    options, tally = _parse_arguments(argv), Totals()
     with suppress(KeyboardInterrupt):  # print the results so far in any case
         _simulate(options, tally)
     if sys.stderr.isatty():

@@ -19,23 +19,23 @@ from protocol.log.operation import Envelope
 from protocol.tellers.agreement import NIL_VALUE, order_proposers
 from protocol.tellers.ballot_close import compute_close_value
 
-from .council import SECOND, Setting
-from .invariants import decisions
+from .council import SECOND, CouncilSetup
+from .invariants import decided_values
 from .node import Node
 
-__all__ = ["Duel"]
+__all__ = ["AdversarialBallot"]
 
 STEPS: Final = 400
 VOTING: Final = 60 * SECOND
 
 
-class Duel:
+class AdversarialBallot:
     """One ballot whose tellers face an adversary that controls the network.
 
     crashes: whether the adversary can make honest tellers crash.
     """
 
-    def __init__(self, setting: Setting, chance: Random, *, crashes: bool = False) -> None:
+    def __init__(self, setting: CouncilSetup, chance: Random, *, crashes: bool = False) -> None:
         self.setting, self.chance, self.crashes = setting, chance, crashes
         self.clocks = dict.fromkeys([teller.name for teller in setting.tellers] + ["all"], setting.begins)
         self.pool = self._create_node("all", None)
@@ -278,7 +278,7 @@ class Duel:
 
         If there are two, the protocol has failed.
         """
-        values = decisions(self.ballot.instances[0].agreement)
+        values = decided_values(self.ballot.instances[0].agreement)
         for node in self.honest:
             decided = node.council.box.ballots[self.id].instances[0].agreement.decided
             if decided is not None:

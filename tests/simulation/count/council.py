@@ -13,9 +13,9 @@ from protocol.log.operation import Envelope
 from protocol.secret_ballots.threshold_encryption import create_ballot_key
 from protocol.tellers.agreement_steps import Timeouts
 from tests.secret_ballots import RULES
-from tests.small_councils import Invitation, Person, Teller, World, carry, seed, small_charter
+from tests.small_councils import Invitation, Person, Teller, World, build_epoch_operation, seed, small_charter
 
-__all__ = ["EXTENSION", "GRACE", "HOUR", "MINUTE", "PATIENCE", "SECOND", "Setting", "setting"]
+__all__ = ["EXTENSION", "GRACE", "HOUR", "MINUTE", "PATIENCE", "SECOND", "CouncilSetup", "build_setup"]
 
 SECOND: Final = 1_000
 MINUTE: Final = 60 * SECOND
@@ -32,7 +32,7 @@ MEMBERS: Final = ("Ada", "Ben", "Cyd", "Dov", "Eve")
 
 
 @dataclass(frozen=True)
-class Setting:
+class CouncilSetup:
     """A simulated council just before its first ballot. said: its log, with the founding operation first."""
 
     name: str
@@ -49,7 +49,7 @@ class Setting:
 
 
 @cache
-def setting(profile: str, *, secret: bool = False) -> Setting:
+def build_setup(profile: str, *, secret: bool = False) -> CouncilSetup:
     """Return the council of the simulated counts.
 
     profile: the teller profile, such as `3-absence` for three tellers of which one may be absent.
@@ -79,7 +79,7 @@ def setting(profile: str, *, secret: bool = False) -> Setting:
     record = world.council.compose()
     assert record is not None
     signed = [(teller.key, sign_epoch(teller.seed, record.digest)) for teller in tellers]
-    world.insert(carry(world.council, record, signed, tellers[0].seed))
+    world.insert(build_epoch_operation(world.council, record, signed, tellers[0].seed))
     assert len(world.council.head.members) == len(people)
     proposal = world.proposal(ada)
     keys: dict[bytes, dict[bytes, int]] = {}
@@ -91,7 +91,7 @@ def setting(profile: str, *, secret: bool = False) -> Setting:
             body = {"key": published[:32], "proof": published[32:]}
             world.insert(world.draft(teller.seed, "teller.key", body))
             keys.setdefault(teller.key, {})[published[:32]] = private_key
-    return Setting(
+    return CouncilSetup(
         profile,
         TELLER_PROFILES[profile],
         world.council.id,

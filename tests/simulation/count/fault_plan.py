@@ -4,9 +4,9 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Final, Literal
 
-from .council import HOUR, MINUTE, SECOND, Setting
+from .council import HOUR, MINUTE, SECOND, CouncilSetup
 
-__all__ = ["LIES", "Cut", "Outage", "Plan", "Scene"]
+__all__ = ["LIES", "FaultPlan", "Outage", "Partition", "Scene"]
 
 Scene = Literal["any", "good", "attack", "torn", "stall", "slow"]
 """The type of faults in a simulated count.
@@ -22,7 +22,7 @@ DEADLINE: Final = 10 * MINUTE
 
 
 @dataclass(frozen=True)
-class Cut:
+class Partition:
     """A time during which the nodes in `side` cannot reach the others.
 
     begin, end: ms after the beginning of the simulation.
@@ -50,7 +50,7 @@ class Outage:
 
 
 @dataclass
-class Plan:
+class FaultPlan:
     """The events and faults of one simulated count. All times are in ms after its beginning.
 
     delay: the mean delay of a message. loss: the share of messages that are lost.
@@ -67,10 +67,10 @@ class Plan:
     """The probability that a teller crashes after it sent something."""
     skews: dict[str, int] = field(default_factory=dict)
     astray: frozenset[str] = frozenset()
-    cuts: list[Cut] = field(default_factory=list)
+    cuts: list[Partition] = field(default_factory=list)
     outages: list[Outage] = field(default_factory=list)
     liars: dict[str, str] = field(default_factory=dict)
-    """Name of a lying teller -> how it lies, as in `Liar`."""
+    """Name of a lying teller -> how it lies, as in `LyingTeller`."""
     halves: dict[str, frozenset[str]] = field(default_factory=dict)
     """For each liar with two copies, the nodes that the first copy talks to; the second one talks to all others."""
     ballots: int = 1
@@ -99,7 +99,7 @@ class Plan:
         return {outage.node for outage in self.outages if outage.how == "restored"}
 
     @classmethod
-    def drawn(cls, setting: Setting, scene: Scene, chance: Random) -> "Plan":
+    def drawn(cls, setting: CouncilSetup, scene: Scene, chance: Random) -> "FaultPlan":
         """Draw a random plan for this council and type of faults."""
         plan = cls(scene)
         names = [teller.name for teller in setting.tellers]
@@ -127,7 +127,7 @@ class Plan:
         for _ in range(chance.choice((0, 0, 1, 2, 4))):
             begin = chance.randint(0, 25 * MINUTE)
             plan.cuts.append(
-                Cut(begin, begin + chance.randint(20, 1500) * SECOND, _draw_half([*names, "hall"], chance))
+                Partition(begin, begin + chance.randint(20, 1500) * SECOND, _draw_half([*names, "hall"], chance))
             )
         if chance.random() < 0.05 and len(honest) > setting.profile.q:
             plan.astray = frozenset(chance.sample(honest, 1))
@@ -136,7 +136,7 @@ class Plan:
             plan.delay, plan.loss, plan.meeting = HOUR / 2, 0.5, HOUR
         return plan
 
-    def _draw_voters(self, setting: Setting, chance: Random) -> None:
+    def _draw_voters(self, setting: CouncilSetup, chance: Random) -> None:
         for ballot in range(self.ballots):
             for member in chance.sample(range(len(setting.members)), chance.randint(3, len(setting.members))):
                 for _ in range(chance.choice((1, 1, 2)) if self.scene != "good" else 1):
@@ -144,13 +144,13 @@ class Plan:
                     copies = 2 if self.scene != "good" and chance.random() < 0.1 else 1
                     self.voters.append((when, member, ballot, copies))
 
-    def _draw_liars(self, setting: Setting, names: list[str], chance: Random) -> None:
+    def _draw_liars(self, setting: CouncilSetup, names: list[str], chance: Random) -> None:
         f = setting.profile.f
         for name in chance.sample(names, chance.randint(0, f) if chance.random() < 0.3 else f):
             self.liars[name] = chance.choice(LIES)
             self.halves[name] = _draw_half([*names, "hall"], chance)
 
-    def _draw_outages(self, setting: Setting, names: list[str], honest: list[str], chance: Random) -> None:
+    def _draw_outages(self, setting: CouncilSetup, names: list[str], honest: list[str], chance: Random) -> None:
         gone: list[str] = []
         if self.scene == "stall":
             gone = chance.sample(honest, min(len(honest), setting.profile.n - setting.profile.q + 1))
@@ -182,7 +182,9 @@ class Plan:
         begin = DEADLINE - 50 * SECOND
         for _ in range(chance.randint(1, 7)):
             end = begin + chance.randint(20, 200) * SECOND
-            self.cuts.append(Cut(begin, end, side if chance.random() < 0.6 else _draw_half([*names, "hall"], chance)))
+            self.cuts.append(
+                Partition(begin, end, side if chance.random() < 0.6 else _draw_half([*names, "hall"], chance))
+            )
             begin = end + chance.randint(0, 60) * SECOND
 
     def _draw_torn(self, chance: Random) -> None:

@@ -17,7 +17,7 @@ from .council import HOUR
 from .node import Node
 from .run import Simulation
 
-__all__ = ["Findings", "decisions", "examine"]
+__all__ = ["Findings", "check_invariants", "decided_values"]
 
 
 @dataclass
@@ -42,7 +42,7 @@ class Findings:
     """The highest round of the tellers' agreement in which a decision was made."""
 
 
-def examine(simulation: Simulation) -> Findings:
+def check_invariants(simulation: Simulation) -> Findings:
     """Deliver all operations to all nodes of a finished simulation, and check the conditions. Call this only once."""
     findings = Findings(operations=len(simulation.said))
     present = {node.name for node in simulation.all if node.honest and node.up}
@@ -123,7 +123,7 @@ def _check_ballot(
 
 def _check_instance(simulation: Simulation, ballot: Ballot, instance: CloseAttempt, findings: Findings) -> None:
     agreement = instance.agreement
-    winners = decisions(agreement)
+    winners = decided_values(agreement)
     if len(winners) > 1:
         findings.faults.append(f"instance {instance.number}: {len(winners)} values have a quorum of precommits")
     _check_mixed_rounds(simulation, ballot, instance, findings)
@@ -175,7 +175,7 @@ def _check_secret_ballot(simulation: Simulation, honest: list[Node], ballot: Bal
             findings.faults.append("the opened votes are not those that were sealed")
 
 
-def decisions(agreement: Agreement) -> set[bytes]:
+def decided_values(agreement: Agreement) -> set[bytes]:
     """Return the values for which a quorum of tellers has signed final votes (precommits) in the same round."""
     return {
         value
@@ -224,7 +224,7 @@ def _check_liveness(
         if ballot.secret:
             # A teller that lost its disk may have lost its keys, and votes are never opened for two values.
             accepting -= {Teller(name).key for name in simulation.plan.restored}
-            if any(len(decisions(instance.agreement)) > 1 for instance in ballot.instances):
+            if any(len(decided_values(instance.agreement)) > 1 for instance in ballot.instances):
                 continue
         if not ballot.accepted() or len(accepting & available) < ballot.profile.q:
             continue

@@ -22,13 +22,13 @@ from .node import Node
 if TYPE_CHECKING:
     from .run import Simulation
 
-__all__ = ["Liar"]
+__all__ = ["LyingTeller"]
 
 _MAX_MESSAGES = 120
 """The largest number of false messages that one lying teller sends."""
 
 
-class Liar:
+class LyingTeller:
     """A simulated teller that lies.
 
     `lie` is one of:

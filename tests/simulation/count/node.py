@@ -23,16 +23,16 @@ from protocol.log.operation import MAX_PARTS, Content, Draft, Envelope
 from tests.secret_ballots import MemoryKeys
 from tests.small_councils import Teller, attachment
 
-from .council import MINUTE, PATIENCE, SECOND, Setting
+from .council import MINUTE, PATIENCE, SECOND, CouncilSetup
 
-__all__ = ["Close", "Node"]
+__all__ = ["CloseSnapshot", "Node"]
 
 CONTACT = 10 * MINUTE
 """For how long after an exchange of operations another teller counts as being in contact, in ms."""
 
 
 @dataclass(frozen=True)
-class Close:
+class CloseSnapshot:
     """What an honest teller knew when it closed a ballot.
 
     casts: the votes that it had received in time. attended: whether it closed the ballot in time, in contact with
@@ -50,7 +50,7 @@ class Node:
     skew: the error of its clock in ms. Operations after the first `flushed` of its log may be lost in a crash.
     """
 
-    setting: Setting
+    setting: CouncilSetup
     name: str
     seed: bytes | None
     now: Callable[[], int]
@@ -68,7 +68,7 @@ class Node:
     teller may sign.
     """
     contacts: dict[str, int] = field(default_factory=dict)
-    closes: dict[bytes, Close] = field(default_factory=dict)
+    closes: dict[bytes, CloseSnapshot] = field(default_factory=dict)
     """Operation in which this teller closed a ballot -> what it knew then.
 
     Only the simulator uses this, also after crashes.
@@ -258,4 +258,4 @@ class Node:
                 self.faults.append(f"{self.name} left out a cast that it had confirmed")
             has_contact = self.in_contact() >= min(ballot.profile.f + 1, ballot.profile.n - 1)
             attended = has_contact and self.clock < instance.deadline + 60 * SECOND
-            self.closes[envelope.operation.id] = Close(casts, attended)
+            self.closes[envelope.operation.id] = CloseSnapshot(casts, attended)

@@ -20,7 +20,7 @@ Bug = Callable[[], AbstractContextManager[Any]]
 
 
 @contextmanager
-def small_quorum() -> Iterator[None]:
+def plant_small_quorum() -> Iterator[None]:
     """Plant a fault: a decision needs one teller less than it should."""
     smaller = {name: replace(p, q=p.q - 1) for name, p in charter.TELLER_PROFILES.items() if p.f}
     with patch.dict(charter.TELLER_PROFILES, smaller):
@@ -28,7 +28,7 @@ def small_quorum() -> Iterator[None]:
 
 
 @contextmanager
-def no_lock() -> Iterator[None]:
+def plant_no_lock() -> Iterator[None]:
     """Plant a fault: a teller that has committed itself to a value (a precommit) still votes for other values."""
     recall = AgreementProgress.recall
 
@@ -41,7 +41,7 @@ def no_lock() -> Iterator[None]:
 
 
 @contextmanager
-def forgetting() -> Iterator[None]:
+def plant_forgetting() -> Iterator[None]:
     """Plant a fault: a teller that restarts does not read its earlier operations."""
     start, recall = Node.start, AgreementProgress.recall
     known: dict[bytes, set[bytes]] = {}
@@ -63,7 +63,7 @@ def forgetting() -> Iterator[None]:
 
 
 @contextmanager
-def mixed_rounds() -> Iterator[None]:
+def plant_mixed_rounds() -> Iterator[None]:
     """Plant a fault: signatures do not contain their round, so that those from several rounds count together."""
     message_of = decision_record.decision_message
 
@@ -79,7 +79,7 @@ def mixed_rounds() -> Iterator[None]:
 
 
 @contextmanager
-def just_enough() -> Iterator[None]:
+def plant_minimal_proposal() -> Iterator[None]:
     """Plant a fault: a proposal includes the vote lists of only a quorum of tellers, even if the proposer has more."""
     select_closes = teller_tasks_ballots.select_closes
 
@@ -92,7 +92,7 @@ def just_enough() -> Iterator[None]:
 
 
 @contextmanager
-def always_there() -> Iterator[None]:
+def plant_false_attendance() -> Iterator[None]:
     """Plant a fault: a teller always claims that it closed a ballot in time, in contact with enough other tellers."""
     init = deeds.TellerAction.__init__
 
@@ -104,10 +104,10 @@ def always_there() -> Iterator[None]:
 
 
 BUGS: Final[dict[str, Bug]] = {
-    "small quorum": small_quorum,
-    "no lock": no_lock,
-    "forgetting": forgetting,
-    "mixed rounds": mixed_rounds,
-    "just enough": just_enough,
-    "always there": always_there,
+    "small quorum": plant_small_quorum,
+    "no lock": plant_no_lock,
+    "forgetting": plant_forgetting,
+    "mixed rounds": plant_mixed_rounds,
+    "just enough": plant_minimal_proposal,
+    "always there": plant_false_attendance,
 }

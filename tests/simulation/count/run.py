@@ -8,11 +8,11 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.secret_ballots import sealed
+from tests.secret_ballots import encrypt_vote
 
-from .council import HOUR, MINUTE, SECOND, Setting, salt
-from .fault_plan import DEADLINE, Plan
-from .lying_teller import Liar
+from .council import HOUR, MINUTE, SECOND, CouncilSetup, salt
+from .fault_plan import DEADLINE, FaultPlan
+from .lying_teller import LyingTeller
 from .node import Node
 
 __all__ = ["LAST", "Simulation"]
@@ -31,7 +31,7 @@ CALM: Final = MINUTE
 class Simulation:
     """A simulated council with its nodes, whose events and faults follow a plan. It counts votes."""
 
-    def __init__(self, setting: Setting, plan: Plan, chance: Random) -> None:
+    def __init__(self, setting: CouncilSetup, plan: FaultPlan, chance: Random) -> None:
         self.setting, self.plan, self.chance = setting, plan, chance
         self.time = setting.begins
         self.said: dict[bytes, Envelope] = {}
@@ -52,7 +52,7 @@ class Simulation:
         self.choices: dict[bytes, str] = {}
         """Cast -> the choice in it, even if no one can read it."""
         self.nodes: dict[str, Node] = {}
-        self.liars: dict[str, Liar] = {}
+        self.liars: dict[str, LyingTeller] = {}
         for teller in setting.tellers:
             self._place(teller.name, teller.seed)
         self.hall = self._place("hall", None)
@@ -76,7 +76,7 @@ class Simulation:
             other.honest = False
             node.audience = half
             other.audience = frozenset(self.nodes) - half
-        self.liars[name] = Liar(node, lie, self)
+        self.liars[name] = LyingTeller(node, lie, self)
 
     # --- scheduling ---------------------------------------------------------------------------------
 
@@ -183,7 +183,7 @@ class Simulation:
                 voted = self.hall.council.box.ballots[ballot]
                 voter = self.hall.council.head.persons()[self.setting.members[member].key]
                 body["sealed"] = 0
-                parts = (sealed(voted, voter, choice, self.chance.randrange),)
+                parts = (encrypt_vote(voted, voter, choice, self.chance.randrange),)
             elif self.plan.hidden:
                 secret = salt(ballot, member, revision, copy)
                 body |= {"commitment": compute_commitment(secret, choice), "boxes": 0}

@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from random import Random
 from typing import Final
 
-from .adversary import Duel
-from .council import setting
-from .fault_plan import Plan, Scene
-from .invariants import Findings, examine
+from .adversary import AdversarialBallot
+from .council import build_setup
+from .fault_plan import FaultPlan, Scene
+from .invariants import Findings, check_invariants
 from .planted_bugs import BUGS
 from .run import Simulation
-from .signature_cache import remembered
+from .signature_cache import cache_signature_checks
 
-__all__ = ["PROFILES", "SCENES", "Game", "play", "played", "prepare"]
+__all__ = ["PROFILES", "SCENES", "Scenario", "init_worker_process", "run_in_pool", "run_scenario"]
 
 PROFILES: Final = {"1": 540, "3-absence": 200, "3-liar": 100, "4": 145, "7": 10, "10": 5}
 """Group of tellers -> how often it is drawn, in thousandths. The name says how many tellers there are, and whether one
@@ -32,11 +32,11 @@ SCENES: Final[dict[Scene | str, int]] = {
     "good": 7,
     "duel": 15,
 }
-"""Type of faults -> how often it is drawn, in hundredths. `duel` is one ballot against an adversary, see `Duel`."""
+"""Type of faults -> how often it is drawn, in hundredths. `duel` is one ballot against an adversary, see `AdversarialBallot`."""
 
 
 @dataclass(frozen=True)
-class Game:
+class Scenario:
     """What determines a simulated count of votes. scene: the type of faults. bug: the name of a planted fault, if any."""
 
     seed: int
@@ -54,7 +54,7 @@ class Game:
         bug: str | None = None,
         *,
         secret: bool = False,
-    ) -> "Game":
+    ) -> "Scenario":
         """Draw a simulated count from a seed. Arguments other than None override what the seed would choose."""
         chance = Random(f"game {seed}")
         drawn_profile = chance.choices(list(PROFILES), list(PROFILES.values()))[0]
@@ -62,36 +62,36 @@ class Game:
         return cls(seed, profile or drawn_profile, scene or drawn_scene, bug, secret)
 
 
-def play(game: Game) -> Findings:
+def run_scenario(game: Scenario) -> Findings:
     """Run a simulated count, and return its results, which are the same each time."""
     chance = Random(f"{game.profile}/{game.scene}/{game.seed}")
-    council = setting(game.profile, secret=game.secret)
+    council = build_setup(game.profile, secret=game.secret)
     with ExitStack() as stack:
-        stack.enter_context(remembered())
+        stack.enter_context(cache_signature_checks())
         if game.bug is not None:
             stack.enter_context(BUGS[game.bug]())
         if game.scene == "duel":
-            duel = Duel(council, chance, crashes=game.bug == "forgetting" or chance.random() < 0.3)
+            duel = AdversarialBallot(council, chance, crashes=game.bug == "forgetting" or chance.random() < 0.3)
             duel.play()
             return _examine_duel(duel)
-        plan = Plan.drawn(council, game.scene, chance)  # type: ignore[arg-type]  # duels are handled above
+        plan = FaultPlan.drawn(council, game.scene, chance)  # type: ignore[arg-type]  # duels are handled above
         simulation = Simulation(council, plan, chance)
         simulation.run()
-        return examine(simulation)
+        return check_invariants(simulation)
 
 
-def played(game: Game) -> tuple[Game, Findings]:
+def run_in_pool(game: Scenario) -> tuple[Scenario, Findings]:
     """Run a simulated count, and return it with its results. Processes of a pool use this."""
-    return game, play(game)
+    return game, run_scenario(game)
 
 
-def prepare() -> None:
+def init_worker_process() -> None:
     """Adapt garbage collection and signals of a new process to simulations, which create many objects that live long."""
     gc.set_threshold(100_000, 50, 50)
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent process prints the results so far
 
 
-def _examine_duel(duel: Duel) -> Findings:
+def _examine_duel(duel: AdversarialBallot) -> Findings:
     findings = Findings(counts=1, operations=len(duel.envelopes))
     winners = duel.winners()
     findings.decided = len(winners)

@@ -20,9 +20,9 @@ from protocol.errors import Malformed
 from protocol.log.operation import Operation
 from protocol.secret_ballots.threshold_encryption import verify_sealed_vote, verify_turn
 from protocol.tellers import secret_votes
-from tests.simulation.signature_cache import checked_once
+from tests.simulation.signature_cache import cache_signatures
 
-__all__ = ["remembered"]
+__all__ = ["cache_signature_checks"]
 
 
 def _once(check: Callable[..., Any]) -> Callable[..., Any]:
@@ -44,7 +44,7 @@ def _once(check: Callable[..., Any]) -> Callable[..., Any]:
 
 
 @contextmanager
-def remembered() -> Iterator[None]:
+def cache_signature_checks() -> Iterator[None]:
     """Check each signature only once until the block ends."""
     bodies: dict[bytes, Body | Malformed | None] = {}
 
@@ -62,7 +62,7 @@ def remembered() -> Iterator[None]:
     with (
         patch.object(secret_votes, "verify_sealed_vote", _once(verify_sealed_vote)),
         patch.object(secret_votes, "verify_turn", _once(verify_turn)),
-        checked_once(),
+        cache_signatures(),
         patch.object(council, "parse_body", parsed),
         patch.object(keys, "crypto_sign_seed_keypair", lru_cache(256)(crypto_sign_seed_keypair)),
     ):

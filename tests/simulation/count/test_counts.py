@@ -6,7 +6,7 @@ from collections import Counter
 import pytest
 
 from .__main__ import main
-from .scenario import Game, play
+from .scenario import Scenario, run_scenario
 
 FEW = {"3-liar": {"any": 1, "attack": 2, "duel": 1}}
 """Group of tellers -> type of faults -> how many counts to simulate."""
@@ -28,7 +28,7 @@ def test_no_count_has_two_outcomes_and_every_possible_one_is_decided(profile: st
     owed = decided = 0
     for scene, times in scenes.items():
         for seed in range(times):
-            findings = play(Game(seed, profile, scene))
+            findings = run_scenario(Scenario(seed, profile, scene))
             assert findings.faults == [], (scene, seed)
             outcomes += findings.outcomes
             owed, decided = owed + findings.owed, decided + findings.decided
@@ -48,7 +48,7 @@ def simulate_secret_counts(games: dict[str, tuple[str, ...]], seeds: range) -> t
     for profile, scenes in games.items():
         for scene in scenes:
             for seed in seeds:
-                findings = play(Game(seed, profile, scene, secret=True))
+                findings = run_scenario(Scenario(seed, profile, scene, secret=True))
                 assert findings.faults == [], (profile, scene, seed)
                 opened, owed = opened + findings.opened, owed + findings.owed
     return opened, owed
@@ -73,8 +73,8 @@ def test_secret_counts_have_no_faults_in_any_scene() -> None:
 
 @pytest.mark.long
 def test_same_seed_gives_same_findings() -> None:
-    assert play(Game(1, "3-liar", "attack")) == play(Game(1, "3-liar", "attack"))
-    assert play(Game(1, "3-liar", "attack")) != play(Game(2, "3-liar", "attack"))
+    assert run_scenario(Scenario(1, "3-liar", "attack")) == run_scenario(Scenario(1, "3-liar", "attack"))
+    assert run_scenario(Scenario(1, "3-liar", "attack")) != run_scenario(Scenario(2, "3-liar", "attack"))
 
 
 @pytest.mark.long
@@ -90,8 +90,8 @@ def test_same_seed_gives_same_findings() -> None:
 )
 def test_a_planted_bug_is_found(bug: str, game: tuple[str, str, int], finding: str) -> None:
     profile, scene, seed = game
-    assert finding in play(Game(seed, profile, scene, bug)).faults
-    assert play(Game(seed, profile, scene)).faults == []
+    assert finding in run_scenario(Scenario(seed, profile, scene, bug)).faults
+    assert run_scenario(Scenario(seed, profile, scene)).faults == []
 
 
 def test_the_command_prints_its_findings(capsys: pytest.CaptureFixture[str]) -> None:

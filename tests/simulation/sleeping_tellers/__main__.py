@@ -12,11 +12,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from tests.council_replicas import Program
-from tests.network.earlier_releases import program_of
-from tests.simulation.simulation import Broken
+from tests.network.earlier_releases import extract_release
+from tests.simulation.simulation import InvariantViolation
 
-from .human_hours import week
-from .simulation import night
+from .human_hours import simulate_weeks
+from .simulation import simulate_night
 
 
 def load_earlier_program(commit: str, folder: Path) -> Program:
@@ -24,7 +24,7 @@ def load_earlier_program(commit: str, folder: Path) -> Program:
 
     folder: where it is extracted.
     """
-    package_dir = program_of(commit, folder) / "protocol"
+    package_dir = extract_release(commit, folder) / "protocol"
     name = f"protocol_{commit}"
     spec = spec_from_file_location(name, package_dir / "__init__.py", submodule_search_locations=[str(package_dir)])
     assert spec is not None
@@ -49,14 +49,14 @@ def main(arguments: list[str] | None = None) -> int:
         older = None if options.beside is None else load_earlier_program(options.beside, Path(folder))
         for seed in range(options.first, options.first + options.seeds):
             try:
-                nights += night(seed, older=older)
-            except Broken as broken:
+                nights += simulate_night(seed, older=older)
+            except InvariantViolation as broken:
                 print(broken, file=sys.stderr, flush=True)
                 exit_code = 1
     for seed in range(options.first, options.first + options.weeks):
         try:
-            weeks += week(seed)
-        except Broken as broken:
+            weeks += simulate_weeks(seed)
+        except InvariantViolation as broken:
             print(broken, file=sys.stderr, flush=True)
             exit_code = 1
     for unit, count, outcomes in (("nights", options.seeds, nights), ("weeks", options.weeks, weeks)):

@@ -1,7 +1,7 @@
 """Simulate weeks in which the tellers' computers are on for an hour a day, one evening a week, or only by day.
 
-Now and then one starts with the wrong date, which someone corrects within an hour. `week(seed)` returns the outcomes,
-and raises `Broken` if a vote has no result, or if a vote that enough computers had confirmed was not counted.
+Now and then one starts with the wrong date, which someone corrects within an hour. `simulate_weeks(seed)` returns the outcomes,
+and raises `InvariantViolation` if a vote has no result, or if a vote that enough computers had confirmed was not counted.
 """
 
 import random
@@ -12,13 +12,13 @@ from typing import Any, Final
 
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers
-from tests.simulation.signature_cache import checked_once
-from tests.simulation.simulation import Broken
+from tests.simulation.signature_cache import cache_signatures
+from tests.simulation.simulation import InvariantViolation
 from tests.small_councils import Person, Teller
 
-__all__ = ["week"]
+__all__ = ["simulate_weeks"]
 
 HOUR: Final = 3_600_000
 DAY: Final = 24 * HOUR
@@ -30,7 +30,7 @@ WRONG: Final = (-400 * DAY, -DAY, -HOUR, HOUR, DAY, 3 * DAY, 30 * DAY, 365 * DAY
 
 
 @dataclass
-class Week:
+class WeekSimulation:
     """A simulated council whose members vote while one of its computers is on."""
 
     seed: int
@@ -44,7 +44,9 @@ class Week:
         self.habit = self.chance.choice(HABITS)
         halls = tuple(Teller(f"hall {number}") for number in range(self.chance.choice((1, 1, 1, 3))))
         durations = {"discussion": 0, "notice": 0}
-        self.world, self.people = founded("Ben", "Cyd", "Dov", halls=halls, rules=[self.rules], durations=durations)
+        self.world, self.people = found_with_members(
+            "Ben", "Cyd", "Dov", halls=halls, rules=[self.rules], durations=durations
+        )
         self.net = Computers(self.world)
         self.names = [f"t{number}" for number in range(len(halls))]
         for name in self.names:
@@ -124,19 +126,19 @@ class Week:
         if ballot.refused():
             return "declined"
         if ballot.final is None:
-            raise Broken(f"seed {self.seed}, {self.habit}: a vote without a result")
+            raise InvariantViolation(f"seed {self.seed}, {self.habit}: a vote without a result")
         record: dict[str, Any] = read_decision(ballot.final.record)
         counted = {cast.id for cast in ballot.counted(ballot.instances[record["instance"]], record["value"])}
         enough = ballot.profile.n - ballot.profile.q + ballot.profile.f
         for name, cast in casts.items():
             if len(ballot.seen.get(cast, ())) > enough and cast not in counted:
-                raise Broken(
+                raise InvariantViolation(
                     f"seed {self.seed}, {self.habit}: {name}'s vote was confirmed, and is lost: {record['outcome']}"
                 )
         return str(record["outcome"])
 
 
-def week(seed: int, **more: Any) -> Counter[str]:
-    """Simulate the weeks with this seed; return how often ballots had each outcome. more: other fields of `Week`."""
-    with checked_once():
-        return Week(seed, **more).run()
+def simulate_weeks(seed: int, **more: Any) -> Counter[str]:
+    """Simulate the weeks with this seed; return how often ballots had each outcome. more: other fields of `WeekSimulation`."""
+    with cache_signatures():
+        return WeekSimulation(seed, **more).run()

@@ -1,6 +1,6 @@
 """Simulate nights on several computers: people ask, vote, join, leave and replace tellers, while tellers are off.
 
-`night(seed)` returns the outcomes of votes. It raises `Broken` if a vote has no result although the tellers did not
+`simulate_night(seed)` returns the outcomes of votes. It raises `InvariantViolation` if a vote has no result although the tellers did not
 refuse to count it, if someone's vote was lost, or if computers differ in the end.
 """
 
@@ -12,13 +12,13 @@ from typing import Any
 from protocol.council.epoch.transition import leave_message
 from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers, Program
-from tests.simulation.signature_cache import checked_once
-from tests.simulation.simulation import Broken
+from tests.simulation.signature_cache import cache_signatures
+from tests.simulation.simulation import InvariantViolation
 from tests.small_councils import Person, Teller
 
-__all__ = ["Night", "night"]
+__all__ = ["NightSimulation", "simulate_night"]
 
 PROFILES = {1: "1", 3: "3-absence", 4: "4"}
 NAMES = ("Ben", "Cyd", "Dov", "Eve", "Fay")
@@ -26,14 +26,14 @@ SOON, LATER = 120, 3_600
 
 
 @dataclass
-class Asked:
+class OpenedBallot:
     """A ballot that simulated people have opened. said: for each person who has voted, the operation and the choice."""
 
     id: bytes
     said: dict[str, tuple[bytes, str]] = field(default_factory=dict)
 
 
-class Night:
+class NightSimulation:
     """A simulated night of a council on several computers.
 
     acts: how many actions people take. older: an earlier program that some of the tellers have.
@@ -46,7 +46,7 @@ class Night:
         durations = {"discussion": 0, "notice": chance.choice((0, 0, 60)), "extension": LATER}
         versions = (1, 2, 3, 4) if older else (1, 2, 3, 4, 5)
         terms = {"rules": [f"folkmoot/{chance.choice(versions)}"], "durations": durations, **charter}
-        self.world, people = founded(*NAMES, halls=tuple(self.halls), **terms)
+        self.world, people = found_with_members(*NAMES, halls=tuple(self.halls), **terms)
         old = {f"t{n}": older for n in range(len(self.halls)) if older is not None and chance.random() < 0.5}
         self.net = Computers(self.world, "a", "b", lag=chance.choice((5, 50, 400)), older=old)
         for computer in self.net.all.values():
@@ -58,7 +58,7 @@ class Night:
         self.net.sync()
         for name in ("a", "b", *(f"t{n}" for n in range(len(self.halls)))):
             self.net[name].take([(e.operation.id, e.encode()) for e in self.world.said], self.net.now)
-        self.votes: list[Asked] = []
+        self.votes: list[OpenedBallot] = []
         self.fresh = 0
         self.gone: set[str] = set()
         self.told: list[str] = []
@@ -77,7 +77,7 @@ class Night:
             more["effect"] = {"kind": "office", "office": "Cook", "members": [self.ids[self.here[0].key]]}
         ballot = self.net.ask(at, who, seconds + 60, **more)
         if ballot not in council.without_effect:
-            self.votes.append(Asked(ballot))
+            self.votes.append(OpenedBallot(ballot))
 
     def cast(self, at: str) -> None:
         """Let some members who have not voted yet do so at the computer `at`, if the ballot is still open there."""
@@ -199,9 +199,9 @@ class Night:
             heads = {
                 name: (computer.council.head.number, len(computer.council)) for name, computer in self.net.all.items()
             }
-            raise Broken(f"seed {self.seed}: {len(digests)} states in the end: {heads}")
+            raise InvariantViolation(f"seed {self.seed}: {len(digests)} states in the end: {heads}")
 
-    def _check_outcome(self, asked: Asked) -> str:
+    def _check_outcome(self, asked: OpenedBallot) -> str:
         ballot = self.net["a"].council.box.ballots.get(asked.id)
         if ballot is None:
             return "forgotten"
@@ -216,12 +216,14 @@ class Night:
             if len({computer.duty.key for computer in running} & ballot.serving()) < ballot.profile.q:
                 return "left"  # one teller was replaced while it was off, and another one never came back
             accepts = len({who for who, _ in ballot.accepts.values()})
-            raise Broken(f"seed {self.seed}: a vote without a result: {accepts} accepted, declined {ballot.declines}")
+            raise InvariantViolation(
+                f"seed {self.seed}: a vote without a result: {accepts} accepted, declined {ballot.declines}"
+            )
         record = read_decision(ballot.certified[max(ballot.certified)].record)
         self._check_no_vote_dropped(asked, ballot, record)
         return str(record["outcome"])
 
-    def _check_no_vote_dropped(self, asked: Asked, ballot: Any, record: dict[str, Any]) -> None:
+    def _check_no_vote_dropped(self, asked: OpenedBallot, ballot: Any, record: dict[str, Any]) -> None:
         if record["outcome"] not in ("decided", "no quorum"):
             return
         instance, profile = ballot.instances[record["instance"]], ballot.profile
@@ -234,10 +236,10 @@ class Night:
                 computer for computer in tellers if computer.times.get(cast, instance.deadline) < instance.deadline
             ]
             if name not in self.gone and len(early) > profile.n - profile.q + profile.f and cast not in counted:
-                raise Broken(f"seed {self.seed}: {name}'s {choice} was dropped")
+                raise InvariantViolation(f"seed {self.seed}: {name}'s {choice} was dropped")
 
 
-def night(seed: int, **more: Any) -> Counter[str]:
-    """Simulate the night with this seed; return how often ballots had each outcome. more: other arguments of `Night`."""
-    with checked_once():
-        return Night(seed, **more).run()
+def simulate_night(seed: int, **more: Any) -> Counter[str]:
+    """Simulate the night with this seed; return how often ballots had each outcome. more: other arguments of `NightSimulation`."""
+    with cache_signatures():
+        return NightSimulation(seed, **more).run()

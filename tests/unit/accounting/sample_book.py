@@ -4,7 +4,7 @@ from itertools import count
 
 from node.accounting.entry_lines import NamedAccount, NamedEntry, NamedLine
 
-__all__ = ["ALL", "KITCHEN", "TILL", "filled", "given", "item", "member"]
+__all__ = ["ALL", "KITCHEN", "TILL", "entries_with_fund", "make_entry", "member_account", "member_entries"]
 
 NASTY = (
     "",
@@ -38,7 +38,7 @@ NAMES = (
 )
 
 
-def member(name: str, key: str = "") -> NamedAccount:
+def member_account(name: str, key: str = "") -> NamedAccount:
     return NamedAccount("member", (key or name).encode(), name)
 
 
@@ -47,7 +47,9 @@ KITCHEN = NamedAccount("ours", b"kitchen", "kitchen")
 TILL = NamedAccount("place", b"till", "till")
 
 
-def item(number: int, up: NamedAccount, down: NamedAccount, amount: int, unit: str = "EUR", **more: str) -> NamedEntry:
+def make_entry(
+    number: int, up: NamedAccount, down: NamedAccount, amount: int, unit: str = "EUR", **more: str
+) -> NamedEntry:
     """Return an accounting entry in which `up` gave `down` an amount, in the smallest part of the unit.
 
     number: becomes its id. more: other fields of the entry.
@@ -57,24 +59,24 @@ def item(number: int, up: NamedAccount, down: NamedAccount, amount: int, unit: s
     )
 
 
-def given() -> list[NamedEntry]:
+def member_entries() -> list[NamedEntry]:
     """Return accounting entries about hours and money between people, some of whom have similar names."""
-    people = [member(name, str(number)) for number, name in enumerate(NAMES)]
+    people = [member_account(name, str(number)) for number, name in enumerate(NAMES)]
     numbers = count()
     return [
-        item(next(numbers), up, down, 10 * number + 5, unit, what=NASTY[number % len(NASTY)])
+        make_entry(next(numbers), up, down, 10 * number + 5, unit, what=NASTY[number % len(NASTY)])
         for unit in ("min", "EUR", "KWD", "JPY")
         for number, (up, down) in enumerate(zip(people, [*people[1:], ALL], strict=True))
     ]
 
 
-def filled() -> list[NamedEntry]:
-    """Return the accounting entries of `given`, and some that concern the common fund."""
+def entries_with_fund() -> list[NamedEntry]:
+    """Return the accounting entries of `member_entries`, and some that concern the common fund."""
     return [
-        *given(),
-        item(900, KITCHEN, TILL, 20000, what="from the municipality"),
-        item(901, member("Cem"), KITCHEN, 1234, what="flour", heading="Post & bank: fees; 2 %"),
-        item(902, KITCHEN, member("Cem"), 234, what="it was less", corrected_id="e901"),
-        item(903, TILL, NamedAccount("way", b"", ""), 700, what="nobody said yet that it came"),
-        item(904, ALL, TILL, 90000, what="May", heading="contributions"),
+        *member_entries(),
+        make_entry(900, KITCHEN, TILL, 20000, what="from the municipality"),
+        make_entry(901, member_account("Cem"), KITCHEN, 1234, what="flour", heading="Post & bank: fees; 2 %"),
+        make_entry(902, KITCHEN, member_account("Cem"), 234, what="it was less", corrected_id="e901"),
+        make_entry(903, TILL, NamedAccount("way", b"", ""), 700, what="nobody said yet that it came"),
+        make_entry(904, ALL, TILL, 90000, what="May", heading="contributions"),
     ]

@@ -15,7 +15,7 @@ from node.accounting.amounts import (
 )
 from node.i18n.languages import list_languages, load_language
 from protocol.council.accounting.units import get_decimal_places
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 UNITS = st.sampled_from(("EUR", "CHF", "JPY", "KWD", "HUF"))
 
@@ -55,7 +55,7 @@ def test_common_ways_to_type_an_amount_are_parsed(typed: str, amount: int, unit:
     assert parse_amount(typed, "EUR") == Money(amount, unit)
 
 
-@holds_for(
+@for_each_row(
     ("typed", "unit", "rule", "instead"),
     [
         ("1.234", "EUR", "ways", ("1234", "1.23")),

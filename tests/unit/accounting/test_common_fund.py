@@ -10,7 +10,7 @@ from node.accounting.common_fund import (
     make_entry_lines,
 )
 from protocol.council.operations.accounts import Entry
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ADA, ALL, KITCHEN, CASH = ("member", b"a" * 32), ("ours", b""), ("ours", b"kitchen"), ("place", TILL)
 
@@ -21,7 +21,7 @@ def make_entry(
     return Entry("2027-03-01", unit, make_entry_lines(up, down, amount), **more)
 
 
-@holds_for(
+@for_each_row(
     ("up", "down", "said"),
     [
         (ADA, KITCHEN, FundMovement("bought", ADA[1], 500, "kitchen")),

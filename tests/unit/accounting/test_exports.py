@@ -17,7 +17,7 @@ from node.errors import Refused
 from node.spreadsheets.text_files import split_lines
 from node.spreadsheets.workbook import read_sheets
 
-from .sample_book import ALL, KITCHEN, TILL, filled, item, member
+from .sample_book import ALL, KITCHEN, TILL, entries_with_fund, make_entry, member_account
 
 _POSTING = re.compile(r"  (\S(?:.*?\S)?)  (-?\d+(?:\.\d+)?) ([A-Z]{3})")
 
@@ -57,11 +57,11 @@ def _export_and_parse(items: list[NamedEntry], form: str = ".journal") -> list[t
     [(".journal", ["hledger", "check", "--strict", "ordereddates", "-f"]), (".beancount", ["bean-check"])],
 )
 def test_accounting_programs_accept_the_journal(form: str, call: list[str], tmp_path: Path) -> None:
-    assert len(_export_and_parse(filled(), form)) == 2 * len(filled())
+    assert len(_export_and_parse(entries_with_fund(), form)) == 2 * len(entries_with_fund())
     if which(call[0]) is None:
         pytest.skip(f"{call[0]} is not installed")
     file = tmp_path / f"book{form}"
-    file.write_bytes(export_entries(form, filled()))
+    file.write_bytes(export_entries(form, entries_with_fund()))
     done = subprocess.run([*call, str(file)], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
@@ -72,8 +72,8 @@ def test_accounting_programs_accept_the_journal(form: str, call: list[str], tmp_
     st.sampled_from([".journal", ".beancount"]),
 )
 def test_each_person_gets_a_separate_account_whatever_their_name(names: list[str], what: str, form: str) -> None:
-    people = [member(name, f"key {number}") for number, name in enumerate(names)]
-    items = [item(number, one, ALL, number + 1, what=what) for number, one in enumerate(people)]
+    people = [member_account(name, f"key {number}") for number, name in enumerate(names)]
+    items = [make_entry(number, one, ALL, number + 1, what=what) for number, one in enumerate(people)]
     theirs = {
         account: -amount for account, amount, _ in _export_and_parse(items, form) if account.startswith("Liabilities")
     }
@@ -83,11 +83,11 @@ def test_each_person_gets_a_separate_account_whatever_their_name(names: list[str
 def test_journal_separates_income_and_expenses() -> None:
     lines = _export_and_parse(
         [
-            item(1, TILL, KITCHEN, 30000, heading="insurance"),
-            item(2, KITCHEN, TILL, 900, corrected_id="e1"),
-            item(3, KITCHEN, TILL, 90000, heading="contributions"),
-            item(4, KITCHEN, TILL, 5000, what="what was in the till when we began"),
-            item(5, KITCHEN, member("Ana"), 700, heading="drinks", corrected_id="e1"),
+            make_entry(1, TILL, KITCHEN, 30000, heading="insurance"),
+            make_entry(2, KITCHEN, TILL, 900, corrected_id="e1"),
+            make_entry(3, KITCHEN, TILL, 90000, heading="contributions"),
+            make_entry(4, KITCHEN, TILL, 5000, what="what was in the till when we began"),
+            make_entry(5, KITCHEN, member_account("Ana"), 700, heading="drinks", corrected_id="e1"),
         ]
     )
     ours = [(account, amount) for account, amount, _ in lines if not account.startswith(("Assets", "Liabilities"))]
@@ -102,8 +102,8 @@ def test_journal_separates_income_and_expenses() -> None:
 
 def test_exported_cells_have_their_types_and_no_text_is_a_formula() -> None:
     items = [
-        item(2, member("Ana"), member("Ben"), 90, "min", what="=1+1", author="Ana"),
-        item(1, member("Cem"), ALL, 20, "min", what="shelves; two\nlines", day="2027-02-28"),
+        make_entry(2, member_account("Ana"), member_account("Ben"), 90, "min", what="=1+1", author="Ana"),
+        make_entry(1, member_account("Cem"), ALL, 20, "min", what="shelves; two\nlines", day="2027-02-28"),
     ]
     rows = [
         ["day", "what", "heading", "account", "sort", "minutes", "hours", "written by", "entry"],
@@ -120,7 +120,8 @@ def test_exported_cells_have_their_types_and_no_text_is_a_formula() -> None:
 
 def test_each_currency_is_exported_with_its_decimal_places() -> None:
     items = [
-        item(number, member("Ana"), member("Ben"), 1200, unit) for number, unit in enumerate(("EUR", "JPY", "KWD"))
+        make_entry(number, member_account("Ana"), member_account("Ben"), 1200, unit)
+        for number, unit in enumerate(("EUR", "JPY", "KWD"))
     ]
     lines, _ = split_lines(export_entries(".csv", items))
     assert [line.split(",")[5:7] for line in lines[2:7:2]] == [["12.00", "EUR"], ["1200", "JPY"], ["1.200", "KWD"]]
@@ -140,7 +141,7 @@ def test_file_extension_selects_the_export_format() -> None:
 def test_a_table_for_locales_with_decimal_commas_can_be_read_back() -> None:
     """Spreadsheets with a decimal comma expect semicolons between the columns, and read 1.234 as more than a thousand."""
     german = ENGLISH_TITLES._replace(point=",")
-    data = export_entries(".csv", [item(1, member("Ben"), member("Ada"), 1234)], german)
+    data = export_entries(".csv", [make_entry(1, member_account("Ben"), member_account("Ada"), 1234)], german)
     rows = [line.split(";") for line in data.decode("utf-8-sig").splitlines()]
     assert sorted(row[5:7] for row in rows[1:]) == [["-12,34", "EUR"], ["12,34", "EUR"]]
     assert read_expense_file(data).balances == {"EUR": {"Ben": 1234, "Ada": -1234}}
@@ -149,7 +150,8 @@ def test_a_table_for_locales_with_decimal_commas_can_be_read_back() -> None:
 def test_entries_that_no_one_confirmed_are_marked() -> None:
     """An exported table has the column for that only if there are such entries, so all other tables stay as they were."""
     confirmed, unconfirmed = (
-        item(number, member("Ana"), member("Ben"), 600, unconfirmed=number == 1) for number in range(2)
+        make_entry(number, member_account("Ana"), member_account("Ben"), 600, unconfirmed=number == 1)
+        for number in range(2)
     )
     assert re.findall(r"2027-03-01 (!? ?)\(", export_entries(".journal", [confirmed, unconfirmed]).decode()) == [
         "",

@@ -3,18 +3,18 @@ from hypothesis import strategies as st
 
 from node.accounting.period_totals import draw_audit_sample, sum_cash_flow
 
-from .sample_book import KITCHEN, TILL, item, member
+from .sample_book import KITCHEN, TILL, make_entry, member_account
 
 
 def test_income_and_expenses_are_summed_by_heading() -> None:
     items = [
-        item(1, KITCHEN, TILL, 90000, heading="contributions"),
-        item(2, TILL, KITCHEN, 9600, heading="insurance"),
-        item(3, KITCHEN, TILL, 2700, corrected_id="e2"),
-        item(4, KITCHEN, TILL, 99999, corrected_id="e2", what="more than it was"),
-        item(5, member("Ana"), KITCHEN, 500, heading="flour"),
-        item(6, TILL, member("Ana"), 500, heading="flour"),
-        item(7, KITCHEN, TILL, 1, "CHF"),
+        make_entry(1, KITCHEN, TILL, 90000, heading="contributions"),
+        make_entry(2, TILL, KITCHEN, 9600, heading="insurance"),
+        make_entry(3, KITCHEN, TILL, 2700, corrected_id="e2"),
+        make_entry(4, KITCHEN, TILL, 99999, corrected_id="e2", what="more than it was"),
+        make_entry(5, member_account("Ana"), KITCHEN, 500, heading="flour"),
+        make_entry(6, TILL, member_account("Ana"), 500, heading="flour"),
+        make_entry(7, KITCHEN, TILL, 1, "CHF"),
     ]
     known = {one.id: one for one in items}
     assert sum_cash_flow(items, known, "EUR") == (
@@ -30,7 +30,7 @@ def test_income_and_expenses_are_summed_by_heading() -> None:
 def test_audit_sample_has_the_requested_size_and_includes_large_entries(
     sizes: list[int], count: int, seed: bytes
 ) -> None:
-    entries = [item(number, KITCHEN, TILL, size) for number, size in enumerate(sizes)]
+    entries = [make_entry(number, KITCHEN, TILL, size) for number, size in enumerate(sizes)]
     drawn = draw_audit_sample(entries, count, seed)
     step = max(1, sum(sizes) // count)
     assert len(drawn) <= count + sum(sizes) % count + 1

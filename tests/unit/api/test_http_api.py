@@ -33,27 +33,27 @@ from protocol.council.operations.kinds import node_message
 from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
 from protocol.keys import NODE_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
-from tests.homes import PASSPHRASE, PATIENCE, Home, Running, running
+from tests.homes import PASSPHRASE, PATIENCE, Home, RunningNode, run_in_thread
 
 # These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("api")
 
 
 @pytest.fixture(scope="module")
-def here(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
-    with running(tmp_path_factory.mktemp("api") / "home") as node:
+def here(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RunningNode]:
+    with run_in_thread(tmp_path_factory.mktemp("api") / "home") as node:
         node.home.person("ana")
         yield node
 
 
 @pytest.fixture(scope="module")
-def council(here: Running) -> str:
+def council(here: RunningNode) -> str:
     done = here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "a test", "--json")
     return str(done.json["council"])
 
 
 def send_request(
-    here: Running, method: str, path: str, body: bytes | None = None, **headers: str | None
+    here: RunningNode, method: str, path: str, body: bytes | None = None, **headers: str | None
 ) -> tuple[int, dict[str, str], bytes]:
     """Send a request to the node's API, and return the status, the headers and the body of the response.
 
@@ -91,7 +91,7 @@ def parse_refusal(answer: tuple[int, dict[str, str], bytes]) -> tuple[int, str]:
     return status, error["rule"]
 
 
-def test_request_without_the_token_is_refused(here: Running) -> None:
+def test_request_without_the_token_is_refused(here: RunningNode) -> None:
     for wrong in (None, "", "Bearer", "Bearer x", "Basic abc", "bearer "):
         status, headers, _ = answer = send_request(here, "GET", "/v1/node", authorization=wrong)
         assert parse_refusal(answer) == (401, "token")
@@ -100,7 +100,7 @@ def test_request_without_the_token_is_refused(here: Running) -> None:
     assert send_request(here, "GET", "/v1/node")[0] == 200
 
 
-def test_foreign_host_header_is_refused(here: Running) -> None:
+def test_foreign_host_header_is_refused(here: RunningNode) -> None:
     for wrong in ("evil.example", "127.0.0.1.evil.example", f"evil.example:{here.port}", "", "127.0.0.2"):
         assert parse_refusal(send_request(here, "GET", "/v1/node", host=wrong)) == (403, "host")
         assert parse_refusal(send_request(here, "GET", "/schema/openapi.json", host=wrong)) == (403, "host")
@@ -109,7 +109,7 @@ def test_foreign_host_header_is_refused(here: Running) -> None:
         assert send_request(here, "GET", "/v1/node", host=right)[0] == 200
 
 
-def test_the_server_listens_on_loopback_only(here: Running) -> None:
+def test_the_server_listens_on_loopback_only(here: RunningNode) -> None:
     with socket.create_connection((HOST, here.port)) as connection:
         assert connection.getpeername()[0] == "127.0.0.1"
     with open_listener(0) as other:
@@ -124,7 +124,7 @@ def test_a_busy_port_is_reported_in_one_sentence() -> None:
     assert refused.value.rule == "port-busy"
 
 
-def test_schema_is_complete_and_self_contained(here: Running) -> None:
+def test_schema_is_complete_and_self_contained(here: RunningNode) -> None:
     status, _, body = send_request(here, "GET", "/schema/openapi.json", authorization=None)
     assert status == 200
     schema = json.loads(body)
@@ -150,7 +150,7 @@ def test_schema_is_complete_and_self_contained(here: Running) -> None:
     assert b"//" not in page.replace(b"<!doctype html>", b"")
 
 
-def test_schema_describes_refusals_cbor_bodies_and_events(here: Running) -> None:
+def test_schema_describes_refusals_cbor_bodies_and_events(here: RunningNode) -> None:
     schema = json.loads(send_request(here, "GET", "/schema/openapi.json", authorization=None)[2])
     described = {(method, path): one for path, methods in schema["paths"].items() for method, one in methods.items()}
     for one in described.values():
@@ -190,7 +190,7 @@ def test_schema_describes_refusals_cbor_bodies_and_events(here: Running) -> None
     assert {one.rpartition("/")[2] for one in events.values()} <= set(schema["components"]["schemas"])
 
 
-def test_every_path_of_the_api_is_documented(here: Running) -> None:
+def test_every_path_of_the_api_is_documented(here: RunningNode) -> None:
     _, _, body = send_request(here, "GET", "/schema/openapi.json")
     text = (Path(__file__).parents[3] / "docs" / "reference" / "api.md").read_text()
     for path, methods in json.loads(body)["paths"].items():
@@ -198,7 +198,7 @@ def test_every_path_of_the_api_is_documented(here: Running) -> None:
             assert f"| `{method.upper()} {path}` |" in text, f"{method} {path}"
 
 
-def test_refusals_are_typed(here: Running, council: str) -> None:
+def test_refusals_are_typed(here: RunningNode, council: str) -> None:
     nowhere = format_operation_id(bytes(32))
     assert parse_refusal(send_request(here, "GET", "/v1/nothing")) == (404, "unknown-path")
     assert parse_refusal(wrong := send_request(here, "DELETE", "/v1/node")) == (405, "method")
@@ -241,7 +241,7 @@ def test_refusals_are_typed(here: Running, council: str) -> None:
     assert parse_refusal(send_request(here, "DELETE", f"/v1/joining/{nowhere}")) == (404, "unknown-request")
 
 
-def test_bodies_are_bounded(here: Running, council: str) -> None:
+def test_bodies_are_bounded(here: RunningNode, council: str) -> None:
     cbor = {"content_type": "application/cbor"}
     large = bytes(300_000)
     assert parse_refusal(send_request(here, "POST", "/v1/operations", large, **cbor)) == (413, "size")
@@ -249,7 +249,7 @@ def test_bodies_are_bounded(here: Running, council: str) -> None:
     assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", json_body)) == (413, "size")
 
 
-def test_operations_are_received_as_cbor_and_checked(here: Running) -> None:
+def test_operations_are_received_as_cbor_and_checked(here: RunningNode) -> None:
     assert parse_refusal(send_request(here, "POST", "/v1/operations", b"\xa0", content_type="text/plain")) == (
         400,
         "content-type",
@@ -285,7 +285,7 @@ class Member:
 
 
 @pytest.fixture(scope="module")
-def ana(here: Running, council: str) -> Member:
+def ana(here: RunningNode, council: str) -> Member:
     from node.home.keystore import Keystore
 
     opened = Keystore(here.home.config.keys_dir).unlock("ana", PASSPHRASE.encode())
@@ -308,7 +308,7 @@ def test_a_draft_is_signed_outside_and_submitted(ana: Member, council: str) -> N
     assert raw == envelope.encode()
 
 
-def test_a_members_odd_addresses_do_not_prevent_invitations(here: Running, ana: Member, council: str) -> None:
+def test_a_members_odd_addresses_do_not_prevent_invitations(here: RunningNode, ana: Member, council: str) -> None:
     seed = bytes(range(32))
     proof = sign(seed, NODE_DOMAIN, node_message(parse_operation_id(council), derive_public_key(seed)))
     addresses = ["/ip4/192.0.2.7/udp/4747/quic-v1", *(f"/ip4/10.0.0.{number}/tcp/4747" for number in range(15))]
@@ -338,7 +338,7 @@ def test_operations_of_strangers_and_forgeries_are_refused(ana: Member) -> None:
     assert (outcome.state, outcome.rule) == ("refused", "signature")
 
 
-def test_a_client_gets_refusals_as_errors_on_request(here: Running, ana: Member, council: str) -> None:
+def test_a_client_gets_refusals_as_errors_on_request(here: RunningNode, ana: Member, council: str) -> None:
     good, other = ana.envelope("merge", {}), ana.envelope("member.absent", {})
     forged = Envelope(msgspec.structs.replace(other.operation, signature=bytes(64)), other.contents).encode()
     lost = Draft(parse_operation_id(council), derive_public_key(ana.seed), 9, (bytes(32),), 0, "member.absent", {})
@@ -365,7 +365,7 @@ def test_a_client_gets_refusals_as_errors_on_request(here: Running, ana: Member,
     assert send_request(here, "POST", "/v1/operations", good.encode(), prefer="handling=strict", **cbor)[0] == 200
 
 
-def test_dry_run_reports_refusals_and_stores_nothing(here: Running, ana: Member, council: str) -> None:
+def test_dry_run_reports_refusals_and_stores_nothing(here: RunningNode, ana: Member, council: str) -> None:
     def dry_run(envelope: Envelope) -> Outcome:
         return ana.client.send("/v1/operations?dry=true", envelope.encode(), Outcome)
 
@@ -409,7 +409,7 @@ def test_an_operation_with_unknown_dependencies_waits(ana: Member, council: str)
     assert outcome.message == "It is waiting for earlier operations that have not arrived here yet (1)."
 
 
-def test_large_attachment_is_uploaded_after_its_operation(here: Running, ana: Member, council: str) -> None:
+def test_large_attachment_is_uploaded_after_its_operation(here: RunningNode, ana: Member, council: str) -> None:
     contents = (Content(bytes(16), b"Plans"), Content(b"s" * 16, b"see the file"), Content(b"t" * 16, bytes(100_000)))
     envelope = ana.envelope("proposal.open", {"title": 0, "text": 1, "files": [2]}, *contents)
     thin = Envelope(envelope.operation, select_inline_contents(contents))
@@ -464,7 +464,7 @@ def test_wait_returns_the_result_or_times_out(ana: Member, council: str) -> None
         ana.client.wait(council, lambda: None, 0.05)
 
 
-def test_the_node_reports_its_state_without_secrets(here: Running) -> None:
+def test_the_node_reports_its_state_without_secrets(here: RunningNode) -> None:
     answer = here.home.client().get("/v1/node", NodeAnswer)
     assert answer.port == here.port
     assert answer.pid == os.getpid()
@@ -562,14 +562,14 @@ def test_a_request_on_a_closing_connection_is_repeated_if_safe(tmp_path: Path, m
     assert methods == [b"GET ", b"GET ", b"GET ", b"POST"]
 
 
-def test_two_nodes_cannot_share_a_home(here: Running) -> None:
+def test_two_nodes_cannot_share_a_home(here: RunningNode) -> None:
     done = here.home.moot("node", "run")
     assert done.code == 1
     assert "A node is already running for" in done.err
     assert Config(here.home.path).run_path.exists()
 
 
-def test_operations_of_one_kind_are_listed(here: Running, ana: Member, council: str) -> None:
+def test_operations_of_one_kind_are_listed(here: RunningNode, ana: Member, council: str) -> None:
     path = f"/v1/councils/{council}/operations"
     body = {"on": parse_operation_id(council), "text": 0}
     ids = [
@@ -589,7 +589,7 @@ def test_operations_of_one_kind_are_listed(here: Running, ana: Member, council: 
     )
 
 
-def test_a_title_is_resolved_among_one_kind_by_both_of_its_names(here: Running, council: str) -> None:
+def test_a_title_is_resolved_among_one_kind_by_both_of_its_names(here: RunningNode, council: str) -> None:
     here.home.sign("propose", "A bench", "--text", "Of larch.", "-c", council)
 
     def resolve(kind: str) -> Any:
@@ -602,7 +602,7 @@ def test_a_title_is_resolved_among_one_kind_by_both_of_its_names(here: Running, 
     assert resolve("nonsense") == "body"
 
 
-def test_disconnected_client_leaves_no_subscription(here: Running) -> None:
+def test_disconnected_client_leaves_no_subscription(here: RunningNode) -> None:
     headers = {"authorization": f"Bearer {read_token(here.home.config.token_path)}"}
     for brief in ("true", "false") * 100:
         with contextlib.closing(http.client.HTTPConnection(HOST, here.port)) as connection:
@@ -612,7 +612,7 @@ def test_disconnected_client_leaves_no_subscription(here: Running) -> None:
     gc.collect()
 
 
-def test_closed_hall_page_leaves_no_subscription(here: Running, ana: Member, council: str) -> None:
+def test_closed_hall_page_leaves_no_subscription(here: RunningNode, ana: Member, council: str) -> None:
     url = ana.client.get("/v1/hall", HallAnswer).url
     host, headers = url.removeprefix("http://"), {"origin": url, "content-type": "application/json"}
     with contextlib.closing(http.client.HTTPConnection(host)) as connection:

@@ -16,7 +16,7 @@ from node.api.schemas.maintenance import BundleTaken
 from node.api.token_auth import read_token
 from protocol.codec import encode
 from tests.api_requests import Api
-from tests.homes import Home, Running, running
+from tests.homes import Home, RunningNode, run_in_thread
 from tests.vectors.make import FOLDER
 
 pytestmark = pytest.mark.xdist_group("whole-api")
@@ -77,12 +77,12 @@ def _load_vector(home: Home, vector: str) -> dict[str, list[str]]:
 
 
 @pytest.fixture(scope="module")
-def home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
-    with running(tmp_path_factory.mktemp("whole") / "home") as node:
+def home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RunningNode]:
+    with run_in_thread(tmp_path_factory.mktemp("whole") / "home") as node:
         yield node
 
 
-def _fuzz_all_routes(here: Running, vectors: list[str], times: int, seed: int) -> None:
+def _fuzz_all_routes(here: RunningNode, vectors: list[str], times: int, seed: int) -> None:
     known = [_load_vector(here.home, vector) for vector in vectors]
     headers = {"authorization": f"Bearer {read_token(here.home.config.token_path)}"}
     schema = here.home.client().get("/schema/openapi.json", dict)
@@ -97,11 +97,11 @@ def _fuzz_all_routes(here: Running, vectors: list[str], times: int, seed: int) -
     )
 
 
-def test_random_requests_get_documented_responses(home: Running) -> None:
+def test_random_requests_get_documented_responses(home: RunningNode) -> None:
     _fuzz_all_routes(home, ["council-ballots.json", "council-book.json"], 2, 1)
 
 
 @pytest.mark.long
-def test_random_requests_get_documented_responses_for_every_vector(home: Running) -> None:
+def test_random_requests_get_documented_responses_for_every_vector(home: RunningNode) -> None:
     files = sorted((*FOLDER.glob("council-*.json"), *FOLDER.glob("federation*.json")))
     _fuzz_all_routes(home, [file.name for file in files], 25, 2)

@@ -13,11 +13,11 @@ from node.archives.reader import read_source
 from node.archives.source import Source
 from protocol.errors import Malformed
 from tests.loomio_exports import write_export
-from tests.table_tests import holds_for
-from tests.workbooks import ods, packed, sheet, table, xlsx
+from tests.table_tests import for_each_row
+from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
 
 WORD = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
-DOCX = packed(
+DOCX = build_zip(
     {
         "[Content_Types].xml": "<Types/>",
         "word/document.xml": f"<w:document {WORD}><w:body><w:p><w:r><w:t>Minutes of 3 May 2019</w:t></w:r></w:p>"
@@ -26,7 +26,7 @@ DOCX = packed(
         "</w:body></w:document>",
     }
 )
-ODT = packed(
+ODT = build_zip(
     {
         "mimetype": "application/vnd.oasis.opendocument.text",
         "content.xml": '<o:body xmlns:o="o" xmlns:t="t"><t:h>Protokoll 12.03.1987</t:h><t:list><t:list-item><t:p>Das<t:s t:c="2"/>Dach<t:line-break/>ist neu.</t:p></t:list-item></t:list>'
@@ -101,14 +101,14 @@ def test_a_table_of_decisions_is_read_however_it_was_saved() -> None:
         read_files(a_csv=encode_csv(ROWS)),
         read_files(a_csv=encode_csv([["Decisions of our house"], [], *ROWS], ",")),
         read_files(a_csv=b"\xef\xbb\xbf" + encode_csv(ROWS, "\t").replace(b"\n", b"\r\n")),
-        read_files(a_xlsx=xlsx(sheet(ROWS))),
-        read_files(a_ods=ods(table(ROWS))),
+        read_files(a_xlsx=build_xlsx(xlsx_sheet(ROWS))),
+        read_files(a_ods=build_ods(ods_sheet(ROWS))),
     ]
     for source in sources:
         assert [row for row in summarize_entries(source) if row[0] != "2020-01-01"] == DECISIONS
 
 
-@holds_for(
+@for_each_row(
     "text, title",
     [
         ["Datum;Beschluss\n3.5.2019;Das Dach wird neu", "Das Dach wird neu"],
@@ -120,7 +120,7 @@ def test_table_is_read_with_headings_in_any_language_or_none(text: str, title: s
     assert summarize_entries(read_files(a_csv=text.encode()))[0][:2] == (title, "2019-05-03")
 
 
-@holds_for(
+@for_each_row(
     "text",
     [
         "No,Date,Decision,Cost\n1,43588,A new roof,43600",
@@ -134,7 +134,7 @@ def test_sum_and_unit_rows_are_skipped_and_serial_dates_are_read(text: str) -> N
     assert [one[:2] for one in summarize_entries(read_files(a_csv=text.encode()))] == [("A new roof", "2019-05-03")]
 
 
-@holds_for(
+@for_each_row(
     "name, text, day",
     [
         ["2019-05-03 minutes.txt", "", "2019-05-03"],
@@ -149,7 +149,7 @@ def test_date_of_minutes_is_found_in_the_file_name_or_first_lines(name: str, tex
     assert find_day(name, text) == day
 
 
-@holds_for(
+@for_each_row(
     "data, names",
     [
         [b"Ana Lima\n\nBen\nana lima\n", ["Ana Lima", "Ben"]],
@@ -169,7 +169,7 @@ def test_names_are_read_from_lists_of_members(data: bytes, names: list[str]) -> 
 
 
 def test_names_are_read_from_spreadsheets_and_exports() -> None:
-    assert read_names(xlsx(sheet([["First name", "Last name"], ["Ana", "Lima"]]))) == ["Ana Lima"]
+    assert read_names(build_xlsx(xlsx_sheet([["First name", "Last name"], ["Ana", "Lima"]]))) == ["Ana Lima"]
     assert len(read_names(write_export(1, odd=False))) == 20
     with pytest.raises(Malformed):
         read_names(b"1;2\n3;4")

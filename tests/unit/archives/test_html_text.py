@@ -1,10 +1,10 @@
 """Tests of converting HTML and Markdown to plain text for an archive."""
 
 from node.archives.html_text import convert_html, convert_markdown
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
-@holds_for(
+@for_each_row(
     "html, text",
     [
         ("<p>One<br>two &amp; <b>three</b></p><p></p><p>four</p>", "One\ntwo & three\n\nfour"),
@@ -23,7 +23,7 @@ def test_html_becomes_text(html: str, text: str) -> None:
     assert convert_html(html) == text
 
 
-@holds_for(
+@for_each_row(
     "markdown, text",
     [
         ("## Roof\n\n**New** or __old__?", "Roof\n\nNew or old?"),

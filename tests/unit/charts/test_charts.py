@@ -17,7 +17,7 @@ from node.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, re
 from node.elections.counting import CountedElection, count_file, find_rule
 from node.text_width import measure_width
 from protocol.counting.elections import BudgetElection, Project
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def split_lines(text: str) -> list[str]:
@@ -58,7 +58,7 @@ def count_election(file: ElectionFile, rule: str, seats: int | None) -> CountedE
     return count_file(file, find_rule(rule), name="hall", seats=seats)
 
 
-@holds_for(("file", "rule", "seats", "said"), COUNTS)
+@for_each_row(("file", "rule", "seats", "said"), COUNTS)
 def test_svg_is_well_formed_and_contains_the_key_labels(
     file: ElectionFile, rule: str, seats: int | None, said: list[str]
 ) -> None:
@@ -73,7 +73,7 @@ def test_svg_is_well_formed_and_contains_the_key_labels(
     assert rule in description
 
 
-@holds_for(("file", "rule", "seats", "said"), COUNTS)
+@for_each_row(("file", "rule", "seats", "said"), COUNTS)
 def test_every_shape_is_within_the_frame(file: ElectionFile, rule: str, seats: int | None, said: list[str]) -> None:
     root = ElementTree.fromstring(draw_svg(count_election(file, rule, seats)))
     width, height = float(root.get("width", 0)), float(root.get("height", 0))

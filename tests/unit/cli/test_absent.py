@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from tests.clocks import moving
-from tests.homes import PASSPHRASE, PATIENCE, Home, running
+from tests.clocks import use_clock
+from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
@@ -14,7 +14,7 @@ def list_absent_members(home: Home) -> list[str]:
 
 
 def test_a_member_away_until_a_day_is_back_on_it(tmp_path: Path) -> None:
-    with moving() as clock, running(tmp_path / "home", clock) as node:
+    with use_clock() as clock, run_in_thread(tmp_path / "home", clock) as node:
         home = node.home
         home.moot("council", "found", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
         output = home.sign("absent", "--until", "in 5 minutes", *WAIT, "--as", "ben").out

@@ -5,8 +5,8 @@ from pathlib import Path
 import msgspec
 
 from protocol.council.assembly.assembly_file import build_assembly_file
-from tests.assembly_certificates import certify, find, forge
-from tests.assembly_evenings import Evening
+from tests.assembly_certificates import certify, forge_certificate, make_lookup
+from tests.assembly_evenings import AssemblyEvening
 from tests.homes import Home
 
 LINES = [
@@ -23,9 +23,9 @@ LINES = [
 
 
 def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
-    evening, home = Evening(LINES, "3-absence", shares=1), Home(tmp_path / "elsewhere")
+    evening, home = AssemblyEvening(LINES, "3-absence", shares=1), Home(tmp_path / "elsewhere")
     assembly = evening.council.assemblies[evening.call]
-    file = build_assembly_file(assembly, evening.council.branch.links, find(evening), casts=True)
+    file = build_assembly_file(assembly, evening.council.branch.links, make_lookup(evening), casts=True)
     good, bad = tmp_path / "good", tmp_path / "bad"
     good.write_bytes(file.encode())
     shown = home.moot("certificate", "verify", str(good))
@@ -40,7 +40,7 @@ def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
     casts = [cast for vote in answer["votes"] for cast in vote["reads"]["casts"]]
     assert sum("owner" in cast for cast in casts) == 1
 
-    forged = forge(evening, certify(evening, "lift", casts=False), "Ana", title="Sell the house")
+    forged = forge_certificate(evening, certify(evening, "lift", casts=False), "Ana", title="Sell the house")
     changed = msgspec.structs.replace(file, certificates=[certify(evening, "accounts").encode(), forged.encode()])
     bad.write_bytes(changed.encode())
     shown = home.moot("certificate", "verify", str(bad))

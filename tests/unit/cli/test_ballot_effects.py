@@ -6,22 +6,22 @@ from typing import Any
 
 import pytest
 
-from tests.homes import Home, running
-from tests.unit.cli.test_ballots import SECONDS, Hall, council
+from tests.homes import Home, run_in_thread
+from tests.unit.cli.test_ballots import SECONDS, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("effects")
 
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with council(tmp_path_factory.mktemp("effects")) as hall:
+    with found_mill(tmp_path_factory.mktemp("effects")) as hall:
         yield hall
 
 
 @pytest.fixture(scope="module")
 def barn(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
     """A second node, which replaces the council's teller."""
-    with running(tmp_path_factory.mktemp("barn") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("barn") / "home") as node:
         yield node.home
 
 
@@ -90,7 +90,7 @@ def test_a_member_admitted_by_a_ballot_did_not_vote_in_it(hall: Hall, decided: d
 @pytest.mark.long
 def test_a_majority_of_votes_alone_does_not_remove(tmp_path: Path) -> None:
     """A ballot to remove a member needs two thirds of all members, however few of them voted."""
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         ballot = hall.open("ana", "Remove cleo?", "--remove", "cleo", "--in", "5m")
         hall.sign("ana", "ballot", "cast", ballot, "yes")
         hall.sign("ben", "ballot", "cast", ballot, "abstain")

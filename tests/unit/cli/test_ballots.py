@@ -23,9 +23,9 @@ from node.parsing.durations import ZONED_TIME_FORMAT, format_local_time, parse_d
 from protocol.council.voting.certificate import read_certificate
 from protocol.errors import Malformed
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.clocks import Clock, moving
-from tests.homes import PASSPHRASE, PATIENCE, Done, Home, running
-from tests.two_computers import until
+from tests.clocks import Clock, use_clock
+from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
+from tests.two_computers import wait_until
 
 # These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("ballots")
@@ -44,17 +44,17 @@ class Hall:
         for name in (*NAMES, "dora"):
             home.person(name)
 
-    def moot(self, who: str, *args: str) -> Done:
+    def moot(self, who: str, *args: str) -> CommandResult:
         """Run a `moot` command as `who`, which may be refused."""
         return self.home.moot("--as", who, *args, passphrase=PASSPHRASE)
 
-    def sign(self, who: str, *args: str) -> Done:
+    def sign(self, who: str, *args: str) -> CommandResult:
         """Run a `moot` command that signs as `who`; it must succeed."""
         done = self.moot(who, *args)
         assert done.code == 0, done.err
         return done
 
-    def look(self, *args: str, who: str = "ana") -> Done:
+    def look(self, *args: str, who: str = "ana") -> CommandResult:
         """Run a `moot` command that only reads; it must succeed."""
         done = self.home.moot("--as", who, *args)
         assert done.code == 0, done.err
@@ -82,12 +82,12 @@ class Hall:
 
 
 @contextlib.contextmanager
-def council(folder: Path, *options: str) -> Iterator[Hall]:
+def found_mill(folder: Path, *options: str) -> Iterator[Hall]:
     """Found the council Mill with Ana, Ben and Cleo, whose charter has short periods. Dora is not a member.
 
     options: of `moot council found`.
     """
-    with moving() as clock, running(folder / "home", clock) as node:
+    with use_clock() as clock, run_in_thread(folder / "home", clock) as node:
         hall = Hall(node.home, clock)
         spans = ("--notice", "0", "--discussion", "0", "--grace", "1s", "--quorum", "at_least:1/2")
         size = ("--template", "working-group", "--min", "2", "--reason", "few")
@@ -102,7 +102,7 @@ def council(folder: Path, *options: str) -> Iterator[Hall]:
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with council(tmp_path_factory.mktemp("hall")) as hall:
+    with found_mill(tmp_path_factory.mktemp("hall")) as hall:
         yield hall
 
 
@@ -329,14 +329,14 @@ def test_hidden_votes_on_options_are_revealed_after_the_close(hall: Hall) -> Non
 
 @pytest.mark.long
 def test_lapsed_ballot_is_not_reported_as_having_no_votes(tmp_path: Path) -> None:
-    with council(tmp_path, "--rules", "folkmoot/4") as hall:  # under later rules it would have a result
+    with found_mill(tmp_path, "--rules", "folkmoot/4") as hall:  # under later rules it would have a result
         ballot = hall.open("ana", "Asleep?", "--in", "5m")
         hall.sign("ana", "ballot", "cast", ballot, "yes")
         for _ in range(4):
             deadline = hall.ballot(ballot)["deadline"]
             hall.clock.reach(deadline + 120_000)
             hall.home.moot("node", "resume")  # no time server confirms such a jump
-            until(hall.home, lambda then=deadline: _is_extended_or_over(hall.ballot(ballot), then))  # type: ignore[misc]  # mypy cannot infer defaults
+            wait_until(hall.home, lambda then=deadline: _is_extended_or_over(hall.ballot(ballot), then))  # type: ignore[misc]  # mypy cannot infer defaults
         file = str(tmp_path / "asleep.certificate")
         hall.look("certificate", "get", ballot, "-o", file)
         lapsed, came_to_nothing = "There is no result: too few", "This vote has no result: each time it ended, too few"
@@ -555,7 +555,7 @@ def test_charter_output_shows_the_rules_for_ballots(hall: Hall) -> None:
 
 
 def test_a_motion_is_put_to_a_ballot(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         _decide_motion_by_ballot(hall)
 
 

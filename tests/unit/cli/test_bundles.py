@@ -19,16 +19,16 @@ from protocol.codec import encode
 from protocol.ids import format_operation_id
 from protocol.log.bundle import Bundle, BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope
-from tests.federations import commune, decide, mandate, parent_of, seat
-from tests.homes import PASSPHRASE, PATIENCE, Home, Two, running, two_members
-from tests.network.councils import everything, keys_of
-from tests.two_computers import until
+from tests.federations import build_mandate, decide, found_parent, found_test_commune, seat_council
+from tests.homes import PASSPHRASE, PATIENCE, Home, MemberPair, run_in_thread, two_members
+from tests.network.councils import all_envelopes, keys_of
+from tests.two_computers import wait_until
 
 pytestmark = pytest.mark.xdist_group("carrying")
 
 
 @pytest.fixture(scope="module")
-def places(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Two]:
+def places(tmp_path_factory: pytest.TempPathFactory) -> Iterator[MemberPair]:
     """Two members' computers whose nodes run but no longer connect to each other."""
     with two_members(tmp_path_factory.mktemp("places"), "--min", "1") as two:
         for home, away in (two, reversed(two)):
@@ -48,7 +48,7 @@ def get_state_digest(home: Home) -> str:
     return text
 
 
-def test_a_bundle_is_written_to_a_file_and_read_back(places: Two, tmp_path: Path) -> None:
+def test_a_bundle_is_written_to_a_file_and_read_back(places: MemberPair, tmp_path: Path) -> None:
     ana, ben = places
     picture = tmp_path / "stove.bin"
     picture.write_bytes(bytes(range(256)) * 1000)
@@ -78,7 +78,9 @@ def test_a_bundle_is_written_to_a_file_and_read_back(places: Two, tmp_path: Path
 
 
 @pytest.mark.parametrize("ending", ["op", "txt"])
-def test_an_operation_signed_offline_can_be_submitted_elsewhere(places: Two, tmp_path: Path, ending: str) -> None:
+def test_an_operation_signed_offline_can_be_submitted_elsewhere(
+    places: MemberPair, tmp_path: Path, ending: str
+) -> None:
     ana, ben = places
     slip = tmp_path / f"slip.{ending}"
     title = f"A bench, {ending}"
@@ -101,7 +103,7 @@ def test_an_operation_signed_offline_can_be_submitted_elsewhere(places: Two, tmp
 
 
 def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
-    places: Two, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    places: MemberPair, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ana, ben = places
     with monkeypatch.context() as earlier:
@@ -131,7 +133,7 @@ def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
     assert "or later if it took days to reach the counting computer" in result.err
 
 
-def test_operation_can_be_saved_as_a_qr_code(places: Two, tmp_path: Path) -> None:
+def test_operation_can_be_saved_as_a_qr_code(places: MemberPair, tmp_path: Path) -> None:
     """An operation can be saved as a QR code. `moot submit` explains how to scan the picture."""
     places.ben.sign("propose", "A fence", "--text", "Of wire.")
     for name, start in (("slip.svg", b"<?xml"), ("slip.png", b"\x89PNG")):
@@ -155,24 +157,24 @@ def test_operation_can_be_saved_as_a_qr_code(places: Two, tmp_path: Path) -> Non
     assert not long.exists()
 
 
-def test_unrelated_node_refuses_a_bundle(places: Two, tmp_path: Path) -> None:
+def test_unrelated_node_refuses_a_bundle(places: MemberPair, tmp_path: Path) -> None:
     """A node that neither belongs to the council nor has asked to join it refuses a file with the council's operations."""
     stick = str(tmp_path / "stick")
     places.ana.moot("bundle", "write", stick)
-    with running(tmp_path / "eve") as eve:
+    with run_in_thread(tmp_path / "eve") as eve:
         done = eve.home.moot("bundle", "read", stick)
     assert (done.code, done.out) == (1, "")
     assert done.err.startswith("moot: This node does not belong to that council, and has not asked to join it")
     assert "Take the file to a member's computer" in done.err
 
 
-def test_an_invited_person_can_get_the_council_on_a_stick(places: Two, tmp_path: Path) -> None:
+def test_an_invited_person_can_get_the_council_on_a_stick(places: MemberPair, tmp_path: Path) -> None:
     """None of the nodes that the invitation code names can be reached, so the person gets the council's log as a file."""
     ana, ben = places
     ticket = ana.sign("invite", "--json").json["ticket"]
     stick, slip = str(tmp_path / "stick"), str(tmp_path / "slip")
     ana.moot("bundle", "write", stick)
-    with running(tmp_path / "dan") as dan:
+    with run_in_thread(tmp_path / "dan") as dan:
         dan.home.person("dan")
         ana.moot("node", "peers", "away", get_peer_id(dan.home))
         ben.moot("node", "peers", "away", get_peer_id(dan.home))
@@ -191,12 +193,12 @@ def test_an_invited_person_can_get_the_council_on_a_stick(places: Two, tmp_path:
         assert "Of slate." in dan.home.moot("show", "A roof").out
 
 
-def test_a_person_with_a_ticket_can_join_offline_by_files(places: Two, tmp_path: Path) -> None:
+def test_a_person_with_a_ticket_can_join_offline_by_files(places: MemberPair, tmp_path: Path) -> None:
     """The nodes cannot reach one another: the request to join, an agreement to it and the log are all carried as files."""
     ana, ben = places
     ticket = ana.sign("invite", "--json").json["ticket"]
     stick, slip = str(tmp_path / "stick"), str(tmp_path / "slip.txt")
-    with running(tmp_path / "fay") as fay:
+    with run_in_thread(tmp_path / "fay") as fay:
         for home in places:
             home.moot("node", "peers", "away", get_peer_id(fay.home))
         fay.home.person("fay")
@@ -251,16 +253,16 @@ def test_operations_that_arrived_too_early_survive_a_restart(tmp_path: Path) -> 
         two.ben.sign("propose", "A gate", "--text", "Of iron. " * 150, "--offline", first)
         two.ben.sign("comment", "A gate", "--text", "Or of oak. " * 50, "--offline", then)
         assert "1 entry is waiting for earlier ones" in two.ana.moot("submit", then).out
-    with running(tmp_path / "ana") as node:
+    with run_in_thread(tmp_path / "ana") as node:
         node.home.moot("submit", first)
-        until(node.home, lambda: "Or of oak." in node.home.moot("show", "A gate").out)
+        wait_until(node.home, lambda: "Or of oak." in node.home.moot("show", "A gate").out)
 
 
 @pytest.mark.long
 def test_an_operation_that_is_too_late_is_reported(tmp_path: Path) -> None:
     """The person who delivers the file with the operation learns that it has no effect, as its author would have."""
     slip = str(tmp_path / "slip")
-    with two_members(tmp_path, "--min", "1") as two, running(tmp_path / "dan") as dan:
+    with two_members(tmp_path, "--min", "1") as two, run_in_thread(tmp_path / "dan") as dan:
         for one, other in ((two.ana, two.ben), (two.ana, dan.home), (two.ben, dan.home)):
             one.moot("node", "peers", "away", get_peer_id(other))
             other.moot("node", "peers", "away", get_peer_id(one))
@@ -282,7 +284,7 @@ def test_an_operation_that_is_too_late_is_reported(tmp_path: Path) -> None:
         assert ineffective["without_effect"].endswith("do it again on another device.")
 
 
-def test_invalid_bundles_and_paths_are_refused(places: Two, tmp_path: Path) -> None:
+def test_invalid_bundles_and_paths_are_refused(places: MemberPair, tmp_path: Path) -> None:
     ana = places.ana
     letter = tmp_path / "letter"
     letter.write_text("Dear all,\n")
@@ -301,7 +303,7 @@ def test_invalid_bundles_and_paths_are_refused(places: Two, tmp_path: Path) -> N
         assert reason in done.err
 
 
-def test_a_file_that_was_cut_off_changes_nothing(places: Two, tmp_path: Path) -> None:
+def test_a_file_that_was_cut_off_changes_nothing(places: MemberPair, tmp_path: Path) -> None:
     ana, ben = places
     ana.sign("propose", "A wall", "--text", "Of brick.")
     stick = tmp_path / "stick"
@@ -317,7 +319,7 @@ def test_a_file_that_was_cut_off_changes_nothing(places: Two, tmp_path: Path) ->
 
 
 def test_bundle_is_synced_to_disk_before_success_is_reported(
-    places: Two, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    places: MemberPair, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """`moot bundle write` succeeds only once the file is on disk, since people unplug the USB stick at once."""
     stick = tmp_path / "stick"
@@ -333,9 +335,9 @@ def test_bundle_is_synced_to_disk_before_success_is_reported(
     assert [one for one in synced if one.startswith(str(tmp_path))] == [f"{stick}.part", str(tmp_path)]
 
 
-def test_log_summary_of_another_council_is_refused(places: Two, tmp_path: Path) -> None:
+def test_log_summary_of_another_council_is_refused(places: MemberPair, tmp_path: Path) -> None:
     """`moot bundle write --for` takes a summary of a node's log, which must be that of the same council."""
-    with running(tmp_path / "eve") as eve:
+    with run_in_thread(tmp_path / "eve") as eve:
         eve.home.person("eve")
         eve.home.sign("council", "found", "--name", "Barn", "--min", "1", "--reason", "few")
         have = eve.home.moot("bundle", "have", "--json").json["have"]
@@ -343,7 +345,7 @@ def test_log_summary_of_another_council_is_refused(places: Two, tmp_path: Path) 
     assert "The text after --for is not about Mill" in done.err
 
 
-def test_a_files_content_is_shown_without_a_node(places: Two, tmp_path: Path) -> None:
+def test_a_files_content_is_shown_without_a_node(places: MemberPair, tmp_path: Path) -> None:
     ana, _ = places
     slip = tmp_path / "long.slip"
     ana.sign("propose", "A rota", "--text", "\n".join(f"Week {week}" for week in range(20)), "--offline", str(slip))
@@ -370,7 +372,7 @@ def test_a_files_content_is_shown_without_a_node(places: Two, tmp_path: Path) ->
     assert (refused.code, refused.out) == (1, "")
 
 
-def test_a_forged_signature_is_reported(places: Two, tmp_path: Path) -> None:
+def test_a_forged_signature_is_reported(places: MemberPair, tmp_path: Path) -> None:
     ana, _ = places
     slip = tmp_path / "hers.slip"
     ana.sign("propose", "A swing", "--text", "For all.", "--offline", str(slip))
@@ -384,20 +386,20 @@ def test_a_forged_signature_is_reported(places: Two, tmp_path: Path) -> None:
 
 def test_a_communes_decisions_can_be_carried_up_on_a_stick(tmp_path: Path) -> None:
     """The commune's computer, whose decisions the federation needs, has never connected to another one."""
-    parent, (child, people) = parent_of(), commune("mill")
-    seat(parent, child, people)
-    decide(child, people, mandate(child, parent, people[1]))
+    parent, (child, people) = found_parent(), found_test_commune("mill")
+    seat_council(parent, child, people)
+    decide(child, people, build_mandate(child, parent, people[1]))
     for place, keys in (("mill", keys_of(people[2])), ("valley", keys_of(parent.teller))):
         give_keys(Config(tmp_path / place), keys)
-    with running(tmp_path / "mill") as mill, running(tmp_path / "valley") as valley:
+    with run_in_thread(tmp_path / "mill") as mill, run_in_thread(tmp_path / "valley") as valley:
         for home, worlds in ((mill.home, (child, parent)), (valley.home, (parent,))):
             for world in worlds:
                 # All in one request: the valley's teller would act after each single operation.
-                founding, *others = everything(world)
+                founding, *others = all_envelopes(world)
                 assert home.client().send("/v1/operations", founding, Outcome).state == "accepted"
                 path = f"/v1/councils/{format_operation_id(world.council.id)}/operations"
                 assert home.client().send(path, encode(others), BundleTaken).accepted == len(others)
         stick, above = str(tmp_path / "stick"), ("-c", format_operation_id(parent.council.id))
         assert mill.home.moot("bundle", "write", stick, *above).code == 0
         assert valley.home.moot("bundle", "read", stick).code == 0
-        until(valley.home, lambda: valley.home.moot("seat", "list", *above, "--json").json["seats"][0]["speaks"])
+        wait_until(valley.home, lambda: valley.home.moot("seat", "list", *above, "--json").json["seats"][0]["speaks"])

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.cli.test_ballots import WAIT, Hall, council
+from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
 
 # These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("committees")
@@ -16,7 +16,7 @@ REMIT = "Repairs of the lane up to 500 a month."
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
     """The council Mill with the committee 'Roads' of Ana and Ben."""
-    with council(tmp_path_factory.mktemp("hall")) as hall:
+    with found_mill(tmp_path_factory.mktemp("hall")) as hall:
         done = hall.sign("ana", "committee", "form", "Roads", "ana", "ben", "--remit", REMIT, "--reason", "Holes.")
         assert (
             "You agree to this: form the committee 'Roads' with ana and ben, to decide on: Repairs of the lane"

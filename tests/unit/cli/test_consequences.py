@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from .test_ballots import Hall, council
+from .test_ballots import Hall, found_mill
 from .test_motions import WAIT
 
 MILL = ("-c", "Mill")
@@ -12,7 +12,7 @@ MILL = ("-c", "Mill")
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with council(tmp_path_factory.mktemp("hall")) as hall:
+    with found_mill(tmp_path_factory.mktemp("hall")) as hall:
         yield hall
 
 

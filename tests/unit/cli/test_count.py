@@ -22,7 +22,7 @@ BUDGET = (
 )
 
 
-class Done(NamedTuple):
+class CommandResult(NamedTuple):
     code: int
     out: str
     err: str
@@ -40,12 +40,12 @@ class Moot:
     def __init__(self, capsys: pytest.CaptureFixture[str]) -> None:
         self._capsys = capsys
 
-    def __call__(self, *args: str) -> Done:
+    def __call__(self, *args: str) -> CommandResult:
         with pytest.raises(SystemExit) as end:
             cli.main(["count", *args])
         shown = self._capsys.readouterr()
         assert end.value.code is None or isinstance(end.value.code, int)
-        return Done(end.value.code or 0, shown.out, shown.err)
+        return CommandResult(end.value.code or 0, shown.out, shown.err)
 
     def json(self, *args: str) -> dict[str, object]:
         done = self(*args, "--json")

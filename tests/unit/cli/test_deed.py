@@ -2,15 +2,15 @@
 
 from pathlib import Path
 
-from tests.homes import PASSPHRASE, PATIENCE, running
-from tests.unit.cli.test_overview import founded, told
+from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.unit.cli.test_overview import found_council, run_overview
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
 def test_decisions_are_assigned_to_members(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
-        home = founded(node)
+    with run_in_thread(tmp_path / "home") as node:
+        home = found_council(node)
         home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
         home.sign("--as", "ana", "admit", "ben", *WAIT)
         home.sign("--as", "ana", "propose", "Bins", "--text", "By the gate.")
@@ -18,14 +18,14 @@ def test_decisions_are_assigned_to_members(tmp_path: Path) -> None:
         assert (early.code, "'Bins' has not been decided" in early.err) == (1, True)
         home.sign("--as", "ana", "assent", "Bins")
         home.sign("--as", "ben", "assent", "Bins", *WAIT)
-        assert "Nothing is still to be done." in told(home, "deed")
+        assert "Nothing is still to be done." in run_overview(home, "deed")
         home.sign("--as", "ana", "deed", "Bins", "--to-do")
-        assert "  No one has taken this on yet.\n" in told(home, "deed")
+        assert "  No one has taken this on yet.\n" in run_overview(home, "deed")
 
         done = home.sign("--as", "ben", "deed", "Bins", "--mine", "--by", "2099-03-01")
         assert done.out == "'Bins': ben will do this by 1 March 2099.\n"
-        assert "  ben will do this by 1 March 2099.\n" in told(home, "show", "Bins")
-        assert "ben will do this by 1 March 2099." in told(home, "minutes", "Bins")
+        assert "  ben will do this by 1 March 2099.\n" in run_overview(home, "show", "Bins")
+        assert "ben will do this by 1 March 2099." in run_overview(home, "minutes", "Bins")
         assert [one["title"] for one in home.moot("deed", "--json").json["decided"]] == ["Bins"]
         kept = home.sign("--as", "ben", "deed", "Bins", "--again", "2099-06-01", "--stands", "stuck")
         assert (
@@ -33,11 +33,11 @@ def test_decisions_are_assigned_to_members(tmp_path: Path) -> None:
             == "'Bins': ben will do this by 1 March 2099. It is stuck. We will look at this again on 1 June 2099.\n"
         )
         home.sign("--as", "ben", "deed", "Bins", "--by", "none", "--again", "none", "--stands", "done")
-        assert "Done by ben." in told(home, "show", "Bins")
-        assert "Bins" not in told(home, "deed")
+        assert "Done by ben." in run_overview(home, "show", "Bins")
+        assert "Bins" not in run_overview(home, "deed")
         home.sign("--as", "ana", "propose", "Quiet", "--text", "From 10 pm.", "--rule", "--move")
         home.sign("--as", "ben", "assent", "Quiet", *WAIT)
-        assert "Quiet" not in told(home, "deed")
+        assert "Quiet" not in run_overview(home, "deed")
         assert [one["title"] for one in home.moot("minutes", "--rules", "--json").json["decisions"]] == ["Quiet"]
 
         for wrong in (("deed", "Bins"), ("deed", "--mine"), ("deed", "Bins", "--rule", "--mine")):

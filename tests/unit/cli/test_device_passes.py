@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from node.home.keystore import Keystore
-from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, Running, alike, going_on, running
+from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, RunningNode, clone_home, run_in_thread, wait_until_in_sync
 
 # These tests start from copies of one council, which is founded once, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("new computer")
@@ -23,7 +23,7 @@ OLDER = ("--rules", "folkmoot/1")
 @pytest.fixture(scope="module")
 def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
     """Ana's data folder. Ben joined her council with the same computer; his own is gone."""
-    with running(tmp_path_factory.mktemp("begun") / "ana") as node:
+    with run_in_thread(tmp_path_factory.mktemp("begun") / "ana") as node:
         for name in ("ana", "ben"):
             node.home.person(name)
         node.home.sign("--as", "ana", "council", "found", "--name", "Mill", "--min", "2", "--reason", "few", *OLDER)
@@ -34,21 +34,21 @@ def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
 
 
 @pytest.fixture
-def mill(begun: Home, tmp_path: Path) -> Iterator[Running]:
+def mill(begun: Home, tmp_path: Path) -> Iterator[RunningNode]:
     """A running node on a fresh copy of Ana's data folder."""
-    with running(going_on(begun, tmp_path / "ana")) as node:
+    with run_in_thread(clone_home(begun, tmp_path / "ana")) as node:
         yield node
 
 
-def get_bens_membership(mill: Running) -> str:
+def get_bens_membership(mill: RunningNode) -> str:
     """Return the id of Ben's membership, which any member can look up."""
     membership_id = mill.home.moot("--as", "ana", "device", "list", "ben", "--json").json["membership"]
     assert isinstance(membership_id, str)
     return membership_id
 
 
-def test_member_with_a_new_key_joins_from_a_new_computer(mill: Running, tmp_path: Path) -> None:
-    with running(tmp_path / "new") as new:
+def test_member_with_a_new_key_joins_from_a_new_computer(mill: RunningNode, tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "new") as new:
         new.home.person("ben")
         offer = new.home.sign("device", "offer", get_bens_membership(mill), "--json").json["offer"]
         early = mill.home.moot("--as", "ana", "device", "pass", offer)
@@ -66,9 +66,9 @@ def test_member_with_a_new_key_joins_from_a_new_computer(mill: Running, tmp_path
 
 
 @pytest.mark.long
-def test_another_member_can_enrol_a_new_computer_with_the_old_key(mill: Running, tmp_path: Path) -> None:
+def test_another_member_can_enrol_a_new_computer_with_the_old_key(mill: RunningNode, tmp_path: Path) -> None:
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
-    with running(tmp_path / "new") as new:
+    with run_in_thread(tmp_path / "new") as new:
         Keystore(new.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
         offer = new.home.sign("device", "offer", get_bens_membership(mill)).out
         done = mill.home.sign("--as", "ana", "device", "enrol", offer, *WAIT)
@@ -81,10 +81,10 @@ def test_another_member_can_enrol_a_new_computer_with_the_old_key(mill: Running,
         check_new_computer_syncs(new.home, mill.home)
 
 
-def test_revoking_a_stolen_device_explains_how_to_revoke_its_node(mill: Running, tmp_path: Path) -> None:
+def test_revoking_a_stolen_device_explains_how_to_revoke_its_node(mill: RunningNode, tmp_path: Path) -> None:
     ben = ("--as", "ben")
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
-    with running(tmp_path / "laptop") as laptop:
+    with run_in_thread(tmp_path / "laptop") as laptop:
         Keystore(laptop.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
         offer = laptop.home.sign("device", "offer", get_bens_membership(mill)).out
         enrolled = mill.home.sign(*ben, "device", "enrol", offer, *WAIT, "--json").json
@@ -95,11 +95,11 @@ def test_revoking_a_stolen_device_explains_how_to_revoke_its_node(mill: Running,
 
 
 @pytest.mark.long
-def test_a_member_who_lost_all_computers_returns_with_another_members_help(mill: Running, tmp_path: Path) -> None:
+def test_a_member_who_lost_all_computers_returns_with_another_members_help(mill: RunningNode, tmp_path: Path) -> None:
     seed = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode()).person_seed
     offers = []
     for number in range(5):
-        with running(tmp_path / str(number)) as one:
+        with run_in_thread(tmp_path / str(number)) as one:
             Keystore(one.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), seed)
             offers.append(one.home.sign("device", "offer", get_bens_membership(mill)).out)
     *lost, new = offers
@@ -112,11 +112,11 @@ def test_a_member_who_lost_all_computers_returns_with_another_members_help(mill:
 
 
 @pytest.mark.long
-def test_unlisted_node_reports_why_it_is_waiting(mill: Running, tmp_path: Path) -> None:
+def test_unlisted_node_reports_why_it_is_waiting(mill: RunningNode, tmp_path: Path) -> None:
     council = mill.home.moot("council", "list", "--json").json["councils"][0]["council"]
     address = mill.home.moot("node", "status").out.partition("Others reach it at ")[2].split()[0]
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
-    with running(tmp_path / "new") as new:
+    with run_in_thread(tmp_path / "new") as new:
         Keystore(new.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
         assert new.home.moot("node", "follow", council, "--from", address).code == 0
 
@@ -149,4 +149,4 @@ def check_new_computer_syncs(new: Home, old: Home) -> None:
     """Check that a proposal from Ben's new computer reaches the old one, and that both have the same data."""
     proposal = new.sign("propose", "A bench", "--text", "Of larch.", "--json").json["proposal"]
     old.moot("show", proposal, "--wait", "here", "--seconds", PATIENCE)
-    alike(new, old)  # waits, since the new node's enrolment may still be syncing
+    wait_until_in_sync(new, old)  # waits, since the new node's enrolment may still be syncing

@@ -19,18 +19,18 @@ from protocol.ids import format_operation_id
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers
-from tests.federations import carry_up, commune, parent_of, roll_bytes, seat
-from tests.homes import PATIENCE, Home, Running, running
+from tests.federations import deliver_epochs, found_parent, found_test_commune, roll_bytes, seat_council
+from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
 from tests.network.councils import keys_of
-from tests.small_councils import Person, Teller, World, carry, small_charter, wire
+from tests.small_councils import Person, Teller, World, build_epoch_operation, small_charter, wire
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
 @pytest.fixture
-def here(tmp_path: Path) -> Iterator[Running]:
+def here(tmp_path: Path) -> Iterator[RunningNode]:
     """A running node with the keys of Ana and Ben; Ana has founded the council Mill."""
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         for name in ("ana", "ben"):
             node.home.person(name)
         small = ("--min", "1", "--reason", "few", "--notice", "0", "--discussion", "0", "--grace", "1s")
@@ -50,7 +50,7 @@ def follow_advice(home: Home, who: str, advice: str, *more: str) -> None:
     home.sign("--as", who, *words, *more)
 
 
-def test_the_doctor_lists_applicants_and_open_motions(here: Running) -> None:
+def test_the_doctor_lists_applicants_and_open_motions(here: RunningNode) -> None:
     home = here.home
     assert list_findings(home, "requests") == []
     home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
@@ -74,7 +74,7 @@ def test_the_doctor_lists_applicants_and_open_motions(here: Running) -> None:
     assert advice.endswith(" --stands done | going | stuck")
 
 
-def test_the_doctor_lists_members_who_can_vote(here: Running) -> None:
+def test_the_doctor_lists_members_who_can_vote(here: RunningNode) -> None:
     home = here.home
     home.sign("--as", "ana", "ballot", "open", "Bell", "--in", "1h", *WAIT)
     ((message, advice),) = list_findings(home, "ballots")
@@ -82,7 +82,7 @@ def test_the_doctor_lists_members_who_can_vote(here: Running) -> None:
     assert advice.startswith("moot ballot cast ")
 
 
-def test_a_few_applicants_are_named_and_the_others_counted(here: Running) -> None:
+def test_a_few_applicants_are_named_and_the_others_counted(here: RunningNode) -> None:
     home = here.home
     ticket = home.sign("--as", "ana", "invite", "--uses", "5", "--json").json["ticket"]
     for name in ("cleo", "dan", "eva", "finn"):
@@ -91,10 +91,10 @@ def test_a_few_applicants_are_named_and_the_others_counted(here: Running) -> Non
     assert list_findings(home, "requests")[3:] == [("1 more is waiting.", "moot admit")]
 
 
-def run_teller_node(folder: Path, world: World) -> AbstractContextManager[Running]:
+def run_teller_node(folder: Path, world: World) -> AbstractContextManager[RunningNode]:
     """Run a node that is the council's teller, on a computer where no member has a key."""
     give_keys(Config(folder / "hall"), keys_of(world.teller))
-    return running(folder / "hall")
+    return run_in_thread(folder / "hall")
 
 
 def submit_each(home: Home, *envelopes: Envelope) -> list[str]:
@@ -190,14 +190,16 @@ def test_the_doctor_names_applicants_in_a_hall(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_the_doctor_asks_to_verify_a_communes_replacement_of_tellers(tmp_path: Path) -> None:
-    parent, (child, people) = parent_of(), commune("mill")
-    seat_id = seat(parent, child, people)
+    parent, (child, people) = found_parent(), found_test_commune("mill")
+    seat_id = seat_council(parent, child, people)
     before = roll_bytes(child.council)
     record = child.council.compose_replacement(new_tellers(child.council, Teller("hall")))
     assert not isinstance(record, Refusal)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
-    assert isinstance(child.insert(carry(child.council, record, signed, people[0].device_seed())), InsertedOperation)
-    carry_up(parent, people[2].node_seed, seat_id, [(record.data, pack_signatures(0, sorted(signed)), before)])
+    assert isinstance(
+        child.insert(build_epoch_operation(child.council, record, signed, people[0].device_seed())), InsertedOperation
+    )
+    deliver_epochs(parent, people[2].node_seed, seat_id, [(record.data, pack_signatures(0, sorted(signed)), before)])
     with run_teller_node(tmp_path, parent) as hall:
         submit_all(hall.home, parent)
         ((message, advice),) = list_findings(hall.home, "requests")
@@ -206,7 +208,7 @@ def test_the_doctor_asks_to_verify_a_communes_replacement_of_tellers(tmp_path: P
         )
         assert "moot seat believe bafyrei" in advice
     give_keys(Config(tmp_path / "mill"), keys_of(people[2]))
-    with running(tmp_path / "mill") as mill:
+    with run_in_thread(tmp_path / "mill") as mill:
         for world in (child, parent):
             submit_all(mill.home, world)
         ((message, advice),) = list_findings(mill.home, "seats")

@@ -6,7 +6,16 @@ from typing import Any
 
 import pytest
 
-from tests.two_computers import RUNS, SECONDS, SPANS, WAIT, Valley, sits, until, valley_of
+from tests.two_computers import (
+    RUNS,
+    SECONDS,
+    SPANS,
+    WAIT,
+    TwoComputers,
+    join_federation,
+    start_two_computers,
+    wait_until,
+)
 
 pytestmark = pytest.mark.xdist_group("endorsement")
 
@@ -16,42 +25,44 @@ ALONE = ("--threshold", "adoption=at_least:1/4", "--threshold", "admission=at_le
 
 
 @pytest.fixture(scope="module")
-def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Valley]:
+def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoComputers]:
     folder = tmp_path_factory.mktemp("endorsement")
-    with valley_of(folder, *CHARTER, *ALONE) as valley:
+    with start_two_computers(folder, *CHARTER, *ALONE) as valley:
         valley.sign("vera", "council", "found", "--name", "Barn", "--min", "1", "--reason", "few", *SPANS)
-        sits(valley, "barn", "valley", folder, "vera")
+        join_federation(valley, "barn", "valley", folder, "vera")
         yield valley
 
 
-def adopt(valley: Valley, title: str, council: str = "valley") -> str:
+def adopt(valley: TwoComputers, title: str, council: str = "valley") -> str:
     """Let Vera's federation adopt a text, and return the output of the command. council: the federation's name."""
     valley.sign("vera", "propose", title, "--text", f"{title}, for 300.", "-c", council)
     return valley.sign("vera", "assent", title, "-c", council, *WAIT).out
 
 
-def ask_for_endorsement(valley: Valley, title: str, span: str) -> str:
+def ask_for_endorsement(valley: TwoComputers, title: str, span: str) -> str:
     """Ask the member councils to endorse a text, wait until Mill has the question, and return the command's output.
 
     span: how long the councils have to answer.
     """
     output = valley.sign("vera", "endorse", "ask", title, "--in", span, *WAIT).out
-    until(valley.mill, lambda: any(title in one["endorsement"]["title"] for one in list_endorsements(valley)["asked"]))
+    wait_until(
+        valley.mill, lambda: any(title in one["endorsement"]["title"] for one in list_endorsements(valley)["asked"])
+    )
     return output
 
 
-def list_endorsements(valley: Valley) -> Any:
+def list_endorsements(valley: TwoComputers) -> Any:
     return valley.mill.moot("endorse", "-c", "mill", "--json").json
 
 
-def wait_for_result(valley: Valley, council: str = "valley") -> None:
+def wait_for_result(valley: TwoComputers, council: str = "valley") -> None:
     """Wait until the only open ballot of this council has a final result."""
     (running,) = valley.above.moot("ballot", "list", "-c", council, "--json").json["ballots"]
     valley.look("ballot", "show", running["ballot"], "-c", council, "--wait", "final", *SECONDS, at=valley.above)
 
 
 @pytest.mark.long
-def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(valley: Valley) -> None:
+def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(valley: TwoComputers) -> None:
     assert valley.look("endorse") == "Nothing is waiting for endorsement.\n"
     charter = valley.look("council", "charter", "-c", "valley")
     assert "Decisions come into force once more than 1/2 of the member councils agree" in charter
@@ -98,11 +109,11 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
 
 
 @pytest.mark.long
-def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: Valley, tmp_path: Path) -> None:
+def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: TwoComputers, tmp_path: Path) -> None:
     valley.sign("vera", "mandate", "give", "me", "--for", "30d", "-c", "barn", *WAIT)
-    until(valley.above, lambda: has_delegate(valley, "Barn"))
+    wait_until(valley.above, lambda: has_delegate(valley, "Barn"))
     adopt_by_ballot(valley, "A quay")
-    sits(valley, "valley", "region", tmp_path, "vera", "vera@barn")
+    join_federation(valley, "valley", "region", tmp_path, "vera", "vera@barn")
     adopt(valley, "A railway", "region")
     valley.sign("vera", "endorse", "ask", "A railway", "--in", "90s", *WAIT)
     listed = valley.look("endorse", "-c", "valley", at=valley.above)
@@ -115,19 +126,19 @@ def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: Valley, 
     assert "It is asking its own member councils: 0 of 2 agree." in valley.no(
         "vera", "endorse", "A rail", "yes", "-c", "valley"
     )
-    until(valley.mill, lambda: bool(list_endorsements(valley)["asked"]))
+    wait_until(valley.mill, lambda: bool(list_endorsements(valley)["asked"]))
     assert "    A railway, for 300.\n" in valley.look("endorse", "A railway", "-c", "mill")
     for who in ("ana", "cleo"):
         valley.sign(who, "endorse", "A railway", "yes", *(WAIT if who == "cleo" else ()))
     valley.sign("vera", "endorse", "A railway", "no", "--why", "It is loud.", "-c", "barn", *WAIT)
     tree = "is asking its own member councils: 1 of 2 agree\n   ├─ Barn, 1 person: disagrees: It is loud.\n   └─ Mill"
-    until(valley.above, lambda: tree in valley.look("endorse", "A railway", "-c", "region", at=valley.above))
+    wait_until(valley.above, lambda: tree in valley.look("endorse", "A railway", "-c", "region", at=valley.above))
     wait_for_result(valley, "region")
     shown = valley.look("endorse", "A railway", "-c", "region", at=valley.above)
     assert "  It went back to the council: The valley disagreed (It is loud.).\n" in shown
 
 
-def adopt_by_ballot(valley: Valley, title: str) -> None:
+def adopt_by_ballot(valley: TwoComputers, title: str) -> None:
     """Let Vera's federation adopt a text in a ballot, and check that the ballot's output says what happens next."""
     valley.sign("vera", "propose", title, "--text", "Long.", "-c", "valley")
     asked = ("--proposal", title, "--adopt", "--in", "60s", "-c", "valley", *WAIT)
@@ -142,14 +153,14 @@ def adopt_by_ballot(valley: Valley, title: str) -> None:
     assert f": '{title}'. It waits for the member councils" in " ".join(minutes.split())
 
 
-def has_delegate(valley: Valley, name: str) -> bool:
+def has_delegate(valley: TwoComputers, name: str) -> bool:
     """Return whether the member council called `name` has a delegate who can vote in Vera's federation."""
     seats = valley.above.moot("seat", "list", "-c", "valley", "--json").json["seats"]
     return any(one["name"] == name and one["speaks"] for one in seats)
 
 
 @pytest.mark.long
-def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: Valley) -> None:
+def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: TwoComputers) -> None:
     assert "Mill has not handed up any matters, and none have been handed up to it.\n" in valley.look(
         "matter", "list", "-c", "mill"
     )
@@ -157,7 +168,7 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: Valley) -> N
     # The name of a matter is not case-sensitive.
     assert "Decided: " in valley.sign("cleo", "matter", "hand-up", "roads", *WAIT).out
     assert "The valley already decides on 'Roads'" in valley.no("ben", "matter", "hand-up", "ROADS")
-    until(valley.above, lambda: bool(valley.above.moot("matter", "list", "-c", "valley", "--json").json["here"]))
+    wait_until(valley.above, lambda: bool(valley.above.moot("matter", "list", "-c", "valley", "--json").json["here"]))
     certified = valley.sign("vera", "matter", "certify", "roads", "-c", "barn", *WAIT).out
     assert "not in The valley" in certified
     assert "has not handed up 'Roads'" in valley.no("vera", "matter", "take-back", "Roads", "-c", "barn")
@@ -193,10 +204,10 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: Valley) -> N
     assert "The valley: version 2 of 'A bridge' waits for the member councils" in reminded
     for who in ("ana", "cleo"):
         valley.sign(who, "matter", "take-back", "roads", *(WAIT if who == "cleo" else ()))
-    until(valley.above, lambda: not valley.above.moot("matter", "list", "-c", "valley", "--json").json["here"])
+    wait_until(valley.above, lambda: not valley.above.moot("matter", "list", "-c", "valley", "--json").json["here"])
 
 
-def test_endorsing_an_unknown_text_is_refused(valley: Valley) -> None:
+def test_endorsing_an_unknown_text_is_refused(valley: TwoComputers) -> None:
     assert "Nothing called 'A mast' is waiting for endorsement" in valley.no("vera", "endorse", "ask", "A mast")
     assert "No common council is asking yours about 'A mast' now" in valley.no("ana", "endorse", "A mast", "YES")
     assert "Nothing found for" in valley.mill.moot("endorse", "A mast").err
@@ -204,7 +215,7 @@ def test_endorsing_an_unknown_text_is_refused(valley: Valley) -> None:
     assert valley.moot("ana", "endorse", "answer", "A mast", "perhaps").code == 2
 
 
-def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley: Valley) -> None:
+def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley: TwoComputers) -> None:
     for price in (300, 900):
         made = valley.sign("vera", "propose", "A pier", "--text", f"For {price}.", "-c", "valley", "--json").json
         valley.sign("vera", "assent", made["proposal"], "-c", "valley", *WAIT)
@@ -214,7 +225,7 @@ def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley
     assert "A pier" in valley.look("endorse", id, "-c", "valley", at=valley.above)
 
 
-def test_the_charter_determines_whether_texts_need_endorsement(valley: Valley) -> None:
+def test_the_charter_determines_whether_texts_need_endorsement(valley: TwoComputers) -> None:
     change = ("motion", "charter", "-c", "barn", *WAIT)
     moved = valley.sign("vera", *change, "--endorsement", "at_least:2/3").out
     assert "our rules were changed: decisions come into force once at least 2/3 of the member councils agree" in moved
@@ -228,14 +239,16 @@ def test_the_charter_determines_whether_texts_need_endorsement(valley: Valley) -
     assert "endorse" not in valley.look("council", "charter", "-c", "barn", at=valley.above)
 
 
-def test_options_without_effect_are_reported_if_the_teller_has_already_asked(valley: Valley, tmp_path: Path) -> None:
+def test_options_without_effect_are_reported_if_the_teller_has_already_asked(
+    valley: TwoComputers, tmp_path: Path
+) -> None:
     rules = ("--endorsement", "more_than:1/2", "--endorsement-notice", "14d", *ALONE, *SPANS)
     valley.sign("vera", "council", "found", "--template", "federation", "--name", "Hills", "--min", "1", *rules)
     valley.sign("vera", "council", "found", "--name", "Farm", "--min", "1", "--reason", "few", *SPANS)
-    sits(valley, "farm", "hills", tmp_path, "vera")
+    join_federation(valley, "farm", "hills", tmp_path, "vera")
     adopt(valley, "A well", "hills")
     listed = ("ballot", "list", "-c", "hills", "--json")
-    until(valley.above, lambda: bool(valley.above.moot(*listed).json["ballots"]))
+    wait_until(valley.above, lambda: bool(valley.above.moot(*listed).json["ballots"]))
     asking = ("endorse", "ask", "A well", "-c", "hills", *WAIT)
     plain = valley.sign("vera", *asking, "--json")
     assert plain.err == ""

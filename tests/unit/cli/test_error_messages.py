@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from node.home.keystore import Keystore
-from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Done, Home, running, two_members
+from tests.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 FOUND = ("council", "found", "--name", "Mill", "--template", "working-group")
@@ -19,7 +19,7 @@ FOUND = ("council", "found", "--name", "Mill", "--template", "working-group")
 @pytest.fixture
 def home(tmp_path: Path) -> Iterator[Home]:
     """The data folder of Ana, who is in no council, with a running node."""
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         node.home.person("ana")
         yield node.home
 
@@ -181,7 +181,7 @@ def test_a_motion_in_effect_still_says_what_it_changed(mill: Home) -> None:
 
 def test_following_an_unknown_council_needs_an_address(mill: Home, tmp_path: Path) -> None:
     council = mill.moot("council", "show", "--json").json["council"]
-    with running(tmp_path / "other") as other:
+    with run_in_thread(tmp_path / "other") as other:
         assert get_refusal(other.home.moot("node", "follow", council)).startswith("Add the address of a node")
     assert mill.moot("node", "follow", council).out == "This node already has the council.\n"
     # A member's node has a new address, which she gives to someone who already has the council.
@@ -193,7 +193,7 @@ def test_following_an_unknown_council_needs_an_address(mill: Home, tmp_path: Pat
     assert nothing.endswith("there is nothing to stop.")
 
 
-def get_refusal(done: Done) -> str:
+def get_refusal(done: CommandResult) -> str:
     assert (done.code, done.out) == (1, "")
     return done.err.removeprefix("moot: ").removesuffix("\n")
 
@@ -203,7 +203,7 @@ def test_a_restored_teller_reports_it_and_can_be_allowed_to_sign(tmp_path: Path)
         pass
     (tmp_path / "ana").rename(tmp_path / "broken")
     shutil.copytree(tmp_path / "broken", tmp_path / "ana")
-    with running(tmp_path / "ana") as node:
+    with run_in_thread(tmp_path / "ana") as node:
         assert (
             "Warning: this node's database was restored from a copy, or moved" in node.home.moot("council", "show").out
         )

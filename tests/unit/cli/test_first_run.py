@@ -12,8 +12,8 @@ import pytest
 
 from node.api.token_auth import ensure_token
 from node.client import stop
-from tests.homes import PASSPHRASE, PATIENCE, Done, Home, running
-from tests.warm_moot import Warm
+from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
+from tests.warm_moot import PreloadedMoot
 
 FOUND = ("council", "found", "--name", "Mill")
 OPTIONS = ("--option", "Larch", "--option", "Oak", "--option", "None")
@@ -22,11 +22,11 @@ OPTIONS = ("--option", "Larch", "--option", "Oak", "--option", "None")
 @pytest.fixture
 def home(tmp_path: Path) -> Iterator[Home]:
     """A data folder without any person's key, with a running node."""
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         yield node.home
 
 
-def run_as_group(home: Home, *words: str, people: int = 3) -> Done:
+def run_as_group(home: Home, *words: str, people: int = 3) -> CommandResult:
     """Run a `moot` command that asks several people for a passphrase. people: how many."""
     return home.moot(*words, passphrase="\n".join([PASSPHRASE] * people))
 
@@ -88,7 +88,7 @@ def test_the_founder_admits_all_applicants_in_one_epoch(home: Home) -> None:
 
 
 def test_founding_starts_the_node_if_it_is_not_running(
-    tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "executable", warm_moot.python)
     home = Home(tmp_path / "alone")

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from tests.clocks import Clock
-from tests.homes import PATIENCE, Home, let_in, running
+from tests.homes import PATIENCE, Home, admit_all, run_in_thread
 
 NAMES = ("ana", "ben", "cleo", "dan")
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -25,7 +25,7 @@ def read_json(home: Home, *args: str) -> Any:
 @pytest.fixture
 def homes(tmp_path: Path, clock: Clock) -> Iterator[dict[str, Home]]:
     with contextlib.ExitStack() as stack:
-        homes = {name: stack.enter_context(running(tmp_path / name, clock)).home for name in NAMES}
+        homes = {name: stack.enter_context(run_in_thread(tmp_path / name, clock)).home for name in NAMES}
         for name, home in homes.items():
             home.person(name)
         yield homes
@@ -43,7 +43,7 @@ def test_four_nodes_are_tellers_and_count_a_ballot(homes: dict[str, Home], clock
     ana.sign("council", "found", "--name", "Mill", *size, *spans, "--nonce", nonce, *tellers)
     assert read_json(ana, "council", "show")["profile"] == "4"
     ticket = ana.sign("invite", "--uses", "3", "--json").json["ticket"]
-    let_in(homes, ticket)
+    admit_all(homes, ticket)
 
     options = [word for name in ("Oil", "Wood", "Nothing") for word in ("--option", name)]
     question = ("Which stove?", "--rule", "schulze-winning", *options, "--setting", "status_quo=Nothing")

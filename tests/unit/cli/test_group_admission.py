@@ -14,7 +14,7 @@ from node.api.schemas import CouncilLine, JoinAnswer
 from node.cli.actions.joining import choose_distinct_name
 from node.cli.commands.join import _wait
 from node.errors import Refused
-from tests.homes import PASSPHRASE, PATIENCE, Home, going_on, running
+from tests.homes import PASSPHRASE, PATIENCE, Home, clone_home, run_in_thread
 
 # All tests begin with the same people, who join only once, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("admitting")
@@ -25,7 +25,7 @@ WAIT = ("--wait", "--seconds", PATIENCE)
 @pytest.fixture(scope="module")
 def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
     """A data folder in which Ana has founded a council, and Ben, Cleo and Dora have asked to join."""
-    with running(tmp_path_factory.mktemp("begun") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("begun") / "home") as node:
         for name in ("ana", "ben", "cleo", "dora"):
             node.home.person(name)
         node.home.sign("--as", "ana", "council", "found", "--name", "Mill", "--min", "2", "--reason", "few")
@@ -38,7 +38,7 @@ def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
 @pytest.fixture
 def hall(begun: Home, tmp_path: Path) -> Iterator[Home]:
     """A fresh copy of the data folder `begun`, with a running node."""
-    with running(going_on(begun, tmp_path / "home")) as node:
+    with run_in_thread(clone_home(begun, tmp_path / "home")) as node:
         yield node.home
 
 
@@ -137,7 +137,7 @@ def test_the_subject_of_a_motion_is_informed_and_not_asked_to_assent(hall: Home)
 
 def test_a_request_to_join_can_be_withdrawn(hall: Home, tmp_path: Path) -> None:
     ticket = hall.sign("--as", "ana", "invite", "--json").json["ticket"]
-    with running(tmp_path / "away") as away:
+    with run_in_thread(tmp_path / "away") as away:
         away.home.person("eve")
         away.home.sign("join", ticket)
         asked = away.home.moot("council", "list").out.split()[1].rstrip(":")

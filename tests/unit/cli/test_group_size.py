@@ -9,13 +9,13 @@ import pytest
 
 from node.cli.actions.founding import build_charter
 from node.cli.actions.group_size import ask_group_size, compute_minimum_size, set_size_defaults
-from tests.homes import Home, running
+from tests.homes import Home, run_in_thread
 from tests.small_councils import Person, World
 
 
 @pytest.fixture(scope="module")
 def home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
-    with running(tmp_path_factory.mktemp("six") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("six") / "home") as node:
         node.home.person("ana")
         yield node.home
 

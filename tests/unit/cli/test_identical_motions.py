@@ -7,7 +7,7 @@ import pytest
 from node.api.queries import assent_operations
 from node.api.schemas import ProposalAnswer
 from node.cli.actions import motions
-from tests.homes import PATIENCE, running
+from tests.homes import PATIENCE, run_in_thread
 from tests.unit.cli.test_motions import Hall
 
 # These tests share one node, so they stay on one worker.
@@ -20,7 +20,7 @@ QUICK = ("--notice", "0", "--discussion", "0", "--grace", "1s")
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
     """A council of Ana, Ben and Cleo in which two of them are enough to decide. Its node is the teller."""
-    with running(tmp_path_factory.mktemp("hall") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("hall") / "home") as node:
         hall = Hall(node.home)
         few = ("--min", "1", "--reason", "few", "--threshold", "admission=at_least:1/50", *QUICK)
         hall.sign("ana", "council", "found", "--name", "Mill", *few)

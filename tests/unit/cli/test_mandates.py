@@ -12,18 +12,18 @@ from node.api.schemas import CouncilLine
 from node.cli.actions.charter import parse_mandate_duration
 from node.cli.terminal.formatting import format_deadline
 from tests.homes import Home
-from tests.two_computers import MILL, SECONDS, WAIT, Valley, sits, until, valley_of
+from tests.two_computers import MILL, SECONDS, WAIT, TwoComputers, join_federation, start_two_computers, wait_until
 
 pytestmark = pytest.mark.xdist_group("mandates")
 
 
 @pytest.fixture(scope="module")
-def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Valley]:
-    with valley_of(tmp_path_factory.mktemp("valley")) as valley:
+def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoComputers]:
+    with start_two_computers(tmp_path_factory.mktemp("valley")) as valley:
         yield valley
 
 
-def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: Valley) -> None:
+def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: TwoComputers) -> None:
     assert valley.look("mandate", "show").startswith("No one represents Mill in The valley.\n")
     assert "None of your councils belongs to a common council." in valley.look("mandate", "show", at=valley.above)
     assert "You can only read The valley" in valley.no("ben", "propose", "A bus", "--text", "Red.", "-c", "valley")
@@ -33,7 +33,7 @@ def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: Valley) -> No
     assert shown.endswith("  If needed, the next to take over: cleo.\n")
     valley.sign("ben", "propose", "A bus", "--text", "Red.", "-c", "valley")
     valley.sign("ben", "comment", "A bus", "--text", "Soon.", "-c", "valley")
-    until(valley.above, lambda: "Soon." in valley.above.moot("show", "A bus", "-c", "valley").out)
+    wait_until(valley.above, lambda: "Soon." in valley.above.moot("show", "A bus", "-c", "valley").out)
     assert "Mill" in valley.look("show", "A bus", "-c", "valley", at=valley.above)
     assert "takes over if the delegate is recalled" in valley.no(
         "cleo", "comment", "A bus", "--text", "No.", "-c", "valley"
@@ -48,7 +48,7 @@ def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: Valley) -> No
 
 
 @pytest.mark.long
-def test_giving_an_already_proposed_mandate_assents_to_it(valley: Valley) -> None:
+def test_giving_an_already_proposed_mandate_assents_to_it(valley: TwoComputers) -> None:
     offer = valley.sign("cleo", "mandate", "stand", "--json").json["offer"]
     give = ("mandate", "give", offer, "--for", "40d")
     first = valley.sign("ana", *give, "--json").json
@@ -65,7 +65,7 @@ def test_giving_an_already_proposed_mandate_assents_to_it(valley: Valley) -> Non
 
 
 @pytest.mark.long
-def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(valley: Valley) -> None:
+def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(valley: TwoComputers) -> None:
     valley.mandate("ben")
     valley.asks("Buy the bus?")
     assert "not voted. On this computer, ben can vote." in valley.mill.moot("remind").out
@@ -73,7 +73,9 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     valley.sign("ben", "ballot", "cast", "Buy", "no", "-c", "valley")
     assert valley.stands("Buy the bus?") == ["ben was free to choose, and voted no"]
     valley.decide("mandate", "instruct", "Buy", "yes")
-    until(valley.mill, lambda: valley.stands("Buy the bus?")[0] == "instructed to vote yes, which counts as its vote")
+    wait_until(
+        valley.mill, lambda: valley.stands("Buy the bus?")[0] == "instructed to vote yes, which counts as its vote"
+    )
     shown = valley.mill.moot("--as", "ben", "ballot", "show", "Buy", "-c", "valley").out
     assert (
         "Mill has answered: Yes. That is your vote; you do not need to do anything. You voted: No. That has no effect."
@@ -97,7 +99,7 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     assert "The valley has ended, so it is too late" in valley.no("ana", "mandate", "instruct", "Buy", "no")
 
 
-def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley: Valley) -> None:
+def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley: TwoComputers) -> None:
     valley.mandate("ben", "cleo")
     valley.asks("Which colour?", "--option", "Red", "--option", "Green", "--rule", "approval")
     valley.sign("ben", "ballot", "cast", "Which", "Red", "-c", "valley")
@@ -106,7 +108,7 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
     assert "ben no longer represents Mill in The valley" in valley.no(
         "ben", "ballot", "cast", "Which", "Red", "-c", "valley"
     )
-    until(
+    wait_until(
         valley.mill,
         lambda: valley.stands("Which colour?") == ["cleo has not voted", "ben voted Red, which no longer counts"],
     )
@@ -124,13 +126,13 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
 
 
 @pytest.mark.long
-def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: Valley) -> None:
+def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: TwoComputers) -> None:
     """A council can let its delegate in the federation choose between some answers, or split its vote."""
     valley.mandate("cleo")
     valley.asks("A roof?", runs="3m")  # The Mill's own result has to arrive before this deadline.
     valley.sign("vera", "ballot", "cast", "A roof", "no", "-c", "valley")
     valley.decide("mandate", "instruct", "A roof", "--allow", "yes", "--allow", "abstain")
-    until(valley.mill, lambda: valley.stands("A roof?") == ["cleo can choose: yes or abstain", "has not voted"])
+    wait_until(valley.mill, lambda: valley.stands("A roof?") == ["cleo can choose: yes or abstain", "has not voted"])
     warned = valley.sign("cleo", "ballot", "cast", "A roof", "no", "-c", "valley").out
     assert "your council only allows you to choose from yes or abstain" in warned
     # The Mill can also decide in a ballot of its own, with the question of the valley's ballot.
@@ -148,7 +150,7 @@ def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: Valley) -> 
 
 
 @pytest.mark.long
-def test_a_mandate_ends_on_time_without_any_action(valley: Valley) -> None:
+def test_a_mandate_ends_on_time_without_any_action(valley: TwoComputers) -> None:
     assert "Decided" in valley.mandate("ben", "ana", **{"for": "60s"})
     ending = "ben's mandate to represent Mill in The valley end"
     for command in ("remind", "doctor"):
@@ -180,7 +182,7 @@ def test_a_mandate_ends_on_time_without_any_action(valley: Valley) -> None:
     assert f"{ending}ed on" in valley.no("ben", "comment", "A bus", "--text", "Late.", "-c", "valley")
 
 
-def test_a_delegate_can_be_chosen_while_the_parent_is_unreachable(valley: Valley) -> None:
+def test_a_delegate_can_be_chosen_while_the_parent_is_unreachable(valley: TwoComputers) -> None:
     away = valley.above.moot("node", "status", "--json").json["peer"]
     assert valley.mill.moot("node", "peers", "away", away).code == 0
     (peer,) = valley.mill.moot("node", "peers", "--json").json["peers"]
@@ -195,7 +197,7 @@ def test_a_delegate_can_be_chosen_while_the_parent_is_unreachable(valley: Valley
     valley.sign("ben", *speak)
 
 
-def test_invalid_candidates_and_instructions_are_refused(valley: Valley) -> None:
+def test_invalid_candidates_and_instructions_are_refused(valley: TwoComputers) -> None:
     assert "does not belong to a council called 'sea'" in valley.no("ana", "mandate", "stand", "--parent", "sea")
     assert "'dora' does not represent Mill" in valley.no("ana", "mandate", "recall", "dora")
     stranger = valley.no("vera", "mandate", "stand", "-c", "valley")
@@ -212,10 +214,10 @@ def test_invalid_candidates_and_instructions_are_refused(valley: Valley) -> None
 
 
 @pytest.mark.long
-def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: Valley, tmp_path: Path) -> None:
+def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: TwoComputers, tmp_path: Path) -> None:
     valley.mandate("ana")
-    sits(valley, "valley", "region", tmp_path, "vera", "ana")  # Ana represents the Mill in the valley.
-    until(valley.mill, lambda: len(valley.mill.client().get("/v1/councils", list[CouncilLine])) == 3)
+    join_federation(valley, "valley", "region", tmp_path, "vera", "ana")  # Ana represents the Mill in the valley.
+    wait_until(valley.mill, lambda: len(valley.mill.client().get("/v1/councils", list[CouncilLine])) == 3)
     # The valley makes Ana its own delegate in the region.
     offer = valley.sign("ana", "mandate", "stand", "-c", "valley", "--json").json["offer"]
     valley.sign("vera", "mandate", "give", offer, "--for", "60d", "-c", "valley", *WAIT)
@@ -224,30 +226,30 @@ def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: Valley, tm
         until: int | None = json.loads(valley.look("mandate", "show", "-c", council, "--json"))["mandates"][0]["until"]
         return until
 
-    until(valley.mill, lambda: get_mandate_end("valley") is not None)
+    wait_until(valley.mill, lambda: get_mandate_end("valley") is not None)
     # Her mandate in the region ends no later than her current mandate from the Mill.
     assert get_mandate_end("valley") == get_mandate_end("mill")
 
     def has_delegate(home: Home) -> bool:
         return bool(home.moot("seat", "list", "-c", "region", "--json").json["seats"][0]["speaks"])
 
-    until(valley.above, lambda: has_delegate(valley.above))
+    wait_until(valley.above, lambda: has_delegate(valley.above))
     valley.asks("A railway?", runs="1h", council="region")
     valley.sign("ana", "ballot", "cast", "A railway", "yes", "-c", "region")
-    until(valley.mill, lambda: any(one["ballot"]["title"] == "A railway?" for one in valley.checked()))
+    wait_until(valley.mill, lambda: any(one["ballot"]["title"] == "A railway?" for one in valley.checked()))
     shown = valley.look("mandate", "check", "-c", "mill")
     assert "The valley in The region:\n  A railway?, until " in shown
     assert "    ana was free to choose, and voted yes\n" in shown
     # When the Mill recalls her, her mandate in the region ends too.
     valley.decide("mandate", "recall", "ana", "-c", "mill")
-    until(valley.above, lambda: not has_delegate(valley.above))
-    until(valley.mill, lambda: not has_delegate(valley.mill))
+    wait_until(valley.above, lambda: not has_delegate(valley.above))
+    wait_until(valley.mill, lambda: not has_delegate(valley.mill))
     assert "ana no longer represents The valley in The region" in valley.no(
         "ana", "ballot", "cast", "A railway", "no", "-c", "region"
     )
 
 
-def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls(valley: Valley) -> None:
+def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls(valley: TwoComputers) -> None:
     limits = ("--mandate-term", "60d", "--mandate-terms", "1", "--petition", "at_least:2/3", "--recall-notice", "0")
     motion = valley.sign("ana", "motion", "charter", "-c", "mill", *limits, "--json").json
     assert (

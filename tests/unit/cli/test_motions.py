@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import parse_operation_id
-from tests.child_processes import child
-from tests.homes import PASSPHRASE, PATIENCE, Done, Home, going_on, running
-from tests.network.killed_nodes import voice_of
-from tests.warm_moot import Warm
+from tests.child_processes import run_child
+from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, clone_home, run_in_thread
+from tests.network.killed_nodes import signer_of
+from tests.warm_moot import PreloadedMoot
 
 # Most tests begin with the same council, which is founded only once, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("deciding")
@@ -29,17 +29,17 @@ class Hall:
             for name in ("ana", "ben", "cleo"):
                 home.person(name)
 
-    def moot(self, who: str, *args: str, passphrase: str | None = PASSPHRASE, stdin: str = "") -> Done:
+    def moot(self, who: str, *args: str, passphrase: str | None = PASSPHRASE, stdin: str = "") -> CommandResult:
         """Run a `moot` command as `who`. stdin: the text that it reads."""
         return self.home.moot("--as", who, *args, passphrase=passphrase, stdin=stdin)
 
-    def sign(self, who: str, *args: str, stdin: str = "") -> Done:
+    def sign(self, who: str, *args: str, stdin: str = "") -> CommandResult:
         """Run a `moot` command that signs as `who`; it must succeed."""
         done = self.moot(who, *args, stdin=stdin)
         assert done.code == 0, done.err
         return done
 
-    def look(self, *args: str, who: str = "ana") -> Done:
+    def look(self, *args: str, who: str = "ana") -> CommandResult:
         """Run a `moot` command that only reads; it must succeed."""
         done = self.moot(who, *args, passphrase=None)
         assert done.code == 0, done.err
@@ -48,14 +48,14 @@ class Hall:
 
 @pytest.fixture
 def empty(tmp_path: Path) -> Iterator[Hall]:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         yield Hall(node.home)
 
 
 @pytest.fixture(scope="module")
 def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
     """A data folder in which Ana founded the council Mill and Ben joined it."""
-    with running(tmp_path_factory.mktemp("begun") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("begun") / "home") as node:
         hall = Hall(node.home)
         found = ("council", "found", "--name", "Mill", "--template", "working-group", "--min", "2", "--reason", "few")
         hall.sign("ana", *found)
@@ -68,7 +68,7 @@ def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
 @pytest.fixture
 def hall(begun: Home, tmp_path: Path) -> Iterator[Hall]:
     """The council Mill with Ana and Ben; Cleo is not a member."""
-    with running(going_on(begun, tmp_path / "home")) as node:
+    with run_in_thread(clone_home(begun, tmp_path / "home")) as node:
         yield Hall(node.home)
 
 
@@ -375,7 +375,7 @@ def test_erasing_a_comment_erases_its_edits(hall: Hall, monkeypatch: pytest.Monk
     monkeypatch.setenv("MOOT_HOME", str(hall.home.path))
     hall.sign("ana", "propose", "Oven", "--text", "Of clay.")
     comment = hall.sign("ana", "comment", "Oven", "--text", "Clya cracks.", "--json").json["comment"]
-    edit = voice_of(hall.home, "ana").sign("talk.edit", on=comment, text="Clay cracks.")
+    edit = signer_of(hall.home, "ana").sign("talk.edit", on=comment, text="Clay cracks.")
     shown = hall.look("show", "Oven").out
     assert "(edited" in shown
     assert "Clay cracks." in shown
@@ -578,8 +578,8 @@ def test_a_log_is_exported_and_checked_without_a_node(hall: Hall, tmp_path_facto
 
 
 @pytest.mark.long
-def test_watch_prints_events_until_the_given_one(hall: Hall, warm_moot: Warm) -> None:
-    with child(
+def test_watch_prints_events_until_the_given_one(hall: Hall, warm_moot: PreloadedMoot) -> None:
+    with run_child(
         [warm_moot.moot, "watch", "--json", "--until", "epoch"],
         env={**os.environ, "MOOT_HOME": str(hall.home.path)},
         stdout=subprocess.PIPE,
@@ -635,7 +635,7 @@ def test_tellers_that_are_gone_are_replaced_by_the_members(
     hall: Hall, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     council = hall.look("council", "show", "--json").json["council"]
-    with running(tmp_path_factory.mktemp("new") / "home") as other:
+    with run_in_thread(tmp_path_factory.mktemp("new") / "home") as other:
         offer = other.home.moot("node", "teller", council, "--json").json["offer"]
         peer = other.home.moot("node", "status", "--json").json["peer"]
     ballot = hall.sign("ana", "ballot", "open", "Who cooks?", "--option", "ana", "--option", "ben", "--json").json[

@@ -21,29 +21,29 @@ from node.api.server import open_listener
 from node.api.token_auth import ensure_token
 from node.client import process_of
 from node.storage.store import Store
-from tests.child_processes import child
+from tests.child_processes import run_child
 from tests.clocks import BLINK
-from tests.homes import PASSPHRASE, PATIENCE, SETTINGS, Home, Running, running
-from tests.warm_moot import Warm
+from tests.homes import PASSPHRASE, PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
+from tests.warm_moot import PreloadedMoot
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
 @pytest.fixture
-def here(tmp_path: Path) -> Iterator[Running]:
-    with running(tmp_path / "here") as node:
+def here(tmp_path: Path) -> Iterator[RunningNode]:
+    with run_in_thread(tmp_path / "here") as node:
         yield node
 
 
 @pytest.fixture
-def warm(warm_moot: Warm, monkeypatch: pytest.MonkeyPatch) -> Warm:
+def warm(warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch) -> PreloadedMoot:
     """Make `moot node start` use a Python process that has already loaded the program."""
     monkeypatch.setattr(sys, "executable", warm_moot.python)
     return warm_moot
 
 
 def test_a_node_starts_reports_its_status_and_stops(
-    tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     home = Home(tmp_path / "home")
     done = home.moot("node", "status")
@@ -87,7 +87,9 @@ def test_a_node_that_does_not_answer_can_be_stopped(tmp_path: Path) -> None:
     )
 
 
-def test_a_home_that_is_moved_while_its_node_runs_continues_in_its_new_place(tmp_path: Path, warm: Warm) -> None:
+def test_a_home_that_is_moved_while_its_node_runs_continues_in_its_new_place(
+    tmp_path: Path, warm: PreloadedMoot
+) -> None:
     home = Home(tmp_path / "hall")
     home.person("ana")
     assert home.moot("node", "start").code == 0
@@ -106,7 +108,7 @@ def test_a_home_that_is_moved_while_its_node_runs_continues_in_its_new_place(tmp
     assert moved.moot("node", "stop").code == 0
 
 
-def test_a_node_killed_during_its_start_is_reported(tmp_path: Path, warm: Warm) -> None:
+def test_a_node_killed_during_its_start_is_reported(tmp_path: Path, warm: PreloadedMoot) -> None:
     """A node is killed during its start on a computer with too little memory. Without the message, people would start
     it again and again.
     """
@@ -114,7 +116,7 @@ def test_a_node_killed_during_its_start_is_reported(tmp_path: Path, warm: Warm) 
     Store(home.config.database_path).close()
     with closing(sqlite3.connect(home.config.database_path)) as held:
         held.execute("begin exclusive")  # The starting node waits for this lock.
-        with child(
+        with run_child(
             [warm.moot, "node", "start"], env={**os.environ, "MOOT_HOME": str(home.path)}, stderr=subprocess.PIPE
         ) as start:
             while not (home.config.lock_path.exists() and (process := home.config.lock_path.read_text())):
@@ -131,7 +133,7 @@ def test_a_node_killed_during_its_start_is_reported(tmp_path: Path, warm: Warm) 
     assert "Folkmoot is not running." in home.moot("doctor").out
 
 
-def test_another_homes_node_on_a_stale_port_is_not_mistaken_for_ours(here: Running, tmp_path: Path) -> None:
+def test_another_homes_node_on_a_stale_port_is_not_mistaken_for_ours(here: RunningNode, tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     ensure_token(home.config.token_path)
     home.config.run_path.write_text(json.dumps({"pid": 4711, "port": here.port}))
@@ -155,7 +157,7 @@ with lock_home(config := Config(Path(sys.argv[1]))), subprocess.Popen(["cat"]) a
 
 def test_a_process_with_the_pid_of_a_containerized_node_is_not_stopped(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
-    with child(
+    with run_child(
         [sys.executable, "-c", ELSEWHERE, str(home.path)], stdin=subprocess.PIPE, stdout=subprocess.PIPE
     ) as holder:
         assert holder.stdout is not None
@@ -175,11 +177,11 @@ def test_no_log_file_is_named_when_logging_to_stderr(tmp_path: Path) -> None:
         assert home.moot("node", "stop").code == 0
 
 
-def test_a_node_keeps_running_if_its_terminal_closes_during_startup(tmp_path: Path, warm: Warm) -> None:
+def test_a_node_keeps_running_if_its_terminal_closes_during_startup(tmp_path: Path, warm: PreloadedMoot) -> None:
     home = Home(tmp_path / "home")
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
         listener.bind(str(tmp_path / "notify"))
-        with child(
+        with run_child(
             [warm.moot, "node", "run"],
             env={**os.environ, "MOOT_HOME": str(home.path), "NOTIFY_SOCKET": str(tmp_path / "notify")},
             stdout=subprocess.PIPE,
@@ -212,9 +214,9 @@ def test_stopping_a_frozen_node_times_out(tmp_path: Path, monkeypatch: pytest.Mo
         fcntl.flock(lock, fcntl.LOCK_SH)  # The node has received the signal, and releases its lock.
 
 
-def test_a_client_that_waits_for_a_stopping_node_is_informed(tmp_path: Path, warm: Warm) -> None:
+def test_a_client_that_waits_for_a_stopping_node_is_informed(tmp_path: Path, warm: PreloadedMoot) -> None:
     home = Home(tmp_path / "home")
-    with running(tmp_path / "home"):
+    with run_in_thread(tmp_path / "home"):
         home.person("ana")
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
         watching = subprocess.Popen(
@@ -246,13 +248,13 @@ def test_a_busy_port_is_reported_by_the_starting_command(tmp_path: Path) -> None
             assert f"Another program uses port {port}" in done.err
 
 
-def test_peers_are_added_blocked_and_forgotten(here: Running, tmp_path: Path) -> None:
+def test_peers_are_added_blocked_and_forgotten(here: RunningNode, tmp_path: Path) -> None:
     home = here.home
     assert "does not know any others yet" in home.moot("node", "peers").out
     for bad in ("nonsense", "/ip4/127.0.0.1/tcp/1"):
         done = home.moot("node", "peers", "add", bad)
         assert (done.code, done.out) == (1, "")
-    with running(tmp_path / "other") as other:
+    with run_in_thread(tmp_path / "other") as other:
         status = other.home.moot("node", "status", "--json").json
         address = f"{status['addresses'][0]}/p2p/{status['peer']}"
         assert home.moot("node", "peers", "add", address).code == 0
@@ -271,11 +273,11 @@ def test_peers_are_added_blocked_and_forgotten(here: Running, tmp_path: Path) ->
         assert home.moot("node", "peers", "forget", "12D3").code == 1
 
 
-def test_the_halls_node_is_the_teller_of_a_council_founded_elsewhere(here: Running, tmp_path: Path) -> None:
+def test_the_halls_node_is_the_teller_of_a_council_founded_elsewhere(here: RunningNode, tmp_path: Path) -> None:
     home = here.home
     home.person("ana")
     nonce = home.moot("council", "nonce").out.strip()
-    with running(tmp_path / "hall") as hall:
+    with run_in_thread(tmp_path / "hall") as hall:
         offer = hall.home.moot("node", "teller", nonce, "--json").json["offer"]
         other = hall.home.moot("node", "teller", "00" * 32).out.strip()
         found = ("council", "found", "--name", "Mill", "--min", "1", "--reason", "few", "--nonce", nonce)
@@ -289,11 +291,11 @@ def test_the_halls_node_is_the_teller_of_a_council_founded_elsewhere(here: Runni
         assert hall.home.moot("council", "roll", "--json").json["members"][0]["name"] == "ana"
 
 
-def test_a_council_is_joined_from_another_computer(here: Running, tmp_path: Path) -> None:
+def test_a_council_is_joined_from_another_computer(here: RunningNode, tmp_path: Path) -> None:
     here.home.person("ana")
     here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
     ticket = here.home.sign("invite", "--json").json["ticket"]
-    with running(tmp_path / "there") as there:
+    with run_in_thread(tmp_path / "there") as there:
         there.home.person("ben")
         done = there.home.sign("join", ticket)
         assert "You have asked to join Mill. Its members will decide." in done.out
@@ -311,7 +313,7 @@ def test_a_council_is_joined_from_another_computer(here: Running, tmp_path: Path
         assert here.home.moot("show", "Stove", "--json").json["author"]["name"] == "ben"
         assert ours["members"] == 2
         # The inviting node tells a second holder of the ticket that it has been used.
-        with running(tmp_path / "third") as third:
+        with run_in_thread(tmp_path / "third") as third:
             third.home.person("cleo")
             done = third.home.moot("join", ticket, *WAIT, passphrase="correct horse")
             assert (done.code, done.out) == (1, "")

@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.cli.test_ballots import SECONDS, WAIT, Hall, council
+from tests.unit.cli.test_ballots import SECONDS, WAIT, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("divided")
 
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with council(tmp_path_factory.mktemp("divided")) as hall:
+    with found_mill(tmp_path_factory.mktemp("divided")) as hall:
         yield hall
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE, Home, Running, running
+from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
@@ -17,11 +17,11 @@ WAIT = ("--wait", "--seconds", PATIENCE)
 @pytest.fixture
 def home(tmp_path: Path) -> Iterator[Home]:
     """One computer with a node, where Ana and Ben have keys. Ana has founded the council Mill."""
-    with running(tmp_path / "home") as node:
-        yield founded(node)
+    with run_in_thread(tmp_path / "home") as node:
+        yield found_council(node)
 
 
-def founded(node: Running) -> Home:
+def found_council(node: RunningNode) -> Home:
     for name in ("ana", "ben"):
         node.home.person(name)
     small = ("--min", "2", "--reason", "few", "--notice", "0", "--discussion", "0", "--grace", "1s")
@@ -29,7 +29,7 @@ def founded(node: Running) -> Home:
     return node.home
 
 
-def told(home: Home, *who: str) -> str:
+def run_overview(home: Home, *who: str) -> str:
     done = home.moot(*who)
     assert (done.code, done.err) == (0, "")
     return done.out
@@ -48,20 +48,20 @@ def test_without_keys_the_overview_is_the_help_text(tmp_path: Path) -> None:
 
 
 def test_the_overview_shows_open_tasks_and_news(home: Home) -> None:
-    alone = told(home, "--as", "ana")
+    alone = run_overview(home, "--as", "ana")
     assert alone.startswith(
         "Mill: You are the only member so far. We can decide once there are 2 of us.\n  moot invite --uses 1\n"
     )
     assert "Nothing is waiting for you, ana." in alone
 
     home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
-    asks = told(home, "--as", "ana")
+    asks = run_overview(home, "--as", "ana")
     assert "ana, one thing is waiting for you.\n\nben wants to join. Do you agree?\n  moot admit bafyrei" in asks
     follow_advice(home, "ana", asks.partition("is waiting for you.")[2], *WAIT)
 
     home.sign("--as", "ana", "propose", "A bell", "--text", "Brass.")
     home.sign("--as", "ana", "ballot", "open", "Bell?", "--in", "1h", *WAIT)
-    both = told(home)
+    both = run_overview(home)
     assert "ana, one thing is waiting for you.\n\n“Bell?”: You can vote until " in both
     assert "ben, 2 things are waiting for you.\n\n“Bell?”: You can vote until " in both
     assert "“A bell”: ana proposes this.\n  moot show 'A bell'" in both
@@ -73,7 +73,7 @@ def test_the_overview_shows_open_tasks_and_news(home: Home) -> None:
     home.sign("--as", "ben", "assent", "A bell", *WAIT)
     earlier = json.loads(home.config.seen_path.read_bytes())
     home.config.seen_path.write_text(json.dumps({**earlier, "at": earlier["at"] - 2 * 3_600_000}))
-    done = told(home)
+    done = run_overview(home)
     assert "Nothing is waiting for you, ana.\n\nNothing is waiting for you, ben.\n\nSince your last visit " in done
     assert "  “A bell”: Decided today: 2 of us agreed.\n    moot minutes 'A bell'" in done
     (advice,) = {line for line in done.splitlines() if line.startswith("    moot minutes ")}

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from tests.two_computers import SECONDS, WAIT, until, valley_of
-from tests.unit.cli.test_ballots import council
+from tests.two_computers import SECONDS, WAIT, start_two_computers, wait_until
+from tests.unit.cli.test_ballots import found_mill
 
 
 def test_a_pledge_round_chooses_the_first_sum_that_is_enough(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         ballot = hall.open("ana", "Wood for the winter", "--need", "200", "--openly", "--in", "5m")
         shown = hall.look("ballot", "show", ballot).out
         assert "everyone offers three amounts, and the first set that adds up to 200 counts" in shown
@@ -37,7 +37,7 @@ def test_a_pledge_round_chooses_the_first_sum_that_is_enough(tmp_path: Path) -> 
 @pytest.mark.exhaustive
 @pytest.mark.long
 def test_a_council_pledges_in_its_parent_what_its_people_pledged(tmp_path: Path) -> None:
-    with valley_of(tmp_path) as valley:
+    with start_two_computers(tmp_path) as valley:
         valley.mandate("ben")
         valley.sign("ana", "ballot", "open", "The farm", "--need", "400", "--openly", "--in", "2m", *WAIT, "-c", "mill")
         for who, amounts in (("ana", "100, 120"), ("ben", "150, 160, 200"), ("cleo", "80, 81")):
@@ -55,6 +55,6 @@ def test_a_council_pledges_in_its_parent_what_its_people_pledged(tmp_path: Path)
         )
         valley.decide("mandate", "instruct", "The farm")  # The default is the sum of the members' pledges.
         told = "instructed to vote '330, 361, 401', which counts as its vote"
-        until(valley.mill, lambda: valley.stands("The farm")[0] == told)
+        wait_until(valley.mill, lambda: valley.stands("The farm")[0] == told)
         (above,) = valley.final("The farm")["brief"]["given"]
         assert (above["sums"], above["enough"]) == ([380, 421, 471], 1)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE, Two, running, two_members
+from tests.homes import PATIENCE, MemberPair, run_in_thread, two_members
 
 # These tests share their nodes, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("refounding")
@@ -14,13 +14,13 @@ WAIT = ("--wait", "--seconds", PATIENCE)
 
 
 @pytest.fixture(scope="module")
-def two(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Two]:
+def two(tmp_path_factory: pytest.TempPathFactory) -> Iterator[MemberPair]:
     rules = ("--purpose", "to mill", "--min", "2", "--threshold", "adoption=at_least:3/4", "--quorum", "at_least:1/4")
     with two_members(tmp_path_factory.mktemp("two"), *rules) as two:
         yield two
 
 
-def test_the_charter_is_copied_and_each_member_gets_a_ticket(two: Two, tmp_path: Path) -> None:
+def test_the_charter_is_copied_and_each_member_gets_a_ticket(two: MemberPair, tmp_path: Path) -> None:
     ana, ben = two
     old = ben.moot("council", "charter", "-c", "Mill", "--json").json["charter"]
     tickets = tmp_path / "tickets"
@@ -46,7 +46,7 @@ def test_the_charter_is_copied_and_each_member_gets_a_ticket(two: Two, tmp_path:
     assert (shown["members"], shown["forming"]) == (2, False)
 
 
-def test_tickets_are_printed_and_rules_can_be_changed(two: Two) -> None:
+def test_tickets_are_printed_and_rules_can_be_changed(two: MemberPair) -> None:
     done = two.ana.sign("council", "found", "--from", "Mill", "--name", "Third", "--quorum", "at_least:1/3")
     assert "You founded 'Third' again: bafyrei" in done.out
     assert "ben: moot1" in done.out
@@ -56,7 +56,7 @@ def test_tickets_are_printed_and_rules_can_be_changed(two: Two) -> None:
 
 
 def test_a_new_council_with_the_old_name_is_distinguished(tmp_path: Path) -> None:
-    with running(tmp_path / "cleo") as node:
+    with run_in_thread(tmp_path / "cleo") as node:
         home = node.home
         home.person("cleo")
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
@@ -73,7 +73,7 @@ def test_a_new_council_with_the_old_name_is_distinguished(tmp_path: Path) -> Non
         assert home.moot("council", "show", "-c", new, "--json").json["council"].startswith(new)
 
 
-def test_wrong_options_are_refused_with_the_reason(two: Two, tmp_path: Path) -> None:
+def test_wrong_options_are_refused_with_the_reason(two: MemberPair, tmp_path: Path) -> None:
     for words, reason in (
         (("found",), "Missing option '--name'"),
         (("found", "--name", "x", "--tickets", str(tmp_path)), "--tickets: it only works with --from"),

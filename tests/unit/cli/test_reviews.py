@@ -13,9 +13,9 @@ from node.api.schemas import CouncilLine
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion
 from node.cli.actions.reviews import find_question
 from node.errors import Refused
-from tests.clocks import moving
-from tests.homes import running
-from tests.two_computers import SECONDS, SPANS, WAIT, Valley, until
+from tests.clocks import use_clock
+from tests.homes import run_in_thread
+from tests.two_computers import SECONDS, SPANS, WAIT, TwoComputers, wait_until
 
 pytestmark = pytest.mark.xdist_group("reviews")
 
@@ -24,7 +24,7 @@ ENDORSED = ("--endorsement", "more_than:1/2", "--endorsement-notice", "0")
 LOW = ("--threshold", "adoption=at_least:1/2", "--threshold", "admission=at_least:1/2")
 
 
-class Reviewed(Valley):
+class ReviewScenario(TwoComputers):
     """Ana is the only member of the Mill. Dora and Eve are the coalition Civic, which reviews texts that Vera's
     federation adopts.
     """
@@ -69,7 +69,7 @@ class Reviewed(Valley):
         return [one["state"] for one in self.review(title, at)["questions"]]
 
 
-def take_seat(valley: Valley, child: str, folder: Path, *who: str) -> None:
+def take_seat(valley: TwoComputers, child: str, folder: Path, *who: str) -> None:
     way = valley.above.moot("seat", "invite", "-c", "valley", "--json").json["way"]
     for one in who:
         valley.sign(one, "seat", "join", way, "-c", child, *(WAIT if one == who[-1] else ()))
@@ -80,10 +80,14 @@ def take_seat(valley: Valley, child: str, folder: Path, *who: str) -> None:
 
 
 @pytest.fixture(scope="module")
-def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reviewed]:
+def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ReviewScenario]:
     folder = tmp_path_factory.mktemp("reviews")
-    with moving() as clock, running(folder / "mill", clock) as mill, running(folder / "above", clock) as above:
-        valley = Reviewed(mill.home, above.home, clock)
+    with (
+        use_clock() as clock,
+        run_in_thread(folder / "mill", clock) as mill,
+        run_in_thread(folder / "above", clock) as above,
+    ):
+        valley = ReviewScenario(mill.home, above.home, clock)
         above.home.person("vera")
         for name in ("ana", *CIVIC):
             mill.home.person(name)
@@ -109,14 +113,14 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reviewed]:
         )
         take_seat(valley, "mill", folder, "ana")
         take_seat(valley, "civic", folder, *CIVIC)
-        until(mill.home, lambda: len(mill.home.client().get("/v1/councils", list[CouncilLine])) == 3)
+        wait_until(mill.home, lambda: len(mill.home.client().get("/v1/councils", list[CouncilLine])) == 3)
         # The logs arrive in pieces, and the operation that gives Civic its seat is the last.
-        until(mill.home, lambda: "Civic, 2 people, reviews" in valley.look("federation", "show"))
+        wait_until(mill.home, lambda: "Civic, 2 people, reviews" in valley.look("federation", "show"))
         yield valley
 
 
 @pytest.mark.long
-def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: Reviewed) -> None:
+def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: ReviewScenario) -> None:
     assert "Civic, 2 people, reviews what is adopted there" in valley.look("federation", "show")
     assert "reviews what is adopted here, and does not vote" in valley.look("seat", "list", "-c", "valley")
     assert "It reviews what is adopted there" in valley.look("seat", "list", "-c", "civic")
@@ -158,29 +162,29 @@ def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: Reviewe
     minutes = valley.look("minutes", "A bus", at=valley.above)
     assert "  Civic asked: Who pays for it?\n  answered: We do.\n" in minutes
     assert "To see those in force: moot review list --all" in valley.look("review", "list", at=valley.above)
-    until(valley.mill, lambda: valley.review("A bus", "mill")["state"] == "in force")
+    wait_until(valley.mill, lambda: valley.review("A bus", "mill")["state"] == "in force")
     assert "is already in force in The valley, so it can no longer be reviewed" in valley.no(
         "eve", "review", "ask", "A bus", "Why?"
     )
 
 
-def test_a_text_gets_only_one_second_reading(valley: Reviewed) -> None:
+def test_a_text_gets_only_one_second_reading(valley: ReviewScenario) -> None:
     valley.adopt("A bridge")
     valley.endorses("A bridge", "1h")
     why = ("--why", "The river was forgotten.")
     assert "will be asked again" in valley.civic("reread", "A bridge", *why)
-    until(valley.above, lambda: valley.review("A bridge")["again"] is not None)
+    wait_until(valley.above, lambda: valley.review("A bridge")["again"] is not None)
     again = "Civic asked for a second reading: The river was forgotten.\n"
     shown = valley.look("endorse", at=valley.above)
     assert "is in its second reading, and waits for the member councils, which have not been asked yet" in shown
     assert f"  {again}    the member councils have to be asked again\n" in shown
     valley.endorses("A bridge", "1h")
     assert f"  {again}    the second reading ends on " in valley.look("show", "A bridge", at=valley.above)
-    until(valley.mill, lambda: valley.review("A bridge", "mill")["again"]["until"] is not None)
+    wait_until(valley.mill, lambda: valley.review("A bridge", "mill")["again"]["until"] is not None)
     assert "requested a second reading of" in valley.no("eve", "review", "reread", "A bridge", *why)
 
 
-def test_invalid_questions_are_refused(valley: Reviewed) -> None:
+def test_invalid_questions_are_refused(valley: ReviewScenario) -> None:
     valley.adopt("A mast")
     assert "Write the question in 1 to 280 characters" in valley.no("dora", "review", "ask", "A mast", "Why? " * 60)
     for number in ("One", "Two"):
@@ -194,7 +198,7 @@ def test_invalid_questions_are_refused(valley: Reviewed) -> None:
     assert "There are no open questions here" in valley.no("ana", "review", "answer", "Why", "So.", "-c", "mill")
 
 
-def test_the_charter_names_the_reviewing_councils(valley: Reviewed) -> None:
+def test_the_charter_names_the_reviewing_councils(valley: ReviewScenario) -> None:
     words = valley.look("council", "charter", "-c", "valley")
     assert (
         "Civic reviews decisions before they come into force: 2 questions about each text have to be answered" in words
@@ -213,7 +217,7 @@ def test_the_charter_names_the_reviewing_councils(valley: Reviewed) -> None:
         "Civic reviews decisions before they come into force: one question about each text has to be answered" in named
     )
     assert "for which the councils have at least 3 days" in named
-    until(
+    wait_until(
         valley.mill, lambda: valley.mill.moot("council", "charter", "-c", "mill", "--json").json["reviewer"] == "Civic"
     )
     assert "no other council reviews decisions any more" in charter("--reviewer", "none")

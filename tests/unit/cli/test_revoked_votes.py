@@ -10,7 +10,7 @@ import pytest
 
 from node.home.keystore import Keystore
 from tests.homes import CHEAP, PASSPHRASE
-from tests.unit.cli.test_ballots import WAIT, Hall, council
+from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
 
 # These tests share one node, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("revoked")
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.xdist_group("revoked")
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with council(tmp_path_factory.mktemp("hall")) as hall:
+    with found_mill(tmp_path_factory.mktemp("hall")) as hall:
         yield hall
 
 

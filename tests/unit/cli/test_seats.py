@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.homes import PATIENCE, Home, running
+from tests.homes import PATIENCE, Home, run_in_thread
 
 # These tests share their nodes, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("seats")
@@ -16,7 +16,7 @@ OLDER = ("--rules", "folkmoot/1")
 """Options for the first version of the rules, under which one of two members is enough to suspend the other."""
 
 
-class Valley(NamedTuple):
+class FederationComputers(NamedTuple):
     """The computers of Ana and Ben, members of the commune Mill, and of Vera, who founded the federation The valley."""
 
     ana: Home
@@ -25,10 +25,14 @@ class Valley(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Valley]:
+def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[FederationComputers]:
     folder = tmp_path_factory.mktemp("valley")
-    with running(folder / "ana") as ana, running(folder / "ben") as ben, running(folder / "vera") as vera:
-        homes = Valley(ana.home, ben.home, vera.home)
+    with (
+        run_in_thread(folder / "ana") as ana,
+        run_in_thread(folder / "ben") as ben,
+        run_in_thread(folder / "vera") as vera,
+    ):
+        homes = FederationComputers(ana.home, ben.home, vera.home)
         for name, home in homes._asdict().items():
             home.person(name)
         homes.ana.sign("council", "found", "--name", "Mill", "--min", "2", "--reason", "few")
@@ -39,7 +43,7 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Valley]:
         yield homes
 
 
-def until(home: Home, condition: Callable[[], bool]) -> None:
+def wait_until(home: Home, condition: Callable[[], bool]) -> None:
     """Wait until a condition is true that depends on operations that this node receives."""
     home.client().wait(None, lambda: condition() or None, float(PATIENCE))
 
@@ -51,7 +55,7 @@ def run_refused(home: Home, *words: str) -> str:
     return done.err
 
 
-def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: Valley, tmp_path: Path) -> None:
+def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: FederationComputers, tmp_path: Path) -> None:
     ana, ben, vera = valley
     assert ana.moot("seat", "list").out == "Mill has no member councils, and does not belong to a common council.\n"
     assert "has not decided to join a common council yet" in ana.moot("seat", "apply").err
@@ -66,7 +70,7 @@ def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: Valley, tmp_path:
         "Decided: we agreed to join The valley.",
         "Next, write the application for a seat: moot seat apply FILE",
     ]
-    until(ana, lambda: bool(ana.moot("seat", "list", "--json").json["parents"]))
+    wait_until(ana, lambda: bool(ana.moot("seat", "list", "--json").json["parents"]))
     assert "Its log is not here yet" in ana.moot("seat", "list").out
     assert "Its nodes will use these addresses from now on" in ana.sign("seat", "join", way).out
 
@@ -93,7 +97,7 @@ def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: Valley, tmp_path:
     # Every node of the commune now syncs the valley's log. It arrives in pieces, and the Mill's seat is in the last.
     tree = "The valley, 3 people\n└─ Mill, 2 people\n"
     for home in valley:
-        until(home, lambda home=home: home.moot("federation", "show").out == tree)  # type: ignore[misc]  # mypy cannot infer defaults
+        wait_until(home, lambda home=home: home.moot("federation", "show").out == tree)  # type: ignore[misc]  # mypy cannot infer defaults
     for home in (ana, ben):
         assert home.moot("council", "show").out.startswith("Mill\n")
         assert home.moot("council", "show", "-c", "valley").out.startswith("The valley\n")
@@ -114,13 +118,13 @@ def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: Valley, tmp_path:
     ana.sign("seat", "leave")
     ben.moot("motion", "list", "--wait-for", "1", "--seconds", PATIENCE)
     ben.sign("seat", "leave", "valley", *WAIT)
-    until(vera, lambda: not vera.moot("seat", "list", "--json").json["seats"])
+    wait_until(vera, lambda: not vera.moot("seat", "list", "--json").json["seats"])
     assert "Mill left" in vera.moot("council", "epochs").out
     assert "This council does not belong to a common council" in run_refused(ana, "seat", "leave")
 
 
 @pytest.mark.long
-def test_a_node_with_both_logs_needs_no_application_file(valley: Valley) -> None:
+def test_a_node_with_both_logs_needs_no_application_file(valley: FederationComputers) -> None:
     vera = valley.vera
     vera.sign("council", "found", "--name", "Barn", "--min", "1", "--reason", "few")
     assert "Barn has not decided to join a common council yet" in vera.moot("seat", "apply", "-c", "barn").err
@@ -133,7 +137,7 @@ def test_a_node_with_both_logs_needs_no_application_file(valley: Valley) -> None
     way = vera.moot("seat", "invite", "-c", "valley").out.splitlines()[0]
     assert vera.sign("seat", "join", way, "-c", "barn", *WAIT).out.startswith("Decided: we agreed to join The valley.")
     # The node itself brings the waiting application up to date.
-    until(vera, lambda: vera.moot("seat", "list", "-c", "valley", "--json").json["applications"][0]["belongs"])
+    wait_until(vera, lambda: vera.moot("seat", "list", "-c", "valley", "--json").json["applications"][0]["belongs"])
     motion = vera.sign("seat", "grant", "barn", "-c", "valley", "--json").json["motion"]
     vera.moot("motion", "show", motion, "-c", "valley", *WAIT)
     (seat,) = vera.moot("seat", "list", "-c", "valley", "--json").json["seats"]
@@ -145,13 +149,13 @@ def test_a_node_with_both_logs_needs_no_application_file(valley: Valley) -> None
     assert "Barn was removed from The valley, and no longer has a seat there." in vera.moot("doctor").out
 
 
-def test_a_council_with_a_delegate_applies_for_a_seat_by_itself(valley: Valley) -> None:
+def test_a_council_with_a_delegate_applies_for_a_seat_by_itself(valley: FederationComputers) -> None:
     vera = valley.vera
     vera.sign("council", "found", "--name", "Quay", "--min", "1", "--reason", "few")
     way = vera.moot("seat", "invite", "-c", "valley").out.splitlines()[0]
     vera.sign("seat", "join", f"Will you decide with us?\n{way}\nWe look forward to it.", "-c", "quay", *WAIT)
     vera.sign("mandate", "give", "me", "--for", "30d", "-c", "quay", *WAIT)
-    until(vera, lambda: bool(vera.moot("seat", "list", "-c", "valley", "--json").json["arrived"]))
+    wait_until(vera, lambda: bool(vera.moot("seat", "list", "-c", "valley", "--json").json["arrived"]))
     assert "Quay has applied for a seat" in vera.moot("seat", "list", "-c", "valley").out
     assert "Quay asked The valley for a seat on " in vera.moot("remind", "-c", "valley").out
     granted = vera.sign("seat", "grant", "quay", "-c", "valley", "--alone", *WAIT).out

@@ -10,14 +10,14 @@ from node.api.schemas.votes import SealingAnswer
 from node.cli.actions import voting
 from protocol.council.operations.ballots import CastBody
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
-from tests.unit.cli.test_ballots import WAIT, Hall, council
+from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("ballots")
 
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with council(tmp_path_factory.mktemp("secret")) as hall:
+    with found_mill(tmp_path_factory.mktemp("secret")) as hall:
         yield hall
 
 

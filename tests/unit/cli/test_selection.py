@@ -16,14 +16,14 @@ from node.cli.actions.seats import pick_application
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from protocol.ids import format_operation_id
-from tests.homes import PASSPHRASE, PATIENCE, running
+from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 FOUND = ("--as", "ana", "council", "found", "--name", "Mill")
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
 def test_an_abandoned_council_needs_no_selection(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         ana = node.home
         ana.person("ana")
         mistake = ana.sign(*FOUND, "--json").json["council"]
@@ -37,7 +37,7 @@ def test_an_abandoned_council_needs_no_selection(tmp_path: Path) -> None:
 
 
 def test_an_applicant_is_not_told_to_apply(tmp_path: Path) -> None:
-    with running(tmp_path / "ana") as one, running(tmp_path / "ben") as other:
+    with run_in_thread(tmp_path / "ana") as one, run_in_thread(tmp_path / "ben") as other:
         one.home.person("ana")
         other.home.person("ben")
         one.home.sign(*FOUND, "--min", "2", "--reason", "few")
@@ -59,7 +59,7 @@ def test_an_application_is_matched_by_id_before_name() -> None:
 
 
 def test_a_hidden_council_is_selected_only_by_name(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         ana = node.home
         ana.person("ana")
         for name in ("Mill", "Barn"):
@@ -89,7 +89,7 @@ def test_a_hidden_council_is_selected_only_by_name(tmp_path: Path) -> None:
 
 
 def test_a_member_of_one_of_two_councils_need_not_name_it(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         home = node.home
         for name, council in (("ana", "Mill"), ("ben", "Barn")):
             home.person(name)

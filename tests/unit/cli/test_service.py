@@ -18,7 +18,7 @@ from node.client import stop
 from node.home.config import Settings, load_config
 from node.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
 from tests.homes import Home
-from tests.warm_moot import Warm
+from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).parents[3]
 ODD_PATH = Path('/tmp/a "strange" home, 100% $HOME')
@@ -304,7 +304,9 @@ def test_an_unwritable_unit_folder_is_reported(home: Home, tmp_path: Path) -> No
     assert "cannot be written" in done.err
 
 
-def test_the_node_tells_systemd_when_it_is_ready_and_when_it_stops(home: Home, tmp_path: Path, warm_moot: Warm) -> None:
+def test_the_node_tells_systemd_when_it_is_ready_and_when_it_stops(
+    home: Home, tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
     socket_path = tmp_path / "notify"
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
         listener.bind(str(socket_path))

@@ -9,7 +9,7 @@ from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.kinds import OPERATION_KINDS, Amend, ReplacementOffer
 from protocol.ids import format_operation_id
 from protocol.log.operation import ATTACHMENT, PART
-from tests.unit.test_house import files, named, parsed
+from tests.unit.test_house import find_files, parse_file, relative_path
 
 FIRST, SECOND = bytes(32), bytes(range(32))
 
@@ -43,10 +43,10 @@ def test_commands_sign_fields_that_exist() -> None:
     """Commands give the names of an operation's fields as text, which type checkers do not check."""
     wrong = []
     calls = [
-        (named(path), node)
-        for path in files("node/**/*.py")
+        (relative_path(path), node)
+        for path in find_files("node/**/*.py")
         if ".sign(" in path.read_text()
-        for node in ast.walk(parsed(path))
+        for node in ast.walk(parse_file(path))
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr == "sign"
     ]
     for filename, call in calls:

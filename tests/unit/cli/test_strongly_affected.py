@@ -4,35 +4,35 @@ refused.
 
 from pathlib import Path
 
-from tests.homes import PATIENCE, running
-from tests.unit.cli.test_overview import founded, told
+from tests.homes import PATIENCE, run_in_thread
+from tests.unit.cli.test_overview import found_council, run_overview
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
 def test_strongly_affected_members_are_shown_to_the_others(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
-        home = founded(node)
+    with run_in_thread(tmp_path / "home") as node:
+        home = found_council(node)
         home.sign("--as", "ben", "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
         home.sign("--as", "ana", "admit", "ben", *WAIT)
         home.sign("--as", "ana", "propose", "Bins", "--text", "By the gate.")
-        asked = told(home, "--as", "ben", "show", "Bins")
+        asked = run_overview(home, "--as", "ben", "show", "Bins")
         assert "Does this strongly affect you? Say how, and what would help.\n  moot touched '" in asked
         annotation = home.sign("--as", "ben", "touched", "Bins", "--text", "Below my window.", "--json").json
         assert annotation.keys() == {"touched", "on"}
-        read = told(home, "--as", "ana", "show", "Bins")
+        read = run_overview(home, "--as", "ana", "show", "Bins")
         assert "This strongly affects ben.\n  ben:\n    Below my window.\n" in read
         home.sign("--as", "ana", "comment", annotation["touched"], "--text", "Behind the shed, then.")
-        assert "Behind the shed, then." in told(home, "--as", "ben", "show", "Bins")
-        assert "Does this strongly affect you" not in told(home, "--as", "ben", "show", "Bins")
+        assert "Behind the shed, then." in run_overview(home, "--as", "ben", "show", "Bins")
+        assert "Does this strongly affect you" not in run_overview(home, "--as", "ben", "show", "Bins")
         home.sign("--as", "ben", "touched", "Bins", "--no-more")
-        assert "strongly.\n" not in told(home, "--as", "ana", "show", "Bins")
+        assert "strongly.\n" not in run_overview(home, "--as", "ana", "show", "Bins")
 
         home.sign("--as", "ana", "ballot", "open", "Bell?", "--in", "1h", *WAIT)
         home.sign("--as", "ana", "ballot", "cast", "Bell?", "yes")
         home.sign("--as", "ben", "touched", "Bell?")
-        assert "This strongly affects ben." in told(home, "--as", "ana", "ballot", "show", "Bell?")
-        assert "Since you voted, ben has said that this strongly affects them." in told(home, "--as", "ana")
+        assert "This strongly affects ben." in run_overview(home, "--as", "ana", "ballot", "show", "Bell?")
+        assert "Since you voted, ben has said that this strongly affects them." in run_overview(home, "--as", "ana")
 
         both = home.moot("--as", "ben", "touched", "Bell?", "--text", "x", "--no-more")
         assert (both.code, both.out) == (2, "")

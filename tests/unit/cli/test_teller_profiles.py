@@ -11,15 +11,15 @@ from node.api.schemas.votes import SecrecyAnswer
 from node.cli.actions.founding import choose_teller_profile
 from node.errors import Refused
 from tests.clocks import Clock
-from tests.homes import PATIENCE, Home, Running, let_in, running
-from tests.table_tests import holds_for
+from tests.homes import PATIENCE, Home, RunningNode, admit_all, run_in_thread
+from tests.table_tests import for_each_row
 
 NAMES = ("ana", "ben", "cleo")
 WAIT = ("--wait", "--seconds", PATIENCE)
 SECONDS = ("--seconds", PATIENCE)
 
 
-@holds_for(
+@for_each_row(
     ("count", "off", "before", "profile"),
     [
         (1, None, None, "1"),
@@ -49,12 +49,12 @@ def test_impossible_teller_profiles_are_refused(count: int, off: int | None, wor
 
 
 @pytest.fixture
-def nodes(tmp_path: Path, clock: Clock) -> Iterator[dict[str, tuple[Running, contextlib.ExitStack]]]:
+def nodes(tmp_path: Path, clock: Clock) -> Iterator[dict[str, tuple[RunningNode, contextlib.ExitStack]]]:
     with contextlib.ExitStack() as outer:
         started = {}
         for name in NAMES:
             stack = outer.enter_context(contextlib.ExitStack())
-            started[name] = (stack.enter_context(running(tmp_path / name, clock)), stack)
+            started[name] = (stack.enter_context(run_in_thread(tmp_path / name, clock)), stack)
             started[name][0].home.person(name)
         yield started
 
@@ -77,7 +77,7 @@ def pass_motion(homes: dict[str, Home], motion: str) -> None:
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_secret_vote_is_counted_while_one_of_three_tellers_is_offline(
-    nodes: dict[str, tuple[Running, contextlib.ExitStack]], clock: Clock
+    nodes: dict[str, tuple[RunningNode, contextlib.ExitStack]], clock: Clock
 ) -> None:
     homes = {name: node.home for name, (node, _) in nodes.items()}
     ana = homes["ana"]
@@ -91,7 +91,7 @@ def test_a_secret_vote_is_counted_while_one_of_three_tellers_is_offline(
     assert "All 3 have to be on" in founded
     assert "--may-be-off 1" in founded
     ticket = ana.sign("invite", "--uses", "2", "--json").json["ticket"]
-    let_in(homes, ticket)
+    admit_all(homes, ticket)
 
     council = read_json(ana, "council", "show")["council"]
     offers = [read_json(home, "node", "teller", council)["offer"] for home in homes.values()]

@@ -17,9 +17,9 @@ from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import Content, decode_envelope
 from tests.federation_ballots import SIMPLE
-from tests.homes import CHEAP, Home, running
+from tests.homes import CHEAP, Home, run_in_thread
 from tests.small_councils import Person, wire
-from tests.traced_decisions import Floor, Tower
+from tests.traced_decisions import ChainLevel, CouncilChain
 from tests.vectors.council_histories import open_ballot
 
 # These tests share their nodes, so they stay on one worker.
@@ -34,7 +34,7 @@ class TraceNodes(NamedTuple):
 
     high: Home
     low: Home
-    tower: Tower
+    tower: CouncilChain
     decided: str
     running: str
 
@@ -42,11 +42,11 @@ class TraceNodes(NamedTuple):
 @pytest.fixture(scope="module")
 def held(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TraceNodes]:
     folder = tmp_path_factory.mktemp("trace")
-    tower = Tower(Floor("valley", 4), Floor("town"), Floor("mill"))
+    tower = CouncilChain(ChainLevel("valley", 4), ChainLevel("town"), ChainLevel("mill"))
     ballot = tower.decide()[0]
     valley = tower.floors[0]
     later = open_ballot(valley.world, valley.duties, SIMPLE)
-    with running(folder / "high") as high, running(folder / "low") as low:
+    with run_in_thread(folder / "high") as high, run_in_thread(folder / "low") as low:
         submit_logs(high.home, *tower.floors)
         submit_logs(low.home, *tower.floors[1:])
         for home in (high.home, low.home):
@@ -54,7 +54,7 @@ def held(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TraceNodes]:
         yield TraceNodes(high.home, low.home, tower, format_operation_id(ballot), format_operation_id(later))
 
 
-def submit_logs(home: Home, *floors: Floor) -> None:
+def submit_logs(home: Home, *floors: ChainLevel) -> None:
     """Submit the whole logs of these councils to the node of a data folder."""
     for floor in floors:
         for envelope in floor.world.said:

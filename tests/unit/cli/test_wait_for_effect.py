@@ -12,7 +12,7 @@ import pytest
 from node.cli.actions.wait_for_effect import announce_wait, wait_for_effect, wait_until
 from node.errors import Refused
 from protocol.ids import format_operation_id
-from tests.homes import PATIENCE, Home, holding, running
+from tests.homes import PATIENCE, Home, open_service, run_in_thread
 from tests.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
@@ -43,7 +43,7 @@ def test_no_command_waits_silently(
 ) -> None:
     keyboard, shown = terminal
     found = iter([None, "here"])
-    with running(tmp_path) as node:
+    with run_in_thread(tmp_path) as node:
         monkeypatch.setattr(sys, "stderr", shown)
         assert (
             wait_until(node.home.client(), None, lambda: next(found), float(PATIENCE), "it is not here yet") == "here"
@@ -60,10 +60,10 @@ def test_waiting_ends_if_another_operation_had_the_same_effect(tmp_path: Path) -
     both = [world.say(who, "device.enrol", {"membership": ben, **proofs}) for who in (ADA, BEN)]
     world.epoch()
     home = Home(tmp_path)
-    with holding(tmp_path, world):
+    with open_service(tmp_path, world):
         pass
     (tmp_path / "moot.db").rename(home.config.database_path)
-    with running(tmp_path):
+    with run_in_thread(tmp_path):
         path = f"/v1/councils/{format_operation_id(world.council.id)}"
         (first,), (late,) = ([one for one in both if (one in world.council.settled) is done] for done in (True, False))
         assert wait_for_effect(home.client(), path, format_operation_id(first), None).kind == "enrol-device"

@@ -11,10 +11,10 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.replay_summary import build_replay_summary, restore_discussion
 from protocol.log.batch_decoding import restore_operations
 from protocol.log.operation import Content, Envelope, decode_header
-from tests.account_entries import sign, write
+from tests.account_entries import confirm_entries, write_entry
 from tests.attacks.councils import leave
 from tests.small_councils import Person, World, attachment
-from tests.step_counter import effort
+from tests.step_counter import count_instructions
 
 ADA, BEN = Person("Ada"), Person("Ben")
 
@@ -170,10 +170,10 @@ def test_batch_ends_at_the_first_operation_that_needs_validation(shelf: CouncilW
 def test_restored_book_leaves_out_entries_without_effect(shelf: CouncilWithCopy) -> None:
     world = shelf.world
     shelf.catch_up()
-    hours = write(world, BEN, (BEN, 60), (ADA, -60))
-    sign(world, ADA, hours)
+    hours = write_entry(world, BEN, (BEN, 60), (ADA, -60))
+    confirm_entries(world, ADA, hours)
     assert shelf.catch_up() == [True, True]
-    write(world, BEN, (BEN, 60), (ADA, -30))
+    write_entry(world, BEN, (BEN, 60), (ADA, -30))
     world.say(BEN, "book.entry", {"day": "2027-03-01"})
     world.insert(world.draft(world.teller.seed, "book.sign", {"entries": [hours]}, (hours,)))
     assert shelf.catch_up() == [False, False, False]
@@ -190,7 +190,7 @@ def test_accounting_entries_load_as_fast_as_comments(shelf: CouncilWithCopy) -> 
     for kind in ("comments", "book"):
         for _ in range(50):
             if kind == "book":
-                write(world, BEN, (BEN, 60), (ADA, -60))
+                write_entry(world, BEN, (BEN, 60), (ADA, -60))
             else:
                 world.say(
                     BEN, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=("So.",)
@@ -205,7 +205,7 @@ def test_accounting_entries_load_as_fast_as_comments(shelf: CouncilWithCopy) -> 
         again.insert(envelope)
     steps = {}
     for kind, (ids, summary) in batches.items():
-        with effort() as taken:
+        with count_instructions() as taken:
             restore_discussion(again, ids, summary)
         steps[kind] = taken.steps
     assert steps["book"] <= steps["comments"]

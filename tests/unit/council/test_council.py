@@ -14,10 +14,10 @@ from protocol.errors import Refusal
 from protocol.ids import OperationId
 from protocol.keys import derive_public_key, sign
 from protocol.log.operation import MAX_DEPS, Content, Draft, Envelope
-from tests.attacks.councils import again, founded, leave, membership
-from tests.operation_delivery import portrait
-from tests.small_councils import Person, Teller, World, attachment, refused, seed, small_charter
-from tests.table_tests import holds_for
+from tests.attacks.councils import copy_council, found_with_members, leave, membership
+from tests.operation_delivery import comparable_state
+from tests.small_councils import Person, Teller, World, attachment, broken_rule, seed, small_charter
+from tests.table_tests import for_each_row
 
 ADA = Person("Ada")
 
@@ -39,27 +39,27 @@ def test_operation_is_inserted_only_once() -> None:
 
 
 def test_invalid_operations_do_not_enter_the_log() -> None:
-    world, (_, ben) = founded("Ben")
+    world, (_, ben) = found_with_members("Ben")
     envelope = world.draft(ben.device_seed(), "merge", {})
     fields = _fields(envelope)
 
     def changed(**changes: Any) -> Envelope:
         return Envelope(type(envelope.operation)(**{**fields, "id": seed("id"), **changes}), ())
 
-    assert refused(world.insert(changed(council=seed("other")))) == "council"
+    assert broken_rule(world.insert(changed(council=seed("other")))) == "council"
     absent = (OperationId(seed("a")), OperationId(seed("b")))
     assert world.insert(changed(deps=(absent[0], *fields["deps"], absent[1]))) == WaitingOperation(absent)
-    assert refused(world.insert(changed(signature=bytes(64)))) == "signature"
-    assert refused(world.insert(changed(author=derive_public_key(seed("stranger"))))) == "signature"
+    assert broken_rule(world.insert(changed(signature=bytes(64)))) == "signature"
+    assert broken_rule(world.insert(changed(author=derive_public_key(seed("stranger"))))) == "signature"
     draft = Draft(world.council.id, ben.device(), 9, envelope.operation.deps, 0, "merge", {})
-    assert refused(world.insert(draft.signed(ben.device_seed()))) == "depth"
+    assert broken_rule(world.insert(draft.signed(ben.device_seed()))) == "depth"
     stranger = world.draft(seed("stranger"), "merge", {})
     outcome = world.insert(stranger)
     assert isinstance(outcome, RefusedOperation)
     assert outcome.refusal.rule == "standing"
     assert "epoch 1" in outcome.refusal.message
     early = world.draft(ben.device_seed(), "merge", {}, deps=(world.council.id,))
-    assert refused(world.insert(early)) == "standing"  # it builds on the log before Ben's admission
+    assert broken_rule(world.insert(early)) == "standing"  # it builds on the log before Ben's admission
 
 
 def test_a_signature_checked_elsewhere_is_not_checked_again() -> None:
@@ -67,7 +67,7 @@ def test_a_signature_checked_elsewhere_is_not_checked_again() -> None:
     good = world.draft(ADA.device_seed(), "merge", {})
     fields = {**_fields(good), "signature": sign(seed("x"), b"", b"")}
     unsigned = Envelope(type(good.operation)(**fields), ())
-    assert refused(world.insert(unsigned)) == "signature"
+    assert broken_rule(world.insert(unsigned)) == "signature"
     assert isinstance(world.council.insert(unsigned, verified=True), InsertedOperation)
 
 
@@ -93,7 +93,7 @@ NOTHING = seed("nothing")
 Maker = Callable[[World, bytes, bytes], tuple[str, dict[str, Any], tuple[bytes, ...]]]
 
 
-@holds_for(
+@for_each_row(
     ("make", "rule"),
     [
         (lambda w, p, m: ("motion.assent", {"motion": NOTHING}, ()), "deps"),
@@ -126,7 +126,7 @@ Maker = Callable[[World, bytes, bytes], tuple[str, dict[str, Any], tuple[bytes, 
     ],
 )
 def test_an_operation_without_effect_has_a_reason(make: Maker, rule: str) -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ada)
     motion = world.move(ada, {"kind": "remove", "membership": membership(world, ben)})
     kind, body, needs = make(world, proposal, motion)
@@ -153,7 +153,7 @@ def test_an_operation_without_effect_has_a_reason(make: Maker, rule: str) -> Non
 
 
 def test_a_draft_builds_on_all_heads() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     epoch = world.council.heads()[0]
     one = world.say(ada, "merge", {}, deps=(epoch,))
     two = world.say(ben, "merge", {}, deps=(epoch,))
@@ -168,12 +168,12 @@ def test_a_draft_builds_on_all_heads() -> None:
 
 
 def test_a_draft_cannot_depend_on_missing_operations() -> None:
-    assert refused(World().council.draft((NOTHING,))) == "unknown-operation"
+    assert broken_rule(World().council.draft((NOTHING,))) == "unknown-operation"
 
 
 def test_many_deep_heads_do_not_delay_the_council() -> None:
     """A member writes seventy long chains of operations on an old epoch. New drafts still build on the latest one."""
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     early = world.council.branch.links[1].operation  # Ben is a member, Cyd is not
     for _ in range(MAX_DEPS + 6):
         tip = early
@@ -198,7 +198,7 @@ def test_many_deep_heads_do_not_delay_the_council() -> None:
 
 
 def test_reading_rights_depend_on_the_charter() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     for node in (ada.node, ben.node, world.teller.node):
         assert world.council.entitled(node)
     assert not world.council.entitled(Person("Eve").node)
@@ -225,7 +225,7 @@ def test_founder_can_found_a_council_without_a_node() -> None:
 
 
 def test_the_author_of_an_operation_is_found() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     by_member = world.say(ben, "merge", {})
     request = world.request(world.invite(ada), Person("Cyd"))
     by_teller = world.draft(world.teller.seed, "merge", {})
@@ -241,7 +241,7 @@ def test_the_author_of_an_operation_is_found() -> None:
 
 
 def test_only_a_correct_record_of_the_next_epoch_is_accepted() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     aside = world.say(ada, "member.absent", {}, deps=(world.council.id,))
     world.say(cyd, "member.absent", {})
     record = world.council.compose()
@@ -249,7 +249,7 @@ def test_only_a_correct_record_of_the_next_epoch_is_accepted() -> None:
     assert world.council.follows(record.data) == record
     assert world.council.read_record(record.data).basis == record.basis
     assert world.council.follows(b"\x80") is None
-    elsewhere = again(world, world.said[:-1])
+    elsewhere = copy_council(world, world.said[:-1])
     assert elsewhere.follows(record.data) is None  # this copy lacks an operation of the basis
     stale = world.council.compose([aside])
     assert isinstance(stale, ComposedEpoch)
@@ -268,7 +268,7 @@ def test_only_a_correct_record_of_the_next_epoch_is_accepted() -> None:
 
 
 def test_digest_changes_with_every_operation_except_a_merge() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     seen = {world.council.digest()}
 
     def assert_digest_changed() -> None:
@@ -307,10 +307,10 @@ def test_digest_changes_with_every_operation_except_a_merge() -> None:
 
 
 def test_missing_attachments_do_not_change_the_state() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     world.proposal(ada)
     bare = [Envelope(e.operation, tuple(_drop_if_salted(content) for content in e.contents)) for e in world.said]
-    assert portrait(again(world, bare)) == portrait(world.council)
+    assert comparable_state(copy_council(world, bare)) == comparable_state(world.council)
 
 
 def _drop_if_salted(content: Content | None) -> Content | None:

@@ -10,18 +10,20 @@ from protocol.council.member_classes import Classes, check_classes, compute_clas
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_operation_id
 from tests.small_councils import seed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ADA, BEN, CYD, DOV = (Membership(seed("member", n)) for n in range(4))
 PAIR = sorted([format_operation_id(ADA), format_operation_id(BEN)])
 
 
-def classes(by: str, *of: dict[str, Any]) -> Classes:
+def make_classes(by: str, *of: dict[str, Any]) -> Classes:
     return msgspec.convert({"by": by, "of": list(of)}, Classes)
 
 
-EACH = classes("each", {"name": "users"}, {"name": "workers", "members": PAIR})
-SHARES = classes("shares", {"name": "users", "share": [1, 3]}, {"name": "workers", "members": PAIR, "share": [2, 3]})
+EACH = make_classes("each", {"name": "users"}, {"name": "workers", "members": PAIR})
+SHARES = make_classes(
+    "shares", {"name": "users", "share": [1, 3]}, {"name": "workers", "members": PAIR, "share": [2, 3]}
+)
 
 
 @pytest.mark.parametrize("good", [EACH, SHARES])
@@ -29,19 +31,25 @@ def test_valid_classes_are_accepted(good: Classes) -> None:
     check_classes(good)
 
 
-@holds_for(
+@for_each_row(
     ("wrong", "words"),
     [
-        (classes("each", {"name": "b"}, {"name": "a", "members": PAIR}), "alphabetical"),
-        (classes("each", {"name": "a"}, {"name": "a", "members": PAIR}), "alphabetical"),
-        (classes("each", {"name": " "}, {"name": "a", "members": PAIR}), "names"),
-        (classes("each", {"name": "a"}, {"name": "b"}), "exactly one"),
-        (classes("each", {"name": "a", "members": PAIR[:1]}, {"name": "b", "members": PAIR[1:]}), "exactly one"),
-        (classes("each", {"name": "a", "members": PAIR}, {"name": "b", "members": PAIR[:1]}, {"name": "c"}), "two"),
-        (classes("each", {"name": "a", "members": PAIR[::-1]}, {"name": "b"}), "order"),
-        (classes("each", {"name": "a", "members": PAIR, "share": [1, 2]}, {"name": "b"}), "cannot have shares"),
-        (classes("shares", {"name": "a", "members": PAIR, "share": [1, 1]}, {"name": "b"}), "every class"),
-        (classes("shares", {"name": "a", "members": PAIR, "share": [1, 2]}, {"name": "b", "share": [1, 3]}), "add up"),
+        (make_classes("each", {"name": "b"}, {"name": "a", "members": PAIR}), "alphabetical"),
+        (make_classes("each", {"name": "a"}, {"name": "a", "members": PAIR}), "alphabetical"),
+        (make_classes("each", {"name": " "}, {"name": "a", "members": PAIR}), "names"),
+        (make_classes("each", {"name": "a"}, {"name": "b"}), "exactly one"),
+        (make_classes("each", {"name": "a", "members": PAIR[:1]}, {"name": "b", "members": PAIR[1:]}), "exactly one"),
+        (
+            make_classes("each", {"name": "a", "members": PAIR}, {"name": "b", "members": PAIR[:1]}, {"name": "c"}),
+            "two",
+        ),
+        (make_classes("each", {"name": "a", "members": PAIR[::-1]}, {"name": "b"}), "order"),
+        (make_classes("each", {"name": "a", "members": PAIR, "share": [1, 2]}, {"name": "b"}), "cannot have shares"),
+        (make_classes("shares", {"name": "a", "members": PAIR, "share": [1, 1]}, {"name": "b"}), "every class"),
+        (
+            make_classes("shares", {"name": "a", "members": PAIR, "share": [1, 2]}, {"name": "b", "share": [1, 3]}),
+            "add up",
+        ),
     ],
 )
 def test_invalid_classes_are_refused(wrong: Classes, words: str) -> None:

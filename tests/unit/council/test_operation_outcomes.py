@@ -5,16 +5,23 @@ from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import InsertedOperation, OperationAdded, OperationsForgotten, WaitingOperation
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
-from tests.attacks.councils import again, forge, founded, membership, remove, signed
-from tests.operation_delivery import deliver, portrait
-from tests.small_councils import Person, World, attachment, refused, seed
+from tests.attacks.councils import (
+    copy_council,
+    forge_epoch,
+    found_with_members,
+    insert_signed_epoch,
+    membership,
+    remove,
+)
+from tests.operation_delivery import comparable_state, deliver
+from tests.small_councils import Person, World, attachment, broken_rule, seed
 
-from .discussion.test_erasures import erased
+from .discussion.test_erasures import erasure_events
 
 
 def found_and_remove_cyd() -> tuple[World, Person, Person, tuple[bytes, ...]]:
     """Remove Cyd from a council. Return the council, Ben, Cyd, and the latest operations before her removal."""
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     proposal = world.proposal(cyd)
     motion = remove(world, cyd, ada, ben)
     assert world.epoch() is not None
@@ -74,7 +81,7 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
         empty,
     )
     outcome = world.insert(world.draft(ben.device_seed(), "merge", {}, everything))
-    erase_events = erased(outcome)
+    erase_events = erasure_events(outcome)
     assert [event.operation for event in erase_events] == [proposal, proposal]
     assert erase_events[-1].indices == {0, 1}
     talk = world.council.talk
@@ -87,7 +94,7 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
     assert world.council.without_effect[bad].rule == "assent"
     assert world.council.fold.brought == {above: seed("a ballot above")}
     assert world.council.box.adopting == {proposal: {vote}}
-    assert portrait(again(world)) == portrait(world.council)
+    assert comparable_state(copy_council(world)) == comparable_state(world.council)
     # The member who restored them is removed too: they all disappear again, in whatever order another node gets them.
     ada = world.founder
     early = world.council.branch.links[-1].operation
@@ -105,14 +112,14 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
     assert moved not in world.council.motions
     assert not world.council.fold.brought
     assert world.council.box.adopting == {proposal: set()}
-    backwards = again(world, [])
+    backwards = copy_council(world, [])
     deliver(backwards, reversed(world.said))
-    assert portrait(backwards) == portrait(world.council)
+    assert comparable_state(backwards) == comparable_state(world.council)
     # The next operation that refers to them restores them once more.
     world.say(ada, "merge", {}, everything)
     assert set(talk.thread[proposal]) == {remark, answer}
     assert moved in world.council.motions
-    assert portrait(again(world)) == portrait(world.council)
+    assert comparable_state(copy_council(world)) == comparable_state(world.council)
 
 
 def test_operations_restored_by_a_refused_epoch_are_not_reported() -> None:
@@ -120,8 +127,8 @@ def test_operations_restored_by_a_refused_epoch_are_not_reported() -> None:
     body = {"operation": proposal, "attachments": [0]}
     erasing = world.draft(cyd.device_seed(), "talk.erase", body, deps=tuple({proposal, motion}))
     assert isinstance(world.insert(erasing), InsertedOperation)
-    forged = forge(world, [], basis=(*world.council.heads(), erasing.operation.id))
-    assert refused(signed(world, forged)) == "epoch-reasons"
+    forged = forge_epoch(world, [], basis=(*world.council.heads(), erasing.operation.id))
+    assert broken_rule(insert_signed_epoch(world, forged)) == "epoch-reasons"
     outcome = world.insert(world.draft(ben.device_seed(), "merge", {}))
     assert isinstance(outcome, InsertedOperation)
     assert [type(event) for event in outcome.events] == [OperationAdded]
@@ -151,7 +158,7 @@ def test_limbo_is_bounded_and_dropped_operations_can_be_sent_again() -> None:
     assert isinstance(council.insert(request), InsertedOperation)
     bad = world.draft(cyd.device_seed(), "merge", {"odd": 1}, deps=(motion,))
     council.insert(bad)
-    before = portrait(council)
+    before = comparable_state(council)
     forgotten: list[bytes] = []
     first: Envelope | None = None
     for n in range(MAX_LIMBO):
@@ -169,7 +176,7 @@ def test_limbo_is_bounded_and_dropped_operations_can_be_sent_again() -> None:
     assert {request.operation.id, invite.operation.id, bad.operation.id} <= set(forgotten)
     assert bad.operation.id not in council.without_effect
     assert len(council.dag.limbo) == 2
-    assert portrait(council) == before
+    assert comparable_state(council) == before
     assert isinstance(council.insert(request), WaitingOperation)
     assert first is not None
     for envelope in (invite, request, bad, first):

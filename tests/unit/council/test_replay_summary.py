@@ -14,7 +14,7 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.replay_summary import SUMMARY_VERSION, ReplaySummary, build_replay_summary, restore_discussion
 from protocol.ids import digest
-from tests.account_entries import bill, sign, write
+from tests.account_entries import confirm_entries, record_bill, write_entry
 from tests.attacks.councils import leave
 from tests.small_councils import Person, World, small_charter
 
@@ -34,9 +34,9 @@ def world() -> World:
     world.assent(ADA, motion)
     world.epoch()
     comment = world.say(ADA, "comment.write", {"on": proposal, "text": 1}, (proposal,), texts=("", "So."))
-    hours = write(world, BEN, (BEN, 60), (ADA, -60))
-    sign(world, ADA, hours)
-    bill(world, BEN, 3000, ADA)
+    hours = write_entry(world, BEN, (BEN, 60), (ADA, -60))
+    confirm_entries(world, ADA, hours)
+    record_bill(world, BEN, 3000, ADA)
     leave(world, BEN)
     world.epoch()
     world.say(ADA, "comment.write", {"on": comment, "text": 0}, (comment,), texts=("And now?",))

@@ -31,7 +31,7 @@ QUESTION = {"rule": "majority-simple/1"}
 PROOFS = ("verify_sealed_vote", "verify_turn", "take_turn", "decode_votes")
 
 
-class Calls(Counter[str]):
+class CallCounter(Counter[str]):
     """A count of the slow computations for secret votes, by function name.
 
     `in_the_way` lists those that ran in the thread of the event loop.
@@ -54,8 +54,8 @@ class Calls(Counter[str]):
 
 
 @pytest.fixture
-def calls() -> Iterator[Calls]:
-    calls = Calls()
+def calls() -> Iterator[CallCounter]:
+    calls = CallCounter()
     with mock.patch.multiple(secret_votes, **{name: calls.watched(name) for name in PROOFS}):
         yield calls
 
@@ -87,7 +87,7 @@ def find_first_of_kind(envelopes: list[Envelope], kind: str) -> int:
     return next(position for position, envelope in enumerate(envelopes) if envelope.operation.kind == kind)
 
 
-async def test_secret_votes_verified_outside_the_loop_give_the_same_state(tmp_path: Path, calls: Calls) -> None:
+async def test_secret_votes_verified_outside_the_loop_give_the_same_state(tmp_path: Path, calls: CallCounter) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dov")
     ballot = hold_secret_ballot(lane, liar=True)
     calls.clear()
@@ -128,7 +128,7 @@ async def test_other_tasks_run_while_hundreds_of_operations_are_inserted(tmp_pat
     service.close()
 
 
-async def test_false_proof_is_refused_when_verified_outside_the_loop(tmp_path: Path, calls: Calls) -> None:
+async def test_false_proof_is_refused_when_verified_outside_the_loop(tmp_path: Path, calls: CallCounter) -> None:
     """All tellers sign the result of a secret ballot although one of them did not decrypt the votes."""
     lane = SecretCouncil("Ben", "Cyd")
     ballot = lane.open(QUESTION)
@@ -164,7 +164,7 @@ async def test_false_proof_is_refused_when_verified_outside_the_loop(tmp_path: P
     service.close()
 
 
-async def test_waiting_operations_are_verified_outside_the_loop(tmp_path: Path, calls: Calls) -> None:
+async def test_waiting_operations_are_verified_outside_the_loop(tmp_path: Path, calls: CallCounter) -> None:
     lane = SecretCouncil("Ben", "Cyd")
     hold_secret_ballot(lane)
     calls.in_the_way.clear()
@@ -180,7 +180,7 @@ async def test_waiting_operations_are_verified_outside_the_loop(tmp_path: Path, 
     service.close()
 
 
-async def test_the_same_operations_from_two_peers_are_verified_once(tmp_path: Path, calls: Calls) -> None:
+async def test_the_same_operations_from_two_peers_are_verified_once(tmp_path: Path, calls: CallCounter) -> None:
     lane = SecretCouncil("Ben", "Cyd")
     hold_secret_ballot(lane)
     calls.clear()
@@ -196,7 +196,7 @@ async def test_the_same_operations_from_two_peers_are_verified_once(tmp_path: Pa
 
 
 async def test_a_teller_that_is_stopped_while_it_shuffles_opens_the_votes_after_its_next_start(
-    tmp_path: Path, calls: Calls
+    tmp_path: Path, calls: CallCounter
 ) -> None:
     lane = SecretCouncil("Ben", "Cyd", profile="1")
     ballot = lane.open(QUESTION)

@@ -65,7 +65,7 @@ def get_refusal_rule(outcome: object) -> str:
     return outcome.refusal.rule
 
 
-class Watch:
+class EventRecorder:
     """Records the events that the `CouncilService` reports."""
 
     def __init__(self) -> None:
@@ -239,7 +239,7 @@ async def test_council_is_accepted_from_a_peer_by_the_node_of_its_teller(tmp_pat
 
 async def test_an_operation_with_missing_dependencies_waits_and_they_are_requested(service: CouncilService) -> None:
     world = build_discussion()
-    watch = Watch()
+    watch = EventRecorder()
     service.observe(watch)
     first, *rest = encode_log(world)
     await service.submit([first])
@@ -301,7 +301,7 @@ async def test_large_attachment_is_listed_as_missing_until_it_arrives(path: Path
     world = World()
     envelope, file = comment_with_file(world, 200_000)
     council, operation = world.council.id, envelope.operation.id
-    watch = Watch()
+    watch = EventRecorder()
     service.observe(watch)
     await service.submit(encode_log(world))
     assert watch.lacks == [(council, None)]
@@ -349,7 +349,7 @@ async def test_missing_attachment_is_taken_from_a_second_envelope(service: Counc
     bare = Envelope(envelope.operation, (None, None))
     await service.submit([*encode_log(world)[:1], bare.encode()])
     assert len(service.list_missing_attachments(world.council.id)) == 2
-    watch = Watch()
+    watch = EventRecorder()
     service.observe(watch)
     for _ in range(2):
         assert isinstance((await service.submit([wire(envelope)], STRANGER))[0], AlreadyStored)
@@ -414,7 +414,7 @@ async def test_nothing_is_accepted_after_the_disk_failed(service: CouncilService
     world = build_discussion()
     first, *rest = encode_log(world)
     await service.submit([first])
-    watch = Watch()
+    watch = EventRecorder()
     service.observe(watch)
     service._store._db.execute("pragma query_only=on")
     with service.subscribe() as feed:
@@ -464,7 +464,7 @@ async def test_a_request_is_kept_until_it_is_granted(tmp_path: Path) -> None:
     world = World()
     request = build_join_request(world)
     service = start_service(tmp_path / "ben.db", BEN.node)
-    watch = Watch()
+    watch = EventRecorder()
     service.observe(watch)
     nodes = [(Teller("hall").node, ("/ip4/127.0.0.1/tcp/1",))]
     pending = await service.request_join(request, nodes)

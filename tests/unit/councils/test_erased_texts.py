@@ -13,16 +13,16 @@ from node.councils.validation import Accepted
 from node.storage.store import Store
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person, World, wire
-from tests.vectors.council_histories import OnTime, cast_in, charter_change, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, run_tellers
 
 VERSIONS = pytest.mark.parametrize("rules", ["folkmoot/1", "folkmoot/3", "folkmoot/4", "folkmoot/5"])
 
 
 def found_council(rules: str) -> tuple[World, list[Person]]:
     """Return a council of Ada, Ben, Cyd, Dov and Mal with this version of the rules."""
-    return founded("Ben", "Cyd", "Dov", "Mal", rules=[rules], durations={"discussion": 0, "notice": 0})
+    return found_with_members("Ben", "Cyd", "Dov", "Mal", rules=[rules], durations={"discussion": 0, "notice": 0})
 
 
 def erase(world: World, who: Person, text: bytes, *others: bytes) -> bytes:
@@ -115,7 +115,7 @@ def test_no_vote_is_held_on_a_text_that_was_erased(rules: str, effect: bool, tmp
     effect: whether the vote would adopt the text.
     """
     world, people = found_council(rules)
-    duty = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    duty = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     text = world.proposal(people[4], "Common fund", "Mal pays back what he took.")
     offline = tuple(sorted({text, world.council.branch.links[-1].operation}))
     erase(world, people[4], text)
@@ -123,20 +123,20 @@ def test_no_vote_is_held_on_a_text_that_was_erased(rules: str, effect: bool, tmp
     terms = {"question": {"rule": "majority-simple/1"}, "deadline": world.clock + 600_000, "title": 0, "pins": [text]}
     body = {"epoch": world.council.head.digest, **terms, **adopts}
     ballot = world.say(people[3], "ballot.open", body, texts=("Adopt it?",), deps=offline)
-    tell(world, duty, 0)
+    run_tellers(world, duty, 0)
     assert [*world.council.box.ballots[ballot].declines.values()] == ["text"]
     for person in people[:4]:
-        cast_in(world, ballot, person, "yes")
-    tell(world, duty, 900)
+        cast_in_ballot(world, ballot, person, "yes")
+    run_tellers(world, duty, 900)
     assert not get_adopted_versions(world)
     assert load_stored_text(tmp_path, world, text, world.said) is None
 
 
 def test_ballot_with_an_erased_question_is_declined() -> None:
     world, people = found_council("folkmoot/5")
-    duty = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    duty = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     terms = {"question": {"rule": "majority-simple/1"}, "deadline": world.clock + 600_000, "title": 0}
     ballot = world.say(people[0], "ballot.open", {"epoch": world.council.head.digest, **terms}, texts=("Shall we?",))
     world.say(people[0], "talk.erase", {"operation": ballot, "attachments": [0]}, (ballot,))
-    tell(world, duty, 0)
+    run_tellers(world, duty, 0)
     assert [*world.council.box.ballots[ballot].declines.values()] == ["text"]

@@ -55,40 +55,40 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Home:
     return home
 
 
-async def village(home: Home, founder: Person = ADA) -> World:
+async def store_council(home: Home, founder: Person = ADA) -> World:
     """Store a council with 30 operations in the node's database: comments before and after a decision."""
     world = World(founder=founder)
     proposal = world.proposal(founder)
-    chat(world, proposal, 12)
+    write_comments(world, proposal, 12)
     motion = world.move(founder, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.assent(founder, motion)
     world.epoch()
-    chat(world, proposal, 30 - len(world.said))
+    write_comments(world, proposal, 30 - len(world.said))
     await home.start().submit([wire(envelope) for envelope in world.said])
     return world
 
 
-def chat(world: World, on: bytes, count: int) -> None:
+def write_comments(world: World, on: bytes, count: int) -> None:
     for number in range(count):
         world.say(world.founder, "comment.write", {"on": on, "text": 0}, (on,), texts=(f"{number}",))
 
 
-def same(service: CouncilService, world: World) -> bool:
+def has_same_state(service: CouncilService, world: World) -> bool:
     council = service.councils[world.council.id]
     return council.digest() == world.council.digest() and list(council.items) == list(world.council.items)
 
 
 async def test_operations_are_not_read_twice(home: Home) -> None:
-    world = await village(home)
-    assert same(home.start(), world)
+    world = await store_council(home)
+    assert has_same_state(home.start(), world)
     assert home.heard > 20
     again = home.start()
-    assert same(again, world)
+    assert has_same_state(again, world)
     assert home.heard == 0
     more = len(world.said)
-    chat(world, world.said[-1].operation.id, 3)
+    write_comments(world, world.said[-1].operation.id, 3)
     await again.submit([wire(envelope) for envelope in world.said[more:]])
-    assert same(home.start(), world)
+    assert has_same_state(home.start(), world)
     assert home.heard == 3
 
 
@@ -96,7 +96,7 @@ async def test_unknown_operations_are_read_once_the_program_supports_them(
     home: Home, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = World()
-    chat(world, world.council.id, 30 - len(world.said))
+    write_comments(world, world.council.id, 30 - len(world.said))
     with monkeypatch.context() as older:
         older.delitem(OPERATION_KINDS, "comment.write")
         await home.start().submit([wire(envelope) for envelope in world.said])
@@ -109,17 +109,17 @@ async def test_unknown_operations_are_read_once_the_program_supports_them(
 async def test_interleaved_operations_of_two_councils_are_replayed(home: Home) -> None:
     one, other = World(), World(founder=BEN)
     for world in (one, other):
-        chat(world, world.council.id, 20)
+        write_comments(world, world.council.id, 20)
     await home.start().submit([wire(each) for pair in zip(one.said, other.said, strict=True) for each in pair])
     home.start()
     again = home.start()
     assert home.heard < 10
-    assert same(again, one)
-    assert same(again, other)
+    assert has_same_state(again, one)
+    assert has_same_state(again, other)
 
 
 async def test_a_damaged_operation_is_found_although_its_summary_exists(home: Home) -> None:
-    await village(home)
+    await store_council(home)
     home.start()
     home.change("update operations set raw = (select raw from operations where row = 9) where row = 8")
     with pytest.raises(Refused, match="has a different hash"):
@@ -135,17 +135,17 @@ async def test_a_damaged_operation_is_found_although_its_summary_exists(home: Ho
     ],
 )
 async def test_a_wrong_summary_is_created_again(home: Home, change: str) -> None:
-    world = await village(home)
+    world = await store_council(home)
     home.start()
     home.change(change)
-    assert same(home.start(), world)
+    assert has_same_state(home.start(), world)
     assert home.heard > 0
-    assert same(home.start(), world)
+    assert has_same_state(home.start(), world)
     assert home.heard == 0
 
 
 async def test_operations_after_a_change_are_read_again(home: Home) -> None:
-    world = await village(home)
+    world = await store_council(home)
     home.start()
     last = len(world.said)
     home.change(f"delete from operations where row = {last}")
@@ -158,10 +158,10 @@ async def test_operations_after_a_change_are_read_again(home: Home) -> None:
 async def test_a_disk_that_cannot_be_written_does_not_prevent_reading(
     home: Home, caplog: pytest.LogCaptureFixture
 ) -> None:
-    world = await village(home)
+    world = await store_council(home)
     store = Store(home.path)
     store._db.execute("pragma query_only=on")
     service = CouncilService(store, lambda: 0, bytes(32))
     service.load()
-    assert same(service, world)
+    assert has_same_state(service, world)
     assert "could not be saved" in caplog.text

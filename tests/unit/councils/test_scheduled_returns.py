@@ -10,7 +10,7 @@ import trio
 from node.councils.council_service import CouncilService
 from node.councils.scheduled_returns import ReturnScheduler, list_scheduled_returns, schedule_return
 from protocol.log.operation import Envelope
-from tests.homes import holding
+from tests.homes import open_service
 from tests.small_councils import Person, World, small_charter
 
 ANA, BEN = Person("Ana"), Person("Ben")
@@ -37,7 +37,7 @@ def found_council() -> World:
 def test_a_scheduled_return_is_submitted_on_its_day(tmp_path: Path) -> None:
     world = found_council()
     back = start_absence(world)
-    with holding(tmp_path, world) as service:
+    with open_service(tmp_path, world) as service:
         schedule_return(service, DAY, back.encode())
         submit_due_returns(service, DAY - 1)
         assert service.find_envelope(world.council.id, back.operation.id) is None
@@ -53,13 +53,13 @@ def test_an_earlier_scheduled_return_does_not_end_a_later_absence(tmp_path: Path
     back = start_absence(world)
     for folder in ("a", "b"):
         (tmp_path / folder).mkdir()
-    with holding(tmp_path / "a", world) as service:
+    with open_service(tmp_path / "a", world) as service:
         schedule_return(service, DAY, back.encode())
         submit_due_returns(service, 0)
         saved = service.load_fact("returning")
     world.say(BEN, "member.return", {})
     world.epoch()
-    with holding(tmp_path / "b", world) as service:
+    with open_service(tmp_path / "b", world) as service:
         service.save_fact("returning", saved)
         submit_due_returns(service, 0)
         assert list_scheduled_returns(service) == []
@@ -67,7 +67,7 @@ def test_an_earlier_scheduled_return_does_not_end_a_later_absence(tmp_path: Path
     world.say(BEN, "member.absent", {})
     world.epoch()
     (tmp_path / "c").mkdir()
-    with holding(tmp_path / "c", world) as service:
+    with open_service(tmp_path / "c", world) as service:
         service.save_fact("returning", saved)
         submit_due_returns(service, DAY)
         assert list_scheduled_returns(service) == []
@@ -77,7 +77,7 @@ def test_an_earlier_scheduled_return_does_not_end_a_later_absence(tmp_path: Path
 def test_the_last_scheduled_day_counts(tmp_path: Path) -> None:
     world = found_council()
     back = start_absence(world)
-    with holding(tmp_path, world) as service:
+    with open_service(tmp_path, world) as service:
         for day in (DAY, 2 * DAY):
             schedule_return(service, day, back.encode())
         assert [one.at for one in list_scheduled_returns(service)] == [2 * DAY]
@@ -88,7 +88,7 @@ def test_a_return_can_be_rescheduled_during_the_absence(tmp_path: Path) -> None:
     world = found_council()
     start_absence(world)
     later = start_absence(world)
-    with holding(tmp_path, world) as service:
+    with open_service(tmp_path, world) as service:
         schedule_return(service, DAY, later.encode())
         submit_due_returns(service, DAY)
         assert service.find_envelope(world.council.id, later.operation.id) is not None
@@ -99,14 +99,14 @@ def test_the_day_is_kept_until_the_absence_begins_in_a_forming_council(tmp_path:
     back = start_absence(world, ANA)
     world.admit(BEN, ANA)
     (tmp_path / "forming").mkdir()
-    with holding(tmp_path / "forming", world) as service:
+    with open_service(tmp_path / "forming", world) as service:
         schedule_return(service, DAY, back.encode())
         submit_due_returns(service, DAY)
         saved = service.load_fact("returning")
         assert [one.at for one in list_scheduled_returns(service)] == [DAY]
     world.admit(Person("Cleo"), ANA, BEN)
     world.epoch()
-    with holding(tmp_path, world) as service:
+    with open_service(tmp_path, world) as service:
         service.save_fact("returning", saved)
         submit_due_returns(service, DAY)
         assert service.find_envelope(world.council.id, back.operation.id) is not None

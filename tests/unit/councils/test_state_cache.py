@@ -10,7 +10,7 @@ from node.councils import state_cache
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from tests.small_councils import World, wire
-from tests.unit.councils.test_replay_cache import BEN, Home, chat, home, same, village
+from tests.unit.councils.test_replay_cache import BEN, Home, has_same_state, home, store_council, write_comments
 
 pytestmark = pytest.mark.trio
 
@@ -22,23 +22,23 @@ def early(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(state_cache, "_MIN_OPERATIONS", 10)
 
 
-def kept(home: Home) -> Path:
+def cache_path(home: Home) -> Path:
     return home.path.parent / "states" / "1"
 
 
 async def test_a_start_reads_only_new_operations(home: Home) -> None:
-    world = await village(home)
-    assert same(home.start(), world)
+    world = await store_council(home)
+    assert has_same_state(home.start(), world)
     again = home.start()
-    assert same(again, world)
+    assert has_same_state(again, world)
     assert home.heard == 0
-    before = kept(home).read_bytes()
+    before = cache_path(home).read_bytes()
     more = len(world.said)
-    chat(world, world.said[-1].operation.id, 3)
+    write_comments(world, world.said[-1].operation.id, 3)
     await again.submit([wire(envelope) for envelope in world.said[more:]])
-    assert same(home.start(), world)
+    assert has_same_state(home.start(), world)
     assert home.heard == 3
-    assert kept(home).read_bytes() == before  # so few new operations are not worth saving the cache again
+    assert cache_path(home).read_bytes() == before  # so few new operations are not worth saving the cache again
     assert [one.operation for one in home.start().list_envelopes(world.council.id)] == [
         one.operation for one in sorted(world.said, key=lambda one: (one.operation.depth, one.operation.id))
     ]
@@ -47,25 +47,25 @@ async def test_a_start_reads_only_new_operations(home: Home) -> None:
 async def test_each_council_has_its_own_cache(home: Home) -> None:
     one, other = World(), World(founder=BEN)
     for world in (one, other):
-        chat(world, world.council.id, 20)
+        write_comments(world, world.council.id, 20)
     await home.start().submit([wire(each) for pair in zip(one.said, other.said, strict=True) for each in pair])
     home.start()
-    kept(home).unlink()
+    cache_path(home).unlink()
     again = home.start()
     assert 0 < home.heard <= 20
-    assert same(again, one)
-    assert same(again, other)
+    assert has_same_state(again, one)
+    assert has_same_state(again, other)
 
 
 async def test_the_cache_of_another_version_is_not_used(
     home: Home, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    world = await village(home)
+    world = await store_council(home)
     home.start()
     caplog.set_level("INFO")
     monkeypatch.setattr(state_cache, "_hash_rules", lambda: b"newer")
     monkeypatch.setattr(state_cache, "unpack_state", None)
-    assert same(home.start(), world)
+    assert has_same_state(home.start(), world)
     assert "another version of this program" in caplog.text
 
 
@@ -81,19 +81,19 @@ async def test_the_cache_of_another_version_is_not_used(
 async def test_damaged_cache_is_ignored_and_rewritten(
     home: Home, caplog: pytest.LogCaptureFixture, change: Callable[[bytes], bytes], words: str
 ) -> None:
-    world = await village(home)
+    world = await store_council(home)
     home.start()
     caplog.set_level("INFO")
-    kept(home).write_bytes(change(kept(home).read_bytes()))
-    assert same(home.start(), world)
+    cache_path(home).write_bytes(change(cache_path(home).read_bytes()))
+    assert has_same_state(home.start(), world)
     assert words in caplog.text
     caplog.clear()
-    assert same(home.start(), world)  # the cache was written again
+    assert has_same_state(home.start(), world)  # the cache was written again
     assert words not in caplog.text
 
 
 async def test_the_cache_of_another_log_is_not_used(home: Home, caplog: pytest.LogCaptureFixture) -> None:
-    world = await village(home)
+    world = await store_council(home)
     home.start()
     home.change(f"delete from operations where row = {len(world.said)}")
     assert len(home.start().councils[world.council.id]) == len(world.council) - 1
@@ -102,40 +102,40 @@ async def test_the_cache_of_another_log_is_not_used(home: Home, caplog: pytest.L
 
 async def test_a_full_disk_does_not_prevent_reading(home: Home, caplog: pytest.LogCaptureFixture) -> None:
     (home.path.parent / "states").write_text("in the way")
-    world = await village(home)
-    assert same(home.start(), world)
+    world = await store_council(home)
+    assert has_same_state(home.start(), world)
     assert "could not be saved for the next start" in caplog.text
 
 
 async def test_reload_after_an_internal_error_restores_the_state(home: Home) -> None:
-    world = await village(home)
+    world = await store_council(home)
     home.start()
     service = CouncilService(Store(home.path), lambda: 0, bytes(32))
     service.load()
     home.heard = 0
     service._reload_councils({world.council.id})
-    assert same(service, world)
+    assert has_same_state(service, world)
 
 
 async def test_a_bug_in_the_cache_does_not_prevent_reading(
     home: Home, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    world = await village(home)
+    world = await store_council(home)
     with monkeypatch.context() as wrong:
         wrong.setattr(state_cache, "pack_state", lambda council, rows: pickle.dumps(lambda: council))
-        assert same(home.start(), world)
+        assert has_same_state(home.start(), world)
     assert "Because of an error in this program" in caplog.text
     home.start()
     monkeypatch.setattr(state_cache, "_ALLOWED_TYPES", frozenset())
-    assert same(home.start(), world)
+    assert has_same_state(home.start(), world)
     assert "has an error at" in caplog.text
 
 
-class Other:
+class UnknownClass:
     """A class that occurs in no council, so that the cache must refuse it."""
 
 
-@pytest.mark.parametrize("thing", [Other(), [].append, print])
+@pytest.mark.parametrize("thing", [UnknownClass(), [].append, print])
 async def test_cached_state_cannot_load_foreign_types(thing: object) -> None:
     with pytest.raises(pickle.UnpicklingError):
         state_cache.unpack_state(pickle.dumps(thing))

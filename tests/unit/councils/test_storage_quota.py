@@ -10,7 +10,7 @@ from node.storage.store import Store
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Envelope
 from tests.small_councils import Person, Teller, World, small_charter, wire
-from tests.step_counter import effort
+from tests.step_counter import count_instructions
 
 pytestmark = pytest.mark.trio
 
@@ -198,7 +198,7 @@ async def test_erasing_many_texts_at_once_does_not_scan_the_disk_each_time(tmp_p
         for _ in range(count):
             erase_attachment(world, write_comment(world, BEN, 1))
         flood = [wire(envelope) for envelope in world.said[begun:]]
-        with effort() as taken:
+        with count_instructions() as taken:
             for data in flood:
                 await service.submit([data], PEER)
         assert len(service.get_council(world.council.id)) == len(world.said)
@@ -217,7 +217,7 @@ async def test_adding_an_operation_costs_the_same_after_many_as_after_few(tmp_pa
             write_comment(world, BEN, 1)
         await start_service(path).submit([wire(envelope) for envelope in world.said])
         service, last = start_service(path), wire(write_comment(world, BEN, 1))
-        with effort() as taken:
+        with count_instructions() as taken:
             await service.submit([last], PEER)
         assert len(service.get_council(world.council.id)) == len(world.said)
         return taken.steps

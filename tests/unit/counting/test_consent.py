@@ -5,7 +5,7 @@ from protocol.counting.elections import QuestionElection
 from protocol.counting.majority import ADOPTED_RESULT
 from protocol.counting.thresholds import Threshold, at_least
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def build_question(agree: int, abstain: int, disagree: int, block: int) -> QuestionElection:
@@ -13,7 +13,7 @@ def build_question(agree: int, abstain: int, disagree: int, block: int) -> Quest
     return QuestionElection(tuple((1, answer) for answer, count in counts.items() for _ in range(count)), 30)
 
 
-@holds_for(
+@for_each_row(
     ("counts", "block", "block_threshold", "outcome"),
     [
         ((10, 5, 2, 0), "stops", None, "adopted"),

@@ -14,12 +14,12 @@ from protocol.counting.elections import (
     ScoreElection,
 )
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 NAMES = ("Ada", "Ben", "Cleo")
 
 
-@holds_for(
+@for_each_row(
     ("build", "rule"),
     [
         (lambda: RankedElection((), ()), "election.empty"),

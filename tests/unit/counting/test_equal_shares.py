@@ -16,7 +16,7 @@ from protocol.counting.equal_shares import (
 from protocol.counting.ties import ByOrder
 
 
-def budget(money: Weight, costs: tuple[Weight, ...], *votes: tuple[Weight, tuple[int, ...]]) -> BudgetElection:
+def budget_election(money: Weight, costs: tuple[Weight, ...], *votes: tuple[Weight, tuple[int, ...]]) -> BudgetElection:
     projects = tuple(Project(str(number), cost) for number, cost in enumerate(costs))
     return BudgetElection(projects, money, tuple((weight, approvals(*named)) for weight, named in votes))
 
@@ -27,7 +27,7 @@ def approvals(*named: int) -> Support:
 
 def test_cost_and_cardinality_rules_value_projects_differently() -> None:
     # Six voters have 10 each. By number the cheap project is the better bargain, by cost the popular one.
-    election = budget(60, (36, 10), (4, (0,)), (1, (0, 1)), (1, (1,)))
+    election = budget_election(60, (36, 10), (4, (0,)), (1, (0, 1)), (1, (1,)))
     by_cost = equal_shares_cost(election)
     by_number = equal_shares_cardinality(election)
     assert (by_cost.rule, by_number.rule) == ("equal-shares-cost/1", "equal-shares-cardinality/1")
@@ -37,7 +37,7 @@ def test_cost_and_cardinality_rules_value_projects_differently() -> None:
 
 def test_the_rounds_explain_the_count() -> None:
     # Three voters have 20 each. Project 0 costs its two supporters 15 each, so one of them has only 5 for project 1.
-    election = budget(60, (30, 15, 25), (1, (0, 1)), (1, (0,)), (1, (1, 2)))
+    election = budget_election(60, (30, 15, 25), (1, (0, 1)), (1, (0,)), (1, (1, 2)))
     assert equal_shares_cost(election).rounds == (
         Purchase(0, Fraction(1, 2), Fraction(15), Fraction(2), Fraction(0), Fraction(30)),
         Purchase(1, Fraction(2, 3), Fraction(10), Fraction(2), Fraction(1), Fraction(15)),
@@ -62,10 +62,10 @@ def test_payments_are_proportional_to_points_up_to_a_voters_budget() -> None:
 
 def test_voters_without_budget_pay_for_nothing_more() -> None:
     # Three voters have 10 each. Project 1 is bought first, because it costs each of them only 4.
-    election = budget(30, (15, 12), (1, (0, 1)), (1, (0, 1)), (1, (1,)))
+    election = budget_election(30, (15, 12), (1, (0, 1)), (1, (0, 1)), (1, (1,)))
     rounds = equal_shares_cardinality(election).rounds
     assert rounds[0] == Purchase(1, Fraction(4), Fraction(4), Fraction(3), Fraction(0), Fraction(18))
-    drained = budget(24, (16, 8), (1, (0,)), (1, (0, 1)), (1, (1,)))
+    drained = budget_election(24, (16, 8), (1, (0,)), (1, (0, 1)), (1, (1,)))
     assert equal_shares_cost(drained).rounds == (
         Purchase(0, Fraction(1, 2), Fraction(8), Fraction(2), Fraction(2), Fraction(8)),
         Purchase(1, Fraction(1), Fraction(8), Fraction(1), Fraction(1), Fraction(0)),
@@ -87,15 +87,15 @@ def test_fractional_costs_points_and_weights_are_counted_exactly() -> None:
 
 
 def test_the_share_of_an_empty_vote_is_not_spent() -> None:
-    assert equal_shares_cost(budget(20, (10,), (1, (0,)), (1, ()))).elected == (0,)
-    assert equal_shares_cost(budget(20, (11,), (1, (0,)), (1, ()))).elected == ()
+    assert equal_shares_cost(budget_election(20, (10,), (1, (0,)), (1, ()))).elected == (0,)
+    assert equal_shares_cost(budget_election(20, (11,), (1, (0,)), (1, ()))).elected == ()
 
 
 def test_nothing_is_bought_without_voters_that_have_weight() -> None:
-    election = budget(20, (10,), (0, (0,)), (1, ()))
+    election = budget_election(20, (10,), (0, (0,)), (1, ()))
     result = equal_shares_cardinality(election)
     assert (result.elected, result.rounds) == ((), (Shortfall(0, Fraction(0), Fraction(0)),))
-    nobody = budget(20, (10, 0))
+    nobody = budget_election(20, (10, 0))
     assert equal_shares_cost(nobody).rounds == (
         Shortfall(0, Fraction(0), Fraction(0)),
         Shortfall(1, Fraction(0), Fraction(0)),
@@ -109,14 +109,14 @@ def test_zero_points_do_not_count_as_support() -> None:
 
 
 def test_free_projects_with_votes_are_bought() -> None:
-    election = budget(10, (0, 10, 0, 0), (1, (0, 1, 2)), (1, (0, 1)))
+    election = budget_election(10, (0, 10, 0, 0), (1, (0, 1, 2)), (1, (0, 1)))
     assert equal_shares_cardinality(election).elected == (0, 2, 1)
     assert equal_shares_cardinality(election, all_ties=True).ties is None
     assert equal_shares_cost(election).elected == (1,)
 
 
 def test_a_tie_goes_to_the_decider_and_is_reported() -> None:
-    election = budget(10, (10, 10), (1, (0, 1)), (1, (0, 1)))
+    election = budget_election(10, (10, 10), (1, (0, 1)), (1, (0, 1)))
     result = equal_shares_cost(election)
     assert result.elected == (0,)
     assert result.ties is not None
@@ -130,14 +130,14 @@ def test_a_tie_goes_to_the_decider_and_is_reported() -> None:
 
 
 def test_equal_projects_without_common_payers_are_not_tied() -> None:
-    election = budget(20, (10, 10), (1, (0,)), (1, (1,)))
+    election = budget_election(20, (10, 10), (1, (0,)), (1, (1,)))
     result = equal_shares_cost(election, all_ties=True)
     assert (result.elected, result.ties) == ((0, 1), None)
 
 
 def test_a_chain_of_common_payers_is_one_tie() -> None:
     # Projects 0 and 2 have no payer in common, but both share one with project 1. Project 3 is separate.
-    election = budget(40, (10, 10, 10, 10), (1, (0, 1)), (1, (1, 2)), (1, (0,)), (1, (2,)), (2, (3,)))
+    election = budget_election(40, (10, 10, 10, 10), (1, (0, 1)), (1, (1, 2)), (1, (0,)), (1, (2,)), (2, (3,)))
     result = equal_shares_cardinality(election, all_ties=True)
     assert result.ties is not None
     assert result.ties.lots[0].among == (0, 1, 2)
@@ -160,4 +160,4 @@ def test_committee_election_is_converted_to_a_budget_of_seats() -> None:
 
 @pytest.mark.parametrize("rule", [equal_shares_cost, equal_shares_cardinality, equal_shares_points])
 def test_without_money_nothing_is_bought(rule: Callable[[BudgetElection], Result[EqualSharesRound]]) -> None:
-    assert rule(budget(0, (5, 5), (3, (0, 1)))).elected == ()
+    assert rule(budget_election(0, (5, 5), (3, (0, 1)))).elected == ()

@@ -15,7 +15,7 @@ from protocol.counting.rules import COUNTING_RULES, CountingRule, count_election
 from protocol.counting.sortition import Pool
 from protocol.counting.thresholds import at_least
 from protocol.errors import Refusal
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def test_rule_names_are_versioned_and_sorted() -> None:
@@ -27,7 +27,7 @@ def test_rule_names_are_versioned_and_sorted() -> None:
         assert rule.required <= rule.settings
 
 
-@holds_for("name", sorted(COUNTING_RULES))
+@for_each_row("name", sorted(COUNTING_RULES))
 def test_results_carry_the_name_of_the_rule(name: str) -> None:
     rule = COUNTING_RULES[name]
     elections = {

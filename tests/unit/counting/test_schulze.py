@@ -8,7 +8,7 @@ from protocol.counting.thresholds import at_least
 from protocol.errors import Malformed
 
 
-def ranked(letters: str, *ballots: tuple[Weight, str], seats: int = 1) -> RankedElection:
+def ranked_election(letters: str, *ballots: tuple[Weight, str], seats: int = 1) -> RankedElection:
     """Return an election with ballots like `(5, "A=C B")`: five voters prefer A and C, which are equal, to B."""
     rankings = (
         (weight, tuple(tuple(letters.index(c) for c in tier.split("=")) for tier in ballot.split()))
@@ -17,7 +17,7 @@ def ranked(letters: str, *ballots: tuple[Weight, str], seats: int = 1) -> Ranked
     return RankedElection(tuple(letters), tuple(rankings), seats)
 
 
-FORTY_FIVE = ranked(
+FORTY_FIVE = ranked_election(
     "ABCDE",
     (5, "A C B E D"),
     (5, "A D E C B"),
@@ -50,7 +50,7 @@ def test_result_matches_the_published_example_with_45_voters() -> None:
 def test_margins_and_winning_votes_can_differ() -> None:
     # A beats B by 6 to 5, B beats C by 9 to 7, C beats A by 4 to 0: by winning votes the
     # weakest link of the cycle is C over A, by margins A over B.
-    cycle = ranked("ABC", (6, "A B"), (5, "B A"), (9, "B C"), (7, "C B"), (4, "C A"))
+    cycle = ranked_election("ABC", (6, "A B"), (5, "B A"), (9, "B C"), (7, "C B"), (4, "C A"))
     assert pairwise_matrix(cycle) == [[0, 6, 0], [5, 0, 9], [4, 7, 0]]
     assert schulze_winning(cycle).ranking == ((0,), (1,), (2,))
     assert schulze_margins(cycle).rule == "schulze-margins/1"
@@ -59,7 +59,7 @@ def test_margins_and_winning_votes_can_differ() -> None:
 
 
 def test_unranked_candidates_are_not_compared_unless_placed_last() -> None:
-    election = ranked("ABC", (3, "A"), (2, "B A"), (1, "C"))
+    election = ranked_election("ABC", (3, "A"), (2, "B A"), (1, "C"))
     assert pairwise_matrix(election) == [[0, 0, 0], [2, 0, 0], [0, 0, 0]]
     assert pairwise_matrix(election.unranked_last()) == [[0, 3, 5], [2, 0, 2], [1, 1, 0]]
     assert schulze_winning(election).ranking == ((1, 2), (0,))
@@ -75,7 +75,7 @@ def test_withdrawn_candidates_are_neither_compared_nor_ranked() -> None:
 
 def test_options_that_do_not_beat_the_status_quo_are_dropped() -> None:
     # A and B have supporters, but more people would rather leave things as they are (S).
-    election = ranked("ABS", (4, "A S B"), (3, "B S A"), (2, "S B A"))
+    election = ranked_election("ABS", (4, "A S B"), (3, "B S A"), (2, "S B A"))
     result = schulze_winning(election, status_quo=2)
     assert result.rounds[0].dropped == (0, 1)
     assert result.elected == (2,)
@@ -84,7 +84,7 @@ def test_options_that_do_not_beat_the_status_quo_are_dropped() -> None:
 
 
 def test_narrow_winner_is_dropped_under_a_higher_threshold() -> None:
-    election = ranked("ABS", (5, "A B S"), (1, "B S A"), (3, "S B A"))
+    election = ranked_election("ABS", (5, "A B S"), (1, "B S A"), (3, "S B A"))
     assert schulze_winning(election, status_quo=2).elected == (0,)
     result = schulze_winning(election, status_quo=2, threshold=at_least(2, 3))
     assert result.rounds[0].dropped == (0,)
@@ -94,7 +94,7 @@ def test_narrow_winner_is_dropped_under_a_higher_threshold() -> None:
 
 
 def test_a_tie_with_the_status_quo_fails() -> None:
-    assert schulze_margins(ranked("AS", (3, "A S"), (3, "S A")), status_quo=1).elected == (1,)
+    assert schulze_margins(ranked_election("AS", (3, "A S"), (3, "S A")), status_quo=1).elected == (1,)
 
 
 def test_invalid_settings_are_refused() -> None:
@@ -109,7 +109,7 @@ def test_invalid_settings_are_refused() -> None:
 
 def test_several_seats_take_the_top_of_the_ranking_and_ties_are_listed() -> None:
     third = Fraction(1, 3)
-    election = ranked("ABC", (third, "A B=C"), (third, "A C=B"), (third, "B=C A"), seats=2)
+    election = ranked_election("ABC", (third, "A B=C"), (third, "A C=B"), (third, "B=C A"), seats=2)
     result = schulze_winning(election, all_ties=True)
     assert result.ranking == ((0,), (1, 2))
     assert result.ties is not None

@@ -5,7 +5,7 @@ import pytest
 
 from protocol.counting.sortition import Pool, allocate_seats, sortition
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 HALF = Fraction(1, 2)
 THIRD = Fraction(1, 3)
@@ -59,7 +59,7 @@ def test_class_with_too_few_people_is_refused() -> None:
     assert fault.value.rule == "sortition.class"
 
 
-@holds_for(
+@for_each_row(
     ("people", "seats", "classes", "shares", "rule"),
     [
         (("a", "a"), 1, (), (), "sortition.twice"),

@@ -7,7 +7,7 @@ from node.elections.export import FORMATS
 from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 HEAD = '{"title": "Who \\"leads\\"?"}\n=a:[Ann]\n=b:[Bo, the elder]\n'
 
@@ -61,7 +61,7 @@ def test_each_kind_of_ballot_is_recognised(question: BallotQuestion, choices: li
     assert sum(weight for weight, _ in by_type[sort].ballots) == len(choices)
 
 
-@holds_for(
+@for_each_row(
     ("text", "rule", "said"),
     [
         ("Ann > Bo", "abif.line", "Line 1: 'Ann > Bo' is not a vote"),

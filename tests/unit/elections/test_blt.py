@@ -6,7 +6,7 @@ from node.elections.blt import read_blt
 from node.elections.election_file import ElectionFile
 from protocol.counting.elections import RankedElection
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 GARDENING = """\
 4 2          # Four candidates are competing for two seats
@@ -59,7 +59,7 @@ def test_ballots_with_identifiers_are_read() -> None:
     assert read_ranked('2 1\n(a 1) 1 2 0\n(b) 1 1 2 0\n0\n"A"\n"B"\n').ballots == ((1, ((1,),)), (1, ((0,), (1,))))
 
 
-@holds_for(
+@for_each_row(
     ("names", "candidates", "title"),
     [
         ('"A"\n"B"\n"T"', ("A", "B"), "T"),
@@ -92,7 +92,7 @@ def test_trailing_and_separating_commas_are_accepted() -> None:
     assert read_ranked("2 1\n3,2,1,0\n2,0 # blank\n0\nA\nB\n").ballots == ((3, ((1,), (0,))), (2, ()))
 
 
-@holds_for(
+@for_each_row(
     ("text", "rule", "line", "said"),
     [
         ("# nothing\n", "blt.header", 2, "only has notes"),

@@ -4,7 +4,7 @@ from node.elections.condorcet_format import read_cvotes
 from node.elections.election_file import ElectionFile
 from protocol.counting.elections import RankedElection
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 HEAD = "#/Candidates: Ann ; Bo;Cyd\n"
 
@@ -100,7 +100,7 @@ def test_the_formats_default_of_a_hundred_seats_is_ignored() -> None:
     assert read_ranked(many)[0].seats == 100
 
 
-@holds_for(
+@for_each_row(
     ("text", "line", "rule", "said"),
     [
         (HEAD, None, "cvotes.votes", "no votes"),

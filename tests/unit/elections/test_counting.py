@@ -6,7 +6,7 @@ from node.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, re
 from node.elections.counting import CountedElection, count_file, find_rule
 from node.errors import Refused
 from protocol.counting.elections import BudgetElection, RankedElection
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 HALL = Path("hall")
 WARD = "3 2\n6 1 2 0\n3 2 0\n2 3 2 0\n0\nAnn\nBo\nCyd\nThe ward\n"
@@ -67,7 +67,7 @@ def test_seats_argument_overrides_the_file() -> None:
     assert count_with_rule(read_ward(), "irv/1", seats=1).result.elected == (0,)
 
 
-@holds_for(
+@for_each_row(
     ("file", "rule", "seats", "broken", "said"),
     [
         (read_ward(), "irv/1", None, "irv.seats", "fills 1 seat, not 2"),

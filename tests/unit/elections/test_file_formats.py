@@ -5,7 +5,7 @@ import pytest
 from node.elections import SUFFIXES, read_election
 from protocol.counting.elections import BudgetElection, RankedElection
 from protocol.errors import Malformed
-from tests.workbooks import ods, sheet, table, xlsx
+from tests.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 
 RANKED: list[list[str | float]] = [["First choice", "Second choice"], ["Ann", "Bo"], ["Bo", ""]]
 BUDGET = "META\nkey;value\nbudget;1\nvote_type;approval\nPROJECTS\nproject_id;cost;name\n1;1;The oven, by Ann\nVOTES\nvote\n1\n"
@@ -19,8 +19,8 @@ SMALLEST = {
     ".csv": b"First choice,Second choice\nAnn,Bo\nBo,\n",
     ".tsv": b"First choice\tSecond choice\nAnn\tBo\nBo\t\n",
     ".txt": "First choice\tSecond choice\nAnn\tBo\nBo\t\n".encode("utf-16"),
-    ".xlsx": xlsx(sheet(RANKED)),
-    ".ods": ods(table(RANKED)),
+    ".xlsx": build_xlsx(xlsx_sheet(RANKED)),
+    ".ods": build_ods(ods_sheet(RANKED)),
 }
 SMALLEST[".xlsm"] = SMALLEST[".xlsx"]
 TABLES = (".csv", ".tsv", ".txt", ".xlsx", ".xlsm", ".ods")
@@ -83,18 +83,18 @@ def test_budget_saved_by_a_spreadsheet_is_read(tmp_path: Path) -> None:
     for name, data in (
         ("b.csv", "\n".join(texts).encode()),
         ("b.txt", "\n".join(texts).replace("key,value\n", "").encode()),
-        ("b.xlsx", xlsx(sheet(rows))),
-        ("b.ods", ods(table(rows))),
+        ("b.xlsx", build_xlsx(xlsx_sheet(rows))),
+        ("b.ods", build_ods(ods_sheet(rows))),
     ):
         assert read_election(write_file(tmp_path, name, data)).elections[0] == expected
 
 
 def test_the_sheet_with_the_votes_is_found_and_named(tmp_path: Path) -> None:
-    data = xlsx(sheet([["Who came", "When"], ["Ann", "early"]]), sheet(RANKED))
+    data = build_xlsx(xlsx_sheet([["Who came", "When"], ["Ann", "early"]]), xlsx_sheet(RANKED))
     file = read_election(write_file(tmp_path, "e.xlsx", data))
     assert file.notes[0] == "The sheet 'Sheet2' was read, of 2."
     with pytest.raises(Malformed, match="no votes were found"):
-        read_election(write_file(tmp_path, "e.xlsx", xlsx(sheet([["Who came", "When"], ["Ann", "early"]]))))
+        read_election(write_file(tmp_path, "e.xlsx", build_xlsx(xlsx_sheet([["Who came", "When"], ["Ann", "early"]]))))
 
 
 def test_table_options_are_refused_for_other_formats(tmp_path: Path) -> None:

@@ -6,7 +6,7 @@ from node.elections.election_file import ElectionFile
 from node.elections.pabulib import read_pabulib
 from protocol.counting.elections import ApprovalElection, BudgetElection, Project, RankedElection, ScoreElection
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 META = "META\nkey;value\ndescription;Old Town\nnum_projects;3\nnum_votes;3\nbudget;1 000,50\nvote_type;approval\n"
 PROJECTS = (
@@ -129,7 +129,7 @@ def test_duplicate_voters_are_noted() -> None:
     assert (len(many), many[-1]) == (6, "And 4 more like this.")
 
 
-@holds_for(
+@for_each_row(
     ("text", "rule", "line", "said"),
     [
         ("hello\n", "pabulib.section", 1, "starts with a line META"),

@@ -3,7 +3,7 @@ import pytest
 from node.elections.preflib import read_preflib
 from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 NEW = """\
 # FILE NAME: 00001-00000001.toi
@@ -107,7 +107,7 @@ def test_ballot_without_categories_approves_no_one() -> None:
     assert approvals.ballots[0] == (2, frozenset())
 
 
-@holds_for(
+@for_each_row(
     ("text", "rule", "line", "said"),
     [
         ("\nbread\n", "preflib.header", 2, "starts with"),

@@ -5,12 +5,12 @@ from pathlib import Path
 
 from node.features import app
 from node.features.app.starter_files import EXAMPLES
-from tests.homes import Home, running
+from tests.homes import Home, run_in_thread
 
 
 def test_script_can_add_list_and_erase_entries(tmp_path: Path) -> None:
     (tmp_path / "cakes.html").write_text("<!doctype html><h1>Cakes</h1>")
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         ana = node.home
         ana.person("ana")
         ana.sign("council", "found", "--name", "Mill", "--template", "working-group", "--min", "1")

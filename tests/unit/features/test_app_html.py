@@ -22,9 +22,9 @@ from node.features.app.app_html import (
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
 from protocol.ids import format_operation_id
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plain
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 PAGE = "<!doctype html><h1>%s</h1>"
 
@@ -110,12 +110,12 @@ def adopt_version(world: World, proposal: bytes, version: bytes) -> None:
     world.epoch()
 
 
-def find_proposal_app(hall: Opened, proposal: bytes, version: bytes | None = None) -> App | None:
+def find_proposal_app(hall: PageClient, proposal: bytes, version: bytes | None = None) -> App | None:
     service, stored = hall.node.service, hall.node.service.councils[hall.world.council.id]
     return find_app(service, stored, PeopleNames(service, stored), stored.talk.proposals[proposal], version)
 
 
-def load_app_heading(hall: Opened, proposal: bytes, version: bytes | None = None) -> str | None:
+def load_app_heading(hall: PageClient, proposal: bytes, version: bytes | None = None) -> str | None:
     """Return the heading of the app that a proposal's page opens, or None if there is no app.
 
     version: the version of the proposal, by default the one that the page shows.
@@ -131,16 +131,16 @@ def load_app_heading(hall: Opened, proposal: bytes, version: bytes | None = None
 
 @pytest.mark.trio
 async def test_adopted_app_is_replaced_only_by_a_decision(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     cakes = propose_files(world, ADA, "A recipe", PAGE % "Cakes", "A plan")
     path = f"/a/{format_operation_id(cakes)}"
 
     def name_files(*called: str) -> None:
         world.say(ADA, "talk.names", {"on": cakes, "names": 0}, (cakes,), texts=("\n".join(called),))
 
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert load_app_heading(hall, cakes) == "Cakes"
-        assert "We have not decided on this app yet." in plain(await hall.page(BEN, path))
+        assert "We have not decided on this app yet." in plain_page_text(await hall.page(BEN, path))
         assert "Cakes" not in await hall.page(BEN, "/us")
         adopt_version(world, cakes, cakes)
         name_files("recipe.html", "cakes.txt", "plan.html")
@@ -153,7 +153,7 @@ async def test_adopted_app_is_replaced_only_by_a_decision(tmp_path: Path) -> Non
         page = await hall.page(BEN, path)
         assert "We have not decided" not in page
         assert f'data-version="{format_operation_id(cakes)}"' in page
-        assert "Cakes An app by" in plain(await hall.page(BEN, "/us"))
+        assert "Cakes An app by" in plain_page_text(await hall.page(BEN, "/us"))
         # A reader who opens the other version sees whose it is, on the page and in each question.
         assert load_app_heading(hall, cakes, other) == "Cyd's own"
         page = await hall.page(BEN, f"{path}?text={format_operation_id(other)}")
@@ -167,23 +167,23 @@ async def test_adopted_app_is_replaced_only_by_a_decision(tmp_path: Path) -> Non
 
 @pytest.mark.trio
 async def test_an_erased_app_is_not_replaced_by_another_file(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     two = propose_files(world, ADA, PAGE % "First", PAGE % "Second")
     none = propose_files(world, ADA, "A plan")
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert load_app_heading(hall, two) == "Second"
         assert find_proposal_app(hall, none) is None
         world.say(ADA, "talk.erase", {"operation": two, "attachments": [3]}, (two,))
         await hall.hears()
         assert find_proposal_app(hall, two) is None
-        assert "The file for this app has not arrived yet." in plain(
+        assert "The file for this app has not arrived yet." in plain_page_text(
             await hall.page(BEN, f"/a/{format_operation_id(two)}")
         )
 
 
 @pytest.mark.trio
 async def test_entries_can_be_searched_hidden_and_erased(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     app = propose_files(world, ADA, PAGE % "Cakes")
     adopt_version(world, app, app)
 
@@ -191,12 +191,12 @@ async def test_entries_can_be_searched_hidden_and_erased(tmp_path: Path) -> None
         body = {"on": app, "version": app, "word": "bring", "title": 0, "text": 1}
         return world.say(who, "app.say", body, (app,), texts=(title, "With cream."))
 
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert "Plum cake" not in await hall.page(BEN)
         add_entry(BEN, "My own")
         rude, plum = add_entry(CYD, "Rude cake"), add_entry(CYD, "Plum cake")
         await hall.hears()
-        seen = plain(await hall.page(BEN))
+        seen = plain_page_text(await hall.page(BEN))
         assert "News Cakes" in seen
         assert ": Plum cake" in seen
         results = await hall.page(BEN, "/search?q=plum")
@@ -229,14 +229,14 @@ async def test_entries_can_be_searched_hidden_and_erased(tmp_path: Path) -> None
 
 @pytest.mark.trio
 async def test_page_receives_only_changes_and_rebuilds_the_full_list(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     app = world.proposal(ADA)
 
     def add_entry(who: Person, title: str, **more: Any) -> bytes:
         body = {"on": app, "version": app, "word": "bring", "title": 0}
         return world.say(who, "app.say", body, (app,), texts=(title,), **more)
 
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         service, stored = hall.node.service, hall.node.service.councils[world.council.id]
         mark, page, sent = "", list[Any](), list[int]()
 
@@ -276,10 +276,10 @@ async def test_page_receives_only_changes_and_rebuilds_the_full_list(tmp_path: P
     [("members", "Everyone in Farm can read it"), ("public", "Anyone can read it, members or not, with your name.")],
 )
 async def test_a_question_in_an_app_says_who_reads_the_answer(tmp_path: Path, visibility: str, words: str) -> None:
-    world, _ = council(visibility=visibility)
+    world, _ = make_council(visibility=visibility)
     app = propose_files(world, ADA, PAGE % "Cakes")
-    async with opened(tmp_path, world) as hall:
-        page = plain(await hall.page(BEN, f"/a/{format_operation_id(app)}"))
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(await hall.page(BEN, f"/a/{format_operation_id(app)}"))
         assert words in page
         assert "Never type your 24 recovery words into an app." in page
 
@@ -290,10 +290,10 @@ def list_titles(apps: Sequence[App]) -> list[str]:
 
 @pytest.mark.trio
 async def test_all_apps_in_use_are_listed_by_title(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     for _ in range(2):
         app = propose_files(world, ADA, PAGE % "Cakes")
         adopt_version(world, app, app)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         service, stored = hall.node.service, hall.node.service.councils[world.council.id]
         assert list_titles(list_used_apps(service, stored, PeopleNames(service, stored))) == ["Cakes", "Cakes"]

@@ -14,9 +14,9 @@ import pytest
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.loomio_exports import write_export
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.trio
@@ -28,13 +28,13 @@ def extract_text(html: str) -> str:
     return " ".join(re.sub("<[^>]+>", " ", html.partition("<main")[2]).split())
 
 
-async def upload_files(hall: Opened, who: Person, *files: tuple[str, bytes]) -> dict[str, Any]:
+async def upload_files(hall: PageClient, who: Person, *files: tuple[str, bytes]) -> dict[str, Any]:
     status, preview = await hall.press(who, "/archive/new", encode([list(file) for file in files]))
     assert status == 200, preview
     return dict(preview)
 
 
-async def add_to_archive(hall: Opened, who: Person, preview: dict[str, Any]) -> bytes:
+async def add_to_archive(hall: PageClient, who: Person, preview: dict[str, Any]) -> bytes:
     """Sign all pages of an import preview, as the page's script does, and return the archive's id."""
     world = hall.world
     if preview["archive"]:
@@ -46,7 +46,7 @@ async def add_to_archive(hall: Opened, who: Person, preview: dict[str, Any]) -> 
     return archive
 
 
-async def sign_pages(hall: Opened, who: Person, archive: bytes, pages: list[dict[str, Any]]) -> None:
+async def sign_pages(hall: PageClient, who: Person, archive: bytes, pages: list[dict[str, Any]]) -> None:
     for start in range(0, len(pages), 4):
         batch = pages[start : start + 4]
         places = [[page["entry"], page["page"], page["day"]] for page in batch]
@@ -60,8 +60,8 @@ async def sign_pages(hall: Opened, who: Person, archive: bytes, pages: list[dict
 
 
 async def test_an_export_becomes_a_searchable_archive(tmp_path: Path) -> None:
-    world = founded("Ben")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben")[0]
+    async with open_pages(tmp_path, world) as hall:
         assert "Nothing yet." in await hall.page(ADA, "/archive")
         preview = await upload_files(hall, ADA, ("mill.json", write_export(30)))
         assert preview["title"] == "Mill Lane"
@@ -84,8 +84,8 @@ async def test_an_export_becomes_a_searchable_archive(tmp_path: Path) -> None:
 
 
 async def test_a_newer_export_continues_the_archive(tmp_path: Path) -> None:
-    world = founded("Ben")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben")[0]
+    async with open_pages(tmp_path, world) as hall:
         preview = await upload_files(hall, ADA, ("a.txt", b"The leaking roof"), ("b.txt", b"The door"))
         pages = preview["groups"][0]["pages"]
         del pages[1:]  # the connection broke in between
@@ -100,8 +100,8 @@ async def test_a_newer_export_continues_the_archive(tmp_path: Path) -> None:
 
 
 async def test_removed_texts_are_not_imported_again(tmp_path: Path) -> None:
-    world = founded("Ben")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben")[0]
+    async with open_pages(tmp_path, world) as hall:
         export = write_export(20, odd=False)
         archive = await add_to_archive(hall, ADA, await upload_files(hall, ADA, ("mill.json", export)))
         path = f"/archive/{format_operation_id(archive)}"
@@ -120,8 +120,8 @@ async def test_removed_texts_are_not_imported_again(tmp_path: Path) -> None:
 
 
 async def test_files_that_cannot_be_read_are_named(tmp_path: Path) -> None:
-    world = founded("Ben")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben")[0]
+    async with open_pages(tmp_path, world) as hall:
         for name, data, message in (
             ("a.json", b"{}", "not an export of Loomio"),
             ("a.doc", b"\xd0\xcf\x11\xe0", "None of these files can be read here"),
@@ -139,8 +139,8 @@ async def test_files_that_cannot_be_read_are_named(tmp_path: Path) -> None:
 
 
 async def test_full_disk_is_reported_before_the_upload(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    world = founded("Ben")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben")[0]
+    async with open_pages(tmp_path, world) as hall:
         assert 'type="file"' in await hall.page(ADA, "/archive/new")
         usage = type(shutil.disk_usage(tmp_path))
         monkeypatch.setattr(shutil, "disk_usage", lambda _: usage(10**10, 10**10 - 150_000_000, 150_000_000))
@@ -151,8 +151,8 @@ async def test_full_disk_is_reported_before_the_upload(tmp_path: Path, monkeypat
 
 async def test_hosted_archive_is_limited_by_the_servers_quota(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
-    world = founded("Ben")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben")[0]
+    async with open_pages(tmp_path, world) as hall:
         preview = await upload_files(hall, ADA, ("mill.json", write_export(10)))
         assert 150_000_000 < preview["room"] <= 200_000_000
         assert await add_to_archive(hall, ADA, preview)

@@ -11,10 +11,10 @@ from protocol.codec import decode
 from protocol.ids import format_operation_id
 from tests.attacks.councils import revoke
 from tests.federations import decide
-from tests.page_client import opened
-from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, GathersNow
-from tests.unit.web.pages.test_pledge_rounds import plain
-from tests.vectors.council_histories import cast_in
+from tests.page_client import open_pages
+from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.trio
 ROOF = ("A new roof", "ordinary", None, None, False)
@@ -26,7 +26,7 @@ def build_assembly_path(call: bytes) -> str:
     return f"/assembly/{format_operation_id(call)}"
 
 
-def appoint_proxy(us: GathersNow, call: bytes, who: Any, to: Any, *replaced: bytes) -> bytes:
+def appoint_proxy(us: AssemblyCouncil, call: bytes, who: Any, to: Any, *replaced: bytes) -> bytes:
     """Let `who` appoint `to` as proxy, and return the operation's id.
 
     replaced: the id of an earlier appointment, if there is one.
@@ -37,76 +37,78 @@ def appoint_proxy(us: GathersNow, call: bytes, who: Any, to: Any, *replaced: byt
 
 
 async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     call = us.call(ROOF, STATUTES, BOARD)
     address = build_assembly_path(call)
-    async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(BEN, address))
+    async with open_pages(tmp_path, us.world) as hall:
+        page = plain_page_text(await hall.page(BEN, address))
         assert "The hall had the invitation on" in page
         assert "15 days before the assembly. Required: 14 days." in page
         assert "A new roof More than half of the votes" in page
         assert "Meet twice a year At least 3 of 4 votes" in page
         us.reach(call)
         await hall.hears()
-        assert "Open the vote" in plain(await hall.page(ADA, address))
-        assert "Open the vote" not in plain(await hall.page(CYD, address))
+        assert "Open the vote" in plain_page_text(await hall.page(ADA, address))
+        assert "Open the vote" not in plain_page_text(await hall.page(CYD, address))
         roof = us.open(call, 0)
         await hall.hears()
-        page = plain(await hall.page(CYD, address))
+        page = plain_page_text(await hall.page(CYD, address))
         assert "Item 1 of 3" in page
         assert "0 of 4 have answered." in page
         assert f'href="/c/{format_operation_id(us.world.council.id)}{address}"' in await hall.page(CYD), (
             "asked under Now"
         )
         for who, choice in ((ADA, "yes"), (BEN, "yes"), (CYD, "no")):
-            cast_in(us.world, roof, who, choice)
+            cast_in_ballot(us.world, roof, who, choice)
         us.wait(3 * MINUTE)
         await hall.hears()
-        page = plain(await hall.page(DOV, f"{address}/minutes"))
+        page = plain_page_text(await hall.page(DOV, f"{address}/minutes"))
         assert "Approved. 2 yes, 1 no." in page
         assert "3 of 4 members took part. Needed: 1." in page, "by the assembly's quorum, not that of other votes"
-        assert "Approved. 2 yes, 1 no" in plain(await hall.page(DOV, f"{address}/wall"))
-        assert "No vote is open now. 1. A new roof Approved. 2 yes, 1 no" in plain(await hall.page(DOV, address))
+        assert "Approved. 2 yes, 1 no" in plain_page_text(await hall.page(DOV, f"{address}/wall"))
+        assert "No vote is open now. 1. A new roof Approved. 2 yes, 1 no" in plain_page_text(
+            await hall.page(DOV, address)
+        )
         us.wait(2 * DAY)
-        assert "There was no vote on this item." in plain(await hall.page(DOV, address))
-        assert "Minutes of the assembly" in plain(await hall.page(DOV, "/decided"))
+        assert "There was no vote on this item." in plain_page_text(await hall.page(DOV, address))
+        assert "Minutes of the assembly" in plain_page_text(await hall.page(DOV, "/decided"))
 
 
 async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     call = us.call(ROOF)
     appointment = appoint_proxy(us, call, DOV, BEN)
     us.reach(call)
     roof = us.open(call, 0)
-    async with opened(tmp_path, us.world) as hall:
-        assert "Dov’s answer" in plain(await hall.page(BEN, build_assembly_path(call)))
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "Dov’s answer" in plain_page_text(await hall.page(BEN, build_assembly_path(call)))
         path = f"/b/{format_operation_id(roof)}/proxy/{format_operation_id(us.member(DOV))}"
         status, draft = await hall.press(BEN, path, {})
         assert (status, draft["revision"], draft["given"]) == (200, 0, format_operation_id(appointment))
         assert (await hall.press(CYD, path, {}))[0] == 400, "no one asked her"
         body = {"ballot": roof, "revision": 0, "choice": "no", "for": us.member(DOV)}
         us.world.say(BEN, "proxy.cast", body, (roof, appointment))
-        cast_in(us.world, roof, ADA, "yes")
+        cast_in_ballot(us.world, roof, ADA, "yes")
         await hall.hears()
-        assert "2 of 4 have answered." in plain(await hall.page(ADA, build_assembly_path(call)))
+        assert "2 of 4 have answered." in plain_page_text(await hall.page(ADA, build_assembly_path(call)))
         us.wait(3 * MINUTE)
         await hall.hears()
         minutes = f"{build_assembly_path(call)}/minutes"
-        page = plain(await hall.page(ADA, minutes))
+        page = plain_page_text(await hall.page(ADA, minutes))
         assert "Rejected. 1 yes, 1 no. " in page
         assert "Dov No Through Ben" in page
         left = f"{minutes}?item=0&without={format_operation_id(us.member(BEN))}"
-        assert "Without Ben: 1 yes, 0 no. Approved." in plain(await hall.page(ADA, left)), (
+        assert "Without Ben: 1 yes, 0 no. Approved." in plain_page_text(await hall.page(ADA, left)), (
             "his vote for Dov is left out too"
         )
 
 
 async def test_chair_can_open_only_the_votes_on_the_agenda(tmp_path: Path) -> None:
-    us = GathersNow("coop-at")
+    us = AssemblyCouncil("coop-at")
     text = us.world.proposal(BEN, "New statutes", "We meet twice a year.")
     call = us.call(ROOF, ("New statutes", "special", text, None, True), BOARD)
     us.reach(call)
-    async with opened(tmp_path, us.world) as hall:
+    async with open_pages(tmp_path, us.world) as hall:
         asked = {"items": [0, 1, 2], "candidates": [format_operation_id(us.member(BEN))]}
         status, drafts = await hall.press(ADA, f"{build_assembly_path(call)}/openings", asked)
         assert status == 200
@@ -115,7 +117,7 @@ async def test_chair_can_open_only_the_votes_on_the_agenda(tmp_path: Path) -> No
         assert bodies[2]["question"] == {"rule": "approval/1", "options": ["Ben", "None of them"], "seats": 1}
         assert bytes.fromhex(drafts[0]["title"][1]) == b"A new roof"
         vote = us.open(call, 1)
-        cast_in(us.world, vote, CYD, "no")
+        cast_in_ballot(us.world, vote, CYD, "no")
         us.wait(3 * MINUTE)
 
         # A text that was rejected can be asked again once it has changed.
@@ -133,18 +135,18 @@ async def test_chair_can_open_only_the_votes_on_the_agenda(tmp_path: Path) -> No
         us.world.say(CYD, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("Once.",))
         await hall.hears()
         assert list_openable() == [0, 1, 2]
-        assert "The text has changed since the vote" in plain(await hall.page(ADA, build_assembly_path(call)))
+        assert "The text has changed since the vote" in plain_page_text(await hall.page(ADA, build_assembly_path(call)))
 
 
 async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path: Path) -> None:
-    us = GathersNow("coop-es")
+    us = AssemblyCouncil("coop-es")
     call = us.call(ROOF)
     us.reach(call)
     first = us.open(call, 0)
-    cast_in(us.world, first, ADA, "yes")
+    cast_in_ballot(us.world, first, ADA, "yes")
     us.wait(3 * MINUTE)
-    async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(ADA, build_assembly_path(call)))
+    async with open_pages(tmp_path, us.world) as hall:
+        page = plain_page_text(await hall.page(ADA, build_assembly_path(call)))
         assert "Too few took part, so there is no result." in page
         assert "Second vote. Needed: 1" in page
         (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
@@ -158,32 +160,32 @@ async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path:
 
 
 async def test_late_invitation_shows_that_the_assembly_cannot_decide(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     call = us.call(ROOF, after=3 * DAY)
-    async with opened(tmp_path, us.world) as hall:
-        assert "This assembly can decide nothing." in plain(await hall.page(BEN, build_assembly_path(call)))
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "This assembly can decide nothing." in plain_page_text(await hall.page(BEN, build_assembly_path(call)))
         us.world.say(ADA, "ballot.withdraw", {"ballot": call}, (call,))
         await hall.hears()
-        assert "This assembly is cancelled." in plain(await hall.page(BEN, build_assembly_path(call)))
+        assert "This assembly is cancelled." in plain_page_text(await hall.page(BEN, build_assembly_path(call)))
 
 
 async def test_letters_have_a_proxy_slip_but_no_code_from_the_hall(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     call = us.call(ROOF)
-    async with opened(tmp_path, us.world) as hall:
+    async with open_pages(tmp_path, us.world) as hall:
         page = await hall.page(ADA, f"{build_assembly_path(call)}/letters?who={format_operation_id(us.member(DOV))}")
-        assert "For Dov" in plain(page)
-        assert "This person votes for me:" in plain(page)
+        assert "For Dov" in plain_page_text(page)
+        assert "This person votes for me:" in plain_page_text(page)
         assert '<b class="digits" dir="ltr"></b>' in page, "only the phone that printed it knows the code"
 
 
 async def test_proof_needs_a_result_and_the_checker_page_works_offline(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     call = us.call(ROOF)
-    async with opened(tmp_path, us.world) as hall:
-        assert "Save the proof" not in plain(await hall.page(ADA, f"{build_assembly_path(call)}/minutes"))
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "Save the proof" not in plain_page_text(await hall.page(ADA, f"{build_assembly_path(call)}/minutes"))
         assert 400 <= (await hall.asks(ADA, f"{build_assembly_path(call)}/proof"))[0] < 500
-        assert "Choose the file" in plain(await hall.page(None, "//check"))
+        assert "Choose the file" in plain_page_text(await hall.page(None, "//check"))
         page = await hall.page(None, "//check/page")
         assert "Choose the file" in page
         assert ' src="' not in page
@@ -191,7 +193,7 @@ async def test_proof_needs_a_result_and_the_checker_page_works_offline(tmp_path:
 
 
 async def test_owners_vote_by_their_shares(tmp_path: Path) -> None:
-    us = GathersNow("other", counts="both")
+    us = AssemblyCouncil("other", counts="both")
     shares = [[us.member(ADA), 700], [us.member(BEN), 200], [us.member(CYD), 99]]
     motion = us.world.move(ADA, {"kind": "shares", "shares": shares})
     for who in (BEN, CYD, DOV):
@@ -199,31 +201,31 @@ async def test_owners_vote_by_their_shares(tmp_path: Path) -> None:
     us.world.epoch()
     call = us.call(ROOF)
     us.reach(call)
-    async with opened(tmp_path, us.world) as hall:
+    async with open_pages(tmp_path, us.world) as hall:
         page = await hall.page(ADA, "/assembly/shares")
         assert 'value="700"' in page
-        assert "All together: 1,000" in plain(page)
+        assert "All together: 1,000" in plain_page_text(page)
         (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
         assert decode(bytes.fromhex(draft["body"]), 1 << 16)["of"] == "both"
         roof = us.open(call, 0)
-        cast_in(us.world, roof, BEN, "no")
-        cast_in(us.world, roof, CYD, "no")
+        cast_in_ballot(us.world, roof, BEN, "no")
+        cast_in_ballot(us.world, roof, CYD, "no")
         await hall.hears()
-        page = plain(await hall.page(DOV, build_assembly_path(call)))
+        page = plain_page_text(await hall.page(DOV, build_assembly_path(call)))
         assert "Needed: 500 of 1,000 shares. So far: 299." in page, "half of the members are not enough"
-        cast_in(us.world, roof, ADA, "yes")
+        cast_in_ballot(us.world, roof, ADA, "yes")
         us.wait(3 * MINUTE)
         await hall.hears()
         minutes = f"{build_assembly_path(call)}/minutes"
-        page = plain(await hall.page(DOV, minutes))
+        page = plain_page_text(await hall.page(DOV, minutes))
         assert "Rejected. By shares: 700 yes, 299 no. By members: 1 yes, 2 no." in page
         assert "People with 999 of 1,000 shares took part. Needed: 500." in page
-        page = plain(await hall.page(DOV, f"{minutes}?item=0&without={format_operation_id(us.member(BEN))}"))
+        page = plain_page_text(await hall.page(DOV, f"{minutes}?item=0&without={format_operation_id(us.member(BEN))}"))
         assert "Without Ben: By shares: 700 yes, 99 no. By members: 1 yes, 1 no. Rejected." in page
 
 
 async def test_proxy_and_vote_from_a_revoked_phone_can_be_signed_again(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     keys = DOV.enrolment(us.member(DOV), 1)
     us.world.say(
         DOV,
@@ -240,16 +242,16 @@ async def test_proxy_and_vote_from_a_revoked_phone_can_be_signed_again(tmp_path:
     us.world.say(DOV, "ballot.cast", {"ballot": roof, "revision": 0, "choice": "yes"}, (roof,), device=1)
     revoke(us.world, DOV, 1)
     us.world.epoch()
-    async with opened(tmp_path, us.world) as hall:
+    async with open_pages(tmp_path, us.world) as hall:
         page = await hall.page(DOV, f"{build_assembly_path(call)}/proxy")
         assert f'data-revision="1" data-replaces="{format_operation_id(appointment)}"' in page
         page = await hall.page(DOV, build_assembly_path(call))
-        assert "0 of 4 have answered." in plain(page)
+        assert "0 of 4 have answered." in plain_page_text(page)
         assert 'value="yes" checked' not in page, "an answer that is already ticked would not be sent"
 
 
 async def test_votes_beyond_the_limit_for_proxies_are_not_shown_as_answers(tmp_path: Path) -> None:
-    us = GathersNow("coop-at")
+    us = AssemblyCouncil("coop-at")
     call = us.call(ROOF)
     appointments = {us.member(who): appoint_proxy(us, call, who, BEN) for who in (CYD, DOV)}
     us.reach(call)
@@ -258,8 +260,8 @@ async def test_votes_beyond_the_limit_for_proxies_are_not_shown_as_answers(tmp_p
         us.world.say(
             BEN, "proxy.cast", {"ballot": roof, "revision": 0, "choice": "no", "for": owner}, (roof, appointment)
         )
-    async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(BEN, build_assembly_path(call)))
+    async with open_pages(tmp_path, us.world) as hall:
+        page = plain_page_text(await hall.page(BEN, build_assembly_path(call)))
         assert "1 of 4 have answered." in page
         assert "Your rules let you vote for only one other person." in page
         slips = await hall.page(ADA, f"{build_assembly_path(call)}/slips")
@@ -267,30 +269,30 @@ async def test_votes_beyond_the_limit_for_proxies_are_not_shown_as_answers(tmp_p
 
 
 async def test_minutes_keep_the_rules_under_which_the_assembly_was_called(tmp_path: Path) -> None:
-    us = GathersNow()
+    us = AssemblyCouncil()
     call = us.call(STATUTES)
     us.reach(call)
-    cast_in(us.world, us.open(call, 0), ADA, "yes")
+    cast_in_ballot(us.world, us.open(call, 0), ADA, "yes")
     us.wait(3 * MINUTE)
     us.wait(2 * DAY)
     old = us.world.council.charter
     majorities = [[name, {"base": "decided", "threshold": ["at_least", 2, 3]}] for name in ("ordinary", "special")]
     charter = {**old.data(), "assembly": {**old.data()["assembly"], "notice": 30 * 86_400, "majorities": majorities}}
     decide(us.world, [ADA, BEN, CYD], {"kind": "charter", "charter": charter, "replaces": old.digest()})
-    async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(BEN, build_assembly_path(call)))
+    async with open_pages(tmp_path, us.world) as hall:
+        page = plain_page_text(await hall.page(BEN, build_assembly_path(call)))
         assert "15 days before the assembly. Required: 14 days." in page
         assert "At least 3 of 4 votes" in page
 
 
 async def test_a_second_vote_can_be_opened_on_the_next_day(tmp_path: Path) -> None:
-    us = GathersNow("coop-es", second={"after": 86_400, "quorum": ["at_least", 1, 10]}, vote=600)
+    us = AssemblyCouncil("coop-es", second={"after": 86_400, "quorum": ["at_least", 1, 10]}, vote=600)
     call = us.call(ROOF)
     us.reach(call)
-    cast_in(us.world, us.open(call, 0, minutes=11), ADA, "yes")
+    cast_in_ballot(us.world, us.open(call, 0, minutes=11), ADA, "yes")
     us.wait(12 * MINUTE)
     us.wait(DAY)
-    async with opened(tmp_path, us.world) as hall:
-        page = plain(await hall.page(ADA, build_assembly_path(call)))
+    async with open_pages(tmp_path, us.world) as hall:
+        page = plain_page_text(await hall.page(ADA, build_assembly_path(call)))
         assert "Second vote. Needed: 1" in page
         assert "How long can people vote? 10 minutes Open" in page, "shorter votes would be declined"

@@ -11,9 +11,9 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from node.i18n.languages import Language
 from protocol.codec import decode
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, parse_charter
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import small_charter
-from tests.unit.web.pages.test_pledge_rounds import ADA, council, plain
+from tests.unit.web.pages.test_pledge_rounds import ADA, make_council, plain_page_text
 
 LANGUAGE = Language()
 
@@ -31,12 +31,12 @@ def test_suggested_rules_make_a_valid_charter(kind: str) -> None:
 
 @pytest.mark.trio
 async def test_members_choose_rules_for_their_kind_of_group(tmp_path: Path) -> None:
-    world, _ = council()
-    async with opened(tmp_path, world) as hall:
-        assert "A co-op in Germany" in plain(await hall.page(ADA, "/assembly/rules"))
+    world, _ = make_council()
+    async with open_pages(tmp_path, world) as hall:
+        assert "A co-op in Germany" in plain_page_text(await hall.page(ADA, "/assembly/rules"))
         page = await hall.page(ADA, "/assembly/rules?kind=coop-de&notice=21&proxies=1")
-        assert "Everyone gets the agenda at least 21 days before the assembly." in plain(page)
-        assert "Each member can vote for 1 other person who asks them to." in plain(page)
+        assert "Everyone gets the agenda at least 21 days before the assembly." in plain_page_text(page)
+        assert "Each member can vote for 1 other person who asks them to." in plain_page_text(page)
         effect = re.search(r'data-effect="([0-9a-f]+)"', page)
         assert effect is not None
         world.move(ADA, decode(bytes.fromhex(effect[1]), 1 << 16))
@@ -46,22 +46,24 @@ async def test_members_choose_rules_for_their_kind_of_group(tmp_path: Path) -> N
 
 @pytest.mark.trio
 async def test_owners_can_choose_to_count_shares(tmp_path: Path) -> None:
-    world, _ = council()
-    async with opened(tmp_path, world) as hall:
+    world, _ = make_council()
+    async with open_pages(tmp_path, world) as hall:
         page = await hall.page(ADA, "/assembly/rules?kind=other&counts=both&again=one")
-        assert "More than half of the votes, counted by members and by shares" in plain(page).replace("it takes m", "M")
+        assert "More than half of the votes, counted by members and by shares" in plain_page_text(page).replace(
+            "it takes m", "M"
+        )
         effect = re.search(r'data-effect="([0-9a-f]+)"', page)
         assert effect is not None
         charter = decode(bytes.fromhex(effect[1]), 1 << 16)["charter"]
         assert (charter["shares"], charter["assembly"]["second"]["of"]) == (1, "heads")
-        assert "each member has one vote" in plain(await hall.page(ADA, "/assembly/shares"))
+        assert "each member has one vote" in plain_page_text(await hall.page(ADA, "/assembly/shares"))
 
 
 @pytest.mark.trio
 async def test_values_that_the_form_does_not_offer_are_ignored(tmp_path: Path) -> None:
-    world, _ = council()
-    async with opened(tmp_path, world) as hall:
-        page = plain(
+    world, _ = make_council()
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(
             await hall.page(ADA, "/assembly/rules?kind=coop-de&notice=-5&quorum=x&again=x&special=x&proxies=99")
         )
         assert "The agenda can be sent at any time before the assembly." in page

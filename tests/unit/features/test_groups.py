@@ -17,7 +17,7 @@ from protocol.ids import Membership, format_operation_id, parse_did_key
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign, verify
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World, attachment, public_key, small_charter
 
 pytestmark = pytest.mark.trio
@@ -33,7 +33,9 @@ def street() -> World:
     return world
 
 
-async def sign_group_founding(hall: Opened, founder: Person, *others: Person, name: str = "Bean patrol") -> list[bytes]:
+async def sign_group_founding(
+    hall: PageClient, founder: Person, *others: Person, name: str = "Bean patrol"
+) -> list[bytes]:
     """Return the operations with which a phone founds a group and chooses its members."""
     people = [format_operation_id(membership(hall.world, one)) for one in others]
     status, draft = await hall.press(founder, "/groups/draft", {"name": f" {name} ", "people": people})
@@ -51,7 +53,7 @@ def _sign_choice(founding: Envelope, key: bytes, person: bytes) -> Envelope:
 
 
 async def test_group_is_founded_and_joined_without_recovery_words(street: World, tmp_path: Path) -> None:
-    async with opened(tmp_path, street) as hall:
+    async with open_pages(tmp_path, street) as hall:
         sent = await sign_group_founding(hall, ADA, BEN, CYD)
         for _ in range(2):  # the first answer was lost
             status, reply = await hall.press(ADA, "/groups", encode(sent))
@@ -86,7 +88,7 @@ async def test_group_is_founded_and_joined_without_recovery_words(street: World,
 async def test_only_groups_of_the_sender_are_stored(
     street: World, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with opened(tmp_path, street) as hall:
+    async with open_pages(tmp_path, street) as hall:
         sent = await sign_group_founding(hall, ADA, BEN)
         assert (await hall.press(BEN, "/groups", encode(sent)))[0] == 403
         assert (await hall.press(ADA, "/groups", encode([sent[0], street.said[1].encode()])))[0] == 403
@@ -107,7 +109,7 @@ async def test_only_groups_of_the_sender_are_stored(
         assert (status, reply["rule"]) == (400, "group-full")
 
 
-async def found_group(hall: Opened) -> str:
+async def found_group(hall: PageClient) -> str:
     """Let Ada start the group Bean patrol and ask Ben to join. Return its id."""
     status, reply = await hall.press(ADA, "/groups", encode(await sign_group_founding(hall, ADA, BEN)))
     assert status == 200, reply
@@ -115,7 +117,7 @@ async def found_group(hall: Opened) -> str:
 
 
 async def test_a_download_has_one_council_and_does_not_name_the_groups(street: World, tmp_path: Path) -> None:
-    async with opened(tmp_path, street) as hall:
+    async with open_pages(tmp_path, street) as hall:
         group = await found_group(hall)
         for who, id, has_name in ((ADA, group, True), *((one, format_operation_id(street.council.id), False) for one in (ADA, BEN))):  # fmt: skip
             with ZipFile(BytesIO(await hall.download(who, f"/everything/{id}"))) as saved:
@@ -127,7 +129,7 @@ async def test_a_public_council_keeps_its_start_page_beside_a_group(tmp_path: Pa
     world = World(ADA, small_charter(rules=[NEWEST_RULES], visibility="public"), named=True)
     world.admit(BEN, ADA)
     world.proposal(ADA, "A bench")
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         group = await found_group(hall)
         status, html = await hall.asks(None, "//")
         assert (status, "A bench" in html, "Bean patrol" in html) == (200, True, False)
@@ -137,7 +139,7 @@ async def test_a_public_council_keeps_its_start_page_beside_a_group(tmp_path: Pa
 async def test_a_move_waits_for_a_group_until_it_has_answered_or_a_week_has_passed(
     street: World, tmp_path: Path
 ) -> None:
-    async with opened(tmp_path, street) as hall:
+    async with open_pages(tmp_path, street) as hall:
         group, service, start = await found_group(hall), hall.node.service, street.clock
         assert (await hall.press(ADA, f"//c/{group}/groups/behind", {}))[0] == 403
         group_moves.save_planned_move(service, street.council.id, CYD.node)
@@ -174,7 +176,7 @@ async def test_every_phone_has_a_signature_with_which_it_can_join(street: World,
     for one in (BEN, DOV):
         street.assent(one, motion)
     street.epoch()
-    async with opened(tmp_path, street) as hall:
+    async with open_pages(tmp_path, street) as hall:
         service = hall.node.service
         council = service.councils[street.council.id]
         for person, device in ((ADA, 0), (BEN, 0), (BEN, 1), (fresh, 0), (DOV, 0)):

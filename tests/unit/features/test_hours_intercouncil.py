@@ -10,29 +10,29 @@ import pytest
 
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
 from protocol.ids import format_operation_id
-from tests.attacks.councils import founded, membership
-from tests.endorsing_federations import Assembly
-from tests.federations import VALLEY, decide, mandate, parent_of
-from tests.page_client import Opened, opened
+from tests.attacks.councils import found_with_members, membership
+from tests.endorsing_federations import TieredWorld
+from tests.federations import VALLEY, build_mandate, decide, found_parent
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, Teller, World, wire
-from tests.unit.features.test_hours_pages import words
+from tests.unit.features.test_hours_pages import page_text
 
 pytestmark = pytest.mark.trio
 
 
-def found_commune(name: str) -> Assembly:
+def found_commune(name: str) -> TieredWorld:
     """Return a commune of three members with this name."""
     first, *others = (f"{name} {number}" for number in range(3))
     halls, durations = (Teller(f"{name} hall"),), {"notice": 0, "discussion": 0}
-    return Assembly(*founded(*others, founder=Person(first), halls=halls, name=name, durations=durations))
+    return TieredWorld(*found_with_members(*others, founder=Person(first), halls=halls, name=name, durations=durations))
 
 
-def found_federation(*below: Assembly) -> Assembly:
+def found_federation(*below: TieredWorld) -> TieredWorld:
     """Return the federation of these communes, each represented by its first member."""
-    above = Assembly(parent_of(), VALLEY, list(below))
+    above = TieredWorld(found_parent(), VALLEY, list(below))
     for index, child in enumerate(below):
         decide(child.world, child.people, {"kind": "join", "parent": above.id})
-        decide(child.world, child.people, mandate(child.world, above.world, child.people[0]))
+        decide(child.world, child.people, build_mandate(child.world, above.world, child.people[0]))
         above.bring(index)
     return above
 
@@ -45,8 +45,8 @@ def record_hours(
 
 
 @asynccontextmanager
-async def open_commune_hall(folder: Path, own: Assembly, above: Assembly) -> AsyncIterator[Opened]:
-    async with opened(folder, own.world) as hall:
+async def open_commune_hall(folder: Path, own: TieredWorld, above: TieredWorld) -> AsyncIterator[PageClient]:
+    async with open_pages(folder, own.world) as hall:
         await hall.node.service.submit([wire(envelope) for envelope in above.world.said])
         yield hall
 
@@ -61,13 +61,13 @@ async def test_help_between_communes_takes_three_entries(tmp_path: Path) -> None
         open_commune_hall(tmp_path / "hill", hill, above) as hill_hall,
     ):
 
-        async def read_page(hall: Opened, who: Person, path: str = "/hours/others") -> str:
+        async def read_page(hall: PageClient, who: Person, path: str = "/hours/others") -> str:
             await hall.hears()
             known = hall.node.service.councils[above.id].dag.rows
             await hall.node.service.submit(
                 [wire(envelope) for envelope in above.world.said if envelope.operation.id not in known]
             )
-            return words(await hall.page(who, path))
+            return page_text(await hall.page(who, path))
 
         for hall, who in ((mill_hall, ana), (hill_hall, fay)):
             page = await read_page(hall, who)
@@ -115,15 +115,15 @@ async def test_a_delegate_is_asked_about_entries_missing_in_her_council(tmp_path
     street, farm = above.seats
     asked = record_hours(above.world, hill.people[0], (MEMBER_ACCOUNT, farm), (MEMBER_ACCOUNT, street), 90, device=5)
     async with open_commune_hall(tmp_path, mill, above) as hall:
-        page = words(await hall.page(mill.people[0], "/hours/others"))
+        page = page_text(await hall.page(mill.people[0], "/hours/others"))
         assert (
             "In The valley, we are asked to confirm this: "
             "Hill Farm helped us for 1 hour and 30 minutes on 1 March 2027. Yes No" in page
         )
-        assert "Yes No" not in words(await hall.page(mill.people[1], "/hours/others"))
+        assert "Yes No" not in page_text(await hall.page(mill.people[1], "/hours/others"))
         above.world.say(mill.people[0], "book.sign", {"entries": [asked]}, (asked,), device=5)
         await hall.node.service.submit([wire(above.world.said[-1])])
-        page = words(await hall.page(mill.people[1], "/hours/others"))
+        page = page_text(await hall.page(mill.people[1], "/hours/others"))
         assert (
             "our own records differ. Which of us was it? Hill Farm helped us for 1 hour and 30 minutes on 1 March 2027."
             in page
@@ -132,8 +132,8 @@ async def test_a_delegate_is_asked_about_entries_missing_in_her_council(tmp_path
 
 async def test_a_council_without_neighbours_is_offered_no_shared_hours(tmp_path: Path) -> None:
     mill = found_commune("Mill Street")
-    async with opened(tmp_path, mill.world) as hall:
-        assert "We do not share a council with any other commune yet." in words(
+    async with open_pages(tmp_path, mill.world) as hall:
+        assert "We do not share a council with any other commune yet." in page_text(
             await hall.page(mill.people[0], "/hours/others")
         )
         assert re.search("optgroup|hours/others", await hall.page(mill.people[0], "/hours")) is None
@@ -147,7 +147,7 @@ async def test_circular_hours_cancel_out_once_the_last_entry_is_confirmed(tmp_pa
     for who, gave, had in ((mill, farm, street), (port, street, quay), (port, quay, farm)):
         last = record_hours(above.world, who.people[0], (MEMBER_ACCOUNT, gave), (MEMBER_ACCOUNT, had), 60, device=5)
     async with open_commune_hall(tmp_path, mill, above) as hall:
-        page = words(await hall.page(mill.people[0], "/hours/others"))
+        page = page_text(await hall.page(mill.people[0], "/hours/others"))
         assert "We have given the others as much as we have received." in page
         assert above.world.council.book.balances()[Account(MEMBER_ACCOUNT, farm)] == 60
         above.world.say(hill.people[0], "book.sign", {"entries": [last]}, (last,), device=5)

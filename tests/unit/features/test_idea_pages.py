@@ -8,69 +8,71 @@ import pytest
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plain
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 pytestmark = pytest.mark.trio
 
 
-async def list_shown_ideas(hall: Opened, who: Person, ask: bytes) -> list[str]:
+async def list_shown_ideas(hall: PageClient, who: Person, ask: bytes) -> list[str]:
     """Return the titles of the ideas for the question `ask`, in the order in which `who` sees them."""
     page = await hall.page(who, f"/ideas/{format_operation_id(ask)}")
     return re.findall(r'<li id="[^"]+">\s*<p class="said" dir="auto">(.*?)</p>', page)
 
 
 async def test_results_are_shown_only_after_the_reader_has_answered(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     ask = ask_for_ideas(world, ADA, "What do we do about the noise?")
     path = f"/ideas/{format_operation_id(ask)}"
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         first = await hall.page(BEN)
-        assert "Nothing is waiting for you." in plain(first)
-        assert re.search(r"What do we do about the noise\? .* What do you suggest\?", plain(first))
+        assert "Nothing is waiting for you." in plain_page_text(first)
+        assert re.search(r"What do we do about the noise\? .* What do you suggest\?", plain_page_text(first))
         assert 'data-act="markIdeas"' not in await hall.page(BEN, path)
         felt = add_idea(world, ADA, ask, "Felt under all chairs")
         quiet = add_idea(world, CYD, ask, "Quiet after ten")
         await hall.hears()
         assert 'data-act="markIdeas"' in await hall.page(BEN)
-        page = plain(await hall.page(BEN, path))
+        page = plain_page_text(await hall.page(BEN, path))
         assert "Your answer only counts once you press Done." in page
         assert "1 yes" not in page
         mark_ideas(world, BEN, ask, {felt: "yes", quiet: "no", ask: "if need be"})
         world.say(BEN, "comment.write", {"on": quiet, "text": 0}, (quiet,), texts=("I come home at eleven.",))
         await hall.hears()
-        page = plain(await hall.page(BEN, path))
+        page = plain_page_text(await hall.page(BEN, path))
         assert "Your answer is in. Change my answer" in page
         for who in (ADA, BEN):  # the page behind "More", for the idea's author and for others
             assert "Felt under all chairs" in await hall.page(who, f"/w/{format_operation_id(felt)}")
         assert "2 yes · 0 OK · 0 no" in page
         assert "I come home at eleven." in page
         assert "Why could you not accept" not in page, "he has said it"
-        assert "Nothing is waiting for you." in plain(await hall.page(BEN))
+        assert "Nothing is waiting for you." in plain_page_text(await hall.page(BEN))
         carpets = add_idea(world, ADA, ask, "Carpets")
         await hall.hears()
-        first = plain(await hall.page(BEN))
+        first = plain_page_text(await hall.page(BEN))
         assert "New idea: Carpets" in first
         assert "Nothing is waiting for you." not in first, "he would not read on"
-        assert re.search(r"Nothing is decided yet\. .* 1 new idea", plain(await hall.page(BEN, path)))
+        assert re.search(r"Nothing is decided yet\. .* 1 new idea", plain_page_text(await hall.page(BEN, path)))
         world.say(CYD, "topic.hide", {"on": carpets, "hidden": True, "reason": 0}, (carpets,), texts=("Rude.",))
         await hall.hears()
-        first = plain(await hall.page(BEN))
+        first = plain_page_text(await hall.page(BEN))
         assert "1 new idea" in first
         assert "Carpets" not in first, "it is hidden"
         add_idea(world, ADA, ask, "Rugs")
         await hall.hears()
-        assert "2 new ideas" in plain(await hall.page(BEN))
+        assert "2 new ideas" in plain_page_text(await hall.page(BEN))
         world.clock += 31 * 3_600_000
         page = await hall.page(CYD, path)
-        assert "2 yes · 0 OK · 0 no" in plain(page), "after the end, everyone sees the result"
+        assert "2 yes · 0 OK · 0 no" in plain_page_text(page), "after the end, everyone sees the result"
         assert not re.search('data-act="(markIdeas|suggest)"', page)
-        assert "News What do we do about the noise? Felt under all chairs: 2 yes" in plain(await hall.page(CYD))
+        assert "News What do we do about the noise? Felt under all chairs: 2 yes" in plain_page_text(
+            await hall.page(CYD)
+        )
 
 
 async def test_a_proposal_or_vote_keeps_the_reasons(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     ask = ask_for_ideas(world, ADA, "What do we do about the noise?")
     felt, quiet, hidden = (
         add_idea(world, who, ask, title)
@@ -79,8 +81,8 @@ async def test_a_proposal_or_vote_keeps_the_reasons(tmp_path: Path) -> None:
     mark_ideas(world, BEN, ask, {felt: "yes", quiet: "no", hidden: "no"})
     world.say(BEN, "comment.write", {"on": quiet, "text": 0}, (quiet,), texts=("I come home at eleven.",))
     world.say(ADA, "topic.hide", {"on": hidden, "hidden": True, "reason": 0}, (hidden,), texts=("That hurts.",))
-    async with opened(tmp_path, world) as hall:
-        page = plain(await hall.page(BEN, f"/ideas/{format_operation_id(ask)}"))
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(await hall.page(BEN, f"/ideas/{format_operation_id(ask)}"))
         assert "Ask everyone to agree to “Felt”" in page
         assert "Hidden: That hurts." in page
         form = await hall.page(BEN, f"/new?what=vote&quick={format_operation_id(ask)}")
@@ -91,13 +93,13 @@ async def test_a_proposal_or_vote_keeps_the_reasons(tmp_path: Path) -> None:
         assert "said no: “I come home at eleven.”" in form
         numbers = "“Quiet after ten” was an idea for “What do we do about the noise?”: 1 yes · 0 OK · 1 no"
         assert numbers in form, "whoever changes the title does not take over the numbers"
-        assert "Ask everyone to agree. Check the text before you send it." in plain(form)
+        assert "Ask everyone to agree. Check the text before you send it." in plain_page_text(form)
         assert "with a deadline" not in form
         assert "with a deadline" in await hall.page(BEN, "/new?what=proposal")
 
 
 async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     ask = ask_for_ideas(world, ADA, "What do we do about the noise?")
     world.proposal(CYD, "Right after the question")
     felt = add_idea(world, ADA, ask, "Felt")
@@ -105,7 +107,7 @@ async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> No
     for who in (BEN, CYD):
         mark_ideas(world, who, ask, {felt: "yes"})
     path = f"/ideas/{format_operation_id(ask)}"
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
 
         async def find_sources(what: str) -> tuple[bytes, ...]:
             form = await hall.page(BEN, f"/new?what={what}&quick={format_operation_id(ask)}")
@@ -132,8 +134,8 @@ async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> No
 
 
 async def test_a_quick_question_and_a_vote_have_different_names(tmp_path: Path) -> None:
-    world, _ = council()
-    async with opened(tmp_path, world) as hall:
+    world, _ = make_council()
+    async with open_pages(tmp_path, world) as hall:
         begin, vote = await hall.page(BEN, "/begin"), await hall.page(BEN, "/new?what=vote")
         assert ">Ask a quick question</label>" in begin
         assert (">Ask everyone<" in begin, ">Ask everyone<" in vote) == (False, True)
@@ -155,10 +157,10 @@ async def test_ten_of_forty_cannot_push_their_idea_to_the_top(tmp_path: Path) ->
     answer(others[:24], {ideas[0]: "yes", **honest})
     answer(others[24:], {ideas[0]: "if need be", **honest, ideas[1]: "yes"})
     answer(friends, {pushed: "yes"})  # before anyone else has seen it
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         shown = await list_shown_ideas(hall, people[0], ask)
         assert shown[0] == "Felt under all chairs"
-        page = plain(await hall.page(people[0], f"/ideas/{format_operation_id(ask)}"))
+        page = plain_page_text(await hall.page(people[0], f"/ideas/{format_operation_id(ask)}"))
         assert "Folkmoot picked these five" in page
         assert re.search("Let everyone choose one of the ideas above .*4 more ideas", page)
         assert "Close the lane" in shown[:5], "a quarter of them likes nothing else"

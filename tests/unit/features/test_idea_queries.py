@@ -10,8 +10,8 @@ from node.features.ideas.schemas import IdeaQuestionAnswer
 from node.i18n.languages import load_language
 from node.pending.registry import list_pending_items
 from protocol.ids import format_operation_id
-from tests.attacks.councils import founded, membership
-from tests.life.commune import Shelf
+from tests.attacks.councils import found_with_members, membership
+from tests.life.commune import MemoryService
 from tests.small_councils import Person, World
 
 HOUR = 3_600_000
@@ -20,7 +20,7 @@ ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 
 def open_question() -> tuple[World, bytes]:
     """Return a council of four people, and Ada's question, which is open for 40 hours."""
-    world, _ = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+    world, _ = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
     return world, world.say(ADA, "topic.ask", {"title": 0, "until": world.clock + 40 * HOUR}, texts=("Noise?",))
 
 
@@ -35,7 +35,7 @@ def mark_ideas(world: World, who: Person, ask: bytes, answers: Mapping[bytes, st
 
 
 def load_question(world: World, ask: bytes, who: Person = ADA) -> IdeaQuestionAnswer:
-    return queries.build_question(Shelf(world), world.council, ask, membership(world, who), world.clock)
+    return queries.build_question(MemoryService(world), world.council, ask, membership(world, who), world.clock)
 
 
 def format_initials(world: World, members: Iterable[PersonAnswer]) -> str:
@@ -50,7 +50,7 @@ def list_awaited(world: World, ask: bytes) -> str:
     Also check that their own pages and the list "Now" agree on this.
     """
     initials = "".join(who.name[0] for who in (ADA, BEN, CYD, DOV) if load_question(world, ask, who).waits)
-    (item,) = list_pending_items(Shelf(world), world.council)
+    (item,) = list_pending_items(MemoryService(world), world.council)
     names = {membership(world, who): who.name[0] for who in (ADA, BEN, CYD, DOV)}
     assert "".join(sorted(names[who] for request in item.requests for who in request.members)) == initials
     return initials
@@ -148,5 +148,5 @@ def test_a_question_without_a_title_is_withdrawn() -> None:
         [],
         False,
     )
-    assert queries.list_questions(Shelf(world), world.council, membership(world, ADA), world.clock) == []
+    assert queries.list_questions(MemoryService(world), world.council, membership(world, ADA), world.clock) == []
     assert queries.get_question(world.council, ask).ideas.keys() == {idea}

@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.cli.test_ballots import council
+from tests.unit.cli.test_ballots import found_mill
 
 pytestmark = pytest.mark.xdist_group("ballots")
 
 
 def test_ideas_are_collected_marked_and_suggested_as_a_proposal(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         assert "There are no such questions." in hall.look("ideas", "list").out
         asked = hall.sign("ana", "ideas", "ask", "What about the noise?", "--text", "Below 100 €.")
         assert "To add an idea of your own: moot ideas add" in asked.out

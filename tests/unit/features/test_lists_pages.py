@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.attacks.councils import founded, leave
-from tests.page_client import opened
+from tests.attacks.councils import found_with_members, leave
+from tests.page_client import open_pages
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -31,8 +31,8 @@ def extract_text(html: str) -> str:
 
 
 async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path: Path) -> None:
-    world = founded("Ben", "Cyd")[0]
-    async with opened(tmp_path, world) as hall:
+    world = found_with_members("Ben", "Cyd")[0]
+    async with open_pages(tmp_path, world) as hall:
         offered, addable = (await hall.page(ADA, "/us")).split("Add a list or an order")
         assert "/list/shopping" not in offered
         assert "/list/shopping" in addable
@@ -52,13 +52,13 @@ async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path:
 
 
 async def test_things_are_borrowed_by_others_and_removed_by_their_owner(tmp_path: Path) -> None:
-    world = founded("Ben", "Cyd")[0]
+    world = found_with_members("Ben", "Cyd")[0]
     drill = add_item(world, ADA, "lending", "Drill")
 
     async def buttons(who: Person) -> list[str]:
         return re.findall(r'data-item="[^"]*" data-state="(\w+)"', await hall.page(who, "/list/lending"))
 
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert (await buttons(ADA), await buttons(BEN)) == (["gone"], ["taken"])
         mark_item(world, BEN, drill, "taken")
         await hall.hears()
@@ -67,11 +67,11 @@ async def test_things_are_borrowed_by_others_and_removed_by_their_owner(tmp_path
 
 
 async def test_a_promise_ends_when_its_author_leaves(tmp_path: Path) -> None:
-    world = founded("Ben", "Cyd")[0]
+    world = found_with_members("Ben", "Cyd")[0]
     salad, tomatoes = add_item(world, ADA, "bringing", "Salad"), add_item(world, ADA, "watering", "Tomatoes")
     for item in (salad, tomatoes):
         mark_item(world, CYD, item, "taken")
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         for name, item in (("bringing", salad), ("watering", tomatoes)):
             assert format_operation_id(item) in await hall.page(ADA, f"/list/{name}")
             assert "data-state" not in await hall.page(BEN, f"/list/{name}")

@@ -5,12 +5,12 @@ import time
 from pathlib import Path
 
 from node.parsing.durations import format_local_time
-from tests.homes import PASSPHRASE, PATIENCE, running
+from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 
 def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) -> None:
     local_now = format_local_time(time.time_ns() // 1_000_000)
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         home = node.home
         home.moot("council", "found", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
         assert 'moot meeting call "Tuesday 7pm"' in home.moot("meeting", "show").err

@@ -21,9 +21,9 @@ from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plain
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 pytestmark = pytest.mark.trio
 HOUR, DAY = 3_600_000, 86_400_000
@@ -37,7 +37,7 @@ def call_meeting(world: World, after: int = 3 * DAY) -> bytes:
     return write_meeting_operation(world, ADA, "call", at=world.clock + after, title=0, words="In the hall")
 
 
-async def list_calendar(hall: Opened, who: Person) -> list[tuple[str, int | None]]:
+async def list_calendar(hall: PageClient, who: Person) -> list[tuple[str, int | None]]:
     member, language = membership(hall.world, who), Language(ZoneInfo("UTC"))
     events = list_calendar_events(
         hall.node.service, hall.node.service.councils[hall.world.council.id], member, language
@@ -46,11 +46,11 @@ async def list_calendar(hall: Opened, who: Person) -> list[tuple[str, int | None
 
 
 async def test_the_agenda_lists_open_items_and_those_not_reached_return(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     text = world.proposal(BEN, "A bench")
     first, point = call_meeting(world), write_meeting_operation(world, CYD, "point", title=0, words="The <noise>")
     asked = world.move(ADA, {"kind": "remove", "membership": membership(world, CYD)}, ())
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN, f"/meet/{format_operation_id(first)}")
         titles = re.findall(r"<li>\s*<(?:a|b)[^>]*>([^<]+)<", page.partition('id="points"')[2])
         assert re.fullmatch(r"Should we ask \S+ to leave\?", titles[0]), "it names whom it is about"
@@ -64,18 +64,18 @@ async def test_the_agenda_lists_open_items_and_those_not_reached_return(tmp_path
         world.epoch()
         second = call_meeting(world, 10 * DAY)
         await hall.hears()
-        page = plain(await hall.page(BEN, f"/meet/{format_operation_id(second)}"))
+        page = plain_page_text(await hall.page(BEN, f"/meet/{format_operation_id(second)}"))
         assert "to leave?" in page
         assert "A bench" not in page, "it is decided"
         assert "noise" not in page, "it was talked about"
 
 
 async def test_a_changed_date_is_announced_and_only_the_caller_changes_it(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     first = call_meeting(world)
     page, ben = f"/meet/{format_operation_id(first)}", membership(world, BEN)
-    async with opened(tmp_path, world) as hall:
-        assert "has called a meeting: " in plain(await hall.page(BEN))
+    async with open_pages(tmp_path, world) as hall:
+        assert "has called a meeting: " in plain_page_text(await hall.page(BEN))
         assert "Change the date" in await hall.page(ADA, page)
         assert "Change the date" not in await hall.page(BEN, page)
         assert await list_calendar(hall, BEN) == [("Meeting: In the hall", world.council.meetings.all()[0].at)]
@@ -91,7 +91,7 @@ async def test_a_changed_date_is_announced_and_only_the_caller_changes_it(tmp_pa
         assert again is not None, "nobody comes on the wrong evening"
         write_meeting_operation(world, ADA, "call", first, on=first)
         await hall.hears()
-        assert "This meeting is cancelled: " in plain(await hall.page(BEN))
+        assert "This meeting is cancelled: " in plain_page_text(await hall.page(BEN))
         assert await list_calendar(hall, BEN) == []
         assert "callMeeting" in await hall.page(ADA, "/meet")
 
@@ -102,11 +102,11 @@ def answer_invitation(world: World, who: Person, meeting: bytes, says: str) -> N
 
 
 async def test_todays_meeting_is_listed_and_pending_until_it_is_answered(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     first = call_meeting(world, HOUR // 2)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         page = await hall.page(CYD)
-        assert re.search(r"Monday All week Meeting \d+:\d+ [ap]m", plain(page))
+        assert re.search(r"Monday All week Meeting \d+:\d+ [ap]m", plain_page_text(page))
         assert page.count("data-item=") == 1
         assert "data-item=" not in await hall.page(ADA), "who calls a meeting comes"
         answer_invitation(world, CYD, first, "no")
@@ -118,13 +118,13 @@ async def test_todays_meeting_is_listed_and_pending_until_it_is_answered(tmp_pat
 
 
 async def test_the_page_of_a_meeting_shows_who_comes(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     first = call_meeting(world)
     path = f"/meet/{format_operation_id(first)}"
     answer_invitation(world, BEN, first, "from home")
     world.say(CYD, "member.absent", {})
-    async with opened(tmp_path, world) as hall:
-        page = plain(await hall.page(ADA, path))
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(await hall.page(ADA, path))
         assert "1 coming, 1 from home That is enough to decide proposals at the meeting." in page
         assert "No answer yet" not in page, "no one waits for Cyd"
         assert "That is enough" not in await hall.page(BEN, path), "only the caller has to know"
@@ -134,17 +134,17 @@ async def test_the_page_of_a_meeting_shows_who_comes(tmp_path: Path) -> None:
         world.say(CYD, "member.return", {})
         write_meeting_operation(world, ADA, "call", first, on=first, at=world.clock + 4 * DAY)
         await hall.hears()
-        page = plain(await hall.page(ADA, path))
+        page = plain_page_text(await hall.page(ADA, path))
         assert re.search(r"1 coming To decide proposals at the meeting, 1 more has to take part.* No answer yet", page)
         assert "Are you coming to the meeting?" in await hall.page(BEN), "it has moved, so he is asked again"
         assert "The meeting has been moved to" in await hall.page(BEN)
 
 
 async def test_meeting_time_is_correct_on_the_day_the_clocks_change(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     zone = ZoneInfo("Europe/Berlin")
     world.clock = round(datetime(2027, 3, 20, 12, tzinfo=zone).timestamp() * 1000)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         hall.hall.save_time_zone("Europe/Berlin")
         page = await hall.page(ADA, "/meet")
         for day in (27, 28, 29):
@@ -157,12 +157,12 @@ async def test_meeting_time_is_correct_on_the_day_the_clocks_change(tmp_path: Pa
 
 
 async def test_date_poll_prefills_the_meeting_and_a_vote_can_end_at_it(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     body = {"title": 0, "until": world.clock + HOUR, "answers": ["2026-10-01 18:30", "2026-10-02 18:30"], "days": True}
     ask = world.say(ADA, "quick.ask", body, texts=("When?",))
     for who in (ADA, BEN, CYD):
         world.say(who, "quick.say", {"ask": ask, "says": [[0, "no"], [1, "yes"]]}, (ask,))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         path = f"/meet?quick={format_operation_id(ask)}"
         assert path.replace("&", "&amp;") in await hall.page(ADA, f"/quick/{format_operation_id(ask)}")
         page = await hall.page(ADA, path)
@@ -180,11 +180,11 @@ async def test_minutes_are_generated_and_show_later_additions(tmp_path: Path) ->
 
     Cyd then adds a note that comes earlier in the log's order.
     """
-    world, _ = council()
+    world, _ = make_council()
     text, first = world.proposal(BEN, "Paint the hall green"), call_meeting(world, 0)
     begun = world.clock
     write_meeting_operation(world, ADA, "hold", first, on=first, begun=begun)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         path = f"/meet/{format_operation_id(first)}"
         assert "We are meeting now." in await hall.page(BEN, path)
         write_meeting_operation(
@@ -205,7 +205,7 @@ async def test_minutes_are_generated_and_show_later_additions(tmp_path: Path) ->
         world.epoch(world.clock + 100_000)
         await hall.hears()
         page = await hall.page(BEN, path)
-        page_text = plain(page)
+        page_text = plain_page_text(page)
         assert "In the room: 2 of 3. From elsewhere: 1." in page_text, "as many as there were then"
         assert "Sell the hall" not in page_text
         assert page_text.count("Paint the hall green") == 3, "decided, talked about, and to be written about"
@@ -216,17 +216,19 @@ async def test_minutes_are_generated_and_show_later_additions(tmp_path: Path) ->
             world, BEN, "attest", first, held, on=first, held=held, saw=bytes.fromhex(seen_match[1])
         )
         await hall.hears()
-        assert "was there and confirms the minutes." in plain(await hall.page(BEN, path))
+        assert "was there and confirms the minutes." in plain_page_text(await hall.page(BEN, path))
         note = world.say(CYD, "meet.note", {"on": first, "text": 0}, texts=("Ben pays for the roof.",), deps=(first,))
         await hall.hears()
         more = f"/w/{format_operation_id(note)}"
         assert "Your note in the minutes" in await hall.page(CYD, more)
-        assert re.search("Back to the meeting.*A note by .* in the minutes", plain(await hall.page(BEN, more)))
-        page_text = plain(await hall.page(BEN, path))
+        assert re.search(
+            "Back to the meeting.*A note by .* in the minutes", plain_page_text(await hall.page(BEN, more))
+        )
+        page_text = plain_page_text(await hall.page(BEN, path))
         assert "was there and confirms the minutes." not in page_text
         assert "confirmed the minutes before something was added." in page_text
-        assert "Minutes of our meeting on" in plain(await hall.page(CYD, "/decided"))
-        sheet = plain(await hall.page(CYD, f"{path}/sheet"))
+        assert "Minutes of our meeting on" in plain_page_text(await hall.page(CYD, "/decided"))
+        sheet = plain_page_text(await hall.page(CYD, f"{path}/sheet"))
         assert re.search(r"Decided on \d+ \w+ 20\d\d: 2 of us agreed", sheet), (
             "whoever reads it years later knows the day"
         )
@@ -236,11 +238,11 @@ async def test_minutes_are_generated_and_show_later_additions(tmp_path: Path) ->
 
 async def test_an_item_is_shown_as_decided_only_if_it_is(tmp_path: Path) -> None:
     """A text that was amended after its adoption is open again, and a withdrawn text is not shown as decided."""
-    world, _ = council()
+    world, _ = make_council()
     bench, swing = world.proposal(BEN, "A bench"), world.proposal(BEN, "A swing")
     world.assent(ADA, world.move(BEN, {"kind": "adopt", "proposal": bench, "version": bench}, (bench,)))
     world.epoch(world.clock)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         service, reader = without_petnames(hall.node.service), Reader(world.clock)
 
         def build_point(proposal: bytes) -> CurrentAgendaItem:
@@ -270,11 +272,11 @@ async def test_an_item_is_shown_as_decided_only_if_it_is(tmp_path: Path) -> None
 
 
 async def test_the_latest_of_two_running_meetings_comes_first(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     meetings = [call_meeting(world, 0), call_meeting(world, 0)]
     for one in reversed(meetings):
         write_meeting_operation(world, ADA, "hold", one, on=one, begun=world.clock)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         card = (await hall.page(BEN)).partition('id="day"')[2]
         assert re.findall(r"/meet/(\w+)", card)[0] == format_operation_id(meetings[0])
         status, _ = await hall.press(BEN, f"/meet/{format_operation_id(meetings[0])}/live", {"does": "lead"})
@@ -286,7 +288,7 @@ async def test_the_latest_of_two_running_meetings_comes_first(tmp_path: Path) ->
 
 
 async def test_notes_are_open_only_in_their_own_meeting(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     first, other = call_meeting(world, 0), call_meeting(world, 0)
     point = write_meeting_operation(world, CYD, "point", title=0, words="The noise")
     for begun in (first, other):
@@ -296,7 +298,7 @@ async def test_notes_are_open_only_in_their_own_meeting(tmp_path: Path) -> None:
         {"does": "come", "what": "room"},
         {"does": "point", "what": format_operation_id(point)},
     )
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         for on in (first, other):
             for gesture in gestures:
                 assert (await hall.press(BEN, f"/meet/{format_operation_id(on)}/live", gesture))[0] == 200
@@ -309,12 +311,12 @@ async def test_notes_are_open_only_in_their_own_meeting(tmp_path: Path) -> None:
 
 
 async def test_new_minutes_are_on_the_first_page_for_a_week(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     on = call_meeting(world, 0)
     begun = world.clock
     write_meeting_operation(world, ADA, "hold", on, on=on, begun=begun)
     link = f'/meet/{format_operation_id(on)}" dir="auto">Minutes of our meeting on '
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert link not in await hall.page(CYD)
         world.clock += HOUR
         write_meeting_operation(world, ADA, "hold", on, on=on, begun=begun, ended=world.clock, people=[2, 0])
@@ -326,11 +328,11 @@ async def test_new_minutes_are_on_the_first_page_for_a_week(tmp_path: Path) -> N
 
 async def test_typed_remark_appears_on_all_phones_when_its_author_is_called(tmp_path: Path) -> None:
     """Ben takes part from home and types what he wants to say. A small group has no shared screen to show it on."""
-    world, _ = council()
+    world, _ = make_council()
     on = call_meeting(world, 0)
     write_meeting_operation(world, ADA, "hold", on, on=on, begun=world.clock)
     page, ben = f"/meet/{format_operation_id(on)}", format_operation_id(membership(world, BEN))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         for who, gesture in (
             (ADA, {"does": "lead"}),
             (BEN, {"does": "come", "what": "home"}),
@@ -344,12 +346,12 @@ async def test_typed_remark_appears_on_all_phones_when_its_author_is_called(tmp_
 
 
 async def test_a_cancelled_meeting_is_announced_at_once(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     meetings = [call_meeting(world, HOUR), call_meeting(world, HOUR), call_meeting(world, 3 * DAY)]
     write_meeting_operation(world, ADA, "call", meetings[0], on=meetings[0])
     write_meeting_operation(world, ADA, "call", meetings[1], on=meetings[1], at=world.clock + 2 * DAY)
     write_meeting_operation(world, ADA, "call", meetings[2], on=meetings[2])
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         items = list_inbox_items(
             hall.node.service, hall.node.service.councils[world.council.id], membership(world, BEN), zone=UTC
         )
@@ -363,14 +365,14 @@ async def test_a_cancelled_meeting_is_announced_at_once(tmp_path: Path) -> None:
 
 async def test_minutes_without_a_recorded_end_name_no_end_time(tmp_path: Path) -> None:
     """A vote that was opened during the meeting ends after the meeting is over. The minutes link to it."""
-    world, _ = council()
+    world, _ = make_council()
     first, begun = call_meeting(world, 0), world.clock
     write_meeting_operation(world, ADA, "hold", first, on=first, begun=begun)
     asked = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": begun + DAY}
     vote = world.say(ADA, "ballot.open", {**asked, "title": 0}, texts=("Who has the keys?",))
     write_meeting_operation(world, BEN, "note", first, vote, on=first, about=vote)
     world.clock += DAY
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN, f"/meet/{format_operation_id(first)}")
         assert "It began at " in page
         assert "No end time was recorded." in page
@@ -380,4 +382,4 @@ async def test_minutes_without_a_recorded_end_name_no_end_time(tmp_path: Path) -
         assert 2 * HOUR <= int(ends[1]) - begun < 3 * HOUR, "so long people meet"
         write_meeting_operation(world, CYD, "hold", first, on=first, begun=begun, ended=int(ends[1]), people=[2, 0])
         await hall.hears()
-        assert "In the room: 2 of 3." in plain(await hall.page(BEN, f"/meet/{format_operation_id(first)}"))
+        assert "In the room: 2 of 3." in plain_page_text(await hall.page(BEN, f"/meet/{format_operation_id(first)}"))

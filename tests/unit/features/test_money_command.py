@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from tests.homes import PATIENCE, Home, two_members
-from tests.unit.cli.test_ballots import council
+from tests.unit.cli.test_ballots import found_mill
 
 
 def run_money(home: Home, *args: str) -> str:
@@ -62,7 +62,7 @@ def test_a_bill_is_shared_to_the_last_cent(tmp_path: Path) -> None:
 
 
 def test_an_entry_that_counts_is_withdrawn_once_and_written_again(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         hall.sign("ana", "money", "paid", "30EUR", "supper", "ben", "cleo")
         hall.sign("cleo", "money", "paid", "9PLN", "the bus on a holiday", "ben")
         wrote = hall.sign("ana", "money", "paid", "40", "the same supper", "ben").out
@@ -86,7 +86,7 @@ def test_an_entry_that_counts_is_withdrawn_once_and_written_again(tmp_path: Path
 
 def test_a_payment_counts_for_the_debt_of_the_same_amount(tmp_path: Path) -> None:
     """Ben owes Ana two amounts: one from a saved settlement plan, and one from a later purchase."""
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
 
         def confirm(who: str) -> None:
             for one in hall.look("money", "list", "--json", who=who).json["asked"]:

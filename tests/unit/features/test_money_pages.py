@@ -15,10 +15,10 @@ from node.features.money.schemas import MoneyAnswer
 from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, remove
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
-from tests.unit.web.pages.test_pledge_rounds import plain
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 pytestmark = pytest.mark.trio
 
@@ -26,16 +26,16 @@ ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 
 
 @pytest.fixture
-async def house(tmp_path: Path) -> AsyncIterator[Opened]:
+async def house(tmp_path: Path) -> AsyncIterator[PageClient]:
     world, people = World(named=True), [ADA]
     for who in (BEN, CYD, DOV):
-        admitted(world, who, people)
+        admit_member(world, who, people)
         people.append(who)
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         yield hall
 
 
-def record_payment(house: Opened, author: Person, who: Person, whom: Person, amount: int, **more: object) -> bytes:
+def record_payment(house: PageClient, author: Person, who: Person, whom: Person, amount: int, **more: object) -> bytes:
     lines = sorted(
         [["member", membership(house.world, who), amount], ["member", membership(house.world, whom), -amount]]
     )
@@ -45,7 +45,7 @@ def record_payment(house: Opened, author: Person, who: Person, whom: Person, amo
 
 
 def record_bill(
-    house: Opened, payer: Person, amount: int, *people: Person, what: str = "supper", author: Person | None = None
+    house: PageClient, payer: Person, amount: int, *people: Person, what: str = "supper", author: Person | None = None
 ) -> dict[str, bytes]:
     """Write a bill and its shares, as pages and commands do, and return the ids of the shares by member name.
 
@@ -63,38 +63,38 @@ def record_bill(
     }
 
 
-def sign_entry(house: Opened, who: Person, entry: bytes, **more: object) -> None:
+def sign_entry(house: PageClient, who: Person, entry: bytes, **more: object) -> None:
     house.world.say(who, "book.sign", {"entries": [entry], **more}, (entry,))
 
 
-async def load_money_page(house: Opened, who: Person) -> str:
+async def load_money_page(house: PageClient, who: Person) -> str:
     await house.hears()
     return await house.page(who, "/money")
 
 
-async def load_home_page(house: Opened, who: Person) -> str:
+async def load_home_page(house: PageClient, who: Person) -> str:
     await house.hears()
     return await house.page(who)
 
 
-async def load_money(house: Opened, who: Person) -> MoneyAnswer:
+async def load_money(house: PageClient, who: Person) -> MoneyAnswer:
     await house.hears()
     service = house.node.service
     council = service.get_council(house.world.council.id)
     return build_money(service, council, PeopleNames(service, council), membership(house.world, who))
 
 
-async def describe_debts(house: Opened, who: Person) -> list[str]:
+async def describe_debts(house: PageClient, who: Person) -> list[str]:
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, who)))
     return [messages.describe_debt(one, reader) for one in (await load_money(house, who)).owed]
 
 
-async def describe_unconfirmed(house: Opened, who: Person) -> list[str]:
+async def describe_unconfirmed(house: PageClient, who: Person) -> list[str]:
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, who)))
     return [messages.describe_entry(one, reader) for one in (await load_money(house, who)).asked]
 
 
-async def test_members_see_their_share_and_owe_it_once_they_confirm(house: Opened) -> None:
+async def test_members_see_their_share_and_owe_it_once_they_confirm(house: PageClient) -> None:
     parts = record_bill(house, ADA, 3001, ADA, BEN, CYD)
     assert await describe_unconfirmed(house, BEN) == ["Ada paid €30.01. Your share is €10.00."]
     items = list_inbox_items(
@@ -114,7 +114,7 @@ async def test_members_see_their_share_and_owe_it_once_they_confirm(house: Opene
     assert "Yes, it’s correct" in await load_money_page(house, CYD), "who pressed No by a slip finds the way back"
 
 
-async def test_the_author_of_an_entry_between_two_others_is_named(house: Opened) -> None:
+async def test_the_author_of_an_entry_between_two_others_is_named(house: PageClient) -> None:
     record_bill(house, ADA, 3000, ADA, BEN, CYD, author=DOV)
     assert "Dov recorded your share of a cost." in await load_home_page(house, BEN)
     record_payment(house, CYD, ADA, BEN, 500)
@@ -125,7 +125,7 @@ async def test_the_author_of_an_entry_between_two_others_is_named(house: Opened)
     ]
 
 
-async def test_monthly_total_counts_bills_but_not_repayments(house: Opened) -> None:
+async def test_monthly_total_counts_bills_but_not_repayments(house: PageClient) -> None:
     """The sum for a month contains two bills that members paid, and not the money that Ben gave back to Ada.
 
     One payer took part herself, another did not, and no one confirmed the third bill.
@@ -139,7 +139,7 @@ async def test_monthly_total_counts_bills_but_not_repayments(house: Opened) -> N
     assert [(one.month, one.unit, one.paid) for one in months] == [("2026-12", "EUR", 4000)]
 
 
-async def test_shares_that_exceed_the_bill_are_reported(house: Opened) -> None:
+async def test_shares_that_exceed_the_bill_are_reported(house: PageClient) -> None:
     by = membership(house.world, ADA)
     bill = house.world.say(ADA, "book.bill", {"day": "2026-12-01", "unit": "EUR", "paid": 1000, "by": by})
     for who in (BEN, CYD):
@@ -153,7 +153,7 @@ async def test_shares_that_exceed_the_bill_are_reported(house: Opened) -> None:
     assert "The shares add up to more than was paid." in await load_money_page(house, CYD)
 
 
-async def test_settlement_plan_clears_all_debts_in_few_payments(house: Opened) -> None:
+async def test_settlement_plan_clears_all_debts_in_few_payments(house: PageClient) -> None:
     for who, whom, amount in ((ADA, BEN, 1000), (BEN, CYD, 1000), (CYD, DOV, 400)):
         record_payment(house, whom, who, whom, amount)
     assert sorted(await describe_debts(house, BEN)) == ["Cyd owes you €10.00.", "You owe Ada €10.00."]
@@ -167,7 +167,7 @@ async def test_settlement_plan_clears_all_debts_in_few_payments(house: Opened) -
     assert [await describe_debts(house, who) for who in people.values()] == [[], [], [], []]
 
 
-async def test_a_withdrawn_entry_costs_its_author_nothing(house: Opened) -> None:
+async def test_a_withdrawn_entry_costs_its_author_nothing(house: PageClient) -> None:
     parts = record_bill(house, ADA, 3000, ADA, BEN, CYD)
     sign_entry(house, ADA, parts["Ben"], no=True)
     sign_entry(house, ADA, parts["Cyd"], no=True)
@@ -179,7 +179,7 @@ async def test_a_withdrawn_entry_costs_its_author_nothing(house: Opened) -> None
     ) == ([], ["Cyd owes you €10.00."], ["You owe Ada €10.00."])
 
 
-async def test_a_repaid_amount_is_not_asked_for_again(house: Opened) -> None:
+async def test_a_repaid_amount_is_not_asked_for_again(house: PageClient) -> None:
     record_payment(house, BEN, ADA, BEN, 1000)
     record_payment(house, BEN, BEN, ADA, 1000)
     (owed,) = (await load_money(house, BEN)).owed
@@ -189,7 +189,7 @@ async def test_a_repaid_amount_is_not_asked_for_again(house: Opened) -> None:
     assert "I paid it back" not in page
 
 
-async def test_menus_show_the_readers_debt_until_it_is_repaid(house: Opened) -> None:
+async def test_menus_show_the_readers_debt_until_it_is_repaid(house: PageClient) -> None:
     record_payment(house, BEN, ADA, BEN, 1000)
     await house.hears()
     assert "You owe Ada €10.00" in await house.page(BEN, "/us")
@@ -206,7 +206,7 @@ async def test_menus_show_the_readers_debt_until_it_is_repaid(house: Opened) -> 
     assert "payBack" not in await house.page(BEN, "/begin")
 
 
-async def test_objection_after_confirmation_is_shown(house: Opened) -> None:
+async def test_objection_after_confirmation_is_shown(house: PageClient) -> None:
     entry = record_payment(house, ADA, ADA, BEN, 1000)
     sign_entry(house, BEN, entry)
     sign_entry(house, BEN, entry, no=True)
@@ -217,7 +217,7 @@ async def test_objection_after_confirmation_is_shown(house: Opened) -> None:
     assert await describe_debts(house, BEN) == ["You owe Ada €10.00."], "it undoes nothing"
 
 
-async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: Opened) -> None:
+async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: PageClient) -> None:
     payment = record_payment(house, ADA, BEN, ADA, 1500)
     lines = [[kind, name, -amount] for kind, name, amount in house.world.council.book.entry(payment).body.lines]
     await house.hears()
@@ -226,19 +226,19 @@ async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: Ope
     back = house.world.say(ADA, "book.entry", body, (payment,))
     await house.hears()
     asked = "Ada says this was wrong after all: You gave Ada €15.00."
-    assert asked in plain(await house.page(BEN))
-    page = plain(await house.page(BEN, "/money"))
+    assert asked in plain_page_text(await house.page(BEN))
+    page = plain_page_text(await house.page(BEN, "/money"))
     assert "Ada owes you €15.00." in page
     assert page.partition(asked)[2].partition("No")[0].endswith("Undo ")
     assert 'data-act="putRight"' not in await house.page(ADA, "/money"), "once is enough"
     house.world.say(BEN, "book.sign", {"entries": [back]}, (back,))
     await house.hears()
-    page = plain(await house.page(ADA, "/money"))
+    page = plain_page_text(await house.page(ADA, "/money"))
     assert "You owe no one anything" in page
     assert "You undid this." in page
 
 
-async def test_departed_members_are_not_waited_for(house: Opened) -> None:
+async def test_departed_members_are_not_waited_for(house: PageClient) -> None:
     record_payment(house, ADA, ADA, DOV, 1000)
     remove(house.world, DOV, ADA, BEN, CYD)
     house.world.epoch()
@@ -249,7 +249,7 @@ async def test_departed_members_are_not_waited_for(house: Opened) -> None:
     ]
 
 
-async def test_page_shows_at_most_twenty_entries_to_confirm(house: Opened) -> None:
+async def test_page_shows_at_most_twenty_entries_to_confirm(house: PageClient) -> None:
     for number in range(23):
         record_payment(house, ADA, ADA, BEN, 100 + number)
     page = await load_money_page(house, BEN)
@@ -258,12 +258,12 @@ async def test_page_shows_at_most_twenty_entries_to_confirm(house: Opened) -> No
     assert parse_operation_id((await load_money(house, BEN)).asked[0].entry)
 
 
-def save_plan(house: Opened, author: Person, *gives: tuple[Person, Person, int]) -> bytes:
+def save_plan(house: PageClient, author: Person, *gives: tuple[Person, Person, int]) -> bytes:
     payments = [[membership(house.world, one), membership(house.world, other), amount] for one, other, amount in gives]
     return house.world.say(author, "book.even", {"day": "2026-12-01", "unit": "EUR", "gives": payments})
 
 
-async def test_saved_payments_stay_until_all_are_settled(house: Opened) -> None:
+async def test_saved_payments_stay_until_all_are_settled(house: PageClient) -> None:
     """Debts that arise after a settlement plan was saved are listed apart from it, and can be saved with it."""
     for who, whom, amount in ((ADA, BEN, 1000), (BEN, CYD, 1000), (CYD, DOV, 400)):
         record_payment(house, whom, who, whom, amount)
@@ -290,7 +290,7 @@ async def test_saved_payments_stay_until_all_are_settled(house: Opened) -> None:
 
 
 @pytest.mark.parametrize("since", [300, 1000, 1500])
-async def test_a_saved_payment_and_a_later_debt_can_be_repaid_separately(house: Opened, since: int) -> None:
+async def test_a_saved_payment_and_a_later_debt_can_be_repaid_separately(house: PageClient, since: int) -> None:
     """The page has one line for the saved payment and one for the later debt.
 
     After a repayment, its line waits for confirmation and then disappears. The other line stays.
@@ -311,11 +311,11 @@ async def test_a_saved_payment_and_a_later_debt_can_be_repaid_separately(house: 
         assert await list_debts(house, BEN) == before
 
 
-async def list_debts(house: Opened, who: Person) -> list[tuple[str | None, int, int]]:
+async def list_debts(house: PageClient, who: Person) -> list[tuple[str | None, int, int]]:
     return [(one.even, one.amount, one.given) for one in (await load_money(house, who)).owed]
 
 
-async def test_plan_that_does_not_match_the_debts_is_ignored(house: Opened) -> None:
+async def test_plan_that_does_not_match_the_debts_is_ignored(house: PageClient) -> None:
     record_payment(house, BEN, ADA, BEN, 1000)
     first = save_plan(house, ADA, (BEN, ADA, 1000))
     save_plan(house, ADA, (BEN, ADA, 100000))
@@ -324,7 +324,7 @@ async def test_plan_that_does_not_match_the_debts_is_ignored(house: Opened) -> N
     assert await describe_debts(house, BEN) == ["Give Ada €10.00."]
 
 
-async def test_a_payment_recorded_by_both_sides_is_pointed_out(house: Opened) -> None:
+async def test_a_payment_recorded_by_both_sides_is_pointed_out(house: PageClient) -> None:
     record_payment(house, BEN, ADA, BEN, 1000)
     plan = save_plan(house, ADA, (BEN, ADA, 1000))
     record_payment(house, ADA, BEN, ADA, 1000, on=plan)
@@ -332,7 +332,7 @@ async def test_a_payment_recorded_by_both_sides_is_pointed_out(house: Opened) ->
     assert [one.twice for one in (await load_money(house, ADA)).asked] == [True]
 
 
-async def test_a_household_settles_as_one_for_the_member_who_created_it(house: Opened) -> None:
+async def test_a_household_settles_as_one_for_the_member_who_created_it(house: PageClient) -> None:
     """Households (members who settle their debts together) are stored only in the member's browser."""
     for who, whom, amount in ((ADA, BEN, 1000), (ADA, CYD, 300), (DOV, CYD, 100)):
         record_payment(house, whom, who, whom, amount)

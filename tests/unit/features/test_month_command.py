@@ -3,11 +3,11 @@
 from pathlib import Path
 
 from node.parsing.dates import day_start
-from tests.unit.cli.test_ballots import SECONDS, WAIT, council
+from tests.unit.cli.test_ballots import SECONDS, WAIT, found_mill
 
 
 def test_month_is_planned_and_its_hours_confirmed_from_the_terminal(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         assert "moot rota task Cooking daily" in hall.look("month", "show").out
         assert hall.moot("ana", "month", "ask").err.startswith("moot: There are no tasks in that month.")
         hall.sign("ana", "rota", "task", "Cooking", "daily")

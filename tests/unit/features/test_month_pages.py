@@ -15,10 +15,10 @@ from node.parsing.pledges import build_pledge_question
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import Person, World, small_charter
-from tests.unit.web.pages.test_pledge_rounds import plain
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -42,9 +42,9 @@ def build_hours_question(hours: int) -> Any:
 
 def vote_and_count(world: World, teller: list[TellerTasks], ballot: bytes, *choices: list[int]) -> None:
     for who, choice in zip(PEOPLE, choices, strict=False):
-        cast_in(world, ballot, who, choice)
+        cast_in_ballot(world, ballot, who, choice)
     world.clock += 600_000
-    tell(world, teller, 60)
+    run_tellers(world, teller, 60)
     world.epoch()
 
 
@@ -62,8 +62,8 @@ def propose_rota(world: World, page: str) -> tuple[bytes, dict[str, Any]]:
 
 
 async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Path, world: World) -> None:
-    teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
-    async with opened(tmp_path / "hall", world) as hall:
+    teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+    async with open_pages(tmp_path / "hall", world) as hall:
         assert "List what needs doing." in await hall.page(ADA, "/month")
         world.say(ADA, "rota.task", {"task": "Cooking", "days": list(range(7))})
         await hall.hears()
@@ -77,7 +77,7 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
         ballot = open_ballot(world, teller, build_hours_question(62), title="Kitchen rota for October")
         await hall.hears()
         assert "Say how many hours you can give." in await hall.page(BEN, "/month")
-        shown = plain(await hall.page(BEN, f"/b/{format_operation_id(ballot)}"))
+        shown = plain_page_text(await hall.page(BEN, f"/b/{format_operation_id(ballot)}"))
         assert "Hours : We need 62. If each of us gives 21, that is enough." in shown
         vote_and_count(world, teller, ballot, [10, 2, 0], [20, 0, 10], [26, 4, 0])
         await hall.hears()
@@ -117,10 +117,10 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
         assert f'data-entries="{format_operation_id(done)}"' not in await hall.page(CYD, "/month")
         page = await hall.page(BEN, "/month")
         assert f'data-entries="{format_operation_id(done)}"' in page
-        assert "did this for all of us: 2 hours and 30 minutes." in plain(page)
+        assert "did this for all of us: 2 hours and 30 minutes." in plain_page_text(page)
         world.say(BEN, "book.sign", {"entries": [done]}, (done,))
         await hall.hears()
-        page = plain(await hall.page(BEN, "/month"))
+        page = plain_page_text(await hall.page(BEN, "/month"))
         assert "Is this correct?" not in page
         assert "2 hours and 30 minutes of 62 hours recorded." in page
 
@@ -130,13 +130,13 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
 
 
 async def test_missing_hours_stay_open_and_can_be_asked_for_again(tmp_path: Path, world: World) -> None:
-    teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     world.say(ADA, "rota.task", {"task": "Cooking", "days": list(range(7))})
     ballot = open_ballot(world, teller, build_hours_question(62), title="The kitchen")
     vote_and_count(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         result = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
-        assert "We are still 30 short of 62." in plain(result)
+        assert "We are still 30 short of 62." in plain_page_text(result)
         once_more = re.search(r'href="[^"]+(/month[^"]+again=true)"', result)
         assert once_more is not None
         form = await hall.page(BEN, unescape(once_more[1]))
@@ -148,16 +148,16 @@ async def test_missing_hours_stay_open_and_can_be_asked_for_again(tmp_path: Path
         assert sum(len(shift) == 2 for shift in rota["shifts"]) == 15
         await hall.hears()
         assert "no other rota would be fairer" in await hall.page(BEN, "/rota")
-        assert "20 hours 10 shifts" in plain(await hall.page(ADA, "/month"))
+        assert "20 hours 10 shifts" in plain_page_text(await hall.page(ADA, "/month"))
         leave(world, BEN)
         world.epoch()
         await hall.hears()
-        page = plain(await hall.page(ADA, "/month"))
+        page = plain_page_text(await hall.page(ADA, "/month"))
         assert page.count(" shifts") == 1, "whoever has left is not counted"
 
 
 async def test_a_month_shares_out_hours_and_not_evenings(tmp_path: Path, world: World) -> None:
-    teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     for task, days, duration in (("Cooking", [0, 1, 2, 3], 180), ("Bins", [0, 1, 2, 3, 4, 5, 6], 10)):
         world.say(ADA, "rota.task", {"task": task, "days": days})
         lines = sorted([["member", membership(world, ADA), duration], ["ours", b"", -duration]])
@@ -167,7 +167,7 @@ async def test_a_month_shares_out_hours_and_not_evenings(tmp_path: Path, world: 
         world.say(BEN, "book.sign", {"entries": [did]}, (did,))
     ballot = open_ballot(world, teller, build_hours_question(60), title="The kitchen")
     vote_and_count(world, teller, ballot, [12, 0, 0], [24, 0, 0], [24, 0, 0])
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         _, rota = propose_rota(world, await hall.page(ADA, "/month"))
         minutes = Counter[str]()
         for _, task, who in rota["shifts"]:
@@ -182,12 +182,12 @@ async def test_a_month_shares_out_hours_and_not_evenings(tmp_path: Path, world: 
 
 
 async def test_invalid_and_past_months_cannot_be_planned(tmp_path: Path, world: World) -> None:
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         for wrong in ("2026-13", "May", "2026-1", "٢٠٢٦-٠٥"):
             assert "That month does not exist, or it is over." in await hall.page(ADA, f"/month?of={wrong}")
         for number in range(7):
             world.say(ADA, "rota.task", {"task": f"Field {number}", "days": list(range(7)), "people": 10})
-        teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
+        teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
         ballot = open_ballot(world, teller, build_hours_question(5000))
         vote_and_count(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
         await hall.hears()

@@ -3,11 +3,11 @@
 from pathlib import Path
 
 from tests.homes import PATIENCE
-from tests.unit.cli.test_ballots import council
+from tests.unit.cli.test_ballots import found_mill
 
 
 def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         offer = ("--article", "Flour=27.49 for 25 kg", "--article", "Jam=4, at least 4")
         order = hall.sign("ana", "order", "open", "Flour and jam", *offer, "--json").json["order"]
         assert hall.sign("ben", "order", "say", order, "Flour=10-15", "jam=2", "--json").json["whole"] == 0
@@ -52,7 +52,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
 
 
 def test_one_command_writes_the_bill_and_each_member_confirms_their_share(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         offer = ("--article", "Flour=27.49 for 25 kg", "--article", "Oil=9")
         order = hall.sign("ana", "order", "open", "Flour and oil", *offer, "--json").json["order"]
         assert "You have not placed this order yet" in hall.moot("ana", "order", "bill", order).err
@@ -86,7 +86,7 @@ def test_one_command_writes_the_bill_and_each_member_confirms_their_share(tmp_pa
 
 
 def test_a_price_list_is_previewed_and_an_order_includes_present_members(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         file = tmp_path / "list.csv"
         file.write_text("Name;Order number;Unit;Price;Unit quantity\nOats;1001;500 g;1.29;6\nTotal;;;1.29;\n")
         asked = hall.moot("ana", "order", "open", "Oats", "--list", str(file))
@@ -117,7 +117,7 @@ def test_a_price_list_is_previewed_and_an_order_includes_present_members(tmp_pat
 
 
 def test_order_saved_with_the_older_headings_is_read_as_a_price_list(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         opened = []
         for titles in (
             "Article number,What,Packs,In a pack,Price of a pack,Together",

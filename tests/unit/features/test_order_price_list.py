@@ -12,7 +12,7 @@ from node.features.order.schemas import ArticleAnswer, OrderAnswer
 from node.i18n.languages import list_languages, load_language
 from node.spreadsheets.writing import write_xlsx
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def parse_unambiguous_list(data: bytes) -> list[ArticleInput]:
@@ -102,7 +102,7 @@ def test_unknown_headings_are_named() -> None:
     )
 
 
-@holds_for(
+@for_each_row(
     ("text", "article"),
     [
         (
@@ -190,7 +190,7 @@ def test_saved_order_is_read_back_as_a_price_list(ending: str) -> None:
         assert parse_articles(parsed, "EUR") == ("EUR", [(*article, 0) for article in offered]), code
 
 
-@holds_for(
+@for_each_row(
     ("text", "names"),
     [
         ("Product,Pack,Price,Stock\nApples,5 kg,9.50,12\nPears,5 kg,10.50,0\nLemons,5 kg,11.00,7 kg\n", ["Apples", "Lemons"]),
@@ -203,7 +203,7 @@ def test_articles_out_of_stock_are_left_out(text: str, names: list[str]) -> None
     assert [one.name for one in parse_unambiguous_list(text.encode())] == names
 
 
-@holds_for(
+@for_each_row(
     ("header", "price"),
     [
         ("List price;Discount %;Your price", "27.00"),

@@ -18,11 +18,11 @@ from protocol.council.charter import KNOWN_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate
 from protocol.counting.rules import COUNTING_RULES
-from tests.assembly_certificates import find, forge
-from tests.assembly_evenings import DAY, MINUTE, Evening
-from tests.attacks.councils import founded
+from tests.assembly_certificates import forge_certificate, make_lookup
+from tests.assembly_evenings import DAY, MINUTE, AssemblyEvening
+from tests.attacks.councils import found_with_members
 from tests.proof_checker import check_files
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.skipif(not shutil.which("node"), reason="Node.js is not installed")
 
@@ -73,13 +73,13 @@ def build_vote(rule: str) -> Vote:
 
 
 def certify_votes(votes: list[Vote]) -> list[Certificate]:
-    world, people = founded("Ben", rules=["folkmoot/5"], durations={"discussion": 0, "notice": 0})
-    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    world, people = found_with_members("Ben", rules=["folkmoot/5"], durations={"discussion": 0, "notice": 0})
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     ballots = [open_ballot(world, tellers, question, title="Do not sell") for question, _, _ in votes]
     for ballot, (_, choice, _) in zip(ballots, votes, strict=True):
         for who in people if choice is not None else ():
-            cast_in(world, ballot, who, choice)
-    tell(world, tellers, 900)
+            cast_in_ballot(world, ballot, who, choice)
+    run_tellers(world, tellers, 900)
     envelopes, states = (
         {envelope.operation.id: envelope for envelope in world.said},
         map(world.council.box.ballots.get, ballots),
@@ -148,9 +148,9 @@ def test_changed_files_are_refused(tmp_path: Path) -> None:
     assert set(reports[9:]) <= {"damaged", "newer", "other"}
 
 
-def build_file(evening: Evening) -> AssemblyFile:
+def build_file(evening: AssemblyEvening) -> AssemblyFile:
     council = evening.council
-    return build_assembly_file(council.assemblies[evening.call], council.branch.links, find(evening), casts=True)
+    return build_assembly_file(council.assemblies[evening.call], council.branch.links, make_lookup(evening), casts=True)
 
 
 def compare_warnings(folder: Path, cases: list[tuple[AssemblyFile, list[str]]]) -> list[str]:
@@ -166,7 +166,7 @@ def compare_warnings(folder: Path, cases: list[tuple[AssemblyFile, list[str]]]) 
 
 
 @pytest.fixture(scope="module")
-def owners() -> Evening:
+def owners() -> AssemblyEvening:
     """An assembly with shares. Tom has none, but chairs and votes for Eve. The lift needs a second call."""
     lines = [
         "-900 12:00 Ana,Ben,Dov,Eve,Tom joins", "-30 10:00 council sets Ana=400 Ben=200 Dov=250 Eve=150",
@@ -176,10 +176,10 @@ def owners() -> Evening:
         "0 20:06 Ana,Ben vote house yes", "0 20:06 Ana,Ben vote cash Ben", "0 20:06 Ana votes lift yes",
         "0 20:15 Tom opens lift 30 again", "0 20:16 Ana votes lift yes",
     ]  # fmt: skip
-    return Evening(lines, shares=0)
+    return AssemblyEvening(lines, shares=0)
 
 
-def test_assembly_with_shares_and_second_call_is_accepted(tmp_path: Path, owners: Evening) -> None:
+def test_assembly_with_shares_and_second_call_is_accepted(tmp_path: Path, owners: AssemblyEvening) -> None:
     (report,) = compare_warnings(tmp_path, [(build_file(owners), [])])
     assert "By shares: Yes: 600. No: 150. Abstentions: 0. By members: Yes: 2. No: 1." in report
     for expected in (
@@ -194,8 +194,8 @@ def test_assembly_with_shares_and_second_call_is_accepted(tmp_path: Path, owners
 def test_page_and_python_give_the_same_warnings(tmp_path: Path) -> None:
     call, votes = "-21 18:00 Ana calls accounts=ordinary", "0 20:07 Ana,Ben,Cleo,Dov vote accounts yes"
     both = ["-1 10:00 T3 sleeps", "0 20:05 Ana opens accounts 6 ~T1", "0 20:05 Gil opens accounts 6 ~T2"]
-    twice = build_file(Evening([call, *both, votes, "0 23:00 T3 wakes"], "3-absence"))
-    replaced = build_file(Evening([call, "0 20:05 Ana opens accounts 5", votes, "0 20:08 council replaces T1"]))
+    twice = build_file(AssemblyEvening([call, *both, votes, "0 23:00 T3 wakes"], "3-absence"))
+    replaced = build_file(AssemblyEvening([call, "0 20:05 Ana opens accounts 5", votes, "0 20:08 council replaces T1"]))
     by_lapse = {bool(vote.lapsed): [vote.certificate.encode()] for vote in verify_assembly(twice).votes}
     first, second = replace(twice, certificates=by_lapse[False]), replace(twice, certificates=by_lapse[True])
     cases = [
@@ -210,7 +210,7 @@ def test_page_and_python_give_the_same_warnings(tmp_path: Path) -> None:
     compare_warnings(tmp_path, cases)
 
 
-def test_page_and_python_refuse_the_same_assemblies(tmp_path: Path, owners: Evening) -> None:
+def test_page_and_python_refuse_the_same_assemblies(tmp_path: Path, owners: AssemblyEvening) -> None:
     file = build_file(owners)
     certificates = {one.fields()["ballot"]: one for one in map(read_certificate, file.certificates)}
     bare = {"roll": None, "closes": None, "casts": None, "devices": None, "back": None}
@@ -219,9 +219,9 @@ def test_page_and_python_refuse_the_same_assemblies(tmp_path: Path, owners: Even
         good = certificates[owners.votes[name][-1]]
         assert good.assembly is not None
         good = replace(good, assembly=replace(good.assembly, gives=None), **bare)
-        return replace(file, certificates=[forge(owners, good, "Tom", **changed).encode()])
+        return replace(file, certificates=[forge_certificate(owners, good, "Tom", **changed).encode()])
 
-    roof, lift, house, cash = (find(owners)(ids[-1]).operation.body for ids in owners.votes.values())
+    roof, lift, house, cash = (make_lookup(owners)(ids[-1]).operation.body for ids in owners.votes.values())
     cases = [
         (replace(file, certificates=[]), "empty"),
         (change("roof", late=8 * DAY), "late"),

@@ -11,9 +11,9 @@ from node.i18n.languages import list_languages, load_language
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import Person, World, attachment
-from tests.unit.web.pages.test_pledge_rounds import plain
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 pytestmark = pytest.mark.trio
 HOUR = 3_600_000
@@ -42,14 +42,14 @@ async def test_a_question_is_asked_answered_and_reported_in_every_language(tmp_p
     until = world.clock + 3 * HOUR
     ask = world.say(salma, "quick.ask", {"title": 0, "until": until, "answers": ["شاي", "Çay"]}, texts=("شاي أم Çay؟",))
     path = f"/quick/{format_operation_id(ask)}"
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         deadline_texts = {}
         for code in list_languages():
             for page in (await hall.page(omer, "", code), await hall.page(omer, path, code)):
                 assert f'<html lang="{code}"' in page
-                assert SALMA in plain(page)
+                assert SALMA in plain_page_text(page)
                 assert re.search(r'<h[12][^>]*dir="auto"[^>]*>شاي أم Çay؟', page), "it reads as it was written"
-                assert "%(" not in plain(page)
+                assert "%(" not in plain_page_text(page)
             match = re.search(r'class="until">(.*?)</span>', page)
             assert match is not None
             deadline_texts[code] = match[1]
@@ -62,7 +62,7 @@ async def test_a_question_is_asked_answered_and_reported_in_every_language(tmp_p
             result = re.search(r'<p class="result" dir="auto">(.*?)</p>', page)
             assert result is not None
             assert result[1].lstrip("\u200f\u2068").startswith("Çay")  # strip the text direction marks
-            assert {SALMA, OMER} <= set(re.split(r"[\W\d_]+", plain(page)))
+            assert {SALMA, OMER} <= set(re.split(r"[\W\d_]+", plain_page_text(page)))
 
 
 async def test_seven_in_the_evening_stays_seven_when_the_clocks_change(tmp_path: Path) -> None:
@@ -72,10 +72,10 @@ async def test_seven_in_the_evening_stays_seven_when_the_clocks_change(tmp_path:
     days = ["2027-03-27 19:00", "2027-03-28 19:00"]  # summer time begins that night
     body = {"title": 0, "until": world.clock + 50 * HOUR, "answers": days, "days": True}
     ask = world.say(world.founder, "quick.ask", body, texts=("When?",))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         hall.hall.load_language = lambda code: load_language(code, zone)
         for hours in (0, 40):
             world.clock += hours * HOUR
-            page = plain(await hall.page(Person(OMER), f"/quick/{format_operation_id(ask)}"))
+            page = plain_page_text(await hall.page(Person(OMER), f"/quick/{format_operation_id(ask)}"))
             assert page.count("7 pm") >= 2, datetime.fromtimestamp(world.clock / 1000, UTC)
             assert "8 pm" not in page

@@ -8,10 +8,10 @@ import pytest
 
 from node.features.quick.pages import list_end_times
 from protocol.ids import format_operation_id
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import World
 from tests.unit.council.federation.test_founder_handover import leave
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plain
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = pytest.mark.trio
@@ -19,35 +19,35 @@ HOUR = 3_600_000
 
 
 async def test_one_press_on_the_first_page_answers_a_question_and_shows_the_result(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     body = {"title": 0, "until": world.clock + 2 * HOUR, "answers": ["Pizza", "Soup"]}
     ask = world.say(ADA, "quick.ask", body, texts=("Pizza or soup?",))
     path = f"/quick/{format_operation_id(ask)}"
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN)
-        assert re.search(r"Pizza or soup\? \S+ has a question, open until", plain(page))
+        assert re.search(r"Pizza or soup\? \S+ has a question, open until", plain_page_text(page))
         assert 'data-act="quickly"' in page
         world.say(BEN, "quick.say", {"ask": ask, "says": [[1, "yes"]]}, (ask,))
         await hall.hears()
         page = await hall.page(BEN)
-        assert "Nothing is waiting for you." in plain(page)
-        assert "Soup: 1 of 3. Your answer: Soup" in plain(page)
+        assert "Nothing is waiting for you." in plain_page_text(page)
+        assert "Soup: 1 of 3. Your answer: Soup" in plain_page_text(page)
         world.say(ADA, "quick.say", {"ask": ask, "says": [[1, "yes"]]}, (ask,))
         world.say(CYD, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         await hall.hears()
-        page = plain(await hall.page(BEN))
+        page = plain_page_text(await hall.page(BEN))
         assert "News Pizza or soup? Soup: 2 of 3" in page
         page = await hall.page(BEN, path)
         assert "Change my answer" in page
-        assert "To make it binding for all of us:" in plain(page)
-        assert "Answered questions Pizza or soup? Soup: 2 of 3" in plain(await hall.page(BEN, "/decided"))
+        assert "To make it binding for all of us:" in plain_page_text(page)
+        assert "Answered questions Pizza or soup? Soup: 2 of 3" in plain_page_text(await hall.page(BEN, "/decided"))
         asked = await hall.page(BEN, f"/new?what=vote&quick={format_operation_id(ask)}")
         assert "Pizza or soup?</textarea>" in asked
         assert "Pizza\nSoup</textarea>" in asked
 
 
 async def test_pending_items_are_sorted_by_deadline_and_only_the_first_is_expanded(tmp_path: Path) -> None:
-    world, teller = council()
+    world, teller = make_council()
     question = {"rule": "majority-simple/1"}
     world.proposal(ADA, "A bench")
     open_ballot(world, teller, question, title="Which stove?", deadline=world.clock + 20 * HOUR)
@@ -56,20 +56,20 @@ async def test_pending_items_are_sorted_by_deadline_and_only_the_first_is_expand
     over = world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 2 * HOUR}, texts=("Soup today?",))
     for who in (ADA, BEN, CYD):
         world.say(who, "quick.say", {"ask": over, "says": [[0, "yes"]]}, (over,))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN)
         order = ["Which stove?", "Who is in?", "Which tree?", "A bench", 'id="news"', "Soup today?"]
         positions = [page.index(one) for one in order]
         assert positions == sorted(positions)
         assert len(re.findall(r"<details[^>]* open>", page)) == 1
-        assert "Yes: 3 of 3" in plain(page)
+        assert "Yes: 3 of 3" in plain_page_text(page)
 
 
 async def test_just_answered_question_keeps_its_position_and_shows_the_answer(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     asked = {"title": 0, "until": world.clock + 2 * HOUR}
     ask, other = (world.say(ADA, "quick.ask", asked, texts=(text,)) for text in ("Who is in?", "Soup today?"))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         world.say(BEN, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         await hall.hears()
         hall.adds["answered"] = f"{format_operation_id(ask)} {format_operation_id(other)} nonsense"
@@ -79,18 +79,18 @@ async def test_just_answered_question_keeps_its_position_and_shows_the_answer(tm
         assert (await hall.page(BEN)).count("data-answered") == 2, "nothing else waits"
         hall.adds.clear()
         assert page.index("Who is in?") < page.index("Soup today?")
-        assert "Your answer: Yes + Change my answer" in plain(page).replace("Change", "+ Change")
+        assert "Your answer: Yes + Change my answer" in plain_page_text(page).replace("Change", "+ Change")
         assert page.count("data-answered") == 1, "the other one was not answered"
         assert "data-answered" not in await hall.page(BEN)
 
 
 async def test_news_stays_until_it_is_opened(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     ask = world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 2 * HOUR}, texts=("Soup today?",))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         world.clock += 3 * HOUR
         for _ in range(2):
-            assert "News Soup today?" in plain(await hall.page(BEN, **hall.given))
+            assert "News Soup today?" in plain_page_text(await hall.page(BEN, **hall.given))
         world.clock += HOUR
         await hall.page(BEN, f"/quick/{format_operation_id(ask)}")
         assert "Soup today?" not in await hall.page(BEN, **hall.given)
@@ -99,19 +99,19 @@ async def test_news_stays_until_it_is_opened(tmp_path: Path) -> None:
 
 
 async def test_date_that_suits_everyone_beats_the_date_with_most_yes_answers(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     days = ["2027-03-01 19:00", "2027-03-02 19:00"]
     ask = world.say(
         ADA, "quick.ask", {"title": 0, "until": world.clock + HOUR, "answers": days, "days": True}, texts=("When?",)
     )
     world.say(ADA, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
-    async with opened(tmp_path, world) as hall:
-        page = plain(await hall.page(ADA, f"/quick/{format_operation_id(ask)}"))
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(await hall.page(ADA, f"/quick/{format_operation_id(ask)}"))
         assert "0 of 3 have answered for all days." in page
         for who, first, second in ((ADA, "yes", "yes"), (BEN, "yes", "if need be"), (CYD, "no", "if need be")):
             world.say(who, "quick.say", {"ask": ask, "says": [[0, first], [1, second]]}, (ask,))
         await hall.hears()
-        assert "7 pm: 3 of 3, 2 of them if need be" in plain(await hall.page(BEN, "/quick"))
+        assert "7 pm: 3 of 3, 2 of them if need be" in plain_page_text(await hall.page(BEN, "/quick"))
 
 
 async def test_a_question_continues_without_its_author_and_drops_departed_members(tmp_path: Path) -> None:
@@ -122,19 +122,19 @@ async def test_a_question_continues_without_its_author_and_drops_departed_member
     ask = world.say(ADA, "quick.ask", body, texts=("What do we cook?",))
     path = f"/quick/{format_operation_id(ask)}"
     world.say(ADA, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
-    async with opened(tmp_path, world) as hall:
-        assert "1 of 3 have answered." in plain(await hall.page(BEN, path))
+    async with open_pages(tmp_path, world) as hall:
+        assert "1 of 3 have answered." in plain_page_text(await hall.page(BEN, path))
         leave(world, ADA)
         await hall.hears()
         page = await hall.page(BEN, path)
-        assert "Ada has a question, open until " in plain(page)
-        assert "0 of 2 have answered." in plain(page)
+        assert "Ada has a question, open until " in plain_page_text(page)
+        assert "0 of 2 have answered." in plain_page_text(page)
         assert page.count("Ada") == 1, "nobody waits for an answer of hers, or reads the one that she gave"
         assert 'data-act="enough"' not in page, "nobody else ends it"
         for who in (BEN, CYD):
             world.say(who, "quick.say", {"ask": ask, "says": [[1, "yes"]]}, (ask,))
         await hall.hears()
-        assert "Soup: 2 of 2" in plain(await hall.page(CYD))
+        assert "Soup: 2 of 2" in plain_page_text(await hall.page(CYD))
 
 
 async def test_home_page_shows_no_tally_for_a_question_that_names_the_reader(tmp_path: Path) -> None:
@@ -144,19 +144,19 @@ async def test_home_page_shows_no_tally_for_a_question_that_names_the_reader(tmp
     ask = world.say(BEN, "quick.ask", {"title": 0, "until": world.clock + HOUR}, texts=("Does Ada stay?",))
     for who in (BEN, CYD):
         world.say(who, "quick.say", {"ask": ask, "says": [[0, "no"]]}, (ask,))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert 'class="who"' not in await hall.page(ADA)
         world.say(ADA, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         world.say(CYD, "comment.write", {"on": ask, "text": 0}, (ask,), texts=("She snores.",))
         await hall.hears()
-        assert "Does Ada stay? 3 of 3 have answered." in plain(await hall.page(ADA))
-        assert "She snores." in plain(await hall.page(BEN))
+        assert "Does Ada stay? 3 of 3 have answered." in plain_page_text(await hall.page(ADA))
+        assert "She snores." in plain_page_text(await hall.page(BEN))
         # Once the question is withdrawn, no one can read the comments on it.
         member = format_operation_id(world.council.head.persons()[CYD.key])
         world.say(BEN, "quick.end", {"ask": ask, "back": True}, (ask,))
         await hall.hears()
         for path in ("", "/search?q=she", f"/us/{member}"):
-            assert "snores" not in plain(await hall.page(BEN, path))
+            assert "snores" not in plain_page_text(await hall.page(BEN, path))
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from tests.homes import PATIENCE, Home, two_members
-from tests.two_computers import until
+from tests.two_computers import wait_until
 
 
 def wait_for_operation(home: Home, operation: str) -> None:
@@ -52,7 +52,7 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
         )
         assert "ben is looking for someone to take over: Cooking (" in ana.moot().out
         assert ana.sign("rota", "take", mine[0], "cook").out == f"This is your shift now: Cooking, {mine[0]}.\n"
-        until(ben, lambda: "  ana does this instead of you.\n" in ben.moot("rota", "list").out)
+        wait_until(ben, lambda: "  ana does this instead of you.\n" in ben.moot("rota", "list").out)
         assert (
             f"To find a replacement: moot rota swap {mine[0]} Cooking\n"
             in ana.sign("rota", "away", mine[0], mine[0]).out

@@ -12,8 +12,8 @@ from node.web.notifications.calendar_dates import list_calendar_events
 from protocol.council.household.rota_draft import draft_rota
 from protocol.council.household.rota_lists import list_shifts
 from protocol.ids import format_operation_id
-from tests.attacks.councils import founded, membership
-from tests.page_client import opened
+from tests.attacks.councils import found_with_members, membership
+from tests.page_client import open_pages
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -45,8 +45,8 @@ def adopt_proposal(world: World, text: bytes) -> None:
 
 
 async def test_rota_page_leads_from_the_first_task_to_shifts(tmp_path: Path) -> None:
-    world, _ = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
-    async with opened(tmp_path / "hall", world) as hall:
+    world, _ = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    async with open_pages(tmp_path / "hall", world) as hall:
         assert "List what needs doing" in await hall.page(ADA, "/rota")
         assert "First list what needs doing" in await hall.page(ADA, "/rota/next")
         write_rota_operation(world, ADA, "task", task="Cooking", days=list(range(7)), people=2, weeks=1)
@@ -101,14 +101,14 @@ async def test_rota_page_leads_from_the_first_task_to_shifts(tmp_path: Path) -> 
 
 
 async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_path: Path) -> None:
-    world, _ = founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    world, _ = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
     write_rota_operation(world, ADA, "task", task="Cooking", days=[0])
     ada = membership(world, ADA)
     text, rota = propose_rota(
         world, MONDAY, people=[[ada, 1]], shifts=[[0, 0, 0], [2, 0, 0], [3, 0], [4, 0, 0], [5, 0, 0], [6, 0, 0]]
     )
     adopt_proposal(world, text)
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         assert re.search(r"Cooking</dt>\s*<dd[^>]*class=.you.[^>]*><a[^>]*>You<", await hall.page(ADA))
         assert "I can’t do this: Cooking, Monday 21 September" in await hall.page(ADA, "/begin")
         assert (await hall.page(ADA, "/away")).count('name="shift"') == 5, "others can take them while she is away"
@@ -161,10 +161,10 @@ async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_p
 
 
 async def test_oversized_rota_is_shortened_or_refused(tmp_path: Path) -> None:
-    world, _ = founded("Ben", durations={"discussion": 0, "notice": 0})
+    world, _ = found_with_members("Ben", durations={"discussion": 0, "notice": 0})
     for number in range(10):
         write_rota_operation(world, ADA, "task", task=f"Field {number}", days=list(range(7)), people=10)
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         page = await hall.page(ADA, "/rota/next?weeks=12")
         assert '<b aria-current="true">2</b>' in page, "of 700 shifts a week"
         for number in range(20):

@@ -11,7 +11,7 @@ from protocol.ids import format_operation_id
 from tests.life.commune import DAY, Commune
 from tests.life.life_events import leave
 from tests.life.signup import cancel_places, change_places, close_signups, give_up_place, offer_places, sign_up
-from tests.page_client import opened
+from tests.page_client import open_pages
 
 
 def fill_signup_list() -> tuple[Commune, bytes]:
@@ -55,7 +55,7 @@ def test_members_are_told_of_each_change_until_they_answer() -> None:
 async def test_pages_show_places_the_waiting_list_and_that_the_organiser_left(tmp_path: Path) -> None:
     c, on = fill_signup_list()
     page = f"/signup/{format_operation_id(on)}"
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
 
         async def read(name: str, path: str) -> str:
             await hall.hears()

@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.two_computers import MILL, RUNS, SECONDS, Valley, until, valley_of
-from tests.unit.cli.test_ballots import council
+from tests.two_computers import MILL, RUNS, SECONDS, TwoComputers, start_two_computers, wait_until
+from tests.unit.cli.test_ballots import found_mill
 
 
 @pytest.mark.xdist_group("ballots")
 def test_surveys_are_listed_and_withdrawn(tmp_path: Path) -> None:
-    with council(tmp_path) as hall:
+    with found_mill(tmp_path) as hall:
         assert "There are no surveys." in hall.look("survey", "list").out
         assert "Give 2 to 12 different statements" in hall.moot("ana", "survey", "ask", "Bus", "--statement", "One").err
         statements = ("--statement", "The last bus waits", "--statement", "Bicycles ride free")
@@ -26,14 +26,14 @@ def test_surveys_are_listed_and_withdrawn(tmp_path: Path) -> None:
         assert hall.look("survey", "list", "--json").json == {"surveys": []}
 
 
-def has_members(valley: Valley, number: int) -> bool:
+def has_members(valley: TwoComputers, number: int) -> bool:
     """Return whether the council Mill has this many members."""
     return bool(valley.mill.moot("council", "show", "-c", "mill", "--json").json["members"] == number)
 
 
 @pytest.mark.long
 def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
-    with valley_of(tmp_path) as valley:
+    with start_two_computers(tmp_path) as valley:
         valley.mandate("ben")
         valley.mill.person("emil")
         ticket = valley.sign("ana", "invite", "-c", "mill", "--uses", "5", "--json").json["ticket"]
@@ -41,10 +41,12 @@ def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
             valley.sign(name, "join", ticket)
             for member in MILL:
                 valley.moot(member, "admit", name, "-c", "mill")  # the last ones may find it decided
-            until(valley.mill, partial(has_members, valley, number))
+            wait_until(valley.mill, partial(has_members, valley, number))
         statements = ("--statement", "The last bus waits", "--statement", "Bicycles ride free")
         valley.sign("vera", "survey", "ask", "The bus", *statements, "-c", "valley")
-        until(valley.mill, lambda: bool(valley.mill.moot("survey", "list", "-c", "valley", "--json").json["surveys"]))
+        wait_until(
+            valley.mill, lambda: bool(valley.mill.moot("survey", "list", "-c", "valley", "--json").json["surveys"])
+        )
         ballot = valley.sign("ana", "survey", "open", "bus", "-c", "mill", "--in", RUNS, "--json").json["ballot"]
         valley.look("ballot", "show", ballot, "-c", "mill", "--wait", "accepted", *SECONDS)
         for name in (*MILL, "dora", "emil"):
@@ -53,7 +55,7 @@ def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
         survey = valley.sign("ben", "survey", "send", "bus", "-c", "valley", "--json").json
         (mill,) = survey["councils"]
         assert (mill["name"], mill["voted"], mill["sums"]) == ("Mill", 5, [[0, 0, 5], [0, 5, 0]])
-        until(
+        wait_until(
             valley.above,
             lambda: bool(
                 json.loads(valley.look("survey", "show", "bus", "-c", "valley", "--json", at=valley.above))["councils"]

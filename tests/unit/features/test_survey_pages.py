@@ -8,36 +8,36 @@ import pytest
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
 from protocol.log.operation import Content
-from tests.federations import VALLEY, commune, parent_of, seat
-from tests.page_client import opened
+from tests.federations import VALLEY, found_parent, found_test_commune, seat_council
+from tests.page_client import open_pages
 from tests.unit.light_client.test_survey_sums import CHOICES, prove
-from tests.unit.web.pages.test_pledge_rounds import plain
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
 
 async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path) -> None:
-    above = parent_of()
-    mill, people = commune("mill", *(f"Miller {number}" for number in range(5)))
-    seat_id = seat(above, mill, people)
+    above = found_parent()
+    mill, people = found_test_commune("mill", *(f"Miller {number}" for number in range(5)))
+    seat_id = seat_council(above, mill, people)
     statements = ("Bicycles ride free", "The last bus waits")
     body = {"title": 0, "statements": list(statements), "until": 10**13}
     ask = above.say(VALLEY[0], "survey.ask", body, texts=("The bus",))
-    async with opened(tmp_path, above) as hall:
-        page = plain(await hall.page(VALLEY[1], "/surveys"))
+    async with open_pages(tmp_path, above) as hall:
+        page = plain_page_text(await hall.page(VALLEY[1], "/surveys"))
         assert re.search(r"The bus [^.]+ Bicycles ride free The last bus waits No answer yet:", page)
-        assert "What all communes think" in plain(await hall.page(VALLEY[1], "/us"))
-        tellers = [TellerTasks(mill.council, mill.teller.seed, OnTime())]
+        assert "What all communes think" in plain_page_text(await hall.page(VALLEY[1], "/us"))
+        tellers = [TellerTasks(mill.council, mill.teller.seed, PunctualWitness())]
         question = build_survey_question(SurveyStatements(ask, "The bus", statements))
         ballot = open_ballot(mill, tellers, question, title="The bus")
         for person, choice in zip(people, CHOICES, strict=True):
-            cast_in(mill, ballot, person, choice[::-1])
-        tell(mill, tellers, 1000)
+            cast_in_ballot(mill, ballot, person, choice[::-1])
+        run_tellers(mill, tellers, 1000)
         sums = {"ask": ask, "seat": seat_id, **{name: at for at, name in enumerate(SumProof._fields)}}
         parts = tuple(Content(b"", part) for part in prove(mill, ballot))
         above.insert(above.draft(VALLEY[1].device_seed(), "survey.sum", sums, (ask,), contents=parts))
         await hall.hears()
-        page = plain(await hall.page(VALLEY[1], "/surveys"))
+        page = plain_page_text(await hall.page(VALLEY[1], "/surveys"))
         assert "The last bus waits Mill Lane: 3 yes · 1 if need be · 1 no or no answer Bicycles ride free" in page
         assert "No answer yet" not in page

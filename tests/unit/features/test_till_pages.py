@@ -17,10 +17,10 @@ from node.pending.inbox import list_inbox_items
 from protocol.codec import encode
 from protocol.council.accounting.units import is_money
 from protocol.ids import format_operation_id
-from tests.account_entries import sign, write
+from tests.account_entries import confirm_entries, write_entry
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -30,15 +30,15 @@ TILL, KITCHEN, SEEDS = ("place", "till"), ("ours", "kitchen"), ("ours", "seeds")
 
 
 @pytest.fixture
-async def house(tmp_path: Path) -> AsyncIterator[Opened]:
+async def house(tmp_path: Path) -> AsyncIterator[PageClient]:
     world = World(named=True)
     for number, who in enumerate((BEN, CYD)):
-        admitted(world, who, (ADA, BEN)[: number + 1])
-    async with opened(tmp_path / "hall", world) as hall:
+        admit_member(world, who, (ADA, BEN)[: number + 1])
+    async with open_pages(tmp_path / "hall", world) as hall:
         yield hall
 
 
-async def load_fund(house: Opened, who: Person) -> TillAnswer:
+async def load_fund(house: PageClient, who: Person) -> TillAnswer:
     await house.hears()
     council = house.node.service.get_council(house.world.council.id)
     return build_common_fund(
@@ -46,7 +46,7 @@ async def load_fund(house: Opened, who: Person) -> TillAnswer:
     )
 
 
-async def describe_unconfirmed(house: Opened, who: Person) -> list[str]:
+async def describe_unconfirmed(house: PageClient, who: Person) -> list[str]:
     reader = Reader(house.world.clock, format_operation_id(membership(house.world, who)))
     movements = (await load_fund(house, who)).asked
     council = house.node.service.get_council(house.world.council.id)
@@ -55,17 +55,17 @@ async def describe_unconfirmed(house: Opened, who: Person) -> list[str]:
     return [messages.describe_movement(one, reader) for one in movements]
 
 
-async def describe_balances(house: Opened) -> list[str]:
+async def describe_balances(house: PageClient) -> list[str]:
     reader = Reader(house.world.clock)
     return [
         line for balance in (await load_fund(house, ADA)).stands for line in messages.describe_balance(balance, reader)
     ]
 
 
-async def test_purchases_for_all_are_repaid(house: Opened) -> None:
+async def test_purchases_for_all_are_repaid(house: PageClient) -> None:
     world = house.world
-    write(world, ADA, (None, 5000), (TILL, -5000), unit="EUR", heading="count")
-    flour = write(world, BEN, (BEN, 1234), (KITCHEN, -1234), unit="EUR")
+    write_entry(world, ADA, (None, 5000), (TILL, -5000), unit="EUR", heading="count")
+    flour = write_entry(world, BEN, (BEN, 1234), (KITCHEN, -1234), unit="EUR")
     assert (await describe_unconfirmed(house, ADA), await describe_unconfirmed(house, CYD)) == (
         ["Ben bought something for kitchen: €12.34."],
         [],
@@ -73,30 +73,30 @@ async def test_purchases_for_all_are_repaid(house: Opened) -> None:
     page = await house.page(ADA, "/till")
     assert "I paid it back" in page
     assert "Until we choose a treasurer, our money is looked after by you." in page
-    sign(world, ADA, flour)
+    confirm_entries(world, ADA, flour)
     assert [one.given_back for one in (await load_fund(house, ADA)).owed] == ["owed"]
-    back = write(world, ADA, (TILL, 1234), (BEN, -1234), unit="EUR", needs=(flour,), on=flour)
+    back = write_entry(world, ADA, (TILL, 1234), (BEN, -1234), unit="EUR", needs=(flour,), on=flour)
     assert await describe_unconfirmed(house, BEN) == ["The common fund paid you €12.34."]
     assert await describe_balances(house) == [
         "There is €37.66 in the common fund.",
         "€12.34 is on its way: not everyone has confirmed it yet.",
     ]
     assert (await load_fund(house, ADA)).owed == []
-    sign(world, BEN, back)
+    confirm_entries(world, BEN, back)
     assert await describe_balances(house) == ["There is €37.66 in the common fund."]
     assert {one.given_back for one in (await load_fund(house, BEN)).moves if one.sort == "bought"} == {"done"}
 
 
-async def test_money_at_the_bank_is_shown_beside_the_cash(house: Opened) -> None:
+async def test_money_at_the_bank_is_shown_beside_the_cash(house: PageClient) -> None:
     for place, amount in (("till", 8500), ("bank", 20000), ("savings", 1)):
-        write(house.world, ADA, (None, amount), (("place", place), -amount), unit="EUR", heading="count")
+        write_entry(house.world, ADA, (None, amount), (("place", place), -amount), unit="EUR", heading="count")
     assert await describe_balances(house) == [
         "There is €285.01 in the common fund.",
         "In cash: €85.00.",
         "At the bank: €200.00.",
         "savings: €0.01.",
     ]
-    write(house.world, ADA, (("place", "till"), 9000), (None, -9000), unit="EUR")
+    write_entry(house.world, ADA, (("place", "till"), 9000), (None, -9000), unit="EUR")
     assert await describe_balances(house) == [
         "€5.00 more left the common fund than came in. Count the money.",
         "At the bank: €200.00.",
@@ -104,19 +104,19 @@ async def test_money_at_the_bank_is_shown_beside_the_cash(house: Opened) -> None
     ]
 
 
-async def test_a_no_pressed_by_mistake_can_be_undone(house: Opened) -> None:
-    flour = write(house.world, BEN, (BEN, 1234), (KITCHEN, -1234), unit="EUR")
-    sign(house.world, ADA, flour, no=True)
+async def test_a_no_pressed_by_mistake_can_be_undone(house: PageClient) -> None:
+    flour = write_entry(house.world, BEN, (BEN, 1234), (KITCHEN, -1234), unit="EUR")
+    confirm_entries(house.world, ADA, flour, no=True)
     await house.hears()
     assert "Yes, it’s correct" in await house.page(ADA, "/till")
     assert "Yes, it’s correct" not in await house.page(BEN, "/till")
 
 
-async def test_agreed_amounts_are_shown_beside_the_spending(house: Opened) -> None:
+async def test_agreed_amounts_are_shown_beside_the_spending(house: PageClient) -> None:
     world = house.world
     vote = world.proposal(ADA, "Seeds for the garden")
-    write(world, ADA, (SEEDS, 2000), (None, -2000), unit="EUR", needs=(vote,), on=vote)
-    write(world, ADA, (TILL, 2800), (("ours", "Seeds"), -2800), unit="EUR")
+    write_entry(world, ADA, (SEEDS, 2000), (None, -2000), unit="EUR", needs=(vote,), on=vote)
+    write_entry(world, ADA, (TILL, 2800), (("ours", "Seeds"), -2800), unit="EUR")
     ((pot,),) = [one.pots for one in (await load_fund(house, BEN)).stands]
     assert (
         messages.describe_pot(pot, "EUR", Reader(0))
@@ -126,7 +126,7 @@ async def test_agreed_amounts_are_shown_beside_the_spending(house: Opened) -> No
     assert (await load_fund(house, BEN)).without == 1
 
 
-async def test_an_erased_receipt_is_still_in_the_years_file(house: Opened) -> None:
+async def test_an_erased_receipt_is_still_in_the_years_file(house: PageClient) -> None:
     world = house.world
     body = {"day": "2027-03-01", "unit": "EUR", "lines": [["member", membership(world, BEN), 500], ["ours", b"", -500]]}
     tea = world.say(BEN, "book.entry", {**body, "files": [0]}, texts=("\ufeffthe receipt",))
@@ -148,12 +148,12 @@ async def test_an_erased_receipt_is_still_in_the_years_file(house: Opened) -> No
     assert b"another" in archive
 
 
-async def test_receipt_added_after_the_confirmation_is_kept_too(house: Opened) -> None:
+async def test_receipt_added_after_the_confirmation_is_kept_too(house: PageClient) -> None:
     world, service = house.world, house.node.service
     service.observe(ReceiptCopier(house.node.config, service))
     body = {"day": "2027-03-01", "unit": "EUR", "lines": [["member", membership(world, BEN), 500], ["ours", b"", -500]]}
     tea = world.say(BEN, "book.entry", body)
-    sign(world, ADA, tea)
+    confirm_entries(world, ADA, tea)
     await house.hears()
     council = service.get_council(world.council.id)
     copy_receipts(house.node.config, service, council, tea)
@@ -161,21 +161,21 @@ async def test_receipt_added_after_the_confirmation_is_kept_too(house: Opened) -
         pack_yearly_receipts(house.node.config, council, "2027")
     world.say(CYD, "book.receipt", {"on": tea, "files": [0]}, (tea,), texts=("it was in my coat",))
     later = world.say(BEN, "book.entry", {**body, "files": [0]}, texts=("coffee",))
-    sign(world, ADA, later)
+    confirm_entries(world, ADA, later)
     await house.hears()
     archive = pack_yearly_receipts(house.node.config, council, "2027")
     assert b"it was in my coat" in archive
     assert b"coffee" in archive
 
 
-async def test_an_unusual_entry_is_shown_plainly(house: Opened) -> None:
-    write(house.world, BEN, (BEN, 300), (KITCHEN, -100), (SEEDS, -200), unit="EUR")
-    write(house.world, BEN, (BEN, 60), (None, -60))
+async def test_an_unusual_entry_is_shown_plainly(house: PageClient) -> None:
+    write_entry(house.world, BEN, (BEN, 300), (KITCHEN, -100), (SEEDS, -200), unit="EUR")
+    write_entry(house.world, BEN, (BEN, 60), (None, -60))
     assert await describe_unconfirmed(house, ADA) == ["Ben recorded something else about our money: €3.00."]
     assert all(is_money(one.unit) for one in (await load_fund(house, ADA)).moves)
 
 
-async def test_receipts_folder_is_created_only_when_the_treasurer_records_a_bank_file(house: Opened) -> None:
+async def test_receipts_folder_is_created_only_when_the_treasurer_records_a_bank_file(house: PageClient) -> None:
     world, service = house.world, house.node.service
     service.observe(ReceiptCopier(house.node.config, service))
     await house.hears()
@@ -185,15 +185,15 @@ async def test_receipts_folder_is_created_only_when_the_treasurer_records_a_bank
         service, service.get_council(world.council.id), PeopleNames(service, service.get_council(world.council.id)), may
     )
     assert (len(comparison.lines), folder.exists()) == (1, False)
-    write(world, BEN, (("place", "bank"), 500), (KITCHEN, -500), unit="EUR", mark=bytes(32))
+    write_entry(world, BEN, (("place", "bank"), 500), (KITCHEN, -500), unit="EUR", mark=bytes(32))
     await house.hears()
     assert not folder.exists(), "Ben does not look after the money"
-    write(world, ADA, (("place", "bank"), 500), (KITCHEN, -500), unit="EUR", mark=bytes(32))
+    write_entry(world, ADA, (("place", "bank"), 500), (KITCHEN, -500), unit="EUR", mark=bytes(32))
     await house.hears()
     assert folder.exists()
 
 
-async def test_choosing_a_treasurer_needs_no_task_name(house: Opened) -> None:
+async def test_choosing_a_treasurer_needs_no_task_name(house: PageClient) -> None:
     page = await house.page(ADA, "/tasks?task=treasurer")
     assert '<input type="hidden" name="task" value="treasurer">' in page
     assert "Who will do it from now on?" in page

@@ -13,13 +13,13 @@ from node.features.till.surplus_queries import build_effort
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.account_entries import sign
+from tests.account_entries import confirm_entries
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
-from tests.pages.halls import ADA, BEN, CLEO, admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import ADA, BEN, CLEO, admit_member
 from tests.small_councils import Person, World, small_charter
-from tests.unit.features.test_hours_pages import words
-from tests.vectors.council_histories import OnTime, cast_in, decide, open_ballot, tell
+from tests.unit.features.test_hours_pages import page_text
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.trio
 def found_council() -> World:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     for who in (BEN, CLEO):
-        admitted(world, who, [ADA, BEN][: len(world.council.head.members)])
+        admit_member(world, who, [ADA, BEN][: len(world.council.head.members)])
     return world
 
 
@@ -44,17 +44,17 @@ def record_work(world: World, who: Person, minutes: int, task: str, by: Person, 
 def rate_tasks(world: World) -> bytes:
     """Hold a vote on how hard cooking and clearing snow are, with the medians 4 and 2, and return the ballot's id."""
     question = {"rule": "majority-judgement/1", "options": ["Cooking", "Snow"], "seats": 2, "settings": {"best": 5}}
-    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     ballot = open_ballot(world, tellers, question, title="How hard is each task?")
     for who, marks in ((ADA, [4, 2]), (BEN, [5, 2]), (CLEO, [0, 3])):
-        cast_in(world, ballot, who, marks)
-    tell(world, tellers, 1000)
+        cast_in_ballot(world, ballot, who, marks)
+    run_tellers(world, tellers, 1000)
     return ballot
 
 
-async def read_effort_page(hall: Opened, who: Person, **asked: str) -> str:
+async def read_effort_page(hall: PageClient, who: Person, **asked: str) -> str:
     await hall.hears()
-    return words(await hall.page(who, f"/effort?{urlencode(asked)}"))
+    return page_text(await hall.page(who, f"/effort?{urlencode(asked)}"))
 
 
 def build_form_fields(ballot: bytes, **more: str) -> dict[str, str]:
@@ -68,7 +68,7 @@ def build_form_fields(ballot: bytes, **more: str) -> dict[str, str]:
     }
 
 
-async def load_proposed_text(hall: Opened, ballot: bytes, **more: str) -> str:
+async def load_proposed_text(hall: PageClient, ballot: bytes, **more: str) -> str:
     """Return the text that the page proposes for dividing a surplus.
 
     ballot: the vote on how hard the work was.
@@ -91,8 +91,8 @@ async def test_an_agreed_surplus_is_paid_out_and_each_member_confirms_their_shar
     lines = sorted([[MEMBER_ACCOUNT, membership(world, BEN), 600], [COMMON_ACCOUNT, b"", -600]])
     world.say(BEN, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines, "text": 0}, texts=("snow",))
     ballot = rate_tasks(world)
-    async with opened(tmp_path, world) as hall:
-        assert "The middle rating for each: Cooking 4, Snow 2." in words(
+    async with open_pages(tmp_path, world) as hall:
+        assert "The middle rating for each: Cooking 4, Snow 2." in page_text(
             await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
         )
         page = await read_effort_page(hall, ADA, **build_form_fields(ballot))
@@ -143,17 +143,17 @@ async def test_an_agreed_surplus_is_paid_out_and_each_member_confirms_their_shar
         assert "Another treasurer has to confirm this." in page
         assert "Paid. Waiting for them to confirm." in page
         assert "Not paid yet. Give everyone" in page
-        sign(world, BEN, payment)
+        confirm_entries(world, BEN, payment)
         assert "Received." in await read_effort_page(hall, ADA)
         await hall.hears()
-        till = words(await hall.page(BEN, "/till"))
+        till = page_text(await hall.page(BEN, "/till"))
         assert "For your work for us: €33.33." in till or "For your work for us: €33.34." in till
 
 
 async def test_an_invalid_surplus_is_explained(tmp_path: Path) -> None:
     world = found_council()
     record_work(world, ADA, 60, "cooking", BEN)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         page = await read_effort_page(hall, ADA)
         assert "Ask everyone how hard each task is" in page
         assert "How much is there to share out?" not in page, "there is no vote yet"
@@ -175,5 +175,5 @@ async def test_a_text_about_something_else_pays_no_one(tmp_path: Path) -> None:
     version = world.proposal(ADA, "What each gives for the roof", "- Ada: 10.00 EUR\n- Ben: 5.00 EUR\n= 15.00 EUR")
     decide(world, [ADA, BEN, CLEO], {"kind": "adopt", "proposal": version, "version": version}, (version,))
     world.epoch()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert "What each gives" not in await read_effort_page(hall, ADA)

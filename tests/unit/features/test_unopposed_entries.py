@@ -17,10 +17,10 @@ from node.i18n.languages import Language
 from node.pending.inbox import list_inbox_items
 from node.pending.registry import get_member_actions
 from protocol.ids import format_operation_id
-from tests.account_entries import bill, sign, write
+from tests.account_entries import confirm_entries, record_bill, write_entry
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
 
 pytestmark = pytest.mark.trio
@@ -30,15 +30,15 @@ DAY = 86_400_000
 
 
 @pytest.fixture
-async def house(tmp_path: Path) -> AsyncIterator[Opened]:
+async def house(tmp_path: Path) -> AsyncIterator[PageClient]:
     world = World(named=True, charter=small_charter(rules=["folkmoot/5"]))
     for number, who in enumerate(PEOPLE[1:], start=1):
-        admitted(world, who, PEOPLE[:number])
-    async with opened(tmp_path / "hall", world) as hall:
+        admit_member(world, who, PEOPLE[:number])
+    async with open_pages(tmp_path / "hall", world) as hall:
         yield hall
 
 
-async def pass_days(house: Opened, days: int, *entries: bytes) -> int:
+async def pass_days(house: PageClient, days: int, *entries: bytes) -> int:
     """Let days pass, on each of which the council's teller states that it has these accounting entries.
 
     Return the time of its first statement, in ms.
@@ -52,16 +52,17 @@ async def pass_days(house: Opened, days: int, *entries: bytes) -> int:
     return start
 
 
-def split_supper(house: Opened) -> tuple[bytes, bytes]:
+def split_supper(house: PageClient) -> tuple[bytes, bytes]:
     """Let Ada pay 30 euros for all three, and return the ids of the entries with the shares of Ben and Cyd."""
-    supper = bill(house.world, ADA, 3000)
+    supper = record_bill(house.world, ADA, 3000)
     first, second = (
-        write(house.world, ADA, (ADA, 1000), (who, -1000), unit="EUR", needs=(supper,), on=supper) for who in (BEN, CYD)
+        write_entry(house.world, ADA, (ADA, 1000), (who, -1000), unit="EUR", needs=(supper,), on=supper)
+        for who in (BEN, CYD)
     )
     return first, second
 
 
-async def load_money(house: Opened, who: Person) -> MoneyAnswer:
+async def load_money(house: PageClient, who: Person) -> MoneyAnswer:
     await house.hears()
     service = house.node.service
     council = service.get_council(house.world.council.id)
@@ -72,12 +73,12 @@ def find_share(answer: MoneyAnswer, who: Person) -> PartAnswer:
     return next(one for paid in answer.bills for one in paid.parts if one.had.name == who.name)
 
 
-def list_inbox_texts(house: Opened, who: Person, seen: int = 0) -> list[str]:
+def list_inbox_texts(house: PageClient, who: Person, seen: int = 0) -> list[str]:
     service, council = house.node.service, house.node.service.get_council(house.world.council.id)
     return [one.says for one in list_inbox_items(service, council, membership(house.world, who), seen)]
 
 
-async def test_no_one_is_asked_to_confirm_a_share_and_it_counts_after_three_days(house: Opened) -> None:
+async def test_no_one_is_asked_to_confirm_a_share_and_it_counts_after_three_days(house: PageClient) -> None:
     entries = split_supper(house)
     assert "in three days, unless you object" in await load_page(house, BEN)
     start = await pass_days(house, 0, *entries)
@@ -91,7 +92,7 @@ async def test_no_one_is_asked_to_confirm_a_share_and_it_counts_after_three_days
     assert news in list_inbox_texts(house, BEN)
     assert news not in list_inbox_texts(house, BEN, seen=house.world.clock), "Now says it once"
     await pass_days(house, 2, *entries)
-    sign(house.world, CYD, entries[1])
+    confirm_entries(house.world, CYD, entries[1])
     await pass_days(house, 1, *entries)
     answer = await load_money(house, ADA)
     assert [find_share(answer, who).state for who in (BEN, CYD)] == ["counts", "counts"]
@@ -100,12 +101,12 @@ async def test_no_one_is_asked_to_confirm_a_share_and_it_counts_after_three_days
     assert "No one objected, but Ben did not confirm it." in await load_page(house, ADA)
 
 
-async def load_page(house: Opened, who: Person, path: str = "/money") -> str:
+async def load_page(house: PageClient, who: Person, path: str = "/money") -> str:
     await house.hears()
     return await house.page(who, path)
 
 
-async def test_objection_stops_the_entry_and_notifies_its_author(house: Opened) -> None:
+async def test_objection_stops_the_entry_and_notifies_its_author(house: PageClient) -> None:
     entries = split_supper(house)
     await pass_days(house, 1, *entries)
     council = house.node.service.get_council(house.world.council.id)
@@ -113,29 +114,29 @@ async def test_objection_stops_the_entry_and_notifies_its_author(house: Opened) 
         house.node.service, council, format_operation_id(entries[0]), membership(house.world, BEN)
     )
     assert able.allowed == {"book.sign"}
-    sign(house.world, BEN, entries[0], no=True)
+    confirm_entries(house.world, BEN, entries[0], no=True)
     await pass_days(house, 4, *entries)
     answer = await load_money(house, ADA)
     assert [find_share(answer, who).state for who in (BEN, CYD)] == ["no", "counts"]
     assert "%(name)s says that what you recorded is wrong. Talk to them, or undo it." in list_inbox_texts(house, ADA)
 
 
-async def test_unopposed_entry_can_still_be_reversed(house: Opened) -> None:
+async def test_unopposed_entry_can_still_be_reversed(house: PageClient) -> None:
     """Ben reverses an entry that counted without objection. The giver can then object to the reversal."""
     entries = split_supper(house)
     await pass_days(house, 3, *entries)
     page = await load_page(house, BEN)
     assert f'data-act="putRight" data-entries="{format_operation_id(entries[0])}"' in page
-    back = write(house.world, BEN, (BEN, 1000), (ADA, -1000), unit="EUR", needs=(entries[0],), on=entries[0])
+    back = write_entry(house.world, BEN, (BEN, 1000), (ADA, -1000), unit="EUR", needs=(entries[0],), on=entries[0])
     assert "Ben says this was wrong after all" in await load_page(house, ADA)
     await pass_days(house, 3, back)
     assert [one.who.name for one in (await load_money(house, ADA)).owed] == ["Cyd"]
 
 
-async def test_objection_period_starts_when_an_absent_member_returns(house: Opened) -> None:
+async def test_objection_period_starts_when_an_absent_member_returns(house: PageClient) -> None:
     house.world.say(BEN, "member.absent", {})
     house.world.epoch()
-    helped = write(house.world, ADA, (ADA, 60), (BEN, -60))
+    helped = write_entry(house.world, ADA, (ADA, 60), (BEN, -60))
     await pass_days(house, 5, helped)
     assert "It counts three days after Ben is back, unless someone objects." in await load_page(house, ADA, "/hours")
     assert "It counts three days after you are back, unless you object." in await load_page(house, BEN, "/hours")
@@ -145,8 +146,8 @@ async def test_objection_period_starts_when_an_absent_member_returns(house: Open
     assert "No one objected, but Ben did not confirm it." in await load_page(house, ADA, "/hours")
 
 
-async def test_money_from_the_common_fund_needs_no_answer(house: Opened) -> None:
-    paid = write(house.world, ADA, (("place", "till"), 500), (BEN, -500), unit="EUR")
+async def test_money_from_the_common_fund_needs_no_answer(house: PageClient) -> None:
+    paid = write_entry(house.world, ADA, (("place", "till"), 500), (BEN, -500), unit="EUR")
     await pass_days(house, 0, paid)
     assert "You can object until" in await load_page(house, BEN, "/till")
     assert any("something in the common fund that concerns you" in one for one in list_inbox_texts(house, BEN))

@@ -14,9 +14,9 @@ from node.features.year.routes import compare_bank_file
 from node.i18n.languages import load_language
 from protocol.codec import encode
 from protocol.errors import Malformed
-from tests.account_entries import write
-from tests.page_client import opened
-from tests.pages.halls import admitted
+from tests.account_entries import write_entry
+from tests.page_client import open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
@@ -27,8 +27,8 @@ ROOT = Path(__file__).parents[3]
 @pytest.mark.trio
 async def test_a_duplicate_entry_counts_once_after_the_correction(tmp_path: Path) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
-    async with opened(tmp_path / "hall", world) as house:
+    admit_member(world, BEN, [ADA])
+    async with open_pages(tmp_path / "hall", world) as house:
 
         async def compare() -> BankAnswer:
             await house.hears()
@@ -39,11 +39,13 @@ async def test_a_duplicate_entry_counts_once_after_the_correction(tmp_path: Path
 
         (_, mark), _ = mark_payments(read_bank_file(MAY).payments)
         lines = (("place", "bank"), -5000), (("home", "flat 07"), 5000)
-        entries = [write(world, ADA, *lines, unit="EUR", mark=mark, day=day) for day in ("2027-05-03", "2027-05-04")]
+        entries = [
+            write_entry(world, ADA, *lines, unit="EUR", mark=mark, day=day) for day in ("2027-05-03", "2027-05-04")
+        ]
         comparison = await compare()
         assert (comparison.known, len(comparison.twice), [one.who for one in comparison.lines]) == (1, 1, ["Sure"])
         back = (("place", "bank"), 5000), (("home", "flat 07"), -5000)
-        write(world, ADA, *back, unit="EUR", needs=(entries[1],), on=entries[1])
+        write_entry(world, ADA, *back, unit="EUR", needs=(entries[1],), on=entries[1])
         assert (await compare()).twice == []
         assert "See what is in it" in await house.page(ADA, "/year/bank")
         assert "See what is in it" not in await house.page(BEN, "/year/bank")
@@ -53,7 +55,7 @@ async def test_a_duplicate_entry_counts_once_after_the_correction(tmp_path: Path
 async def test_dollar_sign_is_read_as_the_currency_of_the_accounts(tmp_path: Path) -> None:
     world = World(named=True)
     june = b"Date,Description,Amount,Balance\n13/06/2026,Insurance,-$30.00,$970.00\n14/06/2026,Novak,$50.00,$1020.00\n"
-    async with opened(tmp_path / "hall", world) as house:
+    async with open_pages(tmp_path / "hall", world) as house:
 
         async def compare() -> BankAnswer:
             await house.hears()
@@ -65,7 +67,7 @@ async def test_dollar_sign_is_read_as_the_currency_of_the_accounts(tmp_path: Pat
 
         with pytest.raises(Malformed, match="the currency is missing"):
             await compare()
-        write(world, ADA, (None, 5000), (("home", "flat 07"), -5000), unit="AUD")
+        write_entry(world, ADA, (None, 5000), (("home", "flat 07"), -5000), unit="AUD")
         assert [one.unit for one in (await compare()).lines] == ["AUD", "AUD"]
 
 
@@ -93,7 +95,7 @@ async def test_a_word_shared_by_several_payers_identifies_no_payment(tmp_path: P
         body = {"day": "2027-05-03", "unit": "EUR", "lines": lines, "text": 0, "mark": bytes([number]) * 32}
         world.say(ADA, "book.entry", body, texts=("Rent\n" if number < 2 else f"Payer {home}\n",))
     june = b"Date,Name,Description,Amount,Currency\n2027-06-03,Rent,,50.00,EUR\n2027-06-03,Payer flat 07,,51.00,EUR\n"
-    async with opened(tmp_path / "hall", world) as house:
+    async with open_pages(tmp_path / "hall", world) as house:
         await house.hears()
         council = house.node.service.get_council(world.council.id)
         comparison = compare_statement(
@@ -108,7 +110,7 @@ async def test_the_opening_balance_is_asked_for_again_after_a_correction(tmp_pat
     text = (
         b"Date,Name,Amount,Currency,Balance\n2027-05-03,N. Novak,50.00,EUR,1050.00\n2027-05-04,Tax,-8.25,EUR,1041.75\n"
     )
-    async with opened(tmp_path / "hall", world) as house:
+    async with open_pages(tmp_path / "hall", world) as house:
 
         async def get_opening_balance() -> int | None:
             await house.hears()
@@ -119,7 +121,9 @@ async def test_the_opening_balance_is_asked_for_again_after_a_correction(tmp_pat
 
         assert await get_opening_balance() == 100000
         lines = (("place", "bank"), -10000), (None, 10000)  # a zero was forgotten
-        opening = write(world, ADA, *lines, unit="EUR", heading="count")
+        opening = write_entry(world, ADA, *lines, unit="EUR", heading="count")
         assert await get_opening_balance() is None
-        write(world, ADA, *((account, -amount) for account, amount in lines), unit="EUR", needs=(opening,), on=opening)
+        write_entry(
+            world, ADA, *((account, -amount) for account, amount in lines), unit="EUR", needs=(opening,), on=opening
+        )
         assert await get_opening_balance() == 100000

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from node.api.schemas import CouncilLine
-from tests.homes import PASSPHRASE, running
+from tests.homes import PASSPHRASE, run_in_thread
 
 HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung;Saldo nach Buchung\n"
 MAY = (
@@ -17,7 +17,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
     may, june = tmp_path / "may.csv", tmp_path / "june.csv"
     may.write_text(HEAD + MAY)
     june.write_text(HEAD + JUNE, encoding="cp1252")
-    with running(tmp_path / "ana") as node:
+    with run_in_thread(tmp_path / "ana") as node:
         ana = node.home
         ana.person("ana")
         ana.sign("council", "found", "--name", "Mill", "--reason", "few")
@@ -96,7 +96,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
 def test_the_banks_balance_is_shown_beside_the_books_and_a_line_can_be_split(tmp_path: Path) -> None:
     file, homes = tmp_path / "file.csv", tmp_path / "homes.csv"
     homes.write_text("home,EUR\nflat 1,50\nflat 2,60\n")
-    with running(tmp_path / "ana") as node:
+    with run_in_thread(tmp_path / "ana") as node:
         ana = node.home
         ana.person("ana")
         ana.sign("council", "found", "--name", "Mill", "--reason", "few")

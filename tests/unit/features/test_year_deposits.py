@@ -8,8 +8,8 @@ from node.api.messages.people import PeopleNames
 from node.features.year.messages import format_report
 from node.features.year.queries import get_period_sums
 from node.i18n.languages import load_language
-from tests.account_entries import write
-from tests.page_client import opened
+from tests.account_entries import write_entry
+from tests.page_client import open_pages
 from tests.small_councils import Person, World
 
 ADA = Person("Ada")
@@ -19,9 +19,9 @@ TILL, SEVEN, HELD = ("place", "till"), ("home", "flat 07"), ("home", "held for f
 @pytest.mark.trio
 async def test_a_deposit_is_listed_apart_and_pays_no_contribution(tmp_path: Path) -> None:
     world = World(named=True)
-    write(world, ADA, (SEVEN, -5000), (None, 5000), unit="EUR", heading="contributions")
-    write(world, ADA, (TILL, -90000), (HELD, 90000), unit="EUR")
-    async with opened(tmp_path / "hall", world) as house:
+    write_entry(world, ADA, (SEVEN, -5000), (None, 5000), unit="EUR", heading="contributions")
+    write_entry(world, ADA, (TILL, -90000), (HELD, 90000), unit="EUR")
+    async with open_pages(tmp_path / "hall", world) as house:
 
         async def load_report() -> str:
             await house.hears()
@@ -39,6 +39,6 @@ async def test_a_deposit_is_listed_apart_and_pays_no_contribution(tmp_path: Path
         assert "We owe" not in report
         page = await house.page(ADA, "/till")
         assert "We are holding €900.00 for flat 07. It is not ours to spend." in page
-        write(world, ADA, (TILL, 90000), (HELD, -90000), unit="EUR")
+        write_entry(world, ADA, (TILL, 90000), (HELD, -90000), unit="EUR")
         assert "is held for others" not in await load_report()
         assert "Returned to flat 07: €900.00." in await house.page(ADA, "/till")

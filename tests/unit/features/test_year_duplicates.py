@@ -8,17 +8,17 @@ from node.api.messages.people import PeopleNames
 from node.api.schemas.accounts import YearAnswer
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.queries import build_reversal, get_period_sums
-from tests.account_entries import write
+from tests.account_entries import write_entry
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
 BANK, SEVEN, EIGHT, OURS = ("place", "bank"), ("home", "flat 07"), ("home", "flat 08"), ("ours", "")
 
 
-async def load_year_sums(house: Opened) -> YearAnswer:
+async def load_year_sums(house: PageClient) -> YearAnswer:
     await house.hears()
     council = house.node.service.get_council(house.world.council.id)
     return get_period_sums(house.node.service, council, PeopleNames(house.node.service, council), "EUR", None)
@@ -35,20 +35,24 @@ def reverse_entry(world: World, who: Person, entry: bytes) -> bytes:
 @pytest.mark.trio
 async def test_duplicates_of_two_treasurers_are_named_and_undone_with_one_press(tmp_path: Path) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     office = [membership(world, who) for who in (ADA, BEN)]
     motion = world.move(ADA, {"kind": "office", "office": "treasurer", "members": sorted(office)})
     world.assent(BEN, motion)
     world.epoch()
     shared_heads = tuple(world.council.dag.heads())
     for who in (ADA, BEN):
-        write(world, who, (BANK, -5000), (SEVEN, 5000), unit="EUR", mark=b"m" * 32, deps=shared_heads)
-        write(world, who, (SEVEN, -5000), (OURS, 5000), unit="EUR", heading="contributions", deps=shared_heads)
+        write_entry(world, who, (BANK, -5000), (SEVEN, 5000), unit="EUR", mark=b"m" * 32, deps=shared_heads)
+        write_entry(world, who, (SEVEN, -5000), (OURS, 5000), unit="EUR", heading="contributions", deps=shared_heads)
         # One imports the bank's CSV file and the other its statement, which spells the payer differently.
-        write(world, who, (BANK, -900), (SEVEN, 900), unit="EUR", mark=who.name[:1].encode() * 32, deps=shared_heads)
-    write(world, ADA, (BANK, -5000), (EIGHT, 5000), unit="EUR", mark=b"n" * 32)
-    write(world, BEN, (BANK, -5000), (EIGHT, 5000), unit="EUR", mark=b"p" * 32)  # Ben has seen hers: a second payment
-    async with opened(tmp_path / "hall", world) as house:
+        write_entry(
+            world, who, (BANK, -900), (SEVEN, 900), unit="EUR", mark=who.name[:1].encode() * 32, deps=shared_heads
+        )
+    write_entry(world, ADA, (BANK, -5000), (EIGHT, 5000), unit="EUR", mark=b"n" * 32)
+    write_entry(
+        world, BEN, (BANK, -5000), (EIGHT, 5000), unit="EUR", mark=b"p" * 32
+    )  # Ben has seen hers: a second payment
+    async with open_pages(tmp_path / "hall", world) as house:
         totals = await load_year_sums(house)
         assert (totals.twice, totals.end) == (3, 21800)
         assert "They are counted twice" in await house.page(ADA, "/year")
@@ -59,7 +63,7 @@ async def test_duplicates_of_two_treasurers_are_named_and_undone_with_one_press(
         page = await house.page(ADA, "/year")
         assert "double" not in page
         assert "counted twice" not in page
-        wrong = write(world, ADA, (BANK, -700), (EIGHT, 700), unit="EUR", mark=b"o" * 32)
+        wrong = write_entry(world, ADA, (BANK, -700), (EIGHT, 700), unit="EUR", mark=b"o" * 32)
         _, again = [reverse_entry(world, who, wrong) for who in (ADA, BEN)]
         assert (await load_year_sums(house)).twice == 1
         reverse_entry(world, ADA, list_duplicates(world.council)[0].id)

@@ -12,9 +12,9 @@ import pytest
 from node.features.year.queries import get_last_contributions
 from node.parsing.dates import today
 from protocol.ids import format_operation_id
-from tests.account_entries import lines_of, sign, write
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted
+from tests.account_entries import confirm_entries, lines_of, write_entry
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -24,21 +24,21 @@ BANK, FLAT, KITCHEN = ("place", "bank"), ("home", "flat 07"), ("ours", "kitchen"
 
 
 @pytest.fixture
-async def house(tmp_path: Path) -> AsyncIterator[Opened]:
+async def house(tmp_path: Path) -> AsyncIterator[PageClient]:
     """The pages of a council in which Ada manages the money: contributions, one payment, and food in two months."""
     world = World(named=True)
-    admitted(world, BEN, [ADA])
-    async with opened(tmp_path / "hall", world) as hall:
-        write(world, ADA, (None, 5000), (FLAT, -5000), unit="EUR", day="2026-02-01", heading="contributions")
-        write(world, ADA, (FLAT, 5000), (BANK, -5000), unit="EUR", day="2026-02-03")
-        write(world, ADA, (BANK, 1200), (KITCHEN, -1200), unit="EUR", day="2026-02-20", heading="food")
-        write(world, ADA, (BANK, 700), (KITCHEN, -700), unit="EUR", day="2026-03-02", heading="food")
-        write(world, BEN, (BEN, 900), (ADA, -900), unit="EUR", day="2026-02-04")
+    admit_member(world, BEN, [ADA])
+    async with open_pages(tmp_path / "hall", world) as hall:
+        write_entry(world, ADA, (None, 5000), (FLAT, -5000), unit="EUR", day="2026-02-01", heading="contributions")
+        write_entry(world, ADA, (FLAT, 5000), (BANK, -5000), unit="EUR", day="2026-02-03")
+        write_entry(world, ADA, (BANK, 1200), (KITCHEN, -1200), unit="EUR", day="2026-02-20", heading="food")
+        write_entry(world, ADA, (BANK, 700), (KITCHEN, -700), unit="EUR", day="2026-03-02", heading="food")
+        write_entry(world, BEN, (BEN, 900), (ADA, -900), unit="EUR", day="2026-02-04")
         await hall.hears()
         yield hall
 
 
-async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: Opened) -> None:
+async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: PageClient) -> None:
     february = unescape(await house.page(BEN, "/year/sheet?month=2026-02"))
     for expected in (
         "February 2026",
@@ -56,7 +56,7 @@ async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: Opened)
     assert "flat 07" not in february + march
 
 
-async def test_randomly_chosen_entries_are_listed_for_discussion(house: Opened) -> None:
+async def test_randomly_chosen_entries_are_listed_for_discussion(house: PageClient) -> None:
     drawn = unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
     for expected in ("€50.00 from flat 07 to bank", "€12.00 from bank to kitchen", "3 of these have no comment yet."):
         assert expected in drawn
@@ -64,7 +64,7 @@ async def test_randomly_chosen_entries_are_listed_for_discussion(house: Opened) 
     assert drawn == unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
 
 
-async def test_a_payment_is_shown_with_its_receipt_and_comments(house: Opened) -> None:
+async def test_a_payment_is_shown_with_its_receipt_and_comments(house: PageClient) -> None:
     world = house.world
     lines = lines_of(world, (BEN, 500), (KITCHEN, -500))
     tea = world.say(
@@ -79,13 +79,17 @@ async def test_a_payment_is_shown_with_its_receipt_and_comments(house: Opened) -
     assert "Is this all of it?" in await house.page(BEN, f"/w/{format_operation_id(tea)}")
 
 
-async def test_opening_balance_is_not_counted_as_income(house: Opened) -> None:
+async def test_opening_balance_is_not_counted_as_income(house: PageClient) -> None:
     """The treasurer's first count of the cash is the opening balance; a later one shows a difference."""
     for day, amount in (("2026-01-01", 8500), ("2026-02-01", 300)):
-        write(house.world, ADA, (None, amount), (("place", "till"), -amount), unit="EUR", day=day, heading="count")
-    tea = write(house.world, BEN, (BEN, 900), (KITCHEN, -900), unit="EUR", day="2026-02-02")
-    sign(house.world, ADA, tea)
-    write(house.world, ADA, (("place", "till"), 900), (BEN, -900), unit="EUR", day="2026-02-03", needs=(tea,), on=tea)
+        write_entry(
+            house.world, ADA, (None, amount), (("place", "till"), -amount), unit="EUR", day=day, heading="count"
+        )
+    tea = write_entry(house.world, BEN, (BEN, 900), (KITCHEN, -900), unit="EUR", day="2026-02-02")
+    confirm_entries(house.world, ADA, tea)
+    write_entry(
+        house.world, ADA, (("place", "till"), 900), (BEN, -900), unit="EUR", day="2026-02-03", needs=(tea,), on=tea
+    )
     await house.hears()
     february = unescape(await house.page(BEN, "/year/sheet?month=2026-02"))
     assert "There was €85.00 in the common fund and at the bank." in february
@@ -93,14 +97,14 @@ async def test_opening_balance_is_not_counted_as_income(house: Opened) -> None:
     assert "kitchen: €9.00" in february, "what went back is told by what was bought"
 
 
-async def test_report_separates_sentences_from_lists(house: Opened) -> None:
+async def test_report_separates_sentences_from_lists(house: PageClient) -> None:
     page = unescape(await house.page(ADA, "/year"))
     assert "- contributions: €50.00\n\n€19.00 went out.\n- food: €19.00\n\nThere is €31.00 now." in page
 
 
-async def test_separately_billed_households_are_billed_together_next_month(house: Opened) -> None:
+async def test_separately_billed_households_are_billed_together_next_month(house: PageClient) -> None:
     for home, amount in (("flat 09", 4000), ("flat 08", 6050), ("flat 09", 4500)):
-        write(
+        write_entry(
             house.world,
             ADA,
             (None, amount),
@@ -115,11 +119,11 @@ async def test_separately_billed_households_are_billed_together_next_month(house
     assert "2 households are asked for €105.50 in total" in unescape(await house.page(ADA, "/year"))
 
 
-async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: Opened) -> None:
+async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: PageClient) -> None:
     reminder, seven = "A new month has begun. One press asks each household for its contribution.", ("home", "flat 07")
 
     async def request_on(day: str) -> tuple[bool, bool]:
-        write(house.world, ADA, (None, 5000), (seven, -5000), unit="EUR", day=day, heading="contributions")
+        write_entry(house.world, ADA, (None, 5000), (seven, -5000), unit="EUR", day=day, heading="contributions")
         await house.hears()
         return reminder in await house.page(ADA), reminder in await house.page(BEN)
 
@@ -132,7 +136,7 @@ async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: O
     assert await request_on(f"{this_day}") == (False, False)
 
 
-async def test_bank_payments_are_not_listed_as_cash(house: Opened) -> None:
+async def test_bank_payments_are_not_listed_as_cash(house: PageClient) -> None:
     till = unescape(await house.page(BEN, "/till"))
     assert "€12.00 from bank to kitchen." in till
     assert "€50.00 requested from flat 07." in till

@@ -20,15 +20,15 @@ from node.parsing.pledges import build_pledge_question
 from protocol.codec import encode
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import parse_operation_id
-from tests.account_entries import write
+from tests.account_entries import write_entry
 from tests.attacks.councils import leave
 from tests.life import life_events
-from tests.life.stories import after
-from tests.page_client import Opened, opened
+from tests.life.stories import commune_after
+from tests.page_client import PageClient, open_pages
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Person, World, small_charter
-from tests.unit.web.pages.test_pledge_rounds import plain
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -41,17 +41,17 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
     world = World(ADA, small_charter("Farm", durations={"notice": 0, "discussion": 0, "grace": 1}), named=True)
     world.admit(BEN, ADA)
     world.admit(CYD, ADA, BEN)
-    teller = [TellerTasks(world.council, world.teller.seed, OnTime())]
-    write(world, ADA, (("home", "barn"), -7000), (None, 7000), unit="EUR", heading="contributions")
+    teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+    write_entry(world, ADA, (("home", "barn"), -7000), (None, 7000), unit="EUR", heading="contributions")
     ballot = open_ballot(
         world, teller, to_builtins(build_pledge_question([("", 225)], 3, secret=False)), title="The farm, each month"
     )
     for who, amounts in zip(PEOPLE, ([60, 0, 0], [60, 20, 10], [75, 15, 0]), strict=True):
-        cast_in(world, ballot, who, amounts)
-    async with opened(tmp_path / "hall", world) as hall:
+        cast_in_ballot(world, ballot, who, amounts)
+    async with open_pages(tmp_path / "hall", world) as hall:
         assert "duePromised" not in await hall.page(ADA, "/year"), "it is not over"
         world.clock += 600_000
-        tell(world, teller, 60)
+        run_tellers(world, teller, 60)
         world.epoch()
         await hall.hears()
         page = await hall.page(ADA, "/year")
@@ -64,7 +64,7 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
         assert reminder in await hall.page(ADA)
         assert reminder not in await hall.page(BEN)
         lines = [(("home", name), -amount) for name, amount in homes]
-        write(world, ADA, *lines, (None, 23000), unit="EUR", heading="contributions", on=ballot, needs=(ballot,))
+        write_entry(world, ADA, *lines, (None, 23000), unit="EUR", heading="contributions", on=ballot, needs=(ballot,))
         await hall.hears()
         assert "duePromised" not in await hall.page(ADA, "/year")
         assert reminder not in await hall.page(ADA)
@@ -73,7 +73,7 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
         ), "it comes on top"
 
 
-async def compare_statement(hall: Opened, data: bytes) -> BankAnswer:
+async def compare_statement(hall: PageClient, data: bytes) -> BankAnswer:
     await hall.hears()
     service, council = hall.node.service, hall.node.service.get_council(hall.world.council.id)
     return await compare_bank_file(
@@ -88,20 +88,20 @@ async def test_payments_for_a_secret_round_are_matched_next_month_without_names(
         farm.vote(ballot, who, amounts)
     farm.run(900)
     world = farm.world
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         await hall.hears()
         service, council = hall.node.service, hall.node.service.get_council(world.council.id)
         (pledge,) = list_pledges(service, council, PeopleNames(service, council), "EUR")
         assert (pledge.secret, pledge.homes) == (True, [("Shall we?", 23000)])
         home = ("home", "Shall we?")
         on = parse_operation_id(pledge.ballot)
-        write(world, ADA, (home, -23000), (None, 23000), unit="EUR", heading="contributions", on=on, needs=(on,))
+        write_entry(world, ADA, (home, -23000), (None, 23000), unit="EUR", heading="contributions", on=on, needs=(on,))
         first = await compare_statement(hall, MAY)
         assert first.nameless == ["Shall we?"]
         assert [line.sort for line in first.lines] == [None, None]
         for line in first.lines:  # the same entries as the page writes
             lines = ((("place", "bank"), -line.amount), (home, line.amount))
-            write(world, ADA, *lines, unit="EUR", mark=bytes.fromhex(line.mark), day=line.day)
+            write_entry(world, ADA, *lines, unit="EUR", mark=bytes.fromhex(line.mark), day=line.day)
         assert (await compare_statement(hall, MAY)).known == 2
         assert [line.name for line in (await compare_statement(hall, JUNE)).lines] == ["Shall we?"] * 2
         stored = b"".join(path.read_bytes() for path in hall.hall.local.config.home.glob("*.json"))
@@ -110,20 +110,24 @@ async def test_payments_for_a_secret_round_are_matched_next_month_without_names(
         leave(world, CYD)
         world.epoch()
         await hall.hears()
-        page = plain(await hall.page(ADA, f"/b/{pledge.ballot}"))
+        page = plain_page_text(await hall.page(ADA, f"/b/{pledge.ballot}"))
         assert re.search(r"This total includes people who have since left: \S+\. ", page)
         assert "Without them" not in page, "nobody knows how much that is"
 
 
 async def test_a_departed_members_home_is_no_longer_asked_to_contribute(tmp_path: Path) -> None:
-    c = after(
+    c = commune_after(
         "Ada pay; Ada ask_money; Ada vote 2; Ben vote 2; Cyd vote 2; Dov vote 2; Ada a_day - 2; Ada ask_promised; Ada a_day - 11"
     )
-    async with opened(tmp_path / "hall", c.world) as hall:
-        assert "You contribute this every month: €2.00" in plain(await hall.page(c.people["Dov"].person, "/leaving"))
-        assert "4 households are asked for €8.00 in total" in plain(await hall.page(c.people["Ada"].person, "/year"))
+    async with open_pages(tmp_path / "hall", c.world) as hall:
+        assert "You contribute this every month: €2.00" in plain_page_text(
+            await hall.page(c.people["Dov"].person, "/leaving")
+        )
+        assert "4 households are asked for €8.00 in total" in plain_page_text(
+            await hall.page(c.people["Ada"].person, "/year")
+        )
         life_events.leave(c, "Dov", b"", 0)
         c.epoch()
         await hall.hears()
-        page = plain(await hall.page(c.people["Ada"].person, "/year"))
+        page = plain_page_text(await hall.page(c.people["Ada"].person, "/year"))
         assert "3 households are asked for €6.00 in total" in page

@@ -13,7 +13,7 @@ from node.councils.council_service import CouncilService
 from node.federation.endorsement_ballots import EndorsementBallots
 from node.storage.store import Store
 from protocol.council.voting.ballot import Ballot
-from tests.endorsing_federations import Assembly, assembly, hamlet
+from tests.endorsing_federations import TieredWorld, found_commune, found_federation
 from tests.small_councils import Teller, World, wire
 
 pytestmark = pytest.mark.trio
@@ -48,7 +48,7 @@ async def open_endorsement_ballots(service: CouncilService, teller: Teller, *wor
 
 
 async def test_adopted_texts_are_put_to_the_councils_once_for_the_charters_period(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), hamlet("barn"), endorsement=ENDORSEMENT)
+    valley = found_federation(found_commune("mill"), found_commune("barn"), endorsement=ENDORSEMENT)
     world, teller = valley.world, valley.world.teller
     with open_service(tmp_path, teller, world) as service:
         assert await open_endorsement_ballots(service, teller, world) == []
@@ -64,7 +64,7 @@ async def test_adopted_texts_are_put_to_the_councils_once_for_the_charters_perio
 
 async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: Path) -> None:
     """A teller with an incomplete log might open the ballot twice. No event signals that the log is complete."""
-    valley, whole = assembly(hamlet("mill"), endorsement=ENDORSEMENT), False
+    valley, whole = found_federation(found_commune("mill"), endorsement=ENDORSEMENT), False
     valley.adopt()
     world, teller = valley.world, valley.world.teller
     with open_service(tmp_path, teller, world) as service:
@@ -81,7 +81,7 @@ async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: 
 
 
 async def test_charter_change_opens_an_endorsement_ballot(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), endorsement=ENDORSEMENT)
+    valley = found_federation(found_commune("mill"), endorsement=ENDORSEMENT)
     world = valley.world
     charter = world.council.charter
     changed = {**charter.data(), "purpose": "to share"}
@@ -94,8 +94,8 @@ async def test_charter_change_opens_an_endorsement_ballot(tmp_path: Path) -> Non
 async def test_only_tellers_ask_and_only_where_the_charter_sets_the_period(tmp_path: Path) -> None:
     for number, (valley, teller) in enumerate(
         [
-            (assembly(hamlet("mill"), endorsement=ENDORSEMENT), Teller("mill 0")),
-            (free := assembly(hamlet("mill")), free.world.teller),
+            (found_federation(found_commune("mill"), endorsement=ENDORSEMENT), Teller("mill 0")),
+            (free := found_federation(found_commune("mill")), free.world.teller),
         ]
     ):
         valley.adopt()
@@ -105,8 +105,8 @@ async def test_only_tellers_ask_and_only_where_the_charter_sets_the_period(tmp_p
 
 
 async def test_parent_ballot_is_passed_down_with_its_text(tmp_path: Path) -> None:
-    valley: Assembly = assembly(hamlet("mill"), hamlet("barn"), endorsement=ENDORSEMENT)
-    region = assembly(valley, name="The region")
+    valley: TieredWorld = found_federation(found_commune("mill"), found_commune("barn"), endorsement=ENDORSEMENT)
+    region = found_federation(valley, name="The region")
     _, version = region.adopt()
     with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         long = region.ask(version, deadline=region.world.clock + 30 * 86_400_000)
@@ -129,8 +129,8 @@ async def test_parent_ballot_is_passed_down_with_its_text(tmp_path: Path) -> Non
 
 
 async def test_parent_ballot_that_ends_too_soon_is_not_passed_down(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), endorsement=ENDORSEMENT)
-    region = assembly(valley, name="The region")
+    valley = found_federation(found_commune("mill"), endorsement=ENDORSEMENT)
+    region = found_federation(valley, name="The region")
     _, version = region.adopt()
     with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         short = region.ask(version)

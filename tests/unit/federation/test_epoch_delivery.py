@@ -9,10 +9,10 @@ import trio.testing
 from node.councils.council_service import CouncilService
 from node.federation.epoch_delivery import EpochCarrier
 from node.storage.store import Store
-from tests.federation_ballots import YES, Sitting
+from tests.federation_ballots import YES, FederationBallot
 from tests.federations import decide
 from tests.small_councils import Teller, seed, wire
-from tests.vectors.council_histories import tell
+from tests.vectors.council_histories import run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -20,7 +20,7 @@ VALLEY = Teller("valley 0")
 
 
 async def test_extended_ballot_receives_instructions_decided_after_its_first_deadline(tmp_path: Path) -> None:
-    scene = Sitting()
+    scene = FederationBallot()
     parent, deadline = scene.parent, scene.parent.council.box.ballots[scene.ballot].body.deadline
     parent.clock = deadline + 100_000
     effect = {"kind": "instruct", "parent": parent.council.id, "ballot": scene.ballot, "split": YES}
@@ -34,7 +34,7 @@ async def test_extended_ballot_receives_instructions_decided_after_its_first_dea
         nursery.start_soon(EpochCarrier(service, seed("node", VALLEY.name), VALLEY.seed, 0.0).run)
         await trio.testing.wait_all_tasks_blocked()
         assert not ballot.standpoints.told
-        tell(parent, scene.tellers, 120)
+        run_tellers(parent, scene.tellers, 120)
         await service.submit([wire(envelope) for envelope in parent.said[begun:]])
         assert len(ballot.instances) == 2
         await trio.testing.wait_all_tasks_blocked()

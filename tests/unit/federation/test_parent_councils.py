@@ -11,7 +11,7 @@ from node.federation.parent_councils import ParentFollower
 from node.serialization.key_offers import CouncilAddress
 from node.storage.store import Store
 from node.testing import node_at, settled
-from tests.federations import carry_up, commune, decide, parent_of, seat, shown
+from tests.federations import decide, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
 from tests.network.councils import GUARD, keys_of
 from tests.small_councils import World, attachment, seed, wire
 
@@ -20,10 +20,12 @@ pytestmark = pytest.mark.trio
 
 async def test_a_parent_council_is_followed_again_by_the_known_address(tmp_path: Path) -> None:
     """The members write the federation's address in a comment, and then decide to join it again."""
-    parent, (child, people) = parent_of(), commune("mill")
-    seat_id = seat(parent, child, people)
+    parent, (child, people) = found_parent(), found_test_commune("mill")
+    seat_id = seat_council(parent, child, people)
     decide(child, people, {"kind": "part", "parent": parent.council.id})
-    carry_up(parent, seed("node", "mill 0"), seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    deliver_epochs(
+        parent, seed("node", "mill 0"), seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1)
+    )
     parent.epoch()
     service = CouncilService(Store(tmp_path / "ada.db"), lambda: child.clock, people[0].node)
     submitted = 0
@@ -50,7 +52,7 @@ async def test_a_parent_council_is_followed_again_by_the_known_address(tmp_path:
 
 
 async def test_parent_address_is_found_in_a_long_text_that_arrives_after_its_comment(tmp_path: Path) -> None:
-    child, people = commune("mill")
+    child, people = found_test_commune("mill")
     above = seed("valley")
     decide(child, people, {"kind": "join", "parent": above})
     text = f"{'We talked about it for long. ' * 3000}{CouncilAddress(above, 'The valley', ((seed('elsewhere'), ()),)).text()}"

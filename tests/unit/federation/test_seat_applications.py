@@ -14,7 +14,16 @@ from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application, read_application
 from node.storage.store import Store
 from protocol.ids import format_operation_id
-from tests.federations import VALLEY, apply, carry_up, commune, decide, mandate, parent_of, shown
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    submit_application,
+)
 from tests.small_councils import Person, Teller, World, seed, wire
 
 pytestmark = pytest.mark.trio
@@ -41,7 +50,7 @@ async def fail_to_send(peer: bytes, council: bytes, paper: bytes) -> bool:
 
 def build_applicant() -> tuple[World, World, list[Person]]:
     """Return a federation, and a council with its members that has decided to join it and knows its address."""
-    parent, (child, people) = parent_of(), commune("mill")
+    parent, (child, people) = found_parent(), found_test_commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
     parent_address = CouncilAddress(parent.council.id, "The valley", ((ABOVE.node, ()),)).text()
     child.say(
@@ -69,7 +78,7 @@ async def test_application_is_submitted_once_there_is_a_delegate(tmp_path: Path)
         nursery.start_soon(SeatApplicationExchange(below, send, lambda: {ABOVE.node, ELSEWHERE}, trio.Event, 3600).run)
         await trio.testing.wait_all_tasks_blocked()
         assert sent == [], "nobody would speak for it"
-        decide(child, people, mandate(child, parent, people[1]))
+        decide(child, people, build_mandate(child, parent, people[1]))
         await submit_logs(below, child)
         await trio.testing.wait_all_tasks_blocked()
         assert sent == [ABOVE.node]
@@ -86,7 +95,7 @@ async def test_application_is_submitted_once_there_is_a_delegate(tmp_path: Path)
     (shown,) = build_seats(above, council).arrived
     assert (shown.name, shown.people) == ("Mill Lane", 3)
     # Once a member adds the application to the log, the node no longer lists it separately.
-    apply(parent, VALLEY[0], child)
+    submit_application(parent, VALLEY[0], child)
     await submit_logs(above, parent)
     assert above.seat_applications.list_waiting(council) == []
 
@@ -101,7 +110,7 @@ async def test_application_needs_a_decision_to_join_and_a_sender_from_the_counci
         papers.append(paper)
         return True
 
-    decide(child, people, mandate(child, parent, people[1]))
+    decide(child, people, build_mandate(child, parent, people[1]))
     await submit_logs(below, child)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(SeatApplicationExchange(below, send, lambda: {ABOVE.node}, trio.Event, 3600).run)
@@ -119,7 +128,7 @@ async def test_application_needs_a_decision_to_join_and_a_sender_from_the_counci
     assert get_refusal_rule(parent.council.id, paper, ELSEWHERE) == "seat-node"
     assert get_refusal_rule(parent.council.id, paper[:-1], node) == "application"
     assert above.seat_applications.list_waiting(above.get_council(parent.council.id)) == []
-    other = await create_service(tmp_path / "other.db", Teller("region 0"), region := parent_of(name="The region"))
+    other = await create_service(tmp_path / "other.db", Teller("region 0"), region := found_parent(name="The region"))
     refused = SeatApplicationExchange(other, fail_to_send, set, trio.Event, 60).receive_application(
         region.council.id, paper, node
     )
@@ -129,7 +138,7 @@ async def test_application_needs_a_decision_to_join_and_a_sender_from_the_counci
 
 async def test_a_council_that_left_needs_a_new_application_to_return(tmp_path: Path) -> None:
     parent, child, people = build_applicant()
-    decide(child, people, mandate(child, parent, people[1]))
+    decide(child, people, build_mandate(child, parent, people[1]))
     above = await create_service(tmp_path / "above.db", ABOVE, parent, child)
     council = above.get_council(parent.council.id)
     papers: list[bytes] = []
@@ -147,18 +156,18 @@ async def test_a_council_that_left_needs_a_new_application_to_return(tmp_path: P
     first_paper = pack_application(build_application(mill_service, mill_service.get_council(child.council.id)))
     above.seat_applications.add(parent.council.id, verify_application(above, council, first_paper))
     assert len(above.seat_applications.list_waiting(council)) == 1
-    asked = apply(parent, VALLEY[0], child)
+    asked = submit_application(parent, VALLEY[0], child)
     decide(parent, VALLEY, {"kind": "seat", "application": asked}, asked)
     link_count = len(child.council.branch.links)
     decide(child, people, {"kind": "part", "parent": parent.council.id})
-    carry_up(parent, seed("node", child.teller.name), asked, shown(child)[link_count - 1 :])
+    deliver_epochs(parent, seed("node", child.teller.name), asked, epochs_from(child)[link_count - 1 :])
     assert parent.epoch() is not None
     for service in (above, mill_service):
         await submit_logs(service, parent, child)
     assert above.seat_applications.list_waiting(council) == []
     assert not is_due()
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    decide(child, people, mandate(child, parent, people[2]))
+    decide(child, people, build_mandate(child, parent, people[2]))
     await submit_logs(mill_service, child)
     assert is_due()
     second_paper = pack_application(build_application(mill_service, mill_service.get_council(child.council.id)))

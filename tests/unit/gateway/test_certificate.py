@@ -11,7 +11,7 @@ import pytest
 from node.errors import Refused
 from node.gateway.acme_account import AcmeAccount
 from node.gateway.tls_certificate import find_renewal_time, get_wait_seconds, hash_public_key, obtain_certificate
-from tests.certificate_authority import authority, given
+from tests.certificate_authority import count_issued, run_authority
 
 pytestmark = pytest.mark.long
 
@@ -22,7 +22,7 @@ NAME, DAY = "mill.gate.test", 86_400
 def place(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Path, str]]:
     """The folder and URL of a certificate authority that skips validation."""
     folder = tmp_path_factory.mktemp("authority") / "pebble"
-    with authority(folder) as url:
+    with run_authority(folder) as url:
         yield folder, url
 
 
@@ -43,7 +43,7 @@ def renew_if_due(folder: Path, url: str, now: float, *, by_hand: bool = False) -
 def test_at_most_two_certificates_are_requested_in_two_days(place: tuple[Path, str], tmp_path: Path) -> None:
     authorities, url = place
     tmp_path.chmod(0o700)
-    before = given(authorities)
+    before = count_issued(authorities)
     now = time.time()
     assert renew_if_due(tmp_path, url, now)
     key = hash_public_key((tmp_path / "certificate.pem").read_bytes())
@@ -55,7 +55,7 @@ def test_at_most_two_certificates_are_requested_in_two_days(place: tuple[Path, s
         assert not renew_if_due(tmp_path, url, ahead + hours * 3600, by_hand=True)
     for hours in (0, 1, 47):  # the clock has been corrected
         assert not renew_if_due(tmp_path, url, now + hours * 3600)
-    assert given(authorities) - before == 2
+    assert count_issued(authorities) - before == 2
     assert hash_public_key((tmp_path / "certificate.pem").read_bytes()) == key
 
 
@@ -70,7 +70,7 @@ def test_a_clock_that_was_years_ahead_does_not_keep_a_hall_waiting(place: tuple[
 def test_no_certificate_is_requested_without_disk_space(place: tuple[Path, str], tmp_path: Path) -> None:
     authorities, url = place
     tmp_path.chmod(0o700)
-    before = given(authorities)
+    before = count_issued(authorities)
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (8192, limits[1]))  # small files can still be written
     try:
@@ -78,7 +78,7 @@ def test_no_certificate_is_requested_without_disk_space(place: tuple[Path, str],
             renew_if_due(tmp_path, url, 1_900_000_000)
     finally:
         resource.setrlimit(resource.RLIMIT_FSIZE, limits)
-    assert given(authorities) == before
+    assert count_issued(authorities) == before
     assert not (tmp_path / "certificate.new").exists()
 
 

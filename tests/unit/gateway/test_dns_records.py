@@ -17,7 +17,7 @@ from node.gateway.acme_account import AcmeAccount
 from node.gateway.dns_records import describe_wrong_records, is_pointing_here
 from node.gateway.lease import NameLease
 from node.gateway.tls_certificate import format_caa_record, obtain_certificate
-from tests.certificate_authority import authority
+from tests.certificate_authority import run_authority
 
 LEASE = NameLease(bytes(32), 4747, "hall.mill.test", domain="gate.test")
 
@@ -25,7 +25,7 @@ LEASE = NameLease(bytes(32), 4747, "hall.mill.test", domain="gate.test")
 @pytest.fixture(scope="module")
 def directory(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """The URL of an ACME directory that lists a CAA identity, as real authorities do and Debian's Pebble does not."""
-    with authority(tmp_path_factory.mktemp("authority") / "pebble") as url:
+    with run_authority(tmp_path_factory.mktemp("authority") / "pebble") as url:
         with urllib.request.urlopen(url, context=ssl.create_default_context()) as answer:
             listing = json.loads(answer.read())
         listing["meta"]["caaIdentities"] = ["authority.test"]

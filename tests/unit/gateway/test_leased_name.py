@@ -22,7 +22,7 @@ from node.gateway.lease import NameLease
 from node.gateway.leased_name import LeasedName
 from node.gateway.renewal_info import update_renewal_time
 from node.gateway.tls_certificate import find_renewal_time, format_caa_record
-from tests.tls_certificates import certified
+from tests.tls_certificates import create_certificate
 
 NAME, DAY = "hall.mill.test", 86_400
 LEASE = NameLease(bytes(32), 4747, NAME, domain="gate.test")
@@ -81,8 +81,8 @@ def _serve_authority() -> Iterator[FakeAuthority]:
 
 def write_signed_certificate(folder: Path) -> None:
     """Write a hall certificate into the data folder `folder`, signed by an authority and valid for nine days."""
-    certified(folder / "authority", "authority.test")
-    certified(folder / "hall", NAME)
+    create_certificate(folder / "authority", "authority.test")
+    create_certificate(folder / "hall", NAME)
     command = ["openssl", "x509", "-in", "hall/certificate.pem", "-CA", "authority/certificate.pem", "-CAkey", "authority/certificate.key",
              "-days", "9", "-set_serial", "0x87654321", "-out", "hall/certificate.pem"]  # fmt: skip
     subprocess.run(command, check=True, capture_output=True, cwd=folder)
@@ -111,14 +111,14 @@ def test_revoked_certificate_is_due_at_once(ours: FakeAuthority, tmp_path: Path)
     assert find_renewal_time(folder, NAME) == usual, "it is asked once a day"
     update_renewal_time(folder, f"{ours.url}/dir", now + 2 * DAY)
     assert now - 2 * DAY < find_renewal_time(folder, NAME) < now - DAY
-    certified(tmp_path / "new", NAME)
+    create_certificate(tmp_path / "new", NAME)
     (tmp_path / "new" / "certificate.pem").replace(folder / "certificate.pem")
     (tmp_path / "new" / "certificate.key").replace(folder / "certificate.key")
     assert find_renewal_time(folder, NAME) > now, "the next one is another one"
 
 
 def test_a_certificate_that_no_authority_issued_causes_no_request(ours: FakeAuthority, tmp_path: Path) -> None:
-    certified(tmp_path / "hall", NAME)
+    create_certificate(tmp_path / "hall", NAME)
     update_renewal_time(tmp_path / "hall", f"{ours.url}/dir")
     assert ours.asked == []
 
@@ -151,7 +151,7 @@ async def test_certificate_is_renewed_soon_after_the_computer_wakes(
     """Trio's clock stops while a computer sleeps. After a sleep or a correction of the clock, the node still soon
     checks whether it needs a new certificate.
     """
-    certified(tmp_path / "hall", NAME)
+    create_certificate(tmp_path / "hall", NAME)
     begun, slept = time.time(), [0]
     awake = autojump_clock.current_time
     start = awake()

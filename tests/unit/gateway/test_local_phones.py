@@ -21,7 +21,7 @@ from node.testing import node_at
 from node.tls import create_unverified_context
 from protocol.keys import derive_public_key
 from tests.small_councils import World, wire
-from tests.tls_certificates import certified
+from tests.tls_certificates import create_certificate
 
 OLD, NEW = "mill.gate.test", "mill.beside.test"
 
@@ -53,7 +53,7 @@ async def test_every_leased_name_is_also_served_locally(tmp_path: Path, monkeypa
 
     async with node_at(tmp_path) as node:
         await node.service.submit([wire(one) for one in World().said])
-    certificates = [certified(tmp_path / "hall" / "gates" / name, name) for name in (OLD, NEW)]
+    certificates = [create_certificate(tmp_path / "hall" / "gates" / name, name) for name in (OLD, NEW)]
     leases = [
         NameLease(derive_public_key(bytes([number]) * 32), 4747, name) for number, name in enumerate((OLD, NEW), 1)
     ]

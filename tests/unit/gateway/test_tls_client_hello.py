@@ -10,11 +10,11 @@ from hypothesis import strategies as st
 
 from node.gateway.tls_client_hello import ACME_PROTOCOL, MAX_HELLO_BYTES, ClientHello, ClientHelloParser
 from protocol.errors import Malformed
-from tests.step_counter import effort
+from tests.step_counter import count_instructions
 
 
 @cache
-def said(name: str | None, *protocols: str) -> bytes:
+def client_hello(name: str | None, *protocols: str) -> bytes:
     """Return the ClientHello that OpenSSL sends for the host `name` and these ALPN `protocols`."""
     context = ssl.create_default_context()
     context.check_hostname = False
@@ -42,10 +42,10 @@ def parse_hello(data: bytes, size: int = 1 << 20) -> ClientHello | None:
 
 
 def test_name_is_read_however_the_message_is_split() -> None:
-    first = said("Mill.Gate.test")
+    first = client_hello("Mill.Gate.test")
     assert parse_hello(first) == ClientHello("mill.gate.test", ("h2", "http/1.1"))
-    assert parse_hello(said("mill.gate.test", ACME_PROTOCOL)) == ClientHello("mill.gate.test", (ACME_PROTOCOL,))
-    assert parse_hello(said(None)) == ClientHello("", ("h2", "http/1.1"))
+    assert parse_hello(client_hello("mill.gate.test", ACME_PROTOCOL)) == ClientHello("mill.gate.test", (ACME_PROTOCOL,))
+    assert parse_hello(client_hello(None)) == ClientHello("", ("h2", "http/1.1"))
     for records in (1, 7, 200, len(first)):
         for pieces in (1, 6, 100, len(first) // 2 + 1):  # with post-quantum keys it arrives in two halves
             assert parse_hello(split_into_records(first, records), pieces) == parse_hello(first)
@@ -54,7 +54,7 @@ def test_name_is_read_however_the_message_is_split() -> None:
 
 @given(st.binary(max_size=200), st.integers(0, 400))
 def test_an_invalid_client_hello_is_malformed(noise: bytes, at: int) -> None:
-    first = said("mill.gate.test")
+    first = client_hello("mill.gate.test")
     for data in (noise, first[:at] + noise + first[at + len(noise) :]):
         with contextlib.suppress(Malformed):
             ClientHelloParser().feed(data)
@@ -70,8 +70,8 @@ def test_small_pieces_cost_no_more_than_large_ones() -> None:
     """A ClientHello of 16 KB in one-byte records, each arriving separately, must not keep the gateway busy."""
     message = b"\x01" + (2_700).to_bytes(3, "big") + bytes(2_690)
     records = split_into_records(b"\x16\x03\x01\x00\x00" + message, 1)
-    with effort() as at_once:
+    with count_instructions() as at_once:
         assert parse_hello(records) is None
-    with effort() as piece_by_piece:
+    with count_instructions() as piece_by_piece:
         assert parse_hello(records, 6) is None
     assert piece_by_piece.steps < 2 * at_once.steps

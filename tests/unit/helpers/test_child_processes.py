@@ -4,10 +4,10 @@ import signal
 
 import pytest
 
-from tests.child_processes import child
+from tests.child_processes import run_child
 
 
 def test_an_error_ends_the_child_process_without_waiting() -> None:
-    with pytest.raises(RuntimeError, match="broken"), child(["tail", "-f", "/dev/null"]) as listening:
+    with pytest.raises(RuntimeError, match="broken"), run_child(["tail", "-f", "/dev/null"]) as listening:
         raise RuntimeError("broken")
     assert listening.returncode == -signal.SIGTERM

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.protocol_coverage import Probes, told
+from tests.protocol_coverage import CoverageTracker, summarize_coverage
 
 CODE = """
 def larger(one, other):
@@ -23,16 +23,16 @@ def test_unreached_code_is_named_until_it_is_reached(tmp_path: Path, monkeypatch
     (tmp_path / "numerals").mkdir()
     (tmp_path / "numerals" / "__init__.py").touch()
     (tmp_path / "numerals" / "order.py").write_text(CODE)
-    probes = Probes("numerals")
+    probes = CoverageTracker("numerals")
     larger = import_module("numerals.order").larger
 
     assert larger(1, 2) == 2
-    complete, text = told(probes.reached())
+    complete, text = summarize_coverage(probes.reached())
     assert not complete
     assert "order.py" in text
     assert "__init__.py" not in text
 
     assert larger(2, 1) == 2
-    complete, text = told(probes.reached())
+    complete, text = summarize_coverage(probes.reached())
     assert complete
     assert "4 lines and 2 branches" in text

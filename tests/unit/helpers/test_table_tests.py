@@ -1,12 +1,12 @@
 import pytest
 
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def test_every_invalid_row_is_named() -> None:
     tried = []
 
-    @holds_for("number, word", [(1, "one"), (2, "three"), (3, "three"), (4, "two")])
+    @for_each_row("number, word", [(1, "one"), (2, "three"), (3, "three"), (4, "two")])
     def spelled(number: int, word: str) -> None:
         tried.append(number)
         if number == 4:
@@ -22,5 +22,5 @@ def test_every_invalid_row_is_named() -> None:
 
 def test_a_single_name_receives_each_row_as_a_whole() -> None:
     tried = []
-    holds_for("pair", [(1, 2), (3, 4)])(lambda pair: tried.append(pair))()
+    for_each_row("pair", [(1, 2), (3, 4)])(lambda pair: tried.append(pair))()
     assert tried == [(1, 2), (3, 4)]

@@ -21,7 +21,7 @@ from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import derive_public_key
 from tests.homes import PASSPHRASE, Home
 from tests.recovery_words import RIGHT, SEED, WRONG
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 CHEAP = HashingCost(1, 8192)
 """Fast hashing, so that tests do not wait. It is stored in the files that are encrypted with it."""
@@ -330,7 +330,7 @@ def test_recovery_words_match_bip_39() -> None:
     assert recovery_words.words_to_seed(paper.upper()) == b"\x7f" * 32
 
 
-@holds_for("typed", RIGHT.values())
+@for_each_row("typed", RIGHT.values())
 def test_recovery_words_are_accepted_as_people_write_them(typed: str) -> None:
     assert recovery_words.words_to_seed(typed) == SEED
 

@@ -12,19 +12,19 @@ from node.home.config import Config
 from node.hosting import health
 from node.hosting.room_registry import RoomRegistry
 from node.storage.store import Store
-from tests.tls_certificates import certified
+from tests.tls_certificates import create_certificate
 
 DAY = 86_400
 
 
-class Disk(NamedTuple):
+class DiskUsage(NamedTuple):
     used: int
     free: int
 
 
 def test_a_certificate_that_was_not_renewed_is_reported(tmp_path: Path) -> None:
     assert "no certificate" in health.find_certificate_problem(tmp_path / "none", time.time())
-    certified(tmp_path / "made", "valley.test")  # for 9 days
+    create_certificate(tmp_path / "made", "valley.test")  # for 9 days
     now = time.time()
     assert health.find_certificate_problem(tmp_path / "made", now - 20 * DAY) == ""
     assert health.find_certificate_problem(tmp_path / "made", now).endswith("expires in 8 days.")
@@ -33,7 +33,7 @@ def test_a_certificate_that_was_not_renewed_is_reported(tmp_path: Path) -> None:
 
 def test_a_disk_that_is_nearly_full_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for used, expected in ((79, ""), (80, "The disk is 80 % full, so no one can start a council.")):
-        monkeypatch.setattr("shutil.disk_usage", lambda _, used=used: Disk(used, 100 - used))
+        monkeypatch.setattr("shutil.disk_usage", lambda _, used=used: DiskUsage(used, 100 - used))
         assert health.find_disk_problem(tmp_path) == expected
 
 

@@ -24,7 +24,7 @@ from node.i18n import languages
 from node.i18n.languages import Language, TranslatedLanguage, list_languages, load_language, parse_accept_language
 from node.web.rendering import _build_environment
 from scripts import texts
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 from tests.unit.api.messages import test_status as told
 
 # Collecting all texts is slow, so the tests that need them share one worker.
@@ -39,7 +39,7 @@ def to_ms(at: datetime) -> int:
     return round(at.timestamp() * 1000)
 
 
-@holds_for(
+@for_each_row(
     ("at", "words"),
     [
         (datetime(2026, 12, 19, 20, tzinfo=UTC), "until 8 this evening"),
@@ -87,7 +87,7 @@ def test_user_text_is_never_treated_as_a_template() -> None:
     assert ENGLISH.gettext("100 %") == "100 %"
 
 
-def catalogue(folder: Path, code: str = "de") -> Path:
+def write_catalogue(folder: Path, code: str = "de") -> Path:
     """Write a catalogue for the language `code` with every text in brackets, to expose others; return its path."""
     file = folder / f"{code}.po"
     file.write_bytes(build_bracketed_po(code))
@@ -97,7 +97,7 @@ def catalogue(folder: Path, code: str = "de") -> Path:
 @cache
 def build_bracketed_po(code: str) -> bytes:
     catalog = Catalog(locale=code, fuzzy=False)
-    for message in texts.collected():
+    for message in texts.extract_texts():
         if isinstance(message.id, str) and message.id:
             catalog.add(message.id, f"«{message.id}»")
         elif message.id:
@@ -107,7 +107,7 @@ def build_bracketed_po(code: str) -> bytes:
     return out.getvalue()
 
 
-def unseen(text: str) -> str:
+def untranslated_words(text: str) -> str:
     """Return the words outside all brackets, which are those that cannot be translated."""
     out, depth = "", 0
     for letter in text:
@@ -116,7 +116,7 @@ def unseen(text: str) -> str:
     return out.strip()
 
 
-def standings(language: Language) -> list[str]:
+def status_texts(language: Language) -> list[str]:
     """Return the status texts of every kind of vote, proposal, motion, pending item and news item."""
     reader = Reader(told.NOW, "nina", language)
     sentences = [str(status.describe_ballot_status(answer, reader)) for _, answer, *_ in told.VOTES]
@@ -126,15 +126,15 @@ def standings(language: Language) -> list[str]:
     sentences += [status.describe_pending_item(answer, reader).words for answer, *_ in told.TURNS]
     sentences += [status.describe_news(answer, reader) for answer, _ in told.NEWS]
     sentences += [
-        status.describe_ballot_status(told.ballot(), reader, kept=True).words,
+        status.describe_ballot_status(told.make_ballot(), reader, kept=True).words,
         *status.describe_offline_page(reader, told.NOW),
     ]
     return sentences + [status.button_label(deed, language) for deed in status.ACTION_LABELS]
 
 
 def test_every_status_text_is_translatable(tmp_path: Path) -> None:
-    sentences = standings(TranslatedLanguage(catalogue(tmp_path), UTC))
-    assert [text for text in sentences if unseen(text) or "«" not in text] == []
+    sentences = status_texts(TranslatedLanguage(write_catalogue(tmp_path), UTC))
+    assert [text for text in sentences if untranslated_words(text) or "«" not in text] == []
 
 
 def test_no_page_uses_the_terms_of_the_protocol() -> None:
@@ -146,19 +146,19 @@ def test_no_page_uses_the_terms_of_the_protocol() -> None:
         r"|membership|motion|node|operation|peer|quorum|remit|revoke|roll|suspend|teller|ticket|void)\w*",
         re.IGNORECASE,
     )
-    shown = [re.sub(r"%\(\w+\)s", "", str(message.id)) for message in texts.collected() if message.id]
+    shown = [re.sub(r"%\(\w+\)s", "", str(message.id)) for message in texts.extract_texts() if message.id]
     assert [words for words in shown if jargon.search(words)] == []
 
 
 def test_another_language_has_its_own_days_and_lists(tmp_path: Path) -> None:
-    german = TranslatedLanguage(catalogue(tmp_path), UTC)
+    german = TranslatedLanguage(write_catalogue(tmp_path), UTC)
     assert (german.code, german.name, german.direction) == ("de", "Deutsch", "ltr")
     assert german.format_list(["Ana", "Ben", "Mei"]) == "Ana, Ben und Mei"
     assert german.until(to_ms(datetime(2026, 12, 31, 20, tzinfo=UTC)), to_ms(NOW)) == "«until 20:00 on 31. Dezember»"
     assert german.until(to_ms(datetime(2027, 1, 2, 20, tzinfo=UTC)), to_ms(NOW)) == "«until 20:00 on 2. Januar 2027»"
     assert [german.number(1250), german.number(Fraction(5, 2))] == ["1.250", "2,50"]
     assert [ENGLISH.number(1250), ENGLISH.number(Fraction(5, 2))] == ["1,250", "2.50"]
-    arabic = TranslatedLanguage(catalogue(tmp_path, "ar"), UTC)
+    arabic = TranslatedLanguage(write_catalogue(tmp_path, "ar"), UTC)
     assert arabic.direction == "rtl"
 
 
@@ -167,7 +167,7 @@ def test_names_in_the_opposite_direction_are_isolated(tmp_path: Path) -> None:
     around them stays in order.
     """
     isolated = "\u2068%s\u2069"
-    arabic = TranslatedLanguage(catalogue(tmp_path, "ar"), UTC)
+    arabic = TranslatedLanguage(write_catalogue(tmp_path, "ar"), UTC)
     for language, own, other in ((ENGLISH, "Zoë", "سلمى"), (arabic, "سلمى", "Zoë")):
         text = language.gettext("%(name)s changed the text after you agreed. Do you still agree?", name=other)
         assert isolated % other in text
@@ -178,7 +178,7 @@ def test_names_in_the_opposite_direction_are_isolated(tmp_path: Path) -> None:
     assert arabic.format_list(["Ana", "سلمى"]).startswith("\u200f")
 
 
-@holds_for(
+@for_each_row(
     ("name", "said"),
     [
         ("Ana", "Le vote d’Ana\u00a0: «\u00a0oui\u00a0». Est-ce qu’Ana reste\u202f?"),
@@ -198,17 +198,17 @@ def test_french_uses_elision_and_non_breaking_spaces(name: str, said: str) -> No
 
 
 def test_machine_translation_is_marked_as_unreviewed(tmp_path: Path) -> None:
-    file = catalogue(tmp_path)
+    file = write_catalogue(tmp_path)
     assert TranslatedLanguage(file).is_reviewed
     file.write_text(re.sub('(?<="Language-Team: )[^\\\\]*', languages.UNREVIEWED_TEAM, file.read_text()))
     assert not TranslatedLanguage(file).is_reviewed
-    texts.write(file, texts.collected())
+    texts.update_catalogue(file, texts.extract_texts())
     assert not TranslatedLanguage(file).is_reviewed
 
 
 def test_a_language_is_compiled_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
-    file, compiled = catalogue(tmp_path), list[str]()
+    file, compiled = write_catalogue(tmp_path), list[str]()
     compile_ = words_catalogue._compile_catalogue
     monkeypatch.setattr(
         words_catalogue, "_compile_catalogue", lambda source, code: compiled.append(code) or compile_(source, code)
@@ -230,8 +230,8 @@ def test_adding_a_catalogue_file_adds_a_language(tmp_path: Path, monkeypatch: py
     load_language.cache_clear()
     list_languages.cache_clear()
     assert list_languages() == ["en"]
-    catalogue(tmp_path)
-    catalogue(tmp_path, "pt_BR")
+    write_catalogue(tmp_path)
+    write_catalogue(tmp_path, "pt_BR")
     assert list_languages() == ["en"]  # until the next start
     list_languages.cache_clear()
     assert list_languages() == ["en", "de", "pt_BR"]
@@ -247,33 +247,37 @@ def test_adding_a_catalogue_file_adds_a_language(tmp_path: Path, monkeypatch: py
 
 def test_translations_fit_their_texts(record_property: Callable[[str, object], None]) -> None:
     """Missing translations are only reported, at the end of the test run. `make deb` requires all of them."""
-    messages, files = texts.collected(), sorted(languages.CATALOGUES.glob("*.po"))
-    assert [fault for file in files for fault in texts.faults(file, messages)] == []
+    messages, files = texts.extract_texts(), sorted(languages.CATALOGUES.glob("*.po"))
+    assert [fault for file in files for fault in texts.find_errors(file, messages)] == []
     for file in files:
         if missing := texts.list_untranslated(file, messages):
             record_property("untranslated", f"{file.stem}: {len(missing)}")
 
 
 def test_missing_translations_are_found(tmp_path: Path) -> None:
-    messages = texts.collected()
+    messages = texts.extract_texts()
     file = tmp_path / "de.po"
-    texts.write(file, messages)
+    texts.update_catalogue(file, messages)
     assert len(texts.list_untranslated(file, messages)) == len(messages)
-    complete = catalogue(tmp_path)
-    assert (texts.list_untranslated(complete, messages), list(texts.faults(complete, messages))) == ([], [])
+    complete = write_catalogue(tmp_path)
+    assert (texts.list_untranslated(complete, messages), list(texts.find_errors(complete, messages))) == ([], [])
     complete.write_text(complete.read_text().replace("«until %(hour)s tomorrow»", "«until %(our)s tomorrow»"))
-    assert list(texts.faults(complete, messages)) == ["de names something that is not there: until %(hour)s tomorrow"]
-    texts.write(complete, messages)
+    assert list(texts.find_errors(complete, messages)) == [
+        "de names something that is not there: until %(hour)s tomorrow"
+    ]
+    texts.update_catalogue(complete, messages)
     assert "«Vote»" in complete.read_text()
 
 
 def test_templates_contain_no_untranslatable_text() -> None:
-    assert {path.name: words for path in texts.templates() if (words := texts.bare(path.read_text()))} == {}
+    assert {
+        path.name: words for path in texts.list_templates() if (words := texts.find_unmarked_texts(path.read_text()))
+    } == {}
 
 
 def test_translators_get_every_text_that_templates_look_up() -> None:
-    messages = texts.collected()
-    used = {words for path in texts.templates() for words in re.findall(r"\b_\(\"([^\"]*)\"", path.read_text())}
+    messages = texts.extract_texts()
+    used = {words for path in texts.list_templates() for words in re.findall(r"\b_\(\"([^\"]*)\"", path.read_text())}
     assert used
     assert [words for words in sorted(used) if words not in messages] == []
 
@@ -304,13 +308,13 @@ def test_capitalisation_follows_the_language() -> None:
 
 def test_untranslatable_template_text_is_detected() -> None:
     page = """{# a remark #}<p title="A tip">{% trans %}Seen{% endtrans %} {{ name }} · Not seen</p><script>let unread</script>"""
-    assert texts.bare(page) == ["A tip", "· Not seen"]
+    assert texts.find_unmarked_texts(page) == ["A tip", "· Not seen"]
 
 
 def test_every_plural_names_the_number_that_it_depends_on() -> None:
     # Without an explicit variable, Jinja picks the plural by the first one, which may be a person's name.
     several = re.compile(r"{%-? trans [^%]*,[^%]*%}(?:(?!endtrans).)*{% pluralize %}", re.DOTALL)
-    assert {path.name: found for path in texts.templates() if (found := several.findall(path.read_text()))} == {}
+    assert {path.name: found for path in texts.list_templates() if (found := several.findall(path.read_text()))} == {}
 
 
 @pytest.mark.parametrize(
@@ -336,7 +340,7 @@ def test_terminal_language_follows_the_locale_variables(
 def test_a_terminal_explains_in_its_language_why_something_no_longer_applies() -> None:
     reader = Reader(told.NOW, "nina", load_language("de"))
     assert "der Text wurde gelöscht" in str(
-        status.describe_ballot_status(told.came(ended="its text was deleted"), reader)
+        status.describe_ballot_status(told.make_counted_ballot(ended="its text was deleted"), reader)
     )
 
 
@@ -352,7 +356,7 @@ def test_guides_and_texts_quote_current_button_and_page_names() -> None:
         "Share",
     }
     examples = {"Add a language", "A bench = 300", "Euros a month = 3500"}
-    forms = [form for message in texts.collected() if message.id for form in texts._forms(message.id)]
+    forms = [form for message in texts.extract_texts() if message.id for form in texts._forms(message.id)]
     names = (re.sub(r"%\\\(\w+\\\)s", ".+", re.escape(one.rstrip("."))) for one in forms)
     known = re.compile(f"(?:{'|'.join(names)})[.,]?", re.IGNORECASE)
     guides = [path.read_text().replace("'", "’") for path in ROOT.glob("docs/guides/*.md")]

@@ -58,11 +58,11 @@ from protocol.council.operations.seats import (
     Suspend,
 )
 from scripts import texts
-from tests.federation_ballots import YES, Sitting
-from tests.federations import delegate
+from tests.federation_ballots import YES, FederationBallot
+from tests.federations import make_delegate
 from tests.small_councils import seed
-from tests.unit.api.queries.test_seat_votes import held
-from tests.unit.i18n.test_languages import catalogue, standings, unseen
+from tests.unit.api.queries.test_seat_votes import run_node_with_logs
+from tests.unit.i18n.test_languages import status_texts, untranslated_words, write_catalogue
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -73,11 +73,11 @@ MADE_BY_COMPUTERS = {"council.epoch", "council.request", "seat.tell", "trace.bri
 TIME = {"since": 0, "until": 60 * 86_400_000}
 
 
-class Scene:
+class SampleFederation:
     """The federation to which the council Mill belongs, with a text and a vote, as a source of all messages."""
 
     def __init__(self) -> None:
-        self.sitting = Sitting()
+        self.sitting = FederationBallot()
         parent = self.sitting.parent
         self.ada = parent.founder
         self.text = parent.proposal(self.ada, "Ferry", "A ferry.")
@@ -94,7 +94,7 @@ class Scene:
             self.sitting.parent.council.charter,
         )
         teller = self.sitting.parent.teller
-        spokesperson = delegate(self.ada, self.sitting.parent.council.id, above)
+        spokesperson = make_delegate(self.ada, self.sitting.parent.council.id, above)
         keys = TellerKeys(teller.key, teller.node, bytes(64), [])
         return [
             Admit(self.elsewhere), Remove(me), Rekey(me, self.ada.key, self.ada.device(), bytes(64), bytes(64), self.ada.key),
@@ -160,11 +160,11 @@ class Scene:
 
 
 @pytest.fixture(scope="module")
-def scene() -> Scene:
-    return Scene()
+def scene() -> SampleFederation:
+    return SampleFederation()
 
 
-def iter_messages(scene: Scene, service: CouncilService) -> Iterator[str]:
+def iter_messages(scene: SampleFederation, service: CouncilService) -> Iterator[str]:
     """Yield every text in which this service tells people about an operation, a decision or a refusal."""
     council = service.councils[scene.sitting.parent.council.id]
     names = PeopleNames(service, council)
@@ -187,38 +187,38 @@ def _may_end(effect: dict[str, Any]) -> bool:
     return effect["kind"] not in ("adopt", "charter")  # these need an earlier decision in this council
 
 
-def test_every_message_can_be_translated(scene: Scene, tmp_path: Path) -> None:
+def test_every_message_can_be_translated(scene: SampleFederation, tmp_path: Path) -> None:
     """The test language puts brackets around each text, so nothing may remain outside them."""
-    other = TranslatedLanguage(catalogue(tmp_path))
+    other = TranslatedLanguage(write_catalogue(tmp_path))
     (home := tmp_path / "home").mkdir()
-    with held(home, scene.sitting) as service:
+    with run_node_with_logs(home, scene.sitting) as service:
         messages = list(iter_messages(scene, without_petnames(service, other)))
-    assert [text for text in messages if unseen(text) or "«" not in text] == []
+    assert [text for text in messages if untranslated_words(text) or "«" not in text] == []
 
 
 @pytest.mark.parametrize("code", list_languages()[1:])
-def test_no_response_is_in_english(scene: Scene, tmp_path: Path, code: str) -> None:
-    with held(tmp_path, scene.sitting) as service:
-        english = [*iter_messages(scene, without_petnames(service, Language())), *standings(Language())]
+def test_no_response_is_in_english(scene: SampleFederation, tmp_path: Path, code: str) -> None:
+    with run_node_with_logs(tmp_path, scene.sitting) as service:
+        english = [*iter_messages(scene, without_petnames(service, Language())), *status_texts(Language())]
         translated = [
             *iter_messages(scene, without_petnames(service, load_language(code))),
-            *standings(load_language(code)),
+            *status_texts(load_language(code)),
         ]
-    untranslated = texts.list_untranslated(CATALOGUES / f"{code}.po", texts.collected())
+    untranslated = texts.list_untranslated(CATALOGUES / f"{code}.po", texts.extract_texts())
     known = re.compile("|".join(re.sub(r"%\\\((\w+)\\\)s", ".*", re.escape(text)) for text in untranslated) or "(?!)")
     same = [text for text, plain in zip(translated, english, strict=True) if text == plain or "%(" in text]
     assert [text for text in same if not known.fullmatch(text)] == []
 
 
-def test_terminal_english_has_no_typographic_quotes_or_direction_marks(scene: Scene, tmp_path: Path) -> None:
-    with held(tmp_path, scene.sitting) as service:
+def test_terminal_english_has_no_typographic_quotes_or_direction_marks(scene: SampleFederation, tmp_path: Path) -> None:
+    with run_node_with_logs(tmp_path, scene.sitting) as service:
         messages = list(iter_messages(scene, service))
     assert "adopt 'Ferry'" in messages
     assert [text for text in messages if set("“”’\u2068\u200e") & set(text)] == []
     assert TERMINAL_LANGUAGE.ngettext("“one”", "“many”", 2) == "'many'"
 
 
-def test_every_kind_has_a_text(scene: Scene) -> None:
+def test_every_kind_has_a_text(scene: SampleFederation) -> None:
     """If this fails for a new kind of operation or change, it needs a text for people."""
     assert {type(effect) for effect in scene.motions()} == {*get_args(Effect), Elect, ElectDelegates}
     source = "\n".join(path.read_text() for path in sorted(ROOT.glob("protocol/council/**/*.py")))

@@ -18,9 +18,9 @@ from protocol.light_client.epoch_link import EpochLink, follow_epoch
 from protocol.light_client.founding import read_founding_link
 from protocol.light_client.roll import read_roll
 from protocol.log.operation import Draft, Envelope
-from tests.attacks.councils import forge, founded, new_tellers
-from tests.federations import begun, epochs_of, followed, roll_shown, seals
-from tests.small_councils import Person, Teller, World, refused, seed
+from tests.attacks.councils import forge_epoch, found_with_members, new_tellers
+from tests.federations import epochs_of, new_light_client, pack_seals, roll_summary, synced_light_client
+from tests.small_councils import Person, Teller, World, broken_rule, seed
 
 FOUR = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 ID = seed("an id")
@@ -28,13 +28,13 @@ ID = seed("an id")
 
 def build_four_teller_world() -> World:
     """Return a council with four tellers, of whom three must sign, after two signed changes."""
-    world, _ = founded("Ben", "Cyd", halls=FOUR)
+    world, _ = found_with_members("Ben", "Cyd", halls=FOUR)
     return world
 
 
 def test_a_chain_goes_from_the_founding_to_the_latest_epoch() -> None:
     world = build_four_teller_world()
-    chain = begun(world.said[0])
+    chain = new_light_client(world.said[0])
     first = chain.tip
     assert (first.council, first.number) == (world.council.id, 0)
     assert first.digest == digest(world.said[0].operation.header)
@@ -55,21 +55,21 @@ def test_a_chain_goes_from_the_founding_to_the_latest_epoch() -> None:
 
 def test_people_and_nodes_are_read_from_a_shown_roll() -> None:
     world = build_four_teller_world()
-    chain = begun(world.said[0])
+    chain = new_light_client(world.said[0])
     for number, (record, signatures) in enumerate(epochs_of(world.council, world.said)):
-        chain.take(record, signatures, roll_shown(world.council, number + 1))
+        chain.take(record, signatures, roll_summary(world.council, number + 1))
     assert (chain.tip.people, chain.tip.counted) == (3, 2)
     assert chain.tip.nodes == tuple(sorted(Person(name).node for name in ("Ada", "Ben", "Cyd")))
-    assert chain.tip.counting(roll_shown(world.council, 1)) == chain.tip  # another epoch's roll is ignored
+    assert chain.tip.counting(roll_summary(world.council, 1)) == chain.tip  # another epoch's roll is ignored
 
 
 def test_council_with_one_teller_is_marked_as_sole() -> None:
-    world, _ = founded("Ben")
-    assert followed(world.council, world.said).tip.sole
+    world, _ = found_with_members("Ben")
+    assert synced_light_client(world.council, world.said).tip.sole
 
 
 def test_epochs_after_a_teller_change_need_the_new_tellers_signatures() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     barn = Teller("barn")
     effect = {"kind": "tellers", **new_tellers(world.council, barn).data()}
     world.assent(ben, world.move(ada, effect))
@@ -77,37 +77,37 @@ def test_epochs_after_a_teller_change_need_the_new_tellers_signatures() -> None:
     assert before is not None
     world.tellers = (barn,)
     world.admit(Person("Cyd"), ada, ben)
-    tip = followed(world.council, world.said).tip
+    tip = synced_light_client(world.council, world.said).tip
     assert (tip.number, tip.tellers) == (3, ((barn.key, barn.node),))
-    chain = begun(world.said[0])
+    chain = new_light_client(world.said[0])
     (one, seal), (two, _), (three, _) = epochs_of(world.council, world.said)
     assert isinstance(chain.take(one, seal), EpochLink)
     # The new tellers' signatures count only after the epoch that appoints them, and the old ones' end with it.
-    assert refused(chain.take(two, seals(two, barn))) == "seat-signatures"
-    assert isinstance(chain.take(two, seals(two, Teller("hall"))), EpochLink)
-    assert refused(chain.take(three, seals(three, Teller("hall")))) == "seat-signatures"
+    assert broken_rule(chain.take(two, pack_seals(two, barn))) == "seat-signatures"
+    assert isinstance(chain.take(two, pack_seals(two, Teller("hall"))), EpochLink)
+    assert broken_rule(chain.take(three, pack_seals(three, Teller("hall")))) == "seat-signatures"
 
 
 # --- refused ----------------------------------------------------------------------------------
 
 
 def _at(world: World, number: int) -> EpochLink:
-    return followed(world.council, world.said).links[number]
+    return synced_light_client(world.council, world.said).links[number]
 
 
 def test_epochs_out_of_order_are_refused_with_a_rule() -> None:
-    world, other = build_four_teller_world(), founded("Dan")[0]
+    world, other = build_four_teller_world(), found_with_members("Dan")[0]
     (first, one), (second, two) = epochs_of(world.council, world.said)
-    founding, middle, tip = followed(world.council, world.said).links
-    assert refused(follow_epoch(founding, second, two)) == "seat-order"
-    assert refused(follow_epoch(tip, first, one)) == "seat-stale"
-    assert refused(follow_epoch(tip, second, two)) == "seat-known"
-    assert refused(follow_epoch(middle, *epochs_of(other.council, other.said)[0])) == "seat-council"
-    assert refused(follow_epoch(replace(tip, number=1), second, two)) == "seat-known"
-    assert refused(follow_epoch(replace(middle, digest=digest(b"another")), second, two)) == "seat-conflict"
-    assert refused(follow_epoch(middle, b"\xff", two)) == "seat-record"
-    assert refused(follow_epoch(middle, second, b"\xff")) == "seat-record"
-    assert refused(follow_epoch(middle, encode({}), two)) == "seat-record"
+    founding, middle, tip = synced_light_client(world.council, world.said).links
+    assert broken_rule(follow_epoch(founding, second, two)) == "seat-order"
+    assert broken_rule(follow_epoch(tip, first, one)) == "seat-stale"
+    assert broken_rule(follow_epoch(tip, second, two)) == "seat-known"
+    assert broken_rule(follow_epoch(middle, *epochs_of(other.council, other.said)[0])) == "seat-council"
+    assert broken_rule(follow_epoch(replace(tip, number=1), second, two)) == "seat-known"
+    assert broken_rule(follow_epoch(replace(middle, digest=digest(b"another")), second, two)) == "seat-conflict"
+    assert broken_rule(follow_epoch(middle, b"\xff", two)) == "seat-record"
+    assert broken_rule(follow_epoch(middle, second, b"\xff")) == "seat-record"
+    assert broken_rule(follow_epoch(middle, encode({}), two)) == "seat-record"
 
 
 def _sign_in_mixed_rounds(record: bytes) -> bytes:
@@ -120,10 +120,10 @@ def _sign_in_mixed_rounds(record: bytes) -> bytes:
 @pytest.mark.parametrize(
     "forged",
     [
-        lambda record: seals(record),
-        lambda record: seals(record, *FOUR[:2]),
-        lambda record: seals(record, *FOUR[:2], Teller("a stranger")),
-        lambda record: seals(record[:-1] + b"\0", *FOUR[:3]),
+        lambda record: pack_seals(record),
+        lambda record: pack_seals(record, *FOUR[:2]),
+        lambda record: pack_seals(record, *FOUR[:2], Teller("a stranger")),
+        lambda record: pack_seals(record[:-1] + b"\0", *FOUR[:3]),
         lambda record: pack_signatures(1, [(t.key, sign_epoch(t.seed, digest(record), 0)) for t in FOUR]),
         lambda record: pack_signatures(0, [(FOUR[0].key, bytes(64)), *((t.key, bytes(63)) for t in FOUR[1:])]),
         _sign_in_mixed_rounds,
@@ -132,7 +132,7 @@ def _sign_in_mixed_rounds(record: bytes) -> bytes:
 def test_epoch_needs_a_quorum_of_known_teller_keys(forged: Callable[[bytes], bytes]) -> None:
     world = build_four_teller_world()
     record, signatures = epochs_of(world.council, world.said)[-1]
-    assert refused(follow_epoch(_at(world, 1), record, forged(record))) == "seat-signatures"
+    assert broken_rule(follow_epoch(_at(world, 1), record, forged(record))) == "seat-signatures"
     assert isinstance(follow_epoch(_at(world, 1), record, signatures), EpochLink)
 
 
@@ -142,8 +142,8 @@ def _follow_teller_change(world: World, change: Callable[[dict[str, Any]], None]
     effect = {"kind": "tellers", **new_tellers(world.council, barn).data(), "reason": ID}
     after = replace(world.council.head, profile="1", tellers=build_tellers(new_tellers(world.council, barn).tellers))
     change(effect)
-    record = forge(world, [effect], after)
-    return follow_epoch(_at(world, -1), record.data, seals(record.data, *FOUR))
+    record = forge_epoch(world, [effect], after)
+    return follow_epoch(_at(world, -1), record.data, pack_seals(record.data, *FOUR))
 
 
 def test_new_tellers_must_be_well_formed_and_prove_key_possession() -> None:
@@ -160,14 +160,14 @@ def test_new_tellers_must_be_well_formed_and_prove_key_possession() -> None:
         lambda effect: effect.update(kind="adopt"),
     ]
     for change in broken:
-        assert refused(_follow_teller_change(world, change)) == "seat-tellers"
+        assert broken_rule(_follow_teller_change(world, change)) == "seat-tellers"
 
 
 def test_one_key_cannot_be_used_by_three_tellers() -> None:
     world = build_four_teller_world()
     effect = {"kind": "tellers", "profile": "3-liar", "tellers": [Teller("barn").keys(world.council.id)] * 3}
-    record = forge(world, [effect])
-    assert refused(follow_epoch(_at(world, -1), record.data, seals(record.data, *FOUR))) == "seat-tellers"
+    record = forge_epoch(world, [effect])
+    assert broken_rule(follow_epoch(_at(world, -1), record.data, pack_seals(record.data, *FOUR))) == "seat-tellers"
 
 
 # --- the founding -----------------------------------------------------------------------------
@@ -183,28 +183,28 @@ def _read_changed_founding(
 
 
 def test_chain_requires_a_valid_founding() -> None:
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     body = world.said[0].operation.body
     charter = body["charter"]
     assert isinstance(_read_changed_founding(world), EpochLink)
     without_node = _read_changed_founding(world, node=..., node_possession=..., addresses=...)
     assert isinstance(without_node, EpochLink)
     assert without_node.nodes == ()
-    assert refused(_read_changed_founding(world, kind="merge")) == "seat-founding"
-    assert refused(_read_changed_founding(world, person=...)) == "seat-founding"
-    assert refused(_read_changed_founding(world, author=Person("Ben"))) == "seat-founding"
-    assert refused(read_founding_link(world.said[1])) == "seat-founding"
+    assert broken_rule(_read_changed_founding(world, kind="merge")) == "seat-founding"
+    assert broken_rule(_read_changed_founding(world, person=...)) == "seat-founding"
+    assert broken_rule(_read_changed_founding(world, author=Person("Ben"))) == "seat-founding"
+    assert broken_rule(read_founding_link(world.said[1])) == "seat-founding"
     unsigned = Envelope(msgspec.structs.replace(world.said[0].operation, signature=bytes(64)), ())
-    assert refused(read_founding_link(unsigned)) == "seat-founding"
+    assert broken_rule(read_founding_link(unsigned)) == "seat-founding"
     for tellers in ("2", "4", 1):
-        assert refused(_read_changed_founding(world, charter={**charter, "tellers": tellers})) == "seat-tellers"
-    assert refused(_read_changed_founding(world, tellers=body["tellers"] * 2)) == "seat-tellers"
+        assert broken_rule(_read_changed_founding(world, charter={**charter, "tellers": tellers})) == "seat-tellers"
+    assert broken_rule(_read_changed_founding(world, tellers=body["tellers"] * 2)) == "seat-tellers"
     assert (
-        refused(_read_changed_founding(world, tellers=[{**body["tellers"][0], "possession": bytes(64)}]))
+        broken_rule(_read_changed_founding(world, tellers=[{**body["tellers"][0], "possession": bytes(64)}]))
         == "seat-tellers"
     )
     repeated = {"tellers": body["tellers"] * 3, "charter": {**charter, "tellers": "3-liar"}}
-    assert refused(_read_changed_founding(world, **repeated)) == "seat-tellers"
+    assert broken_rule(_read_changed_founding(world, **repeated)) == "seat-tellers"
 
 
 @pytest.mark.parametrize("rows", [None, [[ID]], [[ID, ID, 0, [], [], 0]], [[ID, ID, 0, [], [], False]] * 2])
@@ -225,14 +225,14 @@ def _sign_teller_replacement(world: World, *by: Person) -> tuple[ComposedEpoch, 
 
 
 def test_teller_replacement_by_members_is_accepted_once_decided() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
-    chain, roll = followed(world.council, world.said), roll_shown(world.council)
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
+    chain, roll = synced_light_client(world.council, world.said), roll_summary(world.council)
     record, signatures = _sign_teller_replacement(world, ada, cyd)
-    assert refused(chain.take(record.data, signatures)) == "seat-roll"
-    assert refused(chain.take(record.data, signatures, roll_shown(world.council, 1))) == "seat-roll"
-    assert refused(chain.take(record.data, _sign_teller_replacement(world, ben)[1], roll)) == "seat-signatures"
-    assert refused(chain.take(record.data, seals(record.data, Teller("hall")), roll)) == "seat-signatures"
-    assert refused(chain.take(record.data, signatures, roll)) == "seat-replacement"
+    assert broken_rule(chain.take(record.data, signatures)) == "seat-roll"
+    assert broken_rule(chain.take(record.data, signatures, roll_summary(world.council, 1))) == "seat-roll"
+    assert broken_rule(chain.take(record.data, _sign_teller_replacement(world, ben)[1], roll)) == "seat-signatures"
+    assert broken_rule(chain.take(record.data, pack_seals(record.data, Teller("hall")), roll)) == "seat-signatures"
+    assert broken_rule(chain.take(record.data, signatures, roll)) == "seat-replacement"
     assert chain.tip.number == 2
     taken = chain.take(record.data, signatures, roll, decided=True)
     assert isinstance(taken, EpochLink)
@@ -241,39 +241,41 @@ def test_teller_replacement_by_members_is_accepted_once_decided() -> None:
 
 
 def test_members_cannot_change_the_roll_in_place_of_the_tellers() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     effect = {"kind": "tellers", **new_tellers(world.council, Teller("barn")).data(), "by": "members"}
     alone = {key: member for key, member in world.council.head.members.items() if member.person == ada.key}
-    record = forge(world, [effect], replace(world.council.head, members=alone))
+    record = forge_epoch(world, [effect], replace(world.council.head, members=alone))
     signatures = pack_signatures(
         0, [(p.device(), sign_replacement(p.device_seed(), record.digest)) for p in (ada, ben)]
     )
-    assert refused(follow_epoch(_at(world, -1), record.data, signatures, roll_shown(world.council))) == "seat-roll"
+    assert (
+        broken_rule(follow_epoch(_at(world, -1), record.data, signatures, roll_summary(world.council))) == "seat-roll"
+    )
 
 
 def test_two_thirds_of_no_members_authorise_nothing() -> None:
-    world, (ada,) = founded()
+    world, (ada,) = found_with_members()
     record, signatures = _sign_teller_replacement(world, ada)
     empty_roll = read_roll(encode([]))
     fields = decode(record.data, 1 << 17)
     data = encode({**fields, "roll": empty_roll.digest})
     link = replace(_at(world, 0), roll=empty_roll.digest)
-    assert refused(follow_epoch(link, data, signatures, empty_roll)) == "seat-signatures"
+    assert broken_rule(follow_epoch(link, data, signatures, empty_roll)) == "seat-signatures"
 
 
 # --- rival epochs -----------------------------------------------------------------------------
 
 
 def test_later_rival_epoch_is_recorded_and_the_chain_continues() -> None:
-    world, (ada, ben) = founded("Ben")
-    rival = forge(world, [{"kind": "remove", "membership": world.council.id, "reason": ID, "assents": []}])
+    world, (ada, ben) = found_with_members("Ben")
+    rival = forge_epoch(world, [{"kind": "remove", "membership": world.council.id, "reason": ID, "assents": []}])
     world.admit(Person("Cyd"), ada, ben)
-    chain = followed(world.council, world.said)
+    chain = synced_light_client(world.council, world.said)
     before = list(chain.links)
-    assert refused(chain.take(rival.data, seals(rival.data, Teller("a stranger")))) == "seat-signatures"
+    assert broken_rule(chain.take(rival.data, pack_seals(rival.data, Teller("a stranger")))) == "seat-signatures"
     assert not chain.rivals
     for _ in range(2):
-        assert refused(chain.take(rival.data, seals(rival.data, Teller("hall")))) == "seat-rival"
+        assert broken_rule(chain.take(rival.data, pack_seals(rival.data, Teller("hall")))) == "seat-rival"
     assert [(one.link.number, one.record) for one in chain.rivals.values()] == [(2, rival.data)]
     assert chain.links == before
     world.admit(Person("Dan"), ada, ben)
@@ -281,14 +283,14 @@ def test_later_rival_epoch_is_recorded_and_the_chain_continues() -> None:
 
 
 def test_known_and_unjustified_epochs_are_refused() -> None:
-    world, _ = founded("Ben", "Cyd")
-    chain = followed(world.council, world.said)
-    assert refused(chain.take(*epochs_of(world.council, world.said)[0])) == "seat-known"
+    world, _ = found_with_members("Ben", "Cyd")
+    chain = synced_light_client(world.council, world.said)
+    assert broken_rule(chain.take(*epochs_of(world.council, world.said)[0])) == "seat-known"
     begin = EpochChain(chain.links[:1])
-    ahead = forge(world, [])
-    assert refused(begin.take(ahead.data, seals(ahead.data, Teller("hall")))) == "seat-order"
+    ahead = forge_epoch(world, [])
+    assert broken_rule(begin.take(ahead.data, pack_seals(ahead.data, Teller("hall")))) == "seat-order"
     lost = replace(chain.tip, digest=digest(b"elsewhere"))
     assert (
-        refused(EpochChain([*chain.links[:2], lost]).take(ahead.data, seals(ahead.data, Teller("hall"))))
+        broken_rule(EpochChain([*chain.links[:2], lost]).take(ahead.data, pack_seals(ahead.data, Teller("hall"))))
         == "seat-conflict"
     )

@@ -21,9 +21,9 @@ from protocol.light_client.survey_sums import (
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import MAX_PARTS, Content
 from protocol.tellers.signatures import pack_signatures
-from tests.federations import commune, seals
+from tests.federations import found_test_commune, pack_seals
 from tests.small_councils import World, seed
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 PART = Content(b"", b"\x80")
 SURVEY = SurveyStatements(seed("a survey"), "What about the bus?", ("The last bus waits", "Bicycles ride free"))
@@ -51,13 +51,13 @@ def run_survey(
     choices: each member's answers.
     title, question, more: other terms of the ballot.
     """
-    world, people = commune("mill", *(f"Miller {number}" for number in range(6)))
-    tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    world, people = found_test_commune("mill", *(f"Miller {number}" for number in range(6)))
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     asked = build_survey_question(SURVEY) if question is None else question
     ballot = open_ballot(world, tellers, asked, title=title, **more)
     for person, choice in zip(people, choices, strict=False):
-        cast_in(world, ballot, person, choice)
-    tell(world, tellers, 1000)
+        cast_in_ballot(world, ballot, person, choice)
+    run_tellers(world, tellers, 1000)
     return world, prove(world, ballot)
 
 
@@ -102,7 +102,7 @@ def test_damaged_proofs_are_refused(mill: tuple[World, SumProof]) -> None:
     assert get_refusal_rule(council, proof._replace(epochs=encode([[b"", b""]]))) == "survey-sum"
     assert get_refusal_rule(council, proof._replace(epochs=encode([[b"", b"", None]] * 257))) == "trace-epochs"
     assert get_refusal_rule(council, proof._replace(founding=proof.opening)) == "seat-founding"
-    assert get_refusal_rule(council, proof._replace(signatures=seals(proof.record))) == "trace-signatures"
+    assert get_refusal_rule(council, proof._replace(signatures=pack_seals(proof.record))) == "trace-signatures"
     assert get_refusal_rule(council, proof._replace(record=encode(record))) == "trace-signatures"
     assert get_refusal_rule(council, proof._replace(opening=proof.founding)) == "trace-opening"
     signed = encode(record)
@@ -132,7 +132,7 @@ def test_ballot_with_another_rule_or_weights_is_refused() -> None:
 
 
 def test_valid_survey_operations_are_recorded_and_invalid_ones_have_no_effect() -> None:
-    world, (ada, ben, _) = commune("valley")
+    world, (ada, ben, _) = found_test_commune("valley")
     body = {"title": 0, "statements": ["A", "B"], "until": 10**13}
     ask = world.say(ada, "survey.ask", body, texts=("Bus?",))
     council = world.council

@@ -18,32 +18,32 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import digest, format_did_key
 from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, read_trace, verify_leg, verify_trace
 from protocol.light_client.trace_leg import TraceLeg
-from tests.attacks.councils import forge, new_tellers
+from tests.attacks.councils import forge_epoch, new_tellers
 from tests.federation_ballots import SIMPLE
-from tests.federations import decide, mandate, seals
-from tests.small_councils import Teller, carry, refused, seed
-from tests.traced_decisions import Floor, Tower, followed
-from tests.vectors.council_histories import cast_in, open_ballot, tell
+from tests.federations import build_mandate, decide, pack_seals
+from tests.small_councils import Teller, broken_rule, build_epoch_operation, seed
+from tests.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 
 @cache
-def get_three_levels() -> tuple[Tower, bytes, Trace]:
+def get_three_levels() -> tuple[CouncilChain, bytes, Trace]:
     """Return three nested councils, a decided ballot and its trace. Tests share them and must not change them."""
-    built = Tower(Floor("top", 4), Floor("mid", 4), Floor("base"))
+    built = CouncilChain(ChainLevel("top", 4), ChainLevel("mid", 4), ChainLevel("base"))
     ballot = built.decide()[0]
     return built, ballot, built.trace(ballot, 1)
 
 
 @cache
-def get_two_levels() -> Tower:
+def get_two_levels() -> CouncilChain:
     """Return a council and the federation to which it belongs. Tests share them, and open ballots of their own."""
-    return Tower(Floor("roof"), Floor("ground"))
+    return CouncilChain(ChainLevel("roof"), ChainLevel("ground"))
 
 
 def test_a_trace_leads_from_a_decision_at_the_top_to_a_cast_at_the_base() -> None:
     built, ballot, trace = get_three_levels()
     assert read_trace(trace.encode()) == trace
-    verified = followed(trace)
+    verified = require_valid_trace(trace)
     top, mid, base = verified.steps
     assert [step.line.council for step in verified.steps] == [floor.id for floor in built.floors]
     assert top.decided is not None
@@ -62,22 +62,22 @@ def test_a_trace_leads_from_a_decision_at_the_top_to_a_cast_at_the_base() -> Non
 def test_a_trace_can_end_with_a_council() -> None:
     _, _, trace = get_three_levels()
     for length in (1, 2, 3):
-        assert followed(Trace(1, TRACE_FORMAT, trace.legs[:length], None)).own is None
+        assert require_valid_trace(Trace(1, TRACE_FORMAT, trace.legs[:length], None)).own is None
 
 
 def test_an_uncertified_decision_has_no_trace() -> None:
     roof = get_two_levels().floors[0]
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
     council = roof.world.council
-    assert refused(build_first_leg(council, roof.load, council.box.ballots[ballot])) == "trace-certified"
+    assert broken_rule(build_first_leg(council, roof.load, council.box.ballots[ballot])) == "trace-certified"
 
 
 # --- how a council reached its answer --------------------------------------------------------------
 
 
-def get_both_steps(built: Tower, ballot: bytes) -> tuple[TraceStep, TraceStep]:
+def get_both_steps(built: CouncilChain, ballot: bytes) -> tuple[TraceStep, TraceStep]:
     """Return both steps of the trace of `ballot`: the parent's decision, and the child council's part in it."""
-    above, below = followed(Trace(1, TRACE_FORMAT, built.legs(ballot), None)).steps
+    above, below = require_valid_trace(Trace(1, TRACE_FORMAT, built.legs(ballot), None)).steps
     return above, below
 
 
@@ -95,7 +95,7 @@ def test_a_delegates_own_choice_is_traced_to_her_mandate() -> None:
     assert len(below.voices) == 3
     own = get_two_levels().trace(ballot, 2).own
     assert own is not None
-    verified = followed(Trace(1, TRACE_FORMAT, get_two_levels().legs(ballot), own))
+    verified = require_valid_trace(Trace(1, TRACE_FORMAT, get_two_levels().legs(ballot), own))
     assert verified.own is not None
     # A member who agreed to the delegate's mandate did not cast the delegate's vote.
     for names, called in (({}, "The ground's delegate"), ({format_did_key(ben.key): "Kofi"}, "Kofi")):
@@ -115,7 +115,7 @@ def test_an_instruction_by_motion_is_traced_to_its_supporters() -> None:
     get_two_levels().tells(roof, ballot)
     get_two_levels().count(0, ballot)
     trace = get_two_levels().trace(ballot)
-    _, below = followed(trace).steps
+    _, below = require_valid_trace(trace).steps
     assert below.word is not None
     assert [(str(share), choice) for share, choice in below.word.parts] == [("1/2", "yes"), ("1/4", "no")]
     assert below.decided is None
@@ -137,11 +137,11 @@ def test_a_council_without_an_instruction_has_no_leg_in_a_trace() -> None:
     assert isinstance(step, TraceStep)
     heard = list(roof.heard(step))
     assert len(heard) == 3
-    assert refused(build_next_leg(ground.world.council, ground.load, step, heard)) == "trace-seat"
+    assert broken_rule(build_next_leg(ground.world.council, ground.load, step, heard)) == "trace-seat"
 
 
 def test_a_parents_motion_is_traced_to_the_assenting_delegate() -> None:
-    built = Tower(Floor("north"), Floor("east"), Floor("south"))
+    built = CouncilChain(ChainLevel("north"), ChainLevel("east"), ChainLevel("south"))
     north, east, south = built.floors
     ballot = open_ballot(north.world, north.duties, SIMPLE)
     effect = {"kind": "instruct", "parent": north.id, "ballot": ballot, "split": [[1, 1, "no"]]}
@@ -153,7 +153,7 @@ def test_a_parents_motion_is_traced_to_the_assenting_delegate() -> None:
     built.tells(north, ballot)
     built.count(0, ballot)
     trace = built.trace(ballot, 2)
-    verified = followed(trace)
+    verified = require_valid_trace(trace)
     assert spoken in verified.steps[1].voices
     word = verified.steps[2].word
     assert word is not None
@@ -171,7 +171,7 @@ def test_a_parents_motion_is_traced_to_the_assenting_delegate() -> None:
 
 
 def test_trace_must_contain_the_epochs_that_change_tellers() -> None:
-    built = Tower(Floor("weir"), Floor("lock"))
+    built = CouncilChain(ChainLevel("weir"), ChainLevel("lock"))
     weir, lock = built.floors
     inn = Teller("inn")
     decide(weir.world, weir.people, {"kind": "tellers", **new_tellers(weir.world.council, inn).data()})
@@ -181,15 +181,15 @@ def test_trace_must_contain_the_epochs_that_change_tellers() -> None:
     record = council.compose_replacement(new_tellers(council, barn))
     assert not isinstance(record, Refusal)
     signed = [(person.device(), sign_replacement(person.device_seed(), record.digest)) for person in lock.people]
-    lock.world.insert(carry(council, record, signed, lock.people[0].device_seed()))
+    lock.world.insert(build_epoch_operation(council, record, signed, lock.people[0].device_seed()))
     lock.world.tellers = (barn,)
     ballot = open_ballot(weir.world, weir.duties, SIMPLE)
     ben = lock.people[1]
     weir.world.say(ben, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=5)
     built.count(0, ballot)
-    decide(lock.world, lock.people, mandate(lock.world, weir.world, ben))
+    decide(lock.world, lock.people, build_mandate(lock.world, weir.world, ben))
     trace = built.trace(ballot)
-    above, below = followed(trace).steps
+    above, below = require_valid_trace(trace).steps
     assert [link.by_members for link in above.line.links] == [False, False]
     assert [link.by_members for link in below.line.links] == [False, False, True, False]
     assert get_refusal_rule(trace, lambda legs: legs[0]["epochs"].clear()) == "trace-tellers"
@@ -207,7 +207,7 @@ def get_refusal_rule(trace: Trace, change: Callable[[list[Any]], object]) -> str
     """
     value = decode(trace.encode(), 1 << 20)
     change(value["legs"])
-    return refused(verify_trace(msgspec.convert(value, Trace, strict=True, builtin_types=(bytes,))))
+    return broken_rule(verify_trace(msgspec.convert(value, Trace, strict=True, builtin_types=(bytes,))))
 
 
 def change_first_ballot(**fields: Any) -> Callable[[list[Any]], object]:
@@ -274,7 +274,7 @@ def test_trace_with_an_altered_leg_is_refused() -> None:
     ):
         assert get_refusal_rule(trace, change) == rule
     own = other.load(other.world.council.heads()[0]).encode()
-    assert refused(verify_trace(Trace(1, TRACE_FORMAT, trace.legs, own))) == "trace-voice"
+    assert broken_rule(verify_trace(Trace(1, TRACE_FORMAT, trace.legs, own))) == "trace-voice"
 
 
 def test_ballot_other_than_the_deciding_one_is_refused() -> None:
@@ -282,8 +282,8 @@ def test_ballot_other_than_the_deciding_one_is_refused() -> None:
     base = built.floors[2]
     other = open_ballot(base.world, base.duties, SIMPLE)
     for person in base.people:
-        cast_in(base.world, other, person, "yes")
-    tell(base.world, base.duties, 1000)
+        cast_in_ballot(base.world, other, person, "yes")
+    run_tellers(base.world, base.duties, 1000)
     leg = build_first_leg(base.world.council, base.load, base.world.council.box.ballots[other])
     assert isinstance(leg, TraceLeg)
     assert leg.ballot is not None
@@ -293,7 +293,7 @@ def test_ballot_other_than_the_deciding_one_is_refused() -> None:
 
 def test_an_instruction_is_shown_with_all_epochs_after_it() -> None:
     """Otherwise a council's tellers could report one instruction to the parent, and show their members another."""
-    built = Tower(Floor("hill"), Floor("dale"))
+    built = CouncilChain(ChainLevel("hill"), ChainLevel("dale"))
     hill, dale = built.floors
     ballot = open_ballot(hill.world, hill.duties, SIMPLE)
     instruction = {"kind": "instruct", "parent": hill.id, "ballot": ballot}
@@ -316,23 +316,23 @@ def test_an_instruction_is_shown_with_all_epochs_after_it() -> None:
 
 
 def test_a_delegate_without_a_mandate_is_refused() -> None:
-    built = Tower(Floor("elm"), Floor("oak"))
+    built = CouncilChain(ChainLevel("elm"), ChainLevel("oak"))
     elm, oak = built.floors
     ballot = open_ballot(elm.world, elm.duties, SIMPLE)
     ben = oak.people[1]
     elm.world.say(ben, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=5)
     built.count(0, ballot)
     trace = built.trace(ballot)
-    elsewhere = {**mandate(oak.world, elm.world, ben), "parent": seed("elsewhere")}
-    for effects in ([], [elsewhere], [mandate(oak.world, elm.world, oak.people[2])], [{"kind": "mandate"}]):
-        forged = forge(oak.world, effects).data
-        said = [[forged, seals(forged, *oak.world.tellers), None]]
+    elsewhere = {**build_mandate(oak.world, elm.world, ben), "parent": seed("elsewhere")}
+    for effects in ([], [elsewhere], [build_mandate(oak.world, elm.world, oak.people[2])], [{"kind": "mandate"}]):
+        forged = forge_epoch(oak.world, effects).data
+        said = [[forged, pack_seals(forged, *oak.world.tellers), None]]
         assert get_refusal_rule(trace, lambda legs, said=said: legs[1].update(epochs=said)) == "trace-mandate"  # type: ignore[misc]  # bound per iteration
 
 
 def test_missing_or_invalid_instruction_is_refused() -> None:
     """Dishonest tellers may sign any instruction. A trace is refused wherever the parent would refuse it."""
-    built = Tower(Floor("ash"), Floor("fir"))
+    built = CouncilChain(ChainLevel("ash"), ChainLevel("fir"))
     ash, fir = built.floors
     ballot = built.decide()[0]
     trace = built.trace(ballot)
@@ -340,7 +340,7 @@ def test_missing_or_invalid_instruction_is_refused() -> None:
     step = verify_leg(None, trace.legs[0])
     assert isinstance(step, TraceStep)
     for effects in ([], [{"kind": "instruct", "parent": ash.id, "ballot": ballot, "allowed": ["yes"]}]):
-        forged = forge(fir.world, effects)
+        forged = forge_epoch(fir.world, effects)
         voices: dict[bytes, tuple[bytes, int]] = {digest(encode([ash.seat, forged.digest])): (ash.seat, forged.number)}
-        lied = msgspec.structs.replace(leg, epochs=[(forged.data, seals(forged.data, *fir.world.tellers), None)])
-        assert refused(verify_leg(replace(step, voices=voices), lied)) == "trace-seat"
+        lied = msgspec.structs.replace(leg, epochs=[(forged.data, pack_seals(forged.data, *fir.world.tellers), None)])
+        assert broken_rule(verify_leg(replace(step, voices=voices), lied)) == "trace-seat"

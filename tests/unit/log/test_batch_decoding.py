@@ -11,7 +11,7 @@ from protocol.errors import Malformed
 from protocol.keys import derive_public_key
 from protocol.log.batch_decoding import decode_envelopes, restore_operations
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 SEED = bytes(range(32))
 ID = b"i" * 32
@@ -70,7 +70,7 @@ GOOD = {
 }
 
 
-@holds_for("name", GOOD)
+@for_each_row("name", GOOD)
 def test_uncommon_envelopes_are_decoded_too(name: str) -> None:
     many = [USUAL[0], GOOD[name], USUAL[1]]
     assert decode_envelopes(many) == list(map(decode_envelope, many))
@@ -103,7 +103,7 @@ BAD = {
 }
 
 
-@holds_for("name", BAD)
+@for_each_row("name", BAD)
 def test_an_error_is_reported_for_the_right_envelope(name: str) -> None:
     first, bad, last = decode_envelopes([USUAL[0], BAD[name], USUAL[1]])
     assert [first, last] == [decode_envelope(USUAL[0]), decode_envelope(USUAL[1])]

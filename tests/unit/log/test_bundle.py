@@ -20,7 +20,7 @@ from protocol.log.bundle import (
 )
 from protocol.log.operation import Content, Envelope, select_inline_contents
 from tests.small_councils import Person, World
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ADA = Person("Ada")
 
@@ -110,7 +110,7 @@ HEAD = {
 }
 
 
-@holds_for(
+@for_each_row(
     ("change", "rule"),
     [
         ({"format": "folkmoot log"}, "bundle"),
@@ -136,7 +136,7 @@ def test_altered_header_is_refused(change: dict[str, Any], rule: str) -> None:
     assert get_refusal_rule(head + b"".join(ITEMS[1:])) == rule
 
 
-@holds_for(
+@for_each_row(
     "data",
     [
         b"hello, this is a letter",
@@ -162,7 +162,7 @@ def drop_last_attachments() -> list[bytes]:
     return ITEMS[:-2]
 
 
-@holds_for(
+@for_each_row(
     ("changed", "rule"),
     [
         ([ITEMS[0], ITEMS[2], ITEMS[1], *ITEMS[3:]], "bundle-damaged"),

@@ -25,7 +25,7 @@ from protocol.log.operation import (
     verify_content,
     verify_signatures,
 )
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 SEED = bytes(range(32))
 AUTHOR = derive_public_key(SEED)
@@ -50,7 +50,7 @@ def make_draft(**changes: Any) -> Draft:
     return Draft(**{**fields, **changes})
 
 
-def header(**changes: Any) -> list[Any]:
+def header_fields(**changes: Any) -> list[Any]:
     """Return the fields of a valid header. An argument such as `f3=0` replaces the field at that index."""
     refs = [[ATTACHMENT, LETTER.reference().hash, 8], [PART, LIST.reference().hash, 1]]
     fields = [1, COUNCIL, AUTHOR, 3, [DEP], 1_790_000_000_000, "comment.write", {"on": DEP, "text": 0}, refs]
@@ -63,7 +63,7 @@ def test_an_operation_is_restored_from_its_bytes() -> None:
     envelope = make_draft().signed(SEED)
     operation = envelope.operation
     assert operation.id == sha256(operation.header).digest()
-    assert operation.header == encode(header())
+    assert operation.header == encode(header_fields())
     assert (operation.council, operation.author, operation.depth, operation.deps) == (COUNCIL, AUTHOR, 3, (DEP,))
     assert (operation.time, operation.kind) == (1_790_000_000_000, "comment.write")
     assert operation.body == {"on": DEP, "text": 0}
@@ -103,7 +103,7 @@ def test_signing_with_another_key_raises_misuse() -> None:
         make_draft().signed(bytes(32))
 
 
-@holds_for(
+@for_each_row(
     "changes",
     [
         {"council": b""},
@@ -128,62 +128,62 @@ MANY = sorted(sha256(bytes([n])).digest() for n in range(MAX_DEPS + 1))
 REF = [ATTACHMENT, bytes(32), 8]
 
 
-@holds_for(
+@for_each_row(
     ("fields", "rule"),
     [
         ({"a": 1}, "header"),
         ([], "header"),
-        (header()[:8], "header"),
-        ([*header(), 1], "header"),
-        (header(f0=2), "version"),
-        (header(f0=True), "version"),
-        (header(f0="1" * 1000), "version"),
-        (header(f1=COUNCIL[:-1]), "header"),
-        (header(f1=b""), "header"),
-        (header(f1="a" * 32), "header"),
-        (header(f2=b""), "header"),
-        (header(f2=AUTHOR + b"a"), "header"),
-        (header(f2=None), "header"),
-        (header(f3=-1), "header"),
-        (header(f3=True), "header"),
-        (header(f3="3"), "header"),
-        (header(f3=0), "depth"),
-        (header(f4=DEP), "deps"),
-        (header(f4=MANY), "deps"),
-        (header(f4=[DEP, DEP]), "deps"),
-        (header(f4=[MANY[1], MANY[0]]), "deps"),
-        (header(f4=[DEP[:-1]]), "deps"),
-        (header(f4=["a" * 32]), "deps"),
-        (header(f4=[]), "deps"),
-        (header(f1=b"", f4=[]), "deps"),
-        (header(f1="", f3=0, f4=[]), "deps"),
-        (header(f3=0, f4=[]), "deps"),
-        (header(f5=-1), "header"),
-        (header(f5=1 << 63), "header"),
-        (header(f5=None), "header"),
-        (header(f6=""), "kind"),
-        (header(f6="a" * 65), "kind"),
-        (header(f6="Motion.Move"), "kind"),
-        (header(f6="motion move"), "kind"),
-        (header(f6="möve"), "kind"),
-        (header(f6=b"merge"), "kind"),
-        (header(f7=None), "body"),
-        (header(f7=[]), "body"),
-        (header(f7={"a": 1.5}), "type"),
-        (header(f7={"a": {1: 2}}), "map-key"),
-        (header(f7={"a": -(1 << 64)}), "integer"),
-        (header(f8=None), "contents"),
-        (header(f8=[REF] * 65), "contents"),
-        (header(f8=[{}]), "contents"),
-        (header(f8=[REF[:2]]), "contents"),
-        (header(f8=[[2, bytes(32), 1]]), "contents"),
-        (header(f8=[[True, bytes(32), 1]]), "contents"),
-        (header(f8=[[[], bytes(32), 1]]), "contents"),
-        (header(f8=[[0, bytes(32), -1]]), "contents"),
-        (header(f8=[[0, bytes(32), MAX_ATTACHMENT + 1]]), "contents"),
-        (header(f8=[[0, bytes(32), None]]), "contents"),
-        (header(f8=[[0, bytes(31), 1]]), "header"),
-        (header(f8=[[PART, bytes(32), MAX_PARTS], [PART, bytes(32), 1]]), "parts"),
+        (header_fields()[:8], "header"),
+        ([*header_fields(), 1], "header"),
+        (header_fields(f0=2), "version"),
+        (header_fields(f0=True), "version"),
+        (header_fields(f0="1" * 1000), "version"),
+        (header_fields(f1=COUNCIL[:-1]), "header"),
+        (header_fields(f1=b""), "header"),
+        (header_fields(f1="a" * 32), "header"),
+        (header_fields(f2=b""), "header"),
+        (header_fields(f2=AUTHOR + b"a"), "header"),
+        (header_fields(f2=None), "header"),
+        (header_fields(f3=-1), "header"),
+        (header_fields(f3=True), "header"),
+        (header_fields(f3="3"), "header"),
+        (header_fields(f3=0), "depth"),
+        (header_fields(f4=DEP), "deps"),
+        (header_fields(f4=MANY), "deps"),
+        (header_fields(f4=[DEP, DEP]), "deps"),
+        (header_fields(f4=[MANY[1], MANY[0]]), "deps"),
+        (header_fields(f4=[DEP[:-1]]), "deps"),
+        (header_fields(f4=["a" * 32]), "deps"),
+        (header_fields(f4=[]), "deps"),
+        (header_fields(f1=b"", f4=[]), "deps"),
+        (header_fields(f1="", f3=0, f4=[]), "deps"),
+        (header_fields(f3=0, f4=[]), "deps"),
+        (header_fields(f5=-1), "header"),
+        (header_fields(f5=1 << 63), "header"),
+        (header_fields(f5=None), "header"),
+        (header_fields(f6=""), "kind"),
+        (header_fields(f6="a" * 65), "kind"),
+        (header_fields(f6="Motion.Move"), "kind"),
+        (header_fields(f6="motion move"), "kind"),
+        (header_fields(f6="möve"), "kind"),
+        (header_fields(f6=b"merge"), "kind"),
+        (header_fields(f7=None), "body"),
+        (header_fields(f7=[]), "body"),
+        (header_fields(f7={"a": 1.5}), "type"),
+        (header_fields(f7={"a": {1: 2}}), "map-key"),
+        (header_fields(f7={"a": -(1 << 64)}), "integer"),
+        (header_fields(f8=None), "contents"),
+        (header_fields(f8=[REF] * 65), "contents"),
+        (header_fields(f8=[{}]), "contents"),
+        (header_fields(f8=[REF[:2]]), "contents"),
+        (header_fields(f8=[[2, bytes(32), 1]]), "contents"),
+        (header_fields(f8=[[True, bytes(32), 1]]), "contents"),
+        (header_fields(f8=[[[], bytes(32), 1]]), "contents"),
+        (header_fields(f8=[[0, bytes(32), -1]]), "contents"),
+        (header_fields(f8=[[0, bytes(32), MAX_ATTACHMENT + 1]]), "contents"),
+        (header_fields(f8=[[0, bytes(32), None]]), "contents"),
+        (header_fields(f8=[[0, bytes(31), 1]]), "header"),
+        (header_fields(f8=[[PART, bytes(32), MAX_PARTS], [PART, bytes(32), 1]]), "parts"),
     ],
 )
 def test_invalid_headers_are_refused(fields: object, rule: str) -> None:
@@ -195,7 +195,7 @@ def test_invalid_headers_are_refused(fields: object, rule: str) -> None:
 
 
 def test_headers_at_the_limits_are_accepted() -> None:
-    fields = header(f4=MANY[1:], f5=(1 << 63) - 1, f6="a" * 64, f8=[[0, bytes(32), MAX_ATTACHMENT]] * 64)
+    fields = header_fields(f4=MANY[1:], f5=(1 << 63) - 1, f6="a" * 64, f8=[[0, bytes(32), MAX_ATTACHMENT]] * 64)
     operation = decode_header(encode(fields), bytes(64))
     assert len(operation.deps) == MAX_DEPS
     assert len(operation.contents) == 64
@@ -203,7 +203,7 @@ def test_headers_at_the_limits_are_accepted() -> None:
 
 def test_a_header_is_at_most_16_kib() -> None:
     with pytest.raises(Malformed) as caught:
-        decode_header(encode(header(f7={"a": bytes(16 * 1024)})), bytes(64))
+        decode_header(encode(header_fields(f7={"a": bytes(16 * 1024)})), bytes(64))
     assert caught.value.rule == "size"
 
 
@@ -211,18 +211,18 @@ def test_a_header_is_at_most_16_kib() -> None:
 
 
 def pack_raw_envelope(*contents: object, signature: object = bytes(64), head: object = None) -> bytes:
-    return encode([encode(header()) if head is None else head, signature, list(contents)])
+    return encode([encode(header_fields()) if head is None else head, signature, list(contents)])
 
 
-@holds_for(
+@for_each_row(
     ("data", "rule"),
     [
         (encode({}), "envelope"),
         (encode([b"", b""]), "envelope"),
         (pack_raw_envelope(None, [b"", b"\x80"], signature=bytes(63)), "envelope"),
         (pack_raw_envelope(None, [b"", b"\x80"], signature="a" * 64), "envelope"),
-        (pack_raw_envelope(None, [b"", b"\x80"], head=header()), "envelope"),
-        (encode([encode(header()), bytes(64), {}]), "envelope"),
+        (pack_raw_envelope(None, [b"", b"\x80"], head=header_fields()), "envelope"),
+        (encode([encode(header_fields()), bytes(64), {}]), "envelope"),
         (pack_raw_envelope(None), "envelope"),
         (pack_raw_envelope(None, [b"", b"\x80"], None), "envelope"),
         (pack_raw_envelope(None, None), "parts"),
@@ -251,7 +251,7 @@ def test_an_attachment_may_be_absent_a_part_may_not() -> None:
 
 
 def test_operation_without_contents_is_decoded() -> None:
-    envelope = decode_envelope(encode([encode(header(f8=[])), bytes(64), []]))
+    envelope = decode_envelope(encode([encode(header_fields(f8=[])), bytes(64), []]))
     assert envelope.contents == ()
 
 

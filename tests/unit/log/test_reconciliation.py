@@ -12,14 +12,14 @@ import pytest
 from protocol.errors import Malformed, Misuse
 from protocol.log.reconciliation import MIN_FRAME, Reconciliation, RoundResult
 from protocol.log.sorted_items import SortedItems
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[2] / "vectors" / "negentropy.json").read_text())
 END = b"\0\0"
 NOTHING = SortedItems().fingerprint(0, 0)
 
 
-def made(described: list[dict[str, Any]]) -> list[tuple[int, bytes]]:
+def vector_items(described: list[dict[str, Any]]) -> list[tuple[int, bytes]]:
     """Return the log items that a test vector describes."""
     pairs = []
     for part in described:
@@ -32,7 +32,7 @@ def made(described: list[dict[str, Any]]) -> list[tuple[int, bytes]]:
     return pairs
 
 
-def named(vector: dict[str, Any]) -> str:
+def vector_name(vector: dict[str, Any]) -> str:
     return str(vector["about"])
 
 
@@ -40,7 +40,9 @@ def make_items(begin: int, end: int) -> list[tuple[int, bytes]]:
     return [(number // 3, sha256(b"%d" % number).digest()) for number in range(begin, end)]
 
 
-def exchange(initiator: Reconciliation, responder: Reconciliation) -> tuple[list[bytes], set[bytes], set[bytes]]:
+def run_reconciliation(
+    initiator: Reconciliation, responder: Reconciliation
+) -> tuple[list[bytes], set[bytes], set[bytes]]:
     """Let two sides compare their logs to the end.
 
     Return all messages in order, and the ids that only the initiator has and that only the responder has.
@@ -61,18 +63,18 @@ def exchange(initiator: Reconciliation, responder: Reconciliation) -> tuple[list
     return messages, have, need
 
 
-@pytest.mark.parametrize("vector", VECTORS["fingerprints"], ids=named)
+@pytest.mark.parametrize("vector", VECTORS["fingerprints"], ids=vector_name)
 def test_fingerprints_match_the_reference(vector: dict[str, Any]) -> None:
-    items = SortedItems(made(vector["items"]))
+    items = SortedItems(vector_items(vector["items"]))
     assert items.fingerprint(0, len(items)).hex() == vector["fingerprint"]
 
 
-@holds_for("vector", VECTORS["exchanges"])
+@for_each_row("vector", VECTORS["exchanges"])
 def test_exchanges_match_the_reference(vector: dict[str, Any]) -> None:
     one, other = vector["initiator"], vector["responder"]
-    messages, have, need = exchange(
-        Reconciliation(SortedItems(made(one["items"])), True, one["frame_limit"]),
-        Reconciliation(SortedItems(made(other["items"])), False, other["frame_limit"]),
+    messages, have, need = run_reconciliation(
+        Reconciliation(SortedItems(vector_items(one["items"])), True, one["frame_limit"]),
+        Reconciliation(SortedItems(vector_items(other["items"])), False, other["frame_limit"]),
     )
     if "messages" in vector:
         assert [message.hex() for message in messages] == vector["messages"]
@@ -87,17 +89,17 @@ def test_exchanges_match_the_reference(vector: dict[str, Any]) -> None:
             assert vector[f"{name}_digest"] == {"number": len(ids), "sha256": together}
 
 
-@pytest.mark.parametrize("vector", VECTORS["answers"], ids=named)
+@pytest.mark.parametrize("vector", VECTORS["answers"], ids=vector_name)
 def test_replies_match_the_reference(vector: dict[str, Any]) -> None:
     """Each message of the test vectors for comparing logs has the expected reply, and leads to the expected ids."""
-    side = Reconciliation(SortedItems(made(vector["items"])), vector["initiator"], vector["frame_limit"])
+    side = Reconciliation(SortedItems(vector_items(vector["items"])), vector["initiator"], vector["frame_limit"])
     result = side.receive(bytes.fromhex(vector["message"]))
     assert (result.reply and result.reply.hex()) == vector["reply"]
     assert [id.hex() for id in result.have] == vector["have"]
     assert [id.hex() for id in result.need] == vector["need"]
 
 
-@holds_for("vector", VECTORS["malformed"])
+@for_each_row("vector", VECTORS["malformed"])
 def test_malformed_messages_are_refused_by_name(vector: dict[str, Any]) -> None:
     side = Reconciliation(SortedItems([(12345, b"\xee" * 32)]), vector["initiator"])
     with pytest.raises(Malformed) as refused:
@@ -131,7 +133,7 @@ def test_too_small_frame_limit_raises_misuse(limit: int) -> None:
 
 def test_frames_stay_within_their_limits() -> None:
     one, other = make_items(0, 3000), make_items(1500, 6000)
-    messages, have, need = exchange(
+    messages, have, need = run_reconciliation(
         Reconciliation(SortedItems(one), True, 5000), Reconciliation(SortedItems(other), False, MIN_FRAME)
     )
     assert max(map(len, messages[::2])) <= 5000

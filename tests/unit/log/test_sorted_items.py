@@ -10,7 +10,7 @@ import pytest
 
 from protocol.errors import Misuse
 from protocol.log.sorted_items import INFINITY, SortedItems, decode_item_key, encode_item_key, encode_varint
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def make_id(number: int) -> bytes:
@@ -84,7 +84,7 @@ def test_discarding_removes_existing_items() -> None:
     assert list(items) == sorted(pairs)
 
 
-@holds_for("count", [0, 1, 2, 31, 48, 64, 65, 200, 1000])
+@for_each_row("count", [0, 1, 2, 31, 48, 64, 65, 200, 1000])
 def test_fingerprints_are_those_of_the_specification(count: int) -> None:
     pairs = sorted(make_items(count))
     items = SortedItems(pairs)

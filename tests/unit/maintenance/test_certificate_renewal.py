@@ -23,7 +23,7 @@ from node.maintenance.lego_certificate_renewal import LegoCertificate, set_hall_
 from node.peer_addresses import is_own_ip
 from node.run import serve
 from node.web import web_server as server
-from tests.certificate_authority import authority, given
+from tests.certificate_authority import count_issued, run_authority
 
 LEGO_4 = """#!/bin/sh
 if [ "$*" = --help ]; then echo "   renew    Renew a certificate"; exit; fi
@@ -95,7 +95,7 @@ def test_a_host_gets_one_certificate_for_all_names_below_its_domain(
     program lego sets.
     """
     monkeypatch.setattr(tls_certificate_renewal, "_KEPT", str(tmp_path / "kept"))
-    with authority(tmp_path / "authority", phones=2) as url:
+    with run_authority(tmp_path / "authority", phones=2) as url:
         made = LegoCertificate(
             "valley.example",
             tmp_path / "home",
@@ -107,7 +107,7 @@ def test_a_host_gets_one_certificate_for_all_names_below_its_domain(
         )
         for _ in range(2):  # the second time it is not renewed yet
             subprocess.run(["sh", "-c", made.build_script()], check=True)
-        assert given(tmp_path / "authority") == 1
+        assert count_issued(tmp_path / "authority") == 1
     chain = x509.load_pem_x509_certificate((tmp_path / "home/gate/wildcard/certificate.pem").read_bytes())
     names = chain.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     assert names.get_values_for_type(x509.DNSName) == ["valley.example", "*.valley.example"]

@@ -36,16 +36,16 @@ from protocol.council import charter as charters
 from protocol.council.epoch.record import seal_epoch
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.keys import derive_public_key
-from tests.homes import PATIENCE, SETTINGS, Home, Running, running
-from tests.small_councils import World, carry, seed
-from tests.warm_moot import Warm
+from tests.homes import PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
+from tests.small_councils import World, build_epoch_operation, seed
+from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture
-def here(tmp_path: Path) -> Iterator[Running]:
-    with running(tmp_path / "home") as node:
+def here(tmp_path: Path) -> Iterator[RunningNode]:
+    with run_in_thread(tmp_path / "home") as node:
         node.home.person("ana")
         node.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
         yield node
@@ -63,7 +63,7 @@ def list_failed_checks(home: Home) -> list[str]:
     return [check for check, findings in run_checks(home).items() if any(state == "bad" for state, _ in findings)]
 
 
-def test_a_healthy_node_reports_no_problems(here: Running) -> None:
+def test_a_healthy_node_reports_no_problems(here: RunningNode) -> None:
     done = here.home.moot("doctor")
     assert done.code == 0, done.err
     assert done.out.endswith("No problems found.\n")
@@ -106,13 +106,13 @@ def test_stopped_node_is_reported(tmp_path: Path) -> None:
     assert "and did not stop normally" in run_checks(home)["node"][0][1]
 
 
-def test_unresponsive_node_is_reported(here: Running) -> None:
+def test_unresponsive_node_is_reported(here: RunningNode) -> None:
     """The file in which the node records how it can be reached contains a wrong port."""
     here.home.config.run_path.write_text(json.dumps({"pid": 1, "port": 1}))
     assert "does not respond" in run_checks(here.home)["node"][0][1]
 
 
-def test_doctor_advises_a_restart_after_an_update(here: Running, tmp_path: Path) -> None:
+def test_doctor_advises_a_restart_after_an_update(here: RunningNode, tmp_path: Path) -> None:
     assert "version" not in run_checks(here.home)
     for part in ("node", "protocol"):
         shutil.copytree(ROOT / part, tmp_path / "new" / part)
@@ -127,7 +127,7 @@ def test_doctor_advises_a_restart_after_an_update(here: Running, tmp_path: Path)
     assert "so the old version is still running.\n    moot node stop, then: moot node start\n" in done.stdout
 
 
-def test_doctor_finds_keys_that_others_can_read(here: Running) -> None:
+def test_doctor_finds_keys_that_others_can_read(here: RunningNode) -> None:
     here.home.config.node_key_path.chmod(0o644)
     (here.home.config.keys_dir / "ana.key").chmod(0o640)
     messages = " ".join(message for _, message in run_checks(here.home)["keys"])
@@ -137,7 +137,7 @@ def test_doctor_finds_keys_that_others_can_read(here: Running) -> None:
 
 def test_doctor_finds_a_damaged_database_until_it_is_repaired(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
-    with running(home.path):
+    with run_in_thread(home.path):
         home.person("ana")
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
     with home.config.database_path.open("r+b") as file:
@@ -171,12 +171,12 @@ def test_clock_set_after_startup_causes_no_restart_advice(tmp_path: Path) -> Non
     with contextlib.ExitStack() as stack:
         with pytest.MonkeyPatch.context() as early:
             early.setattr(time, "time_ns", lambda: real() - 10**18)
-            home = stack.enter_context(running(tmp_path / "home")).home
+            home = stack.enter_context(run_in_thread(tmp_path / "home")).home
         seen = run_checks(home)
         assert ([state for state, _ in seen["settings"]], "version" in seen) == (["ok"], False)
 
 
-def test_settings_changed_since_startup_are_reported(here: Running) -> None:
+def test_settings_changed_since_startup_are_reported(here: RunningNode) -> None:
     later = here.node.started_at / 1000 + 60
     os.utime(here.home.config.settings_path, (later, later))
     assert "still uses the old settings" in run_checks(here.home)["settings"][1][1]
@@ -191,7 +191,7 @@ def test_ipv6_port_in_use_is_reported(tmp_path: Path) -> None:
 
 
 def test_announced_port_that_the_node_could_not_bind_is_reported(
-    tmp_path: Path, warm_moot: Warm, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "executable", warm_moot.python)
     home = Home(tmp_path / "home")
@@ -206,8 +206,8 @@ def test_announced_port_that_the_node_could_not_bind_is_reported(
         home.moot("node", "stop")
 
 
-def test_unreachable_peers_are_reported(here: Running, tmp_path: Path) -> None:
-    with running(tmp_path / "other") as other:
+def test_unreachable_peers_are_reported(here: RunningNode, tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "other") as other:
         peer = other.home.moot("node", "status", "--json").json
         here.home.moot("node", "peers", "add", f"{peer['addresses'][0]}/p2p/{peer['peer']}")
         while here.node.host.list_connected_peers() != {other.node.host.peer}:
@@ -220,7 +220,7 @@ def test_unreachable_peers_are_reported(here: Running, tmp_path: Path) -> None:
     assert [state for state, _ in run_checks(here.home)["peers"]] == ["note"], "nobody is missed who is kept away"
 
 
-def test_members_who_share_one_node_need_no_peers(here: Running) -> None:
+def test_members_who_share_one_node_need_no_peers(here: RunningNode) -> None:
     here.home.person("ben")
     ticket = here.home.sign("--as", "ana", "invite", "--json").json["ticket"]
     here.home.sign("--as", "ben", "join", ticket)
@@ -228,14 +228,14 @@ def test_members_who_share_one_node_need_no_peers(here: Running) -> None:
     assert "peers" not in run_checks(here.home)
 
 
-def test_doctor_explains_how_a_waiting_teller_resumes(here: Running) -> None:
+def test_doctor_explains_how_a_waiting_teller_resumes(here: RunningNode) -> None:
     (council,) = here.node.service.councils
     here.node.store.save_fact(f"teller-silent:{council.hex()}", b"restored")
     assert list_failed_checks(here.home) == ["teller"]
     assert "moot node resume" in run_checks(here.home)["teller"][0][1]
 
 
-def test_faults_that_the_node_survived_are_reported(here: Running) -> None:
+def test_faults_that_the_node_survived_are_reported(here: RunningNode) -> None:
     faults = here.node.arrival_counts.faults
     for number in range(2):
         with faults.isolate("sync", "a sync with 12D3KooWBen"):
@@ -247,7 +247,7 @@ def test_faults_that_the_node_survived_are_reported(here: Running) -> None:
     assert str(here.home.config.log_path) in words
 
 
-def test_health_needs_no_token_but_metrics_do(here: Running) -> None:
+def test_health_needs_no_token_but_metrics_do(here: RunningNode) -> None:
     url = f"http://127.0.0.1:{here.port}"
     answer = httpx.get(f"{url}/health")
     assert (answer.status_code, answer.json()) == (200, {"ok": True, "rule": None, "message": None})
@@ -266,7 +266,7 @@ def test_failed_database_read_stops_the_node(tmp_path: Path) -> None:
 
 def read_deleted_operation(path: Path) -> None:
     """Ask a running node for an operation that was deleted from its database, and wait until the node ends."""
-    with running(path) as here:
+    with run_in_thread(path) as here:
         here.home.person("ana")
         done = here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few", "--json")
         with closing(sqlite3.connect(here.home.config.database_path)) as db:
@@ -279,7 +279,7 @@ def read_deleted_operation(path: Path) -> None:
             here.home.moot("node", "health")
 
 
-def test_documented_metrics_are_exactly_the_served_ones(here: Running) -> None:
+def test_documented_metrics_are_exactly_the_served_ones(here: RunningNode) -> None:
     token = read_token(here.home.config.token_path)
     answer = httpx.get(f"http://127.0.0.1:{here.port}/metrics", headers={"authorization": f"Bearer {token}"})
     assert answer.headers["content-type"].startswith("text/plain; version=0.0.4")
@@ -325,12 +325,14 @@ def test_a_tellers_doubt_about_its_clock_is_explained_on_its_own_computer(tmp_pa
     ]
 
 
-def test_unjustified_epoch_is_reported_until_a_valid_one_exists(here: Running) -> None:
+def test_unjustified_epoch_is_reported_until_a_valid_one_exists(here: RunningNode) -> None:
     council = next(iter(here.node.service.councils.values()))
     keys = NodeKeys.load_or_create(here.home.config.node_key_path)
     record = seal_epoch(council.head, council.heads(), [], council.head)
     signature = sign_epoch(keys.teller_seed, record.digest)
-    forged = carry(council, record, [(derive_public_key(keys.teller_seed), signature)], keys.teller_seed)
+    forged = build_epoch_operation(
+        council, record, [(derive_public_key(keys.teller_seed), signature)], keys.teller_seed
+    )
     assert here.home.client().send("/v1/operations", forged.encode(), Outcome).rule == "epoch-reasons"
     assert "epoch" in list_failed_checks(here.home)
     shown = here.home.moot("council", "show").out
@@ -353,7 +355,7 @@ def test_doctor_reports_unknown_rules_of_a_council(tmp_path: Path, monkeypatch: 
         assert world.epoch() is not None
     home = Home(tmp_path / "home")
     give_keys(home.config, NodeKeys(world.founder.node_seed, bytes(32)))
-    with running(home.path):
+    with run_in_thread(home.path):
         for envelope in world.said:
             home.client().send("/v1/operations", envelope.encode(), Outcome)
         assert "does not support (folkmoot/9)" in run_checks(home)["rules"][0][1]
@@ -366,7 +368,7 @@ def test_doctor_reports_unknown_rules_to_a_teller(tmp_path: Path) -> None:
     world.move(world.founder, {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()})
     home = Home(tmp_path / "home")
     give_keys(home.config, NodeKeys(seed("node", world.teller.name), world.teller.seed))
-    with running(home.path):
+    with run_in_thread(home.path):
         for envelope in world.said:
             home.client().send("/v1/operations", envelope.encode(), Outcome)
         while "rules" not in run_checks(home):

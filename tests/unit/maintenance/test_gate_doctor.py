@@ -4,12 +4,12 @@ import pytest
 
 from node.api.schemas.gate import GateAnswer, LookAnswer, NameLine
 from node.maintenance.gate_doctor import examine_gate, examine_gate_connection
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 NAME = "mill.gate.test"
 
 
-@holds_for(
+@for_each_row(
     ("seen", "state", "says"),
     [
         (LookAnswer(NAME, True, True, "lent", "hall"), "ok", "Phones reach the pages at https://mill.gate.test"),

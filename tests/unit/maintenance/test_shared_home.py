@@ -15,13 +15,13 @@ from node.home.config import load_config
 from node.home.keystore import Keystore
 from node.maintenance.systemd import UNIT_NAME, Unit, find_packaged_unit, find_shared_unit, find_unit
 from protocol.keys import derive_public_key
-from tests.homes import PASSPHRASE, Done, Home, running
-from tests.pages.raw_requests import ask, signed_in
+from tests.homes import PASSPHRASE, CommandResult, Home, run_in_thread
+from tests.pages.raw_requests import send_request, sign_in_headers
 
 HALL = ("/opt/folk moot/.venv/bin/moot", "node", "run")
 
 
-class Keeper(Home):
+class Administrator(Home):
     """Someone who runs `moot` commands at the council's computer without naming a data folder."""
 
     def __init__(self, units: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -40,16 +40,16 @@ class Keeper(Home):
 
 
 @pytest.fixture
-def keeper(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Keeper:
-    return Keeper(tmp_path, monkeypatch)
+def keeper(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Administrator:
+    return Administrator(tmp_path, monkeypatch)
 
 
-def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Keeper, tmp_path: Path) -> None:
-    with running(tmp_path / "the hall") as hall:
+def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Administrator, tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "the hall") as hall:
         keeper.installed(hall.home.path)
         url = hall.home.client().get("/v1/hall", HallAnswer).url
 
-        def run_moot(*words: str) -> Done:
+        def run_moot(*words: str) -> CommandResult:
             done = keeper.moot(*words)
             assert f"that all users of this computer share, in {hall.home.path}." in done.err
             return done
@@ -60,13 +60,15 @@ def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Keeper,
         assert run_moot("hall", "--no-browser").out == f"{url}\n"
         assert "Folkmoot has been running here since" in run_moot("node", "status").out
         assert "Backed up to" in run_moot("backup", str(tmp_path / "hall.backup")).out
-        assert "Start a council." in ask(SimpleNamespace(url=url), "GET", "/", accept="text/html").said.decode()
+        assert (
+            "Start a council." in send_request(SimpleNamespace(url=url), "GET", "/", accept="text/html").said.decode()
+        )
         # No one has a key in a hall's home, and none is asked for.
         shown = hall.home.moot("hall", "--json")
         assert (shown.code, shown.json) == (0, {"url": url, "device": None})
 
 
-def test_user_without_access_is_shown_the_command_to_type(keeper: Keeper, tmp_path: Path) -> None:
+def test_user_without_access_is_shown_the_command_to_type(keeper: Administrator, tmp_path: Path) -> None:
     assert "To start: moot key new NAME" in keeper.moot("doctor").out
     unit = keeper.installed(tmp_path / "closed")
     for words, root in (
@@ -80,7 +82,7 @@ def test_user_without_access_is_shown_the_command_to_type(keeper: Keeper, tmp_pa
         assert f"To use that one, type: {unit.format_command(*words, root=root)}" in done.err
 
 
-def test_packaged_unit_is_used_unless_another_is_installed(keeper: Keeper, tmp_path: Path) -> None:
+def test_packaged_unit_is_used_unless_another_is_installed(keeper: Administrator, tmp_path: Path) -> None:
     unit = Unit(tmp_path / "hall", HALL, "folkmoot")
     (tmp_path / "packaged").mkdir()
     (tmp_path / "packaged" / UNIT_NAME).write_text(unit.text())
@@ -96,11 +98,11 @@ def fetch_home_page(home: Home) -> str:
     ana = SimpleNamespace(device=lambda: derive_public_key(seed), device_seed=lambda: seed)
     hall = SimpleNamespace(url=home.client().get("/v1/hall", HallAnswer).url)
     council = home.client().get("/v1/councils", list[CouncilLine])[0].council
-    return ask(hall, "GET", f"/c/{council}", **signed_in(hall, ana)).said.decode()
+    return send_request(hall, "GET", f"/c/{council}", **sign_in_headers(hall, ana)).said.decode()
 
 
 def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         node.home.person("ana")
         node.home.sign("council", "found", "--name", "Mill Street")
         assert "<details" not in fetch_home_page(node.home).partition("<main")[0]
@@ -112,7 +114,7 @@ def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_pat
 @pytest.mark.long
 @pytest.mark.slow
 def test_a_backup_is_restored_although_the_node_was_already_started(tmp_path: Path) -> None:
-    with running(tmp_path / "old") as old:
+    with run_in_thread(tmp_path / "old") as old:
         old.home.person("ana")
         old.home.sign("council", "found", "--name", "Mill", "--people", "2")
         old.home.moot("backup", str(tmp_path / "hall.backup"))

@@ -15,8 +15,8 @@ from node.api.queries.news import list_news
 from node.features import AnswerForm
 from node.pending import inbox, registry
 from protocol.ids import format_operation_id
-from tests.life.stories import after
-from tests.page_client import Opened, opened
+from tests.life.stories import commune_after
+from tests.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 BROKEN = "node.features.meeting.pending"
@@ -27,7 +27,7 @@ def fail(*_: Any) -> Iterator[Any]:
     yield
 
 
-def pop_fault_count(hall: Opened) -> int:
+def pop_fault_count(hall: PageClient) -> int:
     """Return the number of faults in features since the last call."""
     return hall.node.arrival_counts.faults.counts.pop("features", 0)
 
@@ -35,11 +35,11 @@ def pop_fault_count(hall: Opened) -> int:
 async def test_other_features_open_items_are_listed_when_one_feature_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    c = after("Ada propose; Ada office Ben; Ada call_us; Ada pay; Ben yes 4")
+    c = commune_after("Ada propose; Ada office Ben; Ada call_us; Ada pay; Ben yes 4")
     whole = registry.load_features()
     broken = whole[BROKEN]._replace(list_items=fail, list_responsibilities=fail, list_debts=fail)
     monkeypatch.setattr(registry, "load_features", lambda: {**whole, BROKEN: broken})
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         service = hall.node.service
         council = service.councils[c.council.id]
         assert registry.list_pending_items(service, council)
@@ -51,7 +51,7 @@ async def test_other_features_open_items_are_listed_when_one_feature_fails(
 
 
 async def test_pages_open_when_a_part_of_them_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    c = after("Ada propose; Ada call_us")
+    c = commune_after("Ada propose; Ada call_us")
     for module in features.feature_modules("pages"):
         for name in (
             "list_day_entries",
@@ -66,7 +66,7 @@ async def test_pages_open_when_a_part_of_them_fails(tmp_path: Path, monkeypatch:
             if hasattr(module, name):
                 monkeypatch.setattr(module, name, fail)
     monkeypatch.setattr(features, "_defines", hasattr)  # the patched hooks are defined in this module
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/decided", "/us", "/new"):
             await hall.page(c.people["Cyd"].person, path)
             assert pop_fault_count(hall) > 0
@@ -75,17 +75,17 @@ async def test_pages_open_when_a_part_of_them_fails(tmp_path: Path, monkeypatch:
 async def test_item_has_a_link_when_the_template_with_its_buttons_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    c = after("Ada wonder")
+    c = commune_after("Ada wonder")
     (module,) = (one for one in features.feature_modules("pages") if one.__name__.endswith("quick.overview_pages"))
     monkeypatch.setattr(module, "build_answer_form", lambda *_: AnswerForm("quick_answer.html", {}))
     monkeypatch.setattr(features, "_defines", hasattr)
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         assert re.search(r'class="do" href="[^"]*/quick/', await hall.page(c.people["Cyd"].person))
         assert pop_fault_count(hall) == 1
 
 
 async def test_pages_open_when_a_hook_for_one_item_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    c = after("Ada propose; Ada pay; Ada wonder; Ben remark 3")
+    c = commune_after("Ada propose; Ada pay; Ada wonder; Ben remark 3")
     called = set[str]()
 
     def fail_as(name: str, *_: Any) -> None:
@@ -99,7 +99,7 @@ async def test_pages_open_when_a_hook_for_one_item_fails(tmp_path: Path, monkeyp
     monkeypatch.setattr(features, "_defines", hasattr)
     question = next(id for id in c.council.dag.ids if id in c.council.quick.said)
     entry = next(id for id in c.council.dag.ids if c.council.book.entry(id) is not None)
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/us", f"/w/{format_operation_id(entry)}", f"/new?quick={format_operation_id(question)}"):
             await hall.page(c.people["Ada"].person, path)
         assert called == {"find_page_path", "show_entry", "prefill_form", "build_answer_form"}
@@ -109,14 +109,14 @@ async def test_pages_open_when_a_hook_for_one_item_fails(tmp_path: Path, monkeyp
 async def test_other_decisions_are_listed_when_one_cannot_be_described(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    c = after("Ada propose; Ben agree 1; Cyd agree 1; Ada office Ben; Ben agree 4; Cyd agree 4")
+    c = commune_after("Ada propose; Ben agree 1; Cyd agree 1; Ada office Ben; Ben agree 4; Cyd agree 4")
     describe = decisions.describe_effect
 
     def describe_some(service: Any, council: Any, names: Any, effect: Any) -> str:
         return next(fail()) if effect["kind"] == "office" else describe(service, council, names, effect)
 
     monkeypatch.setattr(decisions, "describe_effect", describe_some)
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         found = decisions.list_decisions(hall.node.service, hall.node.service.councils[c.council.id])
         assert [one.kind for one in found] == ["adopt"]
         assert pop_fault_count(hall) == 1
@@ -136,9 +136,9 @@ async def test_other_decisions_are_listed_when_one_cannot_be_described(
     ],
 )
 async def test_lists_open_when_a_line_in_them_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
-    c = after("Ada propose; Ben agree 1; Cyd agree 1; Ada propose; Ada office Ben; Ada ask; Cyd remark 4")
+    c = commune_after("Ada propose; Ben agree 1; Cyd agree 1; Ada propose; Ada office Ben; Ada ask; Cyd remark 4")
     monkeypatch.setattr(status, name, lambda *_, **__: next(fail()))
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/proposals", "/decided"):
             for who in ("Ada", "Cyd"):
                 await hall.page(c.people[who].person, path)
@@ -148,14 +148,14 @@ async def test_lists_open_when_a_line_in_them_fails(tmp_path: Path, monkeypatch:
 async def test_other_inbox_items_are_listed_when_one_cannot_be_described(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    c = after("Ada propose; Ada office Ben")
+    c = commune_after("Ada propose; Ada office Ben")
     build = inbox._build_inbox_item
 
     def build_some(*args: Any) -> Any:
         return next(fail()) if args[3].kind == "motion" else build(*args)
 
     monkeypatch.setattr(inbox, "_build_inbox_item", build_some)
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         service = hall.node.service
         found = inbox.list_inbox_items(service, service.councils[c.council.id], c.member("Cyd"))
         assert [one.kind for one in found] == ["proposal"]
@@ -163,9 +163,9 @@ async def test_other_inbox_items_are_listed_when_one_cannot_be_described(
 
 
 async def test_news_are_listed_without_the_part_that_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    c = after("Ada propose; Cyd remark 1")
+    c = commune_after("Ada propose; Cyd remark 1")
     monkeypatch.setattr(news, "_list_new_members", fail)
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         found = list_news(hall.node.service, hall.node.service.councils[c.council.id], c.member("Ada"), 0)
         assert [one.kind for one in found] == ["answered"]
         assert pop_fault_count(hall) == 1

@@ -13,8 +13,8 @@ from node.web.notifications.calendar_dates import CalendarEvent
 from node.web.notifications.feeds import FeedEntry, build_atom_feed, build_calendar
 from protocol.council.operations.base import LATEST
 from protocol.ids import format_operation_id
-from tests.life.stories import after
-from tests.page_client import opened
+from tests.life.stories import commune_after
+from tests.page_client import open_pages
 from tests.small_councils import wire
 
 YEAR_10000 = 253_402_300_800_000
@@ -24,10 +24,10 @@ TIMES = pytest.mark.parametrize("at", [YEAR_10000, 8_640_000_000_000_001, LATEST
 @TIMES
 @pytest.mark.trio
 async def test_pages_open_despite_a_meeting_at_an_out_of_range_time(at: int, tmp_path: Path) -> None:
-    c = after("Ada propose; Ada call_us")
+    c = commune_after("Ada propose; Ada call_us")
     called = c.say("Ben", "meet.call", {"at": at, "title": 0}, texts=("On the moon",))
     ada = c.people["Ada"].person
-    async with opened(tmp_path, c.world) as hall:
+    async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/proposals", "/meet", "/leaving", "/decided", "/month"):
             assert "On the moon" not in await hall.page(ada, path)
         assert "On the moon" in await hall.page(ada, f"/meet/{format_operation_id(called)}"), "it stays readable"
@@ -36,8 +36,8 @@ async def test_pages_open_despite_a_meeting_at_an_out_of_range_time(at: int, tmp
 @TIMES
 @pytest.mark.trio
 async def test_out_of_range_time_is_refused_locally_but_accepted_from_peers(at: int, tmp_path: Path) -> None:
-    c = after("Ada propose")
-    async with opened(tmp_path, c.world) as hall:
+    c = commune_after("Ada propose")
+    async with open_pages(tmp_path, c.world) as hall:
         c.say("Ben", "meet.call", {"at": at})
         envelope = wire(c.world.said[-1])
         refused = await submit_signed(hall.node.service, envelope)

@@ -5,7 +5,7 @@ import pytest
 from node.peer_addresses import Address, parse_address, peer_id_text
 from protocol.errors import Malformed
 from protocol.ids import parse_node_key
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 # The Ed25519 key of libp2p's specification of peer ids, and its text by another implementation.
 KEY = bytes.fromhex("1ed1e8fae2c4a144b8be8fd4b47bf3d3b34b871c3cacf6010f0e42d474fce27e")
@@ -17,7 +17,7 @@ def test_peer_id_converts_to_and_from_its_key() -> None:
     assert parse_node_key(TEXT) == KEY
 
 
-@holds_for(
+@for_each_row(
     ("text", "address"),
     [
         ("/ip4/192.0.2.7/tcp/4001", Address("ip4", "192.0.2.7", 4001, None)),
@@ -42,7 +42,7 @@ def test_ip_addresses_are_normalised() -> None:
     assert str(parse_address("/ip6/2001:0DB8:0:0::1/tcp/4001")) == "/ip6/2001:db8::1/tcp/4001"
 
 
-@holds_for(
+@for_each_row(
     ("text", "problem"),
     [
         ("", "an address looks like"),

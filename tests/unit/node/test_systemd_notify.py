@@ -16,9 +16,9 @@ import pytest
 from node.errors import Refused
 from node.systemd_notify import HALL_PORT
 from node.web.startup_page import describe_fault
-from scripts.libraries import PINNED, chosen
-from tests.child_processes import child
-from tests.homes import running
+from scripts.libraries import PINNED, list_dependencies
+from tests.child_processes import run_child
+from tests.homes import run_in_thread
 from tests.local_browser import Browser
 
 _INHERIT_SOCKETS = """
@@ -67,7 +67,7 @@ def start_with_sockets(
     """Start Python code that receives these sockets as from systemd."""
     handed = [one.fileno() for one in sockets]
     command = [sys.executable, "-c", _INHERIT_SOCKETS + code, str(sockets[0].getsockname()[1]), *map(str, handed)]
-    return child(command, pass_fds=handed, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    return run_child(command, pass_fds=handed, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
 
 def test_a_node_uses_the_sockets_that_systemd_holds(sockets: list[socket.socket]) -> None:
@@ -132,7 +132,7 @@ def test_default_port_redirects_to_the_pages(
         "node.web.server.default_port.list_inherited_sockets",
         lambda port: [listener.dup() for listener in sockets] if port == HALL_PORT else [],
     )
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         pages = Browser.at(node.home.config).port
         for listener in sockets:
             host, port = listener.getsockname()[:2]
@@ -156,4 +156,4 @@ def test_package_reports_an_unsupported_python_version() -> None:
 
 def test_the_package_pins_every_library_that_is_used() -> None:
     pinned = {line.partition("==")[0] for line in PINNED.read_text().splitlines() if "==" in line}
-    assert pinned == set(chosen()), "after a change of `dependencies`: python -m scripts.libraries"
+    assert pinned == set(list_dependencies()), "after a change of `dependencies`: python -m scripts.libraries"

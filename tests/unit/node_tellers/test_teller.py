@@ -7,7 +7,7 @@ import trio.testing
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from node.tellers.teller import Teller as NodeTeller
-from tests.attacks.councils import founded, revoke
+from tests.attacks.councils import found_with_members, revoke
 from tests.small_councils import Person, Teller, World, small_charter, wire
 
 pytestmark = pytest.mark.trio
@@ -17,7 +17,7 @@ HALL = Teller("hall")
 NOW = 1_790_000_000_000
 
 
-class Hall:
+class TellerNode:
     """The node of a council's teller without a network: its store, its service and its teller."""
 
     def __init__(self, path: Path, *, restored: bool = False, now: int = NOW) -> None:
@@ -35,8 +35,8 @@ class Hall:
 
 
 @pytest.fixture
-def hall(tmp_path: Path) -> Hall:
-    return Hall(tmp_path / "hall.db")
+def hall(tmp_path: Path) -> TellerNode:
+    return TellerNode(tmp_path / "hall.db")
 
 
 def propose_admission(world: World, who: Person, *others: Person) -> bytes:
@@ -47,7 +47,7 @@ def propose_admission(world: World, who: Person, *others: Person) -> bytes:
     return request
 
 
-async def test_a_teller_signs_due_operations_and_every_node_agrees(hall: Hall) -> None:
+async def test_a_teller_signs_due_operations_and_every_node_agrees(hall: TellerNode) -> None:
     world = World()
     propose_admission(world, BEN)
     await hall.hear(world)
@@ -60,7 +60,7 @@ async def test_a_teller_signs_due_operations_and_every_node_agrees(hall: Hall) -
     assert world.council.digest() == hall.service.get_council(world.council.id).digest()
 
 
-async def test_a_teller_signs_nothing_while_nothing_is_due(hall: Hall) -> None:
+async def test_a_teller_signs_nothing_while_nothing_is_due(hall: TellerNode) -> None:
     world = World()
     world.proposal(ADA)
     await hall.hear(world)
@@ -69,7 +69,7 @@ async def test_a_teller_signs_nothing_while_nothing_is_due(hall: Hall) -> None:
     assert len(hall.service.get_council(world.council.id)) == before
 
 
-async def test_a_teller_does_not_sign_for_other_councils(hall: Hall) -> None:
+async def test_a_teller_does_not_sign_for_other_councils(hall: TellerNode) -> None:
     world = World(tellers=(Teller("elsewhere"),))
     propose_admission(world, BEN)
     await hall.hear(world)
@@ -78,7 +78,7 @@ async def test_a_teller_does_not_sign_for_other_councils(hall: Hall) -> None:
     assert hall.number(world) == 0
 
 
-async def test_running_teller_signs_due_epochs_automatically(hall: Hall) -> None:
+async def test_running_teller_signs_due_epochs_automatically(hall: TellerNode) -> None:
     world = World()
     with trio.fail_after(30):
         async with trio.open_nursery() as nursery:
@@ -93,8 +93,8 @@ async def test_running_teller_signs_due_epochs_automatically(hall: Hall) -> None
 async def test_operations_due_before_the_start_are_signed_at_the_start(tmp_path: Path) -> None:
     world = World()
     propose_admission(world, BEN)
-    await Hall(tmp_path / "hall.db").hear(world)
-    hall = Hall(tmp_path / "hall.db")
+    await TellerNode(tmp_path / "hall.db").hear(world)
+    hall = TellerNode(tmp_path / "hall.db")
     with trio.fail_after(30):
         async with trio.open_nursery() as nursery:
             nursery.start_soon(hall.teller.run)
@@ -109,13 +109,13 @@ async def test_teller_stopped_after_signing_publishes_the_same_record(tmp_path: 
     """
     world = World()
     propose_admission(world, BEN)
-    hall = Hall(tmp_path / "hall.db")
+    hall = TellerNode(tmp_path / "hall.db")
     await hall.hear(world)
     record = hall.service.get_council(world.council.id).compose()
     assert record is not None
     assert hall.teller._find_due(world.council.id) is not None  # saved, but never published
 
-    hall = Hall(tmp_path / "hall.db")
+    hall = TellerNode(tmp_path / "hall.db")
     before = len(world.said)
     propose_admission(world, CLEO)
     await hall.hear(world, before)
@@ -133,7 +133,7 @@ async def test_a_restored_teller_waits_for_half_of_the_others(tmp_path: Path) ->
     world = World()
     for who in (BEN, CLEO):
         world.admit(who, *list_members(world))
-    hall = Hall(tmp_path / "hall.db")
+    hall = TellerNode(tmp_path / "hall.db")
     await hall.hear(world)
     old = len(world.said)
 
@@ -141,7 +141,7 @@ async def test_a_restored_teller_waits_for_half_of_the_others(tmp_path: Path) ->
     record = world.epoch()
     assert record is not None
 
-    hall = Hall(tmp_path / "hall.db", restored=True)
+    hall = TellerNode(tmp_path / "hall.db", restored=True)
     assert "restored from a copy" in (hall.teller.find_silence_reason(world.council.id) or "")
     unheard = world.said[old:-1]  # all that led to the epoch, but not the epoch
     await hall.service.submit([envelope.encode() for envelope in unheard])
@@ -151,7 +151,7 @@ async def test_a_restored_teller_waits_for_half_of_the_others(tmp_path: Path) ->
     hall.teller.handle_synced(world.council.id, Person("stranger").node)
     assert hall.teller.find_silence_reason(world.council.id) is not None
     # The teller stays silent after a restart.
-    hall = Hall(tmp_path / "hall.db")
+    hall = TellerNode(tmp_path / "hall.db")
     assert hall.teller.find_silence_reason(world.council.id) is not None
     hall.teller.handle_synced(world.council.id, ADA.node)
     await hall.hear(world, old)
@@ -167,15 +167,15 @@ def list_members(world: World) -> list[Person]:
 
 async def test_restored_teller_without_other_nodes_does_not_wait(tmp_path: Path) -> None:
     world = World(founder=Person(HALL.name))
-    await Hall(tmp_path / "hall.db").hear(world)
-    hall = Hall(tmp_path / "hall.db", restored=True)
+    await TellerNode(tmp_path / "hall.db").hear(world)
+    hall = TellerNode(tmp_path / "hall.db", restored=True)
     assert hall.teller.find_silence_reason(world.council.id) is None
 
 
 async def test_teller_waits_for_others_after_its_database_was_lost(tmp_path: Path) -> None:
     """The teller's database is empty, so the others know more about what it signed than it does."""
     world = World()
-    hall = Hall(tmp_path / "hall.db", restored=True)
+    hall = TellerNode(tmp_path / "hall.db", restored=True)
     hall.service.observe(hall.teller)
     await hall.service.submit([world.said[0].encode()], ADA.node)
     assert "restored from a copy" in (hall.teller.find_silence_reason(world.council.id) or "")
@@ -185,13 +185,13 @@ async def test_teller_waits_for_others_after_its_database_was_lost(tmp_path: Pat
 
 async def test_a_person_can_confirm_that_nothing_is_missing(tmp_path: Path) -> None:
     world = World()
-    await Hall(tmp_path / "hall.db").hear(world)
-    hall = Hall(tmp_path / "hall.db", restored=True)
+    await TellerNode(tmp_path / "hall.db").hear(world)
+    hall = TellerNode(tmp_path / "hall.db", restored=True)
     hall.teller.resume_signing(world.council.id)
     assert hall.teller.find_silence_reason(world.council.id) is None
 
 
-async def test_one_of_several_tellers_enters_no_epoch_alone(hall: Hall) -> None:
+async def test_one_of_several_tellers_enters_no_epoch_alone(hall: TellerNode) -> None:
     names = ("hall", "mill", "school", "barn")
     world = World(charter=small_charter(tellers="4"), tellers=tuple(Teller(name) for name in names))
     propose_admission(world, BEN)
@@ -206,7 +206,7 @@ async def test_four_tellers_agree_on_an_epoch(tmp_path: Path) -> None:
     propose_admission(world, BEN)
     halls = []
     for teller in tellers:
-        hall = Hall(tmp_path / f"{teller.name}.db")
+        hall = TellerNode(tmp_path / f"{teller.name}.db")
         hall.teller = NodeTeller(hall.service, hall.store, teller.seed)
         await hall.hear(world)
         halls.append(hall)
@@ -218,7 +218,7 @@ async def test_four_tellers_agree_on_an_epoch(tmp_path: Path) -> None:
     assert len({hall.service.get_council(id).digest() for hall in halls}) == 1
 
 
-async def _sign_and_broadcast(signer: Hall, halls: list[Hall], council: bytes) -> bool:
+async def _sign_and_broadcast(signer: TellerNode, halls: list[TellerNode], council: bytes) -> bool:
     known = set(signer.service.get_council(council).dag.ids)
     await signer.teller.sign_due_operations(council)
     news = [operation for operation in signer.service.get_council(council).dag.ids if operation not in known]
@@ -231,7 +231,7 @@ async def test_teller_stops_signing_if_a_copy_of_its_home_signs(tmp_path: Path) 
     """A peer sends an operation with the teller's own signature, written after the teller started."""
     world = World()
     propose_admission(world, BEN)
-    hall, copy = Hall(tmp_path / "hall.db"), Hall(tmp_path / "copy.db", now=NOW + 3_600_000)
+    hall, copy = TellerNode(tmp_path / "hall.db"), TellerNode(tmp_path / "copy.db", now=NOW + 3_600_000)
     hall.service.observe(hall.teller)
     for one in (hall, copy):
         await one.hear(world)
@@ -244,10 +244,10 @@ async def test_teller_stops_signing_if_a_copy_of_its_home_signs(tmp_path: Path) 
     assert hall.teller.find_silence_reason(world.council.id) is None
 
 
-async def test_signatures_of_a_running_copy_silence_a_teller(hall: Hall, tmp_path: Path) -> None:
+async def test_signatures_of_a_running_copy_silence_a_teller(hall: TellerNode, tmp_path: Path) -> None:
     world = World()
     propose_admission(world, BEN)
-    copy = Hall(tmp_path / "copy.db")
+    copy = TellerNode(tmp_path / "copy.db")
     for one in (hall, copy):
         await one.hear(world)
     propose_admission(world, CLEO)
@@ -268,7 +268,7 @@ async def test_a_silenced_teller_does_not_wake_up(tmp_path: Path) -> None:
     """
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}))
     times = [NOW]
-    hall = Hall(tmp_path / "hall.db")
+    hall = TellerNode(tmp_path / "hall.db")
     hall.service.clock = lambda: times[-1]
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": NOW + 600_000}
     ballot = world.say(ADA, "ballot.open", {"title": 0, **terms}, texts=("Shall we?",))
@@ -294,7 +294,7 @@ async def test_restored_teller_signs_nothing_while_its_log_arrives_piecemeal(tmp
     household = Person(HALL.name)
     world = World(founder=household)
     world.admit(BEN, household)
-    hall = Hall(tmp_path / "hall.db", restored=True)
+    hall = TellerNode(tmp_path / "hall.db", restored=True)
     hall.service.observe(hall.teller)
     unheard = world.said[:-1]  # all that led to the epoch, but not the epoch
     for envelope in unheard:
@@ -307,7 +307,7 @@ async def test_restored_teller_signs_nothing_while_its_log_arrives_piecemeal(tmp
     assert hall.service.get_council(world.council.id).head.digest == world.council.head.digest
 
 
-async def test_teller_named_late_in_a_log_reads_it_all_before_signing(hall: Hall) -> None:
+async def test_teller_named_late_in_a_log_reads_it_all_before_signing(hall: TellerNode) -> None:
     world = World(tellers=(Teller("elsewhere"),))
     change = {"kind": "tellers", "profile": "1", "tellers": [HALL.keys(world.council.id)]}
     world.move(ADA, {**change, "replaces": world.council.head.tellers_digest()})
@@ -322,12 +322,14 @@ async def test_teller_named_late_in_a_log_reads_it_all_before_signing(hall: Hall
     assert asked == [world.council.id]
 
 
-async def test_vote_of_a_device_revoked_before_the_tellers_appointment_is_not_counted(hall: Hall) -> None:
+async def test_vote_of_a_device_revoked_before_the_tellers_appointment_is_not_counted(hall: TellerNode) -> None:
     """The signed state that appointed this teller does not contain the revocation of Ben's device.
 
     The revocation still came before the end of each later ballot.
     """
-    world, (ada, ben) = founded("Ben", halls=(Teller("elsewhere"),), durations={"notice": 0, "discussion": 0})
+    world, (ada, ben) = found_with_members(
+        "Ben", halls=(Teller("elsewhere"),), durations={"notice": 0, "discussion": 0}
+    )
     change = {"kind": "tellers", "profile": "1", "tellers": [HALL.keys(world.council.id)]}
     change["replaces"] = world.council.head.tellers_digest()
     world.assent(ben, world.move(ada, change))
@@ -350,7 +352,7 @@ async def test_vote_of_a_device_revoked_before_the_tellers_appointment_is_not_co
     assert stolen not in close.casts
 
 
-async def test_a_teller_processes_a_batch_as_a_whole(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_teller_processes_a_batch_as_a_whole(hall: TellerNode, monkeypatch: pytest.MonkeyPatch) -> None:
     """A founder admits everyone who asked, in one batch of operations.
 
     If the first admission took effect alone, the others would need that person's assent.

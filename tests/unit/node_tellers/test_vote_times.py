@@ -43,7 +43,7 @@ class Node:
         return envelope if envelope is not None and envelope.operation.author == HALL.key else None
 
 
-class Mill:
+class CouncilWithBallot:
     """A council with one or four tellers, and a ballot that lasts an hour."""
 
     def __init__(self, *tellers: Teller) -> None:
@@ -65,7 +65,7 @@ class Mill:
 
 
 async def test_arrival_time_is_saved_with_the_operation(tmp_path: Path) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
     assert set(node.store.load_receipts().values()) == {NOON}
@@ -79,7 +79,7 @@ async def test_arrival_time_is_saved_with_the_operation(tmp_path: Path) -> None:
 
 
 async def test_an_unsaved_vote_has_no_time_of_arrival(tmp_path: Path) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
     cast = mill.cast()
@@ -94,7 +94,7 @@ async def test_an_unsaved_vote_has_no_time_of_arrival(tmp_path: Path) -> None:
 async def test_teller_with_a_deviating_clock_abstains_and_logs_it(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
-    mill = Mill(*TELLERS)
+    mill = CouncilWithBallot(*TELLERS)
     id = mill.world.council.id
     node = Node(tmp_path / "hall.db", at=NOON - 5 * MINUTE)
     await node.hear(*mill.world.said)
@@ -123,7 +123,7 @@ async def test_teller_with_a_deviating_clock_abstains_and_logs_it(
 
 
 async def test_a_member_whose_clock_is_ahead_can_vote_and_is_informed(tmp_path: Path) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
     await node.teller.sign_due_operations(mill.world.council.id)
@@ -179,7 +179,7 @@ def _list_signed(node: Node, council: bytes) -> list[Envelope]:
 
 
 async def test_one_wrong_clock_does_not_silence_other_tellers(tmp_path: Path) -> None:
-    mill = Mill(*TELLERS)
+    mill = CouncilWithBallot(*TELLERS)
     id = mill.world.council.id
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
@@ -196,7 +196,7 @@ async def test_one_wrong_clock_does_not_silence_other_tellers(tmp_path: Path) ->
 
 
 async def test_a_clock_that_is_ahead_is_reported(tmp_path: Path) -> None:
-    mill = Mill(*TELLERS)
+    mill = CouncilWithBallot(*TELLERS)
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
     node.teller.handle_clock_offset(MILL.node, -90_000)
@@ -204,7 +204,7 @@ async def test_a_clock_that_is_ahead_is_reported(tmp_path: Path) -> None:
 
 
 async def test_a_sole_teller_has_no_clock_to_compare_with(tmp_path: Path) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
     node.teller.handle_clock_offset(MILL.node, 3_600_000)
@@ -213,7 +213,7 @@ async def test_a_sole_teller_has_no_clock_to_compare_with(tmp_path: Path) -> Non
 
 
 async def test_sync_after_a_restore_does_not_clear_a_clock_doubt(tmp_path: Path) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     council, ada = mill.world.council.id, mill.world.founder.node
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)
@@ -228,7 +228,7 @@ async def test_sync_after_a_restore_does_not_clear_a_clock_doubt(tmp_path: Path)
 
 
 async def test_a_vote_received_before_the_clock_was_set_back_is_confirmed_at_once(tmp_path: Path) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     node = Node(tmp_path / "hall.db", at=NOON + 30 * MINUTE)
     await node.hear(*mill.world.said)
     await node.teller.sign_due_operations(mill.world.council.id)
@@ -259,7 +259,7 @@ async def test_a_teller_whose_clock_was_set_back_waits_no_longer_for_the_others(
 
 
 async def test_a_ballot_ends_in_time_though_the_computer_was_asleep(tmp_path: Path, mock_clock: MockClock) -> None:
-    mill = Mill(HALL)
+    mill = CouncilWithBallot(HALL)
     id = mill.world.council.id
     node = Node(tmp_path / "hall.db")
     await node.hear(*mill.world.said)

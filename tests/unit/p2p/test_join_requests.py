@@ -28,7 +28,7 @@ DAY = 86_400
 PACE = RetryIntervals()
 
 
-def clock(begin: float = 0) -> int:
+def elapsed_ms(begin: float = 0) -> int:
     """Return the time since `begin` in ms, by the clock that the test advances. begin: in seconds."""
     return round((trio.current_time() - begin) * 1000)
 
@@ -129,7 +129,7 @@ async def test_a_request_with_an_unknown_ticket_is_repeated_at_growing_intervals
 
 async def test_refused_request_is_resent_unless_its_ticket_has_expired(tmp_path: Path, autojump_clock: object) -> None:
     """Later decisions of the council may change whether the invitation is valid, but not when it expired."""
-    service = CouncilService(Store(tmp_path / "folkmoot.db"), clock, seed("node"))
+    service = CouncilService(Store(tmp_path / "folkmoot.db"), elapsed_ms, seed("node"))
 
     def get_status() -> tuple[str, str]:
         (pending,) = service.list_pending_joins()
@@ -157,7 +157,7 @@ async def test_a_refused_request_is_not_sent_for_ever(tmp_path: Path, autojump_c
     slow = RetryIntervals(ask=3600, ask_most=3600)  # long intervals keep the simulated days cheap
     for starts_again in (False, True):
         service = CouncilService(
-            Store(tmp_path / f"{starts_again}.db"), partial(clock, trio.current_time()), seed("node")
+            Store(tmp_path / f"{starts_again}.db"), partial(elapsed_ms, trio.current_time()), seed("node")
         )
         async with open_join_request(service, slow) as door:
             await door.during(40 * DAY)

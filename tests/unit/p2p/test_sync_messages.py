@@ -27,7 +27,7 @@ from protocol.codec import encode
 from protocol.errors import Malformed
 from protocol.log.operation import MAX_ENVELOPE
 from tests.strategies import letters
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ids = st.binary(min_size=32, max_size=32)
 numbers = st.integers(0, (1 << 63) - 1)
@@ -86,7 +86,7 @@ def test_arbitrary_bytes_are_refused_or_round_trip(data: bytes) -> None:
 HELLO = {"version": 1, "council": b"c" * 32, "operations": 1, "first": 0, "epochs": [b"e" * 32]}
 
 
-@holds_for(
+@for_each_row(
     "value",
     [
         [],

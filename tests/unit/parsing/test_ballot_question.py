@@ -6,7 +6,7 @@ from node.errors import Refused
 from node.parsing.ballot_question import describe_answer_format, describe_terms, list_unaffordable, parse_question
 from node.parsing.choice import parse_choice
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def test_without_a_rule_a_question_is_counted_by_plain_majority() -> None:
@@ -36,7 +36,7 @@ def test_the_status_quo_is_named_by_name_or_number() -> None:
     assert "options that you leave out come last" in describe_answer_format(question)
 
 
-@holds_for("name", ["$(date)", "`date`", 'a"; date; "', "a\\", "wow!", "a, b", "\x1b[2J", "a\u202eb"])
+@for_each_row("name", ["$(date)", "`date`", 'a"; date; "', "a\\", "wow!", "a, b", "\x1b[2J", "a\u202eb"])
 def test_a_copied_example_cannot_run_commands_of_the_opener(name: str) -> None:
     assert describe_answer_format(parse_question("irv", ["Oil stove", name], 1, [], 10)).startswith('"Oil stove > 2" (')
     assert describe_answer_format(parse_question("score", [name, name + "?"], 1, ["best=9"], 10)) == '"1=9, 2=0"'
@@ -74,7 +74,7 @@ def test_costs_are_read_as_people_write_money() -> None:
     assert list_unaffordable(plain.options, plain.settings) == ["A"]
 
 
-@holds_for(
+@for_each_row(
     ("rule", "options", "settings", "reason"),
     [
         (None, ["A"], [], "There must be at least two options"),

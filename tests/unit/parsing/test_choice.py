@@ -7,7 +7,7 @@ import pytest
 from node.errors import Refused
 from node.parsing.choice import format_choice, parse_choice
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 OPTIONS = ["Oil stove", "Wood stove", "Nothing"]
 ASKED = {
@@ -23,7 +23,7 @@ ASKED = {
 }
 
 
-@holds_for(
+@for_each_row(
     ("asked", "text", "choice", "words"),
     [
         ("yes or no", " YES ", "yes", "yes"),
@@ -53,7 +53,7 @@ def test_a_choice_is_parsed_and_formatted(asked: str, text: str, choice: Any, wo
     assert parse_choice(question, words) == choice
 
 
-@holds_for(
+@for_each_row(
     ("asked", "text", "reason"),
     [
         ("yes or no", "maybe", "Answer one of yes, no, abstain"),

@@ -10,12 +10,12 @@ from hypothesis import strategies as st
 from node.errors import Refused
 from node.parsing.dates import day_start, next_day_start, parse_future_day, parse_month, today
 from tests.strategies import letters
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 NOW = round(datetime(2026, 12, 20, 12).astimezone().timestamp() * 1000)
 
 
-@holds_for(
+@for_each_row(
     ("typed", "day"),
     [
         ("2027-03-01", "2027-03-01"), ("1.3.2027", "2027-03-01"), ("1 March 2027", "2027-03-01"), (" march  1, 2027 ", "2027-03-01"),

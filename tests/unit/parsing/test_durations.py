@@ -9,7 +9,7 @@ import pytest
 from node.cli.terminal.formatting import format_deadline
 from node.errors import Refused
 from node.parsing.durations import ZONED_TIME_FORMAT, format_duration, format_local_time, parse_deadline, parse_duration
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 @pytest.mark.parametrize(
@@ -20,13 +20,13 @@ def test_duration_is_parsed(text: str, seconds: int) -> None:
     assert parse_duration(text) == seconds
 
 
-@holds_for("text", ["", "2", "h", "-1h", "1.5h", "2h3", "two hours", "1y"])
+@for_each_row("text", ["", "2", "h", "-1h", "1.5h", "2h3", "two hours", "1y"])
 def test_an_invalid_duration_is_refused(text: str) -> None:
     with pytest.raises(Refused, match="Write it like this"):
         parse_duration(text)
 
 
-@holds_for(
+@for_each_row(
     ("seconds", "words"),
     [
         (-5, "no time"),

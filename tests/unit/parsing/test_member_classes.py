@@ -4,7 +4,7 @@ import pytest
 
 from node.errors import Refused
 from node.parsing.member_classes import describe_classes, describe_weights, parse_classes
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def member_of(who: str) -> str:
@@ -30,7 +30,7 @@ def test_no_class_options_mean_no_classes() -> None:
     assert parse_classes([], [], member_of) is None
 
 
-@holds_for(
+@for_each_row(
     ("given", "shares", "words"),
     [
         (["=ana"], [], "is not a class"),

@@ -31,7 +31,7 @@ from protocol.council.operations.ballots import OpenBallot
 from protocol.ids import format_operation_id
 from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
 from tests.small_councils import small_charter
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 SEED = bytes(32)
 PLAIN = parse_charter(small_charter("Mill").data())
@@ -190,7 +190,7 @@ def test_weighted_ballot_is_not_a_pledge_round() -> None:
     assert read_pledge_question(read_as_opened(question, divided)) is None
 
 
-@holds_for(
+@for_each_row(
     "settings",
     [
         {},
@@ -252,7 +252,7 @@ UNCLEAR = ["", "a", "1.000", "1,000", "1 000", "12,50", "1e3", "-5", "1'000"]
 """
 
 
-@holds_for("typed", UNCLEAR)
+@for_each_row("typed", UNCLEAR)
 def test_ambiguous_amounts_are_refused(typed: str) -> None:
     with pytest.raises(Refused):
         parse_whole_amount(typed)

@@ -12,21 +12,21 @@ from node.api.messages.reader_context import Reader
 from node.api.queries.ballots import build_ballot_answer
 from node.pending.inbox import list_votes_to_cast
 from protocol.ids import format_operation_id
-from tests.federation_ballots import YES, Sitting
-from tests.federations import decide, mandate
-from tests.unit.api.queries.test_seat_votes import held
+from tests.federation_ballots import YES, FederationBallot
+from tests.federations import build_mandate, decide
+from tests.unit.api.queries.test_seat_votes import run_node_with_logs
 
 NO = [[1, 1, "no"]]
 
 
-def describe_vote(path: Path, sitting: Sitting, **more: Any) -> tuple[list[str], str]:
+def describe_vote(path: Path, sitting: FederationBallot, **more: Any) -> tuple[list[str], str]:
     """Return the pending items of Mill's delegate, and the status of the federation's vote as the delegate reads it.
 
     path: a folder for the data.
-    more: other arguments of `held`.
+    more: other arguments of `run_node_with_logs`.
     """
     parent = sitting.parent.council
-    with held(path, sitting, **more) as service:
+    with run_node_with_logs(path, sitting, **more) as service:
         service.clock = service.earliest_clock = lambda: sitting.parent.clock
         service.set_petname(sitting.ben.key, "Ben")
         council = service.councils[parent.id]
@@ -43,7 +43,7 @@ def describe_vote(path: Path, sitting: Sitting, **more: Any) -> tuple[list[str],
 
 
 def test_a_new_delegate_finds_the_open_votes(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     assert len(describe_vote(tmp_path, sitting)[0]) == 1
     first_vote = sitting.says("yes")
     pending, state = describe_vote(tmp_path, sitting)
@@ -69,9 +69,9 @@ def test_a_new_delegate_finds_the_open_votes(tmp_path: Path) -> None:
 
 
 def test_a_delegate_with_another_key_votes_again(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.says("yes")
-    decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.ben, device=6))
+    decide(sitting.child, sitting.people, build_mandate(sitting.child, sitting.parent, sitting.ben, device=6))
     sitting.bring()
     sitting.tells()
     (pending,), state = describe_vote(tmp_path, sitting)
@@ -82,7 +82,7 @@ def test_a_delegate_with_another_key_votes_again(tmp_path: Path) -> None:
 
 
 def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     instruction = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot}
     sitting.child.move(sitting.people[0], {**instruction, "split": NO, "why": "It is loud."})
     pending, state = describe_vote(tmp_path, sitting)
@@ -110,7 +110,7 @@ def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: P
 
 
 def test_delegate_is_asked_until_she_picks_an_allowed_choice(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.instruct(allowed=["yes", "abstain"])
     pending, state = describe_vote(tmp_path, sitting)
     assert len(pending) == 1
@@ -125,7 +125,7 @@ def test_delegate_is_asked_until_she_picks_an_allowed_choice(tmp_path: Path) -> 
 
 @pytest.mark.parametrize("late", [False, True])
 def test_a_late_vote_is_reported_as_not_counted(tmp_path: Path, late: bool) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     if not late:
         sitting.says("yes")
     sitting.answers()
@@ -136,7 +136,7 @@ def test_a_late_vote_is_reported_as_not_counted(tmp_path: Path, late: bool) -> N
 
 
 def test_a_seat_without_a_delegate_cannot_vote(tmp_path: Path) -> None:
-    sitting = Sitting(until=1)
+    sitting = FederationBallot(until=1)
     assert describe_vote(tmp_path, sitting) == (
         [],
         "No one can vote on behalf of Mill Lane here. What its members decide is its vote.",

@@ -10,8 +10,8 @@ from node.i18n.languages import Language
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from node.web.notifications.push_messages import build_push_message
-from tests.life.stories import Start, _do, read
-from tests.page_client import opened
+from tests.life.stories import Start, _do, parse_steps
+from tests.page_client import open_pages
 from tests.small_councils import wire
 
 STORY = "Ada asks - 0; Dov speak_in_valley; Ada agree 2; Ben agree 2; Ben propose"
@@ -20,9 +20,9 @@ STORY = "Ada asks - 0; Dov speak_in_valley; Ada agree 2; Ben agree 2; Ben propos
 @pytest.mark.trio
 async def test_pages_mails_and_notifications_count_open_tasks_alike(tmp_path: Path) -> None:
     c = Start(5, above=True).begin()
-    assert [step for step in read(STORY) if not _do(c, step)] == []
+    assert [step for step in parse_steps(STORY) if not _do(c, step)] == []
     assert c.valley is not None
-    async with opened(tmp_path / "home", c.world) as hall:
+    async with open_pages(tmp_path / "home", c.world) as hall:
         await hall.node.service.submit([wire(one) for one in c.valley.world.said])
         for name in c.here()[3:]:  # the others are also direct members of the valley
             who, me = c.people[name], c.member(name) or b""

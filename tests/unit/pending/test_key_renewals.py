@@ -18,8 +18,8 @@ from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.attacks.councils import membership, revoke
-from tests.page_client import opened
-from tests.pages.halls import admitted
+from tests.page_client import open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter, wire
 
 pytestmark = pytest.mark.trio
@@ -29,12 +29,12 @@ ADA, BEN, CYD = map(Person, ("Ada", "Ben", "Cyd"))
 
 async def test_all_members_are_asked_about_a_new_phone_until_one_admits_it(tmp_path: Path) -> None:
     world = World(ADA, named=True)
-    admitted(world, BEN, [ADA])
-    admitted(world, CYD, [ADA, BEN])
+    admit_member(world, BEN, [ADA])
+    admit_member(world, CYD, [ADA, BEN])
     ben, cyd = (membership(world, who) for who in (BEN, CYD))
     message = enrolment_message(ben, BEN.key, BEN.device(1))
     grant, possession = sign(BEN.seed, ENROLMENT_DOMAIN, message), sign(BEN.device_seed(1), POSSESSION_DOMAIN, message)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         hall.hall.new_phones.add_phone(NewPhone(ben, BEN.device(1), grant, possession))
         hall.node.service.signal_change()
         page = unescape(await hall.page(CYD))
@@ -59,12 +59,12 @@ async def test_all_members_are_asked_about_a_new_phone_until_one_admits_it(tmp_p
 
 async def test_new_phone_that_one_council_has_removed_no_longer_waits_in_another(tmp_path: Path) -> None:
     street, garden = World(ADA, named=True), World(BEN, small_charter("Garden"), named=True)
-    admitted(street, BEN, [ADA])
+    admit_member(street, BEN, [ADA])
     in_garden, in_street = (BEN.enrolment(membership(world, BEN), 1) for world in (garden, street))
     del in_garden["person"], in_street["person"]
     street.say(ADA, "device.enrol", {"membership": membership(street, BEN), **in_street})
     street.epoch()
-    async with opened(tmp_path, street) as hall:
+    async with open_pages(tmp_path, street) as hall:
         await hall.node.service.submit([wire(one) for one in garden.said])
         council = hall.node.service.councils[garden.council.id]
         hall.hall.new_phones.add_phone(NewPhone(membership(garden, BEN), **in_garden))

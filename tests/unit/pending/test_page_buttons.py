@@ -15,9 +15,9 @@ from node.pending.registry import list_pending_items as all_open
 from protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.life.feature_registry import USUAL
-from tests.life.stories import Start, _do, read
-from tests.page_buttons import buttons, links, signs
-from tests.page_client import Opened, opened
+from tests.life.stories import Start, _do, parse_steps
+from tests.page_buttons import find_buttons, find_links, signs
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import wire
 
 pytestmark = pytest.mark.trio
@@ -51,7 +51,7 @@ class _PageActions(NamedTuple):
     pressed: list[tuple[str, str, frozenset[str]]]
 
 
-def _list_start_pages(ids: Set[str], hall: Opened, c: Commune) -> list[str]:
+def _list_start_pages(ids: Set[str], hall: PageClient, c: Commune) -> list[str]:
     """Return the pages where the crawl starts: the main pages, each activity's page, and those of the pending items.
 
     ids: the ids of the pending items.
@@ -65,7 +65,7 @@ def _list_start_pages(ids: Set[str], hall: Opened, c: Commune) -> list[str]:
     return ["", "/us", "/proposals", *ACTIVITY_PAGES, *(f"/{one}" for one in sorted(pages))]
 
 
-async def _crawl_pages(hall: Opened, c: Commune, name: str, ids: Set[str]) -> _PageActions:
+async def _crawl_pages(hall: PageClient, c: Commune, name: str, ids: Set[str]) -> _PageActions:
     who, path = c.people[name], f"/c/{format_operation_id(c.council.id)}"
     todo, done, offered = deque(_list_start_pages(ids, hall, c)), set[str](), set[tuple[str, str]]()
     pressed = list[tuple[str, str, frozenset[str]]]()
@@ -79,9 +79,11 @@ async def _crawl_pages(hall: Opened, c: Commune, name: str, ids: Set[str]) -> _P
         done.add(at)
         html = await hall.page(who.person, at, device=who.device)
         todo += [
-            one for one in links(html, path) if any(id in one for id in ids) and not one.endswith(DOWNLOAD_SUFFIXES)
+            one
+            for one in find_links(html, path)
+            if any(id in one for id in ids) and not one.endswith(DOWNLOAD_SUFFIXES)
         ]
-        for button in buttons(html, at):
+        for button in find_buttons(html, at):
             kinds = signs()[button.act]
             offered |= {(kind, id) for kind in kinds for id in button.about | button.page}
             pressed += [(button.act, id, kinds) for id in button.about & ids if kinds - UNDECLARED_KINDS]
@@ -98,7 +100,7 @@ def _load_undo_kinds() -> Mapping[str, set[str]]:
 
 async def _check(home: Path, c: Commune, *names: str) -> None:
     undoes = _load_undo_kinds()
-    async with opened(home, c.world) as hall:
+    async with open_pages(home, c.world) as hall:
         if c.valley is not None:
             await hall.node.service.submit([wire(one) for one in c.valley.world.said])
         ids = {one.id for one in all_open(hall.node.service, c.council)}
@@ -125,7 +127,7 @@ async def _check(home: Path, c: Commune, *names: str) -> None:
 
 async def test_buttons_match_the_declared_actions(tmp_path: Path) -> None:
     c = Start(4).begin()
-    assert [step for step in read(WEEK) if not _do(c, step)] == []
+    assert [step for step in parse_steps(WEEK) if not _do(c, step)] == []
     await _check(tmp_path / "home", c, "Ada", "Ben", "Cyd")
 
 
@@ -136,7 +138,7 @@ async def test_buttons_match_the_declared_actions_during_each_story(
     tmp_path: Path, story: str, each_step: bool
 ) -> None:
     """Compare the buttons after each step of a story of simulated members, or only once, before its last step."""
-    c, steps = Start(4, above=True).begin(), read(story)
+    c, steps = Start(4, above=True).begin(), parse_steps(story)
     for number, step in enumerate(steps):
         _do(c, step)
         if each_step or number == max(len(steps) - 2, 0):

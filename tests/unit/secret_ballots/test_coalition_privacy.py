@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 
-from tests.unit.secret_ballots.symbolic_openings import World, alike
+from tests.unit.secret_ballots.symbolic_openings import World, are_indistinguishable
 
 PROFILES = [(1, 1), (3, 2), (3, 3), pytest.param(4, 3, marks=pytest.mark.long)]
 
@@ -32,7 +32,7 @@ def test_fewer_than_q_tellers_learn_nothing_from_any_two_openings(tellers: int, 
                 for world in pair:
                     world.open(first, turns)
                     world.open(second, q)
-                assert alike(pair[0].seen, pair[1].seen), (liars, first, second, turns)
+                assert are_indistinguishable(pair[0].seen, pair[1].seen), (liars, first, second, turns)
 
 
 @pytest.mark.long
@@ -47,7 +47,7 @@ def test_random_coalitions_learn_nothing_in_larger_profiles(tellers: int, q: int
         for world in pair:
             world.open(first, turns)
             world.open(second, q)
-        assert alike(pair[0].seen, pair[1].seen)
+        assert are_indistinguishable(pair[0].seen, pair[1].seen)
 
 
 @pytest.mark.parametrize(("tellers", "q"), PROFILES)
@@ -55,7 +55,7 @@ def test_q_tellers_read_every_vote(tellers: int, q: int) -> None:
     """As many tellers as a quorum can read the votes together. This shows that the model notices if votes can be read."""
     for liars in combinations(range(tellers), q):
         one, other = build_worlds(tellers, q, set(liars))
-        assert not alike(one.seen, other.seen)
+        assert not are_indistinguishable(one.seen, other.seen)
 
 
 def test_one_key_for_two_ballots_reveals_no_vote() -> None:
@@ -66,12 +66,12 @@ def test_one_key_for_two_ballots_reveals_no_vote() -> None:
             world.cast(" again")
             world.open(1, 1)
             world.open(2, 2)
-        assert alike(pair[0].seen, pair[1].seen)
+        assert are_indistinguishable(pair[0].seen, pair[1].seen)
 
 
 def test_shared_randomness_lets_a_single_teller_read_votes() -> None:
     one, other = build_worlds(3, 2, {1}, shared=True)
-    assert not alike(one.seen, other.seen)
+    assert not are_indistinguishable(one.seen, other.seen)
 
 
 def test_a_repeated_shuffle_links_votes_to_voters() -> None:
@@ -83,7 +83,7 @@ def test_a_repeated_shuffle_links_votes_to_voters() -> None:
     for world in pair:
         world.open(0, 1)
         world.open(1, 2)
-    assert not alike(pair[0].seen, pair[1].seen)
+    assert not are_indistinguishable(pair[0].seen, pair[1].seen)
 
 
 def test_two_openings_that_differ_by_one_vote_reveal_it() -> None:
@@ -94,7 +94,7 @@ def test_two_openings_that_differ_by_one_vote_reveal_it() -> None:
     for world in pair:
         world.open(0, 2)
         world.open(1, 2, without=0)
-    assert not alike(pair[0].seen, pair[1].seen)
+    assert not are_indistinguishable(pair[0].seen, pair[1].seen)
 
 
 @pytest.mark.parametrize(("tellers", "q"), [(3, 2), (4, 3)])
@@ -110,4 +110,4 @@ def test_vote_derived_from_another_sealed_vote_reveals_nothing(tellers: int, q: 
             for world in pair:
                 world.open(first, q - 1)
                 world.open(second, q)
-            assert alike(pair[0].seen, pair[1].seen)
+            assert are_indistinguishable(pair[0].seen, pair[1].seen)

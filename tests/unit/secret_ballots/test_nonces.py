@@ -48,7 +48,7 @@ class RecordingRandom:
         return value
 
 
-def sealed(key: bytes, seed: str) -> list[CiphertextRow]:
+def encrypt_votes(key: bytes, seed: str) -> list[CiphertextRow]:
     """Return five different votes, encrypted for one teller."""
     chance = RecordingRandom(seed)
     return [verify_sealed_vote(seal_vote(vote, [key], b"", chance), [key], 1, b"")[0] for vote in VOTES]
@@ -66,7 +66,7 @@ def test_every_shuffle_order_is_equally_likely() -> None:
 def test_last_turn_publishes_the_votes_in_shuffled_order(seed: str) -> None:
     """The last teller publishes the decrypted votes, and everyone can read their order in the log."""
     x, published = create_ballot_key(b"", RecordingRandom(seed))
-    key, rows = published[:32], sealed(published[:32], seed)
+    key, rows = published[:32], encrypt_votes(published[:32], seed)
     turn = take_turn(rows, [key], x, b"", RecordingRandom(seed))
     opened = [b for ((_, b),) in verify_turn(rows, [key], turn, b"")]
     in_order = [encode_point(vote) for vote in VOTES]
@@ -105,7 +105,7 @@ def test_two_turns_with_one_key_do_not_reveal_it() -> None:
     e') would be the key.
     """
     x, published = create_ballot_key(b"", RecordingRandom("a key"))
-    rows = sealed(published[:32], "votes")
+    rows = encrypt_votes(published[:32], "votes")
     (e, s), (other_e, other_s) = (
         read_scalars(take_turn(rows, [published[:32]], x, b"", RecordingRandom(seed)).proof_of_layers)
         for seed in ("one", "two")
@@ -118,7 +118,7 @@ def test_each_response_of_a_turn_uses_its_own_nonce() -> None:
     number, they would show which vote was moved where.
     """
     x, published = create_ballot_key(b"", RecordingRandom("a key"))
-    key, rows, chance = published[:32], sealed(published[:32], "votes"), RecordingRandom("a turn")
+    key, rows, chance = published[:32], encrypt_votes(published[:32], "votes"), RecordingRandom("a turn")
     turn = take_turn(rows, [key], x, b"", chance)
     drawn = dict.fromkeys(chance.scalars)
     assert len(drawn) == len(chance.scalars)

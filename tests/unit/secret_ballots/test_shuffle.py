@@ -34,7 +34,7 @@ SCALED: Matrix = ((2, 0), (0, HALF))  # keeps the product of the weights, not th
 SHEARED: Matrix = ((2, -1), (0, 1))  # keeps the sum of each row, not the product
 
 
-def scaled(scalar: int, cipher: Ciphertext) -> Ciphertext:
+def scale_cipher(scalar: int, cipher: Ciphertext) -> Ciphertext:
     return multiply_point(scalar, cipher[0]), multiply_point(scalar, cipher[1])
 
 
@@ -58,7 +58,7 @@ def prove(
     e0, e1 = inputs[0][0], inputs[1][0]
     mixed = []
     for x, y in ((d, -c), (-b, a)):  # the inverse of M^T
-        left, right = scaled(x * inverse, e0), scaled(y * inverse, e1)
+        left, right = scale_cipher(x * inverse, e0), scale_cipher(y * inverse, e1)
         mixed.append((add_points([left[0], right[0]]), add_points([left[1], right[1]])))
     fresh = [secret(), secret()]
     outputs: list[CiphertextRow] = [

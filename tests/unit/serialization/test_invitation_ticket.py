@@ -22,7 +22,7 @@ from protocol.errors import Malformed, Misuse
 from protocol.ids import format_node_key
 from protocol.keys import derive_public_key
 from tests.strategies import letters
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 NODE = derive_public_key(bytes(range(32)))
 TICKET = Ticket(
@@ -147,7 +147,7 @@ def test_hand_encoded_ticket_is_parsed() -> None:
     assert parse_ticket(_encode_raw_ticket(GOOD)).name == "name"
 
 
-@holds_for(
+@for_each_row(
     ("place", "value"),
     [
         (1, b"short"),

@@ -22,7 +22,7 @@ from protocol.council.operations.kinds import TellerKeys, enrolment_message, nod
 from protocol.errors import Malformed
 from protocol.ids import b58encode
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
-from tests.federations import delegate
+from tests.federations import make_delegate
 from tests.small_councils import Person, seed
 
 PERSON, DEVICE, HOST, TELLING = (seed("offer", name) for name in ("person", "device", "host", "teller"))
@@ -59,7 +59,7 @@ def make_address() -> CouncilAddress:
 
 
 def make_delegate_offer() -> DelegateOffer:
-    return DelegateOffer(CONTEXT, seed("parent"), delegate(Person("Eva"), CONTEXT, seed("parent")), "Eva")
+    return DelegateOffer(CONTEXT, seed("parent"), make_delegate(Person("Eva"), CONTEXT, seed("parent")), "Eva")
 
 
 def test_offers_are_read_as_they_were_made() -> None:

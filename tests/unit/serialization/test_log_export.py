@@ -19,7 +19,7 @@ from protocol.council import charter as charters
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope
 from tests.small_councils import Person, World, small_charter
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ADA, BEN = Person("Ada"), Person("Ben")
 
@@ -114,7 +114,7 @@ def test_a_log_without_a_founding_is_reported() -> None:
     assert report.state_digest == b""
 
 
-@holds_for(
+@for_each_row(
     ("data", "reason"),
     [
         (b"", "The file is empty"),

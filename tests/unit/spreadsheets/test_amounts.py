@@ -4,10 +4,10 @@ import pytest
 
 from node.spreadsheets.amounts import AmountReader
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
-@holds_for(
+@for_each_row(
     ("cell", "value"),
     [
         ("12,50", Fraction(25, 2)),

@@ -1,8 +1,8 @@
 from node.spreadsheets.writing import escape_cell
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
-@holds_for(
+@for_each_row(
     ("said", "shown"),
     [
         ("flour, 25 kg", "flour, 25 kg"),

@@ -4,10 +4,10 @@ import pytest
 
 from node.spreadsheets.dates import DateReader
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
-@holds_for(
+@for_each_row(
     "cell",
     [
         "2026-05-03",

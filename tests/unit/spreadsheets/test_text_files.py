@@ -13,7 +13,7 @@ from node.spreadsheets.text_files import (
     split_lines,
 )
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
 def write_file(folder: Path, data: bytes) -> Path:
@@ -84,7 +84,7 @@ def test_file_beyond_the_size_limit_is_refused(tmp_path: Path, monkeypatch: pyte
     assert fault.value.rule == "file.size"
 
 
-@holds_for(
+@for_each_row(
     ("written", "value"),
     [
         ("12", 12),
@@ -116,7 +116,7 @@ def test_amounts_are_exact(written: str, value: int | Fraction | None) -> None:
     assert type(found) is type(value)
 
 
-@holds_for(
+@for_each_row(
     ("written", "value"),
     [
         ("12\u202f000", 12000),

@@ -14,10 +14,10 @@ from .test_agreement import (
     D,
     V,
     W,
-    agreement,
-    fold,
-    message,
-    polka,
+    apply_messages,
+    make_message,
+    new_agreement,
+    quorum_prevotes,
     rounds_end,
 )
 
@@ -53,7 +53,7 @@ def sign_intent(key: bytes, intent: IntendedMessage | None) -> AgreementMessage:
 
 
 def test_the_proposer_proposes_and_prevotes_and_all_decide() -> None:
-    state = agreement()
+    state = new_agreement()
     steps = {key: make_progress(key, state, V) for key in (A, B, C)}
     sent = []
     while state.decided is None:
@@ -70,7 +70,7 @@ def test_the_proposer_proposes_and_prevotes_and_all_decide() -> None:
 
 
 def test_a_proposer_without_a_value_waits_and_then_prevotes_nil() -> None:
-    progress = make_progress(A, agreement())
+    progress = make_progress(A, new_agreement())
     assert progress.poll(100) is None
     assert progress.wake == 100 + WAIT.propose
     assert progress.poll(99 + WAIT.propose) is None
@@ -79,7 +79,7 @@ def test_a_proposer_without_a_value_waits_and_then_prevotes_nil() -> None:
 
 
 def test_tellers_do_not_wait_for_a_proposal_that_cannot_be_made_yet() -> None:
-    progress = make_progress(B, agreement(), ripe=60_000)
+    progress = make_progress(B, new_agreement(), ripe=60_000)
     assert progress.poll(0) is None
     assert progress.wake == 60_000 + WAIT.propose
     assert progress.poll(59_999 + WAIT.propose) is None
@@ -92,14 +92,14 @@ def test_timeouts_double_up_to_a_cap() -> None:
 
 
 def test_a_proposal_that_is_not_accepted_gets_no_prevote() -> None:
-    intent = make_progress(B, fold(PROPOSAL), accepts=False).poll(0)
+    intent = make_progress(B, apply_messages(PROPOSAL), accepts=False).poll(0)
     assert intent is not None
     assert (intent.sort, intent.value) == ("prevote", NIL_VALUE)
 
 
 def test_split_prevotes_lead_to_a_nil_precommit_after_a_timeout() -> None:
-    votes = [*POLKA[:2], message(D, "prevote", 0, NIL_VALUE)]
-    state = fold(PROPOSAL, *votes)
+    votes = [*POLKA[:2], make_message(D, "prevote", 0, NIL_VALUE)]
+    state = apply_messages(PROPOSAL, *votes)
     progress = make_progress(A, state)
     assert progress.poll(0) is None
     assert progress.wake == WAIT.prevote
@@ -109,13 +109,13 @@ def test_split_prevotes_lead_to_a_nil_precommit_after_a_timeout() -> None:
 
 
 def test_a_teller_that_prevoted_waits_for_others() -> None:
-    progress = make_progress(A, fold(PROPOSAL, POLKA[0]))
+    progress = make_progress(A, apply_messages(PROPOSAL, POLKA[0]))
     assert progress.poll(0) is None
     assert progress.wake is None
 
 
 def test_quorum_of_nil_prevotes_leads_to_a_nil_precommit_at_once() -> None:
-    state = fold(*[message(teller, "prevote", 0, NIL_VALUE) for teller in (A, B, C)])
+    state = apply_messages(*[make_message(teller, "prevote", 0, NIL_VALUE) for teller in (A, B, C)])
     intent = make_progress(A, state).poll(0)
     assert intent is not None
     assert (intent.sort, intent.value) == ("precommit", NIL_VALUE)
@@ -125,8 +125,8 @@ def test_own_precommit_locks_the_value() -> None:
     """After its final vote (precommit) for a value, a teller supports another one only if a quorum has supported that
     later.
     """
-    fresh = message(B, "propose", 1, W, *END[1:])
-    state = fold(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh)
+    fresh = make_message(B, "propose", 1, W, *END[1:])
+    state = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh)
     progress = make_progress(A, state)
     intent = progress.poll(0)
     assert progress.lock == (0, V)
@@ -140,13 +140,13 @@ def test_own_precommit_locks_the_value() -> None:
 
 
 def test_a_lock_is_released_by_a_later_quorum_of_prevotes() -> None:
-    fresh = message(B, "propose", 1, W, *END[1:])
-    second = polka(1, W, fresh, *END[1:], who=(B, C, D))
+    fresh = make_message(B, "propose", 1, W, *END[1:])
+    second = quorum_prevotes(1, W, fresh, *END[1:], who=(B, C, D))
     end = rounds_end(1, *END[1:], who=(B, C, D))
-    again = message(C, "propose", 2, W, *second, *end, valid_round=1)
-    state = fold(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh, *second, *end, again)
+    again = make_message(C, "propose", 2, W, *second, *end, valid_round=1)
+    state = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh, *second, *end, again)
     # A teller joins a round once more than f tellers are in it.
-    assert state.add(message(D, "prevote", 2, NIL_VALUE, *end)) is None
+    assert state.add(make_message(D, "prevote", 2, NIL_VALUE, *end)) is None
     progress = make_progress(A, state)
     intent = progress.poll(0)
     assert progress.lock == (0, V)
@@ -155,12 +155,12 @@ def test_a_lock_is_released_by_a_later_quorum_of_prevotes() -> None:
 
 
 def test_a_lock_is_not_released_by_an_earlier_quorum() -> None:
-    fresh = message(B, "propose", 1, W, *END[1:])
-    second = polka(1, W, fresh, *END[1:])
-    mine = message(A, "precommit", 1, W, *second, *END[1:])
+    fresh = make_message(B, "propose", 1, W, *END[1:])
+    second = quorum_prevotes(1, W, fresh, *END[1:])
+    mine = make_message(A, "precommit", 1, W, *second, *END[1:])
     end = rounds_end(1, *END[1:], who=(B, C, D))
-    again = message(C, "propose", 2, V, *POLKA, *end, valid_round=0)
-    state = fold(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh, *second, mine, *end, again)
+    again = make_message(C, "propose", 2, V, *POLKA, *end, valid_round=0)
+    state = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh, *second, mine, *end, again)
     progress = make_progress(A, state)
     progress.poll(0)
     assert progress.lock == (1, W)
@@ -170,16 +170,16 @@ def test_a_lock_is_not_released_by_an_earlier_quorum() -> None:
 
 
 def test_restored_lock_is_that_of_the_highest_round() -> None:
-    fresh = message(B, "propose", 1, W, *END[1:])
-    second = polka(1, W, fresh, *END[1:])
-    mine = message(A, "precommit", 1, W, *second, *END[1:])
-    progress = make_progress(A, fold(PROPOSAL, *POLKA, *END[1:], fresh, *second, mine, PRECOMMITS[0]))
+    fresh = make_message(B, "propose", 1, W, *END[1:])
+    second = quorum_prevotes(1, W, fresh, *END[1:])
+    mine = make_message(A, "precommit", 1, W, *second, *END[1:])
+    progress = make_progress(A, apply_messages(PROPOSAL, *POLKA, *END[1:], fresh, *second, mine, PRECOMMITS[0]))
     progress.recall()
     assert (progress.lock, progress.round, progress.step) == ((1, W), 1, PRECOMMIT)
 
 
 def test_the_value_with_a_quorum_of_prevotes_is_proposed_again() -> None:
-    state = fold(PROPOSAL, *POLKA, *END)
+    state = apply_messages(PROPOSAL, *POLKA, *END)
     progress = make_progress(B, state, W)
     intent = progress.poll(0)
     assert intent is not None
@@ -189,10 +189,10 @@ def test_the_value_with_a_quorum_of_prevotes_is_proposed_again() -> None:
 
 
 def test_nil_precommits_end_a_round_at_once_and_mixed_ones_after_a_timeout() -> None:
-    progress = make_progress(B, fold(*END[:3]))
+    progress = make_progress(B, apply_messages(*END[:3]))
     progress.poll(0)
     assert progress.round == 1
-    mixed = fold(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:3])
+    mixed = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:3])
     progress = make_progress(D, mixed)
     progress.round, progress.step = 0, PRECOMMIT
     assert progress.poll(0) is None
@@ -202,7 +202,7 @@ def test_nil_precommits_end_a_round_at_once_and_mixed_ones_after_a_timeout() -> 
 
 
 def test_earlier_of_two_wake_times_is_kept() -> None:
-    progress = make_progress(A, agreement())
+    progress = make_progress(A, new_agreement())
     progress.sleep_until(500)
     progress.sleep_until(900)
     assert progress.wake == 500

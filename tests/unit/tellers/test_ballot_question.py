@@ -16,13 +16,13 @@ from protocol.tellers.ballot_question import (
     is_result_adopted,
     tally_votes,
 )
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 STOVE = ["Stove", "Pump", "Nothing"]
 BUDGET = BallotQuestion("equal-shares-cost/1", ["Bench", "Tree"], settings={"budget": 10, "costs": [6, 4]})
 
 
-@holds_for(
+@for_each_row(
     ("question", "rule"),
     [
         (BallotQuestion("majority-loudest/1"), "counting.rule"),

@@ -8,13 +8,13 @@ import pytest
 from node.errors import Refused
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.web.hosted_space import HostedSpace
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import Person, World, wire
 
 GB = 1_000_000_000
 
 
-class Disk(NamedTuple):
+class DiskUsage(NamedTuple):
     """The use of a disk of 20 GB, of which 1 GB is reserved for root."""
 
     free: int
@@ -40,7 +40,7 @@ def test_a_filling_disk_refuses_files_then_comments_but_not_votes(
     space = HostedSpace(tmp_path, lambda: stored)
 
     def list_refusals(free_gb: float) -> list[str]:
-        monkeypatch.setattr("shutil.disk_usage", lambda _: Disk(round(free_gb * GB)))
+        monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(round(free_gb * GB)))
         return [find_refusal(space), find_refusal(space, "comment.write"), find_refusal(space, "ballot.cast")]
 
     assert list_refusals(3) == ["", "", ""]
@@ -54,10 +54,10 @@ def test_a_filling_disk_refuses_files_then_comments_but_not_votes(
 @pytest.mark.trio
 async def test_members_vote_on_a_full_server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     save_hosted_room(tmp_path / "home", HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
-    monkeypatch.setattr("shutil.disk_usage", lambda _: Disk(GB // 10))
+    monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(GB // 10))
     world, ada = World(), Person("Ada")
     question = world.say(ada, "quick.ask", {"title": 0, "until": world.clock + 3_600_000}, texts=("Soup?",))
-    async with opened(tmp_path / "home", world) as pages:
+    async with open_pages(tmp_path / "home", world) as pages:
         comment = {"on": world.council.id, "text": 0}
         world.say(ada, "comment.write", comment, (world.council.id,), texts=("A long story.",), deps=(question,))
         status, reply = await pages.press(ada, "//operations", wire(world.said[-1]))

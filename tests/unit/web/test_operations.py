@@ -7,20 +7,20 @@ import pytest
 
 from node.web.auth.key_renewals import KeyRenewal
 from node.web.auth.new_phones import NewPhone
-from tests.attacks.councils import founded, membership
-from tests.page_client import opened
+from tests.attacks.councils import found_with_members, membership
+from tests.page_client import open_pages
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.trio
 
 
 async def test_invalid_operations_do_not_clear_another_members_pending_phone_or_keys(tmp_path: Path) -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     his, hers = membership(world, ben), membership(world, cyd)
     phone = {"membership": his} | {name: one for name, one in ben.enrolment(his, 1).items() if name != "person"}
     renewal = {"membership": hers, **Person("Cyd", 1).enrolment(hers)}
     effect = {"kind": "rekey", **renewal, "replaces": cyd.key}
-    async with opened(tmp_path, world) as pages:
+    async with open_pages(tmp_path, world) as pages:
         hall = pages.hall
         hall.new_phones.add_phone(NewPhone(**phone))
         hall.key_renewals.add_renewal(KeyRenewal(**renewal))
@@ -41,11 +41,11 @@ async def test_invalid_operations_do_not_clear_another_members_pending_phone_or_
 
 
 async def test_two_members_who_confirm_new_keys_together_start_one_motion(tmp_path: Path) -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     hers, new = membership(world, cyd), Person("Cyd", 1)
     renewal = {"membership": hers, **new.enrolment(hers)}
     move = {"effect": {"kind": "rekey", **renewal, "replaces": cyd.key}}
-    async with opened(tmp_path, world) as pages:
+    async with open_pages(tmp_path, world) as pages:
         pages.hall.key_renewals.add_renewal(KeyRenewal(**renewal))
         assert pages.hall.find_returning_member(new.device()) is not None
         first, second = (world.draft(who.device_seed(), "motion.move", move).encode() for who in (ada, ben))

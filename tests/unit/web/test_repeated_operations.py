@@ -10,7 +10,7 @@ from node.home.start_record import RESTORE_FACT
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World, attachment, wire
 
 pytestmark = pytest.mark.trio
@@ -19,24 +19,24 @@ ADA, BEN = Person("Ada"), Person("Ben")
 
 
 @pytest.fixture
-async def hall(tmp_path: Path) -> AsyncIterator[Opened]:
+async def hall(tmp_path: Path) -> AsyncIterator[PageClient]:
     """A hall that was restored from a backup, and so lacks every operation that the test writes."""
     world = World(named=True)
     world.admit(BEN, ADA)
-    async with opened(tmp_path / "home", world) as made:
+    async with open_pages(tmp_path / "home", world) as made:
         made.node.store.save_fact(RESTORE_FACT, b"%d %d" % (world.clock, world.clock))
         world.insert(world.draft(world.teller.seed, "merge", {}))  # No phone has a copy of this operation.
         yield made
 
 
 def write_lost_operation(
-    hall: Opened, who: Person, kind: str, body: dict[str, Any], *texts: str, needs: tuple[bytes, ...] = ()
+    hall: PageClient, who: Person, kind: str, body: dict[str, Any], *texts: str, needs: tuple[bytes, ...] = ()
 ) -> Envelope:
     hall.world.say(who, kind, body, needs, texts=texts)
     return hall.world.said[-1]
 
 
-async def resubmit(hall: Opened, who: Person, *signed: Envelope) -> list[dict[str, Any]]:
+async def resubmit(hall: PageClient, who: Person, *signed: Envelope) -> list[dict[str, Any]]:
     status, answer = await hall.press(who, "/again", encode([wire(one) for one in signed]))
     assert status == 200, answer
     return answer
@@ -55,7 +55,7 @@ def replace_ids(value: Any, new_ids: Mapping[bytes, bytes]) -> Any:
     return value
 
 
-async def sign_again(hall: Opened, who: Person, old: Envelope, **changed: Any) -> tuple[int, bytes]:
+async def sign_again(hall: PageClient, who: Person, old: Envelope, **changed: Any) -> tuple[int, bytes]:
     """Sign a lost operation again on the hall's current state, as a phone does; return the status and the new id.
 
     changed: fields of the new operation to override.
@@ -74,7 +74,7 @@ async def sign_again(hall: Opened, who: Person, old: Envelope, **changed: Any) -
     return status, new.operation.id
 
 
-async def test_a_reply_finds_its_proposal_though_both_were_signed_again(hall: Opened) -> None:
+async def test_a_reply_finds_its_proposal_though_both_were_signed_again(hall: PageClient) -> None:
     text = write_lost_operation(hall, ADA, "proposal.open", {"title": 0, "text": 1}, "Bread", "Bake it on Friday.")
     reply = write_lost_operation(
         hall, BEN, "comment.write", {"on": text.operation.id, "text": 0}, "Yes!", needs=(text.operation.id,)
@@ -92,7 +92,7 @@ async def test_a_reply_finds_its_proposal_though_both_were_signed_again(hall: Op
     ]
 
 
-async def test_answers_to_ideas_are_reordered_by_the_new_ids(hall: Opened) -> None:
+async def test_answers_to_ideas_are_reordered_by_the_new_ids(hall: PageClient) -> None:
     until = hall.world.clock + 86_400_000
     ask = write_lost_operation(
         hall, ADA, "topic.ask", {"title": 0, "until": until}, "What do we do about the noise?"
@@ -115,7 +115,7 @@ async def test_answers_to_ideas_are_reordered_by_the_new_ids(hall: Opened) -> No
     assert page.count("1 yes · 0 OK · 1 no") == len(ideas)
 
 
-async def test_an_operation_that_depends_only_on_the_backup_is_accepted_unchanged(hall: Opened) -> None:
+async def test_an_operation_that_depends_only_on_the_backup_is_accepted_unchanged(hall: PageClient) -> None:
     heads = tuple(hall.node.service.get_heads(hall.world.council.id).deps)
     hall.world.say(ADA, "book.gift", {}, deps=heads)
     envelope = hall.world.said[-1]
@@ -123,21 +123,21 @@ async def test_an_operation_that_depends_only_on_the_backup_is_accepted_unchange
     assert envelope.operation.id in hall.node.service.get_council(hall.world.council.id).dag
 
 
-async def test_votes_and_past_questions_are_not_repeated(hall: Opened) -> None:
+async def test_votes_and_past_questions_are_not_repeated(hall: PageClient) -> None:
     question = write_lost_operation(hall, ADA, "quick.ask", {"title": 0, "until": hall.world.clock + 60_000}, "Pizza?")
     hall.world.clock += 120_000
     gone = write_lost_operation(hall, ADA, "member.absent", {})
     assert [one["state"] for one in await resubmit(hall, ADA, question, gone)] == ["ended", "ended"]
 
 
-async def test_members_repeat_only_what_they_signed(hall: Opened) -> None:
+async def test_members_repeat_only_what_they_signed(hall: PageClient) -> None:
     envelope = write_lost_operation(hall, ADA, "proposal.open", {"title": 0, "text": 1}, "Bread", "Bake it on Friday.")
     assert (await hall.press(BEN, "/again", encode([wire(envelope)])))[0] == 403
     for path, body in (("/again", encode({})), ("/again/signed", encode([wire(envelope)]))):
         assert (await hall.press(ADA, path, body))[0] == 400
 
 
-async def test_nothing_is_repeated_in_a_hall_that_was_not_restored(hall: Opened) -> None:
+async def test_nothing_is_repeated_in_a_hall_that_was_not_restored(hall: PageClient) -> None:
     hall.node.store.save_fact(RESTORE_FACT, None)
     envelope = write_lost_operation(hall, ADA, "proposal.open", {"title": 0, "text": 1}, "Bread", "Bake it on Friday.")
     assert [one["state"] for one in await resubmit(hall, ADA, envelope)] == ["ended"]

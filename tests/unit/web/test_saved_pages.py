@@ -11,8 +11,8 @@ import pytest
 from node.documents.certificate_file import read_certificate_file
 from protocol.council.voting.certificate import verify_certificate
 from protocol.ids import format_operation_id
-from tests.page_client import opened
-from tests.pages.counted_ballots import counted
+from tests.page_client import open_pages
+from tests.pages.counted_ballots import hold_vote
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -22,9 +22,9 @@ ADA = Person("Ada")
 
 async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: Path) -> None:
     world = World(named=True)
-    counted(world, "Do we keep the old bench?", "majority-simple/1", (), [(ADA, "yes")])
+    hold_vote(world, "Do we keep the old bench?", "majority-simple/1", (), [(ADA, "yes")])
     world.proposal(ADA, "A new bench", "Of larch.")
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         data = await hall.download(ADA, f"/everything/{format_operation_id(world.council.id)}")
     with ZipFile(BytesIO(data)) as saved:
         files = {name: saved.read(name) for name in saved.namelist()}

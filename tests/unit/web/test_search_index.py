@@ -5,7 +5,7 @@ from unicodedata import normalize
 import pytest
 
 from node.web.search_index import MAX_RESULTS, SearchIndex
-from tests.unit.api.queries.test_ballots import ADA, BEN, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall
 
 __all__ = ["hall"]
@@ -13,11 +13,11 @@ __all__ = ["hall"]
 pytestmark = pytest.mark.trio
 
 
-def write_comment(hall: Stage, on: bytes, words: str) -> bytes:
+def write_comment(hall: CouncilOnNode, on: bytes, words: str) -> bytes:
     return hall.world.say(BEN, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
 
-async def test_search_matches_all_words_in_any_case_and_order(hall: Stage) -> None:
+async def test_search_matches_all_words_in_any_case_and_order(hall: CouncilOnNode) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     first = write_comment(hall, bins, "Unter meinem Fenster stört GROSSE Tonne.")
     write_comment(hall, bins, "Nothing of that.")
@@ -40,7 +40,7 @@ async def test_search_matches_all_words_in_any_case_and_order(hall: Stage) -> No
     assert search("fenster") == [second], "what is erased is found no more"
 
 
-async def test_the_latest_of_many_results_are_shown(hall: Stage) -> None:
+async def test_the_latest_of_many_results_are_shown(hall: CouncilOnNode) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     every = [write_comment(hall, bins, f"Word {number}") for number in range(MAX_RESULTS + 5)]
     await hall.settle()
@@ -50,7 +50,7 @@ async def test_the_latest_of_many_results_are_shown(hall: Stage) -> None:
 
 @pytest.mark.parametrize("many", [0, 3, 1000])
 async def test_later_operations_are_found_like_earlier_ones(
-    hall: Stage, monkeypatch: pytest.MonkeyPatch, many: int
+    hall: CouncilOnNode, monkeypatch: pytest.MonkeyPatch, many: int
 ) -> None:
     monkeypatch.setattr("node.web.search_index._MIN_BLOCK_TEXTS", many)
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
@@ -97,7 +97,7 @@ SPELLINGS = (  # Pairs of a word as written and as typed in a search.
 DIFFERENT_WORDS = (("काम", "कम"), ("がき", "かき"), ("한", "하"), ("ข้าว", "ขาว"))
 
 
-async def test_optional_marks_are_ignored_and_the_match_is_shown_as_written(hall: Stage) -> None:
+async def test_optional_marks_are_ignored_and_the_match_is_shown_as_written(hall: CouncilOnNode) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     pairs = (*SPELLINGS, *DIFFERENT_WORDS)
     comments = {written: write_comment(hall, bins, f"Straße: {written} ok") for written, _ in pairs}

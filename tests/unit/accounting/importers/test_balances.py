@@ -7,8 +7,8 @@ import pytest
 from node.accounting.importers.bank_file import read_bank_file
 from node.accounting.importers.bank_statement import Balance
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
-from tests.unit.accounting.importers.test_zip_archive import zipped
+from tests.table_tests import for_each_row
+from tests.unit.accounting.importers.test_zip_archive import build_zip
 
 FIRST = ":25:DE1\n:60F:C270501EUR1000,00\n:61:270503C50,00NTRF\n:62M:C270503EUR1050,00\n-\n"
 SECOND = ":25:DE1\n:60M:C270503EUR1050,00\n:61:270503C3,00NTRF\n:62F:C270503EUR1053,00\n-\n"
@@ -45,7 +45,7 @@ def test_malformed_mt940_amount_is_rejected(amount: str) -> None:
         read_bank_file(f":60F:C270501EUR1,\n:61:270503C{amount}NTRF\n".encode())
 
 
-@holds_for("pages", permutations([FIRST, SECOND, SAVINGS]))
+@for_each_row("pages", permutations([FIRST, SECOND, SAVINGS]))
 def test_pages_and_accounts_add_up_in_any_order(pages: tuple[str, ...]) -> None:
     statement = read_bank_file("".join(pages).encode())
     assert (statement.balance, statement.missing) == (Balance("2027-05-14", "EUR", 606000), 0)
@@ -66,7 +66,7 @@ def test_accounts_in_different_currencies_have_no_common_balance() -> None:
     assert read_bank_file((FIRST + SAVINGS.replace("EUR", "USD")).encode()).balance is None
 
 
-@holds_for(
+@for_each_row(
     ("statements", "closing", "missing"),
     [
         ([build_camt(("PRCD", 1, 1000), ("OPBD", 2, 1000), ("CLBD", 31, 1050))], 105000, 0),
@@ -96,7 +96,7 @@ def test_zip_with_a_file_for_each_account_has_both_balances() -> None:
         f"<Document>{build_camt(('OPBD', 1, before), ('CLBD', 3, before + 50), account=account)}</Document>"
         for before, account in ((1000, "DE1"), (5000, "DE2"))
     )
-    statement = read_bank_file(zipped(a=first, b=second))
+    statement = read_bank_file(build_zip(a=first, b=second))
     assert statement.balance == Balance("2027-05-03", "EUR", 610000)
     assert [one.amount for one in statement.payments] == [5000, 5000], "each account has its own"
 

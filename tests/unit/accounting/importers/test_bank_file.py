@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from node.accounting.importers.bank_file import mark_payments, read_bank_file
 from node.accounting.importers.bank_statement import Balance, Payment
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
-from tests.workbooks import sheet, xlsx
+from tests.table_tests import for_each_row
+from tests.workbooks import build_xlsx, xlsx_sheet
 
 NOVAK = Payment("2027-05-03", "EUR", 5000, "N. Novák", "flat 07 May")
 POWER = Payment("2027-05-14", "EUR", -123450, "Stadtwerke", "power; April")
@@ -210,7 +210,9 @@ def test_mt940_payer_is_read_from_the_line_below_the_payment() -> None:
 
 
 def test_spreadsheet_from_a_bank_is_read() -> None:
-    data = xlsx(sheet([["Cuenta 123"], ["Fecha", "Concepto", "Importe EUR"], ["2027-05-03", "N. Novák", 50.5]]))
+    data = build_xlsx(
+        xlsx_sheet([["Cuenta 123"], ["Fecha", "Concepto", "Importe EUR"], ["2027-05-03", "N. Novák", 50.5]])
+    )
     assert read_bank_file(data).payments == [Payment("2027-05-03", "EUR", 5050, "N. Novák", "")]
 
 
@@ -233,7 +235,7 @@ def test_html_and_xml_tables_named_as_spreadsheets_are_read(text: str) -> None:
     assert read_bank_file(text.format(rows).encode(), "EUR").payments == [POWER, NOVAK]
 
 
-@holds_for(
+@for_each_row(
     ("direction", "amount", "who", "reason"),
     [
         ("DBIT", -5300, "Ben Okafor", "<Cd>AM04</Cd>"),  # we collected it from him
@@ -254,7 +256,7 @@ def test_returned_payment_names_the_counterparty_and_the_reason(
     assert payment == Payment("2026-12-01", "EUR", amount, who, "Share, December Not possible")
 
 
-@holds_for(
+@for_each_row(
     ("direction", "booked", "original", "amounts"),
     [
         ("DBIT", "56.00", "<Amt Ccy='EUR'>53.00</Amt>", [-5300, -300]),
@@ -299,7 +301,7 @@ def test_batch_booking_is_split_into_its_payments() -> None:
     assert [payment.amount for payment in read_bank_file(entry.format("31.00").encode()).payments] == [8000]
 
 
-@holds_for(
+@for_each_row(
     ("text", "rule"),
     [
         ("Date,Amount\n2027-04-03,free 5 of 7\n", "bank.amount"),

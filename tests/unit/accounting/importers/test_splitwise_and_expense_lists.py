@@ -11,9 +11,9 @@ from node.accounting.importers.expense_app_file import read_expense_file
 from node.api.messages.table_headings import list_all_headings
 from node.i18n.languages import list_languages
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
-from tests.unit.accounting.sample_book import ALL, TILL, item, member
-from tests.workbooks import ods, sheet, table, xlsx
+from tests.table_tests import for_each_row
+from tests.unit.accounting.sample_book import ALL, TILL, make_entry, member_account
+from tests.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 
 NAMES = ("Ada", "Zoë", "Ben Ôz", "李")
 ENCODINGS = ("utf-8", "utf-8-sig", "utf-16")
@@ -81,7 +81,7 @@ def test_exports_of_other_apps_are_read(text: str, unit: str | None, balances: d
     assert read_expense_file(text.encode(), unit).balances == balances
 
 
-@holds_for(
+@for_each_row(
     ("text", "everybody"),
     [
         ("who,what,how much\nAda,supper,30\nBen,wine,12\nCleo,bread,3\n", True),
@@ -121,7 +121,7 @@ def test_expense_list_is_read_from_a_spreadsheet_file() -> None:
         ["", ""],
         ["Ben", 33.3333333333333],
     ]
-    for data in (xlsx(sheet(rows)), ods(table(rows))):
+    for data in (build_xlsx(xlsx_sheet(rows)), build_ods(ods_sheet(rows))):
         assert read_expense_file(data, "EUR").balances == {"EUR": {"Ada": -1167, "Ben": 1167}}
 
 
@@ -179,7 +179,7 @@ def test_list_of_hours_is_read() -> None:
     assert read_expense_file(text.encode(), "min").balances == {"min": {"Ada": 90, "Ben": -30, "Cleo": -60}}
 
 
-@holds_for(
+@for_each_row(
     ("text", "rule", "line"),
     [
         ("who,how much\nAda,1.234\n", "table.amount", 2),
@@ -238,9 +238,9 @@ def test_balances_are_exact_to_the_cent_in_any_format(
 @pytest.mark.parametrize("form", [".csv", ".xlsx"])
 def test_exported_tables_are_read_in_every_language(form: str) -> None:
     """The table of expenses may have been exported on a phone that uses another language."""
-    ada, ben = member("Ada"), member("Ben")
-    hours = [item(1, ada, ben, 90, "min"), item(2, ben, ALL, 60, "min")]
-    money = [item(3, ben, ada, 1250), item(4, ben, TILL, 700), item(5, ada, ben, 900, "JPY")]
+    ada, ben = member_account("Ada"), member_account("Ben")
+    hours = [make_entry(1, ada, ben, 90, "min"), make_entry(2, ben, ALL, 60, "min")]
+    money = [make_entry(3, ben, ada, 1250), make_entry(4, ben, TILL, 700), make_entry(5, ada, ben, 900, "JPY")]
     for words in list_all_headings():
         imported = read_expense_file(export_entries(form, hours, words), "min", titles=list_all_headings())
         assert imported.balances == {"min": {"Ada": 90, "Ben": -90}}

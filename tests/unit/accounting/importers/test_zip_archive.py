@@ -9,7 +9,7 @@ from node.accounting.importers.bank_file import read_bank_file
 from protocol.errors import Malformed
 
 
-def zipped(**files: str) -> bytes:
+def build_zip(**files: str) -> bytes:
     packed = BytesIO()
     with ZipFile(packed, "w") as out:
         for name, text in files.items():
@@ -17,7 +17,7 @@ def zipped(**files: str) -> bytes:
     return packed.getvalue()
 
 
-def day(number: int, before: int, *payments: int, cost: int = 0) -> str:
+def daily_statement(number: int, before: int, *payments: int, cost: int = 0) -> str:
     """Return the bank statement of one day in May 2027, with all amounts in whole euros.
 
     The payments are booked as one sum, less the bank's fee.
@@ -44,7 +44,7 @@ def day(number: int, before: int, *payments: int, cost: int = 0) -> str:
 
 
 def test_daily_files_are_merged_into_one_statement() -> None:
-    statement = read_bank_file(zipped(b=day(17, 110, 40), a=day(16, 0, 50, 61, cost=1)))
+    statement = read_bank_file(build_zip(b=daily_statement(17, 110, 40), a=daily_statement(16, 0, 50, 61, cost=1)))
     assert [(one.day[-2:], one.amount, one.who) for one in statement.payments] == [
         ("16", 5000, "P50"),
         ("16", 6100, "P61"),
@@ -57,18 +57,18 @@ def test_daily_files_are_merged_into_one_statement() -> None:
 
 def test_a_day_in_two_files_is_imported_once() -> None:
     """The archive contains the same day twice: if a file is downloaded twice, browsers keep both copies."""
-    first = day(16, 0, 50, 50)
-    statement = read_bank_file(zipped(a=first, b=first, c=day(17, 100, 30, 10)))
+    first = daily_statement(16, 0, 50, 50)
+    statement = read_bank_file(build_zip(a=first, b=first, c=daily_statement(17, 100, 30, 10)))
     assert [one.amount for one in statement.payments] == [5000, 5000, 3000, 1000]
     assert (statement.balance, statement.missing) == (("2027-05-17", "EUR", 14000), 0)
     assert [(one.amount, one.parts) for one in statement.batches] == [(10000, range(2)), (4000, range(2, 4))]
 
 
 def test_sum_that_differs_from_its_parts_is_not_split() -> None:
-    text = day(16, 0, 50, 61).replace("111.00", "109.00")
+    text = daily_statement(16, 0, 50, 61).replace("111.00", "109.00")
     assert [(one.amount, one.who) for one in read_bank_file(text.encode()).payments] == [(10900, "Sum")]
 
 
 def test_zip_with_other_content_asks_to_unpack_it() -> None:
     with pytest.raises(Malformed, match="Unpack this ZIP"):
-        read_bank_file(zipped(a="Date,Text,Amount\n2027-05-03,Shop,-5.00\n2027-05-04,Ann,6.00\n"), "EUR")
+        read_bank_file(build_zip(a="Date,Text,Amount\n2027-05-03,Shop,-5.00\n2027-05-04,Ann,6.00\n"), "EUR")

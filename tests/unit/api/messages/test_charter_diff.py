@@ -9,10 +9,10 @@ from node.api.messages.people import PeopleNames
 from node.councils.council_service import CouncilService
 from node.i18n.languages import load_language
 from protocol.council.operations.kinds import Office
-from tests.life.commune import Shelf
-from tests.pages.halls import admitted
+from tests.life.commune import MemoryService
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 from tests.unit.api.queries.test_ballots import ADA, BEN
 
 OLD = small_charter().data()
@@ -28,7 +28,7 @@ def describe_change(path: str, value: Any) -> list[str]:
     return describe_rule_changes(OLD, new, 24, load_language())
 
 
-@holds_for(
+@for_each_row(
     ("path", "value", "told"),
     [
         ("thresholds.adoption", ["at_least", 2, 3], "Needed to approve a proposal: two thirds of us (currently 16). Before: more than half of us (currently 13)."),
@@ -51,7 +51,7 @@ def test_equal_charters_have_no_changes() -> None:
     assert format_share(["more_than", 1, 5], 10, load_language()) == "more than 1 in 5 of us (currently 3)"
 
 
-@holds_for(
+@for_each_row(
     ("office", "holders", "asked", "does"),
     [
         ("treasurer", [BEN], "Should Ben be our treasurer?", "make Ben our treasurer"),
@@ -65,8 +65,8 @@ def test_a_motion_for_an_office_is_worded_as_a_question(
     office: str, holders: list[Person], asked: str, does: str
 ) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
-    shelf, members = cast(CouncilService, Shelf(world)), world.council.head.persons()
+    admit_member(world, BEN, [ADA])
+    shelf, members = cast(CouncilService, MemoryService(world)), world.council.head.persons()
     names, effect = PeopleNames(shelf, world.council), Office(office, [members[one.key] for one in holders])
     assert format_motion_question(world.council, names, effect, load_language()) == asked
     assert describe_motion(shelf, world.council, names, effect) == does

@@ -30,13 +30,13 @@ from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from tests.attacks.councils import leave
 from tests.small_councils import Person, Teller, World, seed, small_charter
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, TELLERS, Stage
-from tests.unit.api.queries.test_proposals import join, membership
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, TELLERS, CouncilOnNode
+from tests.unit.api.queries.test_proposals import admit, membership
 
 pytestmark = pytest.mark.trio
 
 
-async def found_council(folder: Path, teller: Teller = TELLERS[0], **charter: Any) -> Stage:
+async def found_council(folder: Path, teller: Teller = TELLERS[0], **charter: Any) -> CouncilOnNode:
     """Found a council of Ada, Ben and Cleo with one teller. A teller with Ben's name runs on Ben's computer.
 
     charter: terms of its charter.
@@ -45,15 +45,15 @@ async def found_council(folder: Path, teller: Teller = TELLERS[0], **charter: An
     service = CouncilService(Store(folder / "db"), lambda: clock[0], derive_public_key(seed("node", "here")))
     service.load()
     rules = small_charter(durations={"notice": 0, "discussion": 0}, **charter)
-    staged = Stage(service, World(charter=rules, tellers=(teller,)), clock, [teller])
-    await join(staged, BEN, ADA)
-    await join(staged, CLEO, ADA, BEN)
+    staged = CouncilOnNode(service, World(charter=rules, tellers=(teller,)), clock, [teller])
+    await admit(staged, BEN, ADA)
+    await admit(staged, CLEO, ADA, BEN)
     for who in (ADA, BEN, CLEO):
         service.set_petname(who.key, who.name)
     return staged
 
 
-def get_leaving_warnings(hall: Stage, who: Any, *, herself: bool = False) -> dict[str, str]:
+def get_leaving_warnings(hall: CouncilOnNode, who: Any, *, herself: bool = False) -> dict[str, str]:
     names = PeopleNames(hall.service, hall.council)
     return {
         one.kind: one.words

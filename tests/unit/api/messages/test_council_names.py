@@ -6,25 +6,25 @@ import pytest
 
 from node.api.messages.people import PeopleNames, short_council
 from protocol.ids import format_operation_id
-from tests.federations import apply, commune, parent_of, seat
-from tests.homes import holding
+from tests.federations import found_parent, found_test_commune, seat_council, submit_application
+from tests.homes import open_service
 from tests.small_councils import World, seed
 
 
 @pytest.fixture(scope="module")
 def valley() -> tuple[World, World, World]:
     """Return a federation, a commune that is its member, and another commune that has applied to join."""
-    parent = parent_of()
-    child, people = commune("mill")
-    other, _ = commune("barn")
-    seat(parent, child, people)
-    apply(parent, parent.founder, other)
+    parent = found_parent()
+    child, people = found_test_commune("mill")
+    other, _ = found_test_commune("barn")
+    seat_council(parent, child, people)
+    submit_application(parent, parent.founder, other)
     return parent, child, other
 
 
 def test_a_seat_is_shown_with_the_name_of_its_council(valley: tuple[World, World, World], tmp_path: Path) -> None:
     parent, child, other = valley
-    with holding(tmp_path, parent) as service:
+    with open_service(tmp_path, parent) as service:
         names = PeopleNames(service, service.councils[parent.council.id])
         child_name = child.council.charter.name
         assert names.council(child.council.id) == child_name
@@ -38,9 +38,9 @@ def test_a_seat_is_shown_with_the_name_of_its_council(valley: tuple[World, World
 
 def test_parent_is_shown_by_name_only_if_its_log_is_stored(valley: tuple[World, World, World], tmp_path: Path) -> None:
     parent, child, _ = valley
-    with holding(tmp_path, child) as service:
+    with open_service(tmp_path, child) as service:
         names = PeopleNames(service, service.councils[child.council.id])
         assert names.council(parent.council.id) == f"the council {short_council(parent.council.id)}"
-    with holding(tmp_path, child, parent) as service:
+    with open_service(tmp_path, child, parent) as service:
         names = PeopleNames(service, service.councils[child.council.id])
         assert names.council(parent.council.id) == "The valley"

@@ -13,7 +13,7 @@ from node.i18n.languages import load_language
 from node.web.components.ballot_form import build_ballot_form
 from protocol.counting.rules import COUNTING_RULES
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 WHO = ["Ali", "Mei", "Tom"]
 MARKS: dict[str, Any] = {"best": 5}
@@ -41,7 +41,7 @@ def build_sample_vote(rule: str) -> tuple[BallotQuestion, list[Any]]:
     return BallotQuestion(rule, WHO, settings=MONEY), BUYERS
 
 
-@holds_for("rule", [name for name in COUNTING_RULES if not name.startswith("sortition")])
+@for_each_row("rule", [name for name in COUNTING_RULES if not name.startswith("sortition")])
 def test_every_rule_has_a_chart_and_a_summary(rule: str) -> None:
     question, votes = build_sample_vote(rule)
     result = tally_votes(question, [(1, vote) for vote in votes], 3, 3, b"lots")
@@ -64,7 +64,7 @@ def test_count_reduced_to_a_digest_has_no_chart() -> None:
     assert describe_count_chart(build_question(question, 5), cut, load_language()) is None
 
 
-@holds_for(
+@for_each_row(
     ("rule", "chosen", "words"),
     [
         ("majority-simple/1", "abstain", "Either is fine"),
@@ -119,7 +119,7 @@ def test_a_changed_vote_begins_with_the_previous_choice(rule: str, chosen: Any, 
     assert build_ballot_form(build_sample_vote("approval/1")[0], b"voter", b"vote", []).nothing
 
 
-@holds_for("rule", [name for name in COUNTING_RULES if not name.startswith("sortition")])
+@for_each_row("rule", [name for name in COUNTING_RULES if not name.startswith("sortition")])
 def test_count_is_explained_under_every_rule(rule: str) -> None:
     question, votes = build_sample_vote(rule)
     result = tally_votes(question, [(1, vote) for vote in votes], 3, 3, b"lots")

@@ -9,17 +9,17 @@ from node.pending.inbox import list_inbox_items
 from protocol.council.epoch.transition import leave_message
 from protocol.council.operations.seats import Mandated
 from protocol.keys import LEAVE_DOMAIN, sign
-from tests.federation_ballots import Sitting
-from tests.federations import VALLEY, apply, commune, decide, delegate, mandate
-from tests.life.commune import DAY, Shelf
+from tests.federation_ballots import FederationBallot
+from tests.federations import VALLEY, build_mandate, decide, found_test_commune, make_delegate, submit_application
+from tests.life.commune import DAY, MemoryService
 
 
-def get_inbox_texts(sitting: Sitting, seen: int = 0) -> list[dict[str, str]]:
+def get_inbox_texts(sitting: FederationBallot, seen: int = 0) -> list[dict[str, str]]:
     """Return the texts on the page 'Now' for Ada, Ben (the delegate) and Cyd, by the kind of item.
 
     seen: the time of their last visit, in ms.
     """
-    shelf, council = Shelf(sitting.child, sitting.parent), sitting.child.council
+    shelf, council = MemoryService(sitting.child, sitting.parent), sitting.child.council
     me, reader = council.head.persons(), Reader(shelf.clock())
     return [
         {
@@ -31,7 +31,7 @@ def get_inbox_texts(sitting: Sitting, seen: int = 0) -> list[dict[str, str]]:
 
 
 def test_a_delegate_is_asked_before_the_term_ends_whether_to_continue() -> None:
-    sitting = Sitting(until=20 * DAY)
+    sitting = FederationBallot(until=20 * DAY)
     assert "speaker" not in {**get_inbox_texts(sitting)[0], **get_inbox_texts(sitting)[1]}
     sitting.parent.clock += 10 * DAY
     ada, ben, cyd = get_inbox_texts(sitting)
@@ -43,7 +43,9 @@ def test_a_delegate_is_asked_before_the_term_ends_whether_to_continue() -> None:
     )
     # A motion for a delegate lapses, too, once the term that it proposes has ended.
     ends = sitting.parent.clock + 10 * DAY
-    sitting.child.move(sitting.ben, mandate(sitting.child, sitting.parent, sitting.people[0], device=7, until=ends))
+    sitting.child.move(
+        sitting.ben, build_mandate(sitting.child, sitting.parent, sitting.people[0], device=7, until=ends)
+    )
     assert [one.keys() for one in get_inbox_texts(sitting)] == [{"motion"}, set(), {"motion"}]
     sitting.parent.clock += 11 * DAY
     assert [one["speaker"] for one in get_inbox_texts(sitting)] == ["No one represents us in The valley."] * 3
@@ -51,29 +53,29 @@ def test_a_delegate_is_asked_before_the_term_ends_whether_to_continue() -> None:
 
 
 def test_a_delegate_chosen_too_late_for_a_vote_is_asked_like_other_members() -> None:
-    sitting = Sitting(until=1)
+    sitting = FederationBallot(until=1)
     sitting.parent.clock += 1000
-    decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.people[0], device=9))
+    decide(sitting.child, sitting.people, build_mandate(sitting.child, sitting.parent, sitting.people[0], device=9))
     sitting.bring()
     sitting.tells()
     assert ["no one can vote for us there. What" in one["instruct"] for one in get_inbox_texts(sitting)] == [True] * 3
 
 
 def test_members_are_told_that_they_cannot_instruct_on_hidden_votes() -> None:
-    sitting = Sitting(hidden=True)
+    sitting = FederationBallot(hidden=True)
     ada, ben, _ = get_inbox_texts(sitting)
     assert ada["unseen"].endswith("our delegate decides alone.")
     assert (ben, get_inbox_texts(sitting, sitting.parent.clock)[0]) == ({}, {})
-    assert "without us" in get_inbox_texts(Sitting(hidden=True, until=1))[1]["unseen"]
+    assert "without us" in get_inbox_texts(FederationBallot(hidden=True, until=1))[1]["unseen"]
 
 
 def test_the_question_says_whether_a_delegate_continues_or_changes_keys() -> None:
-    sitting = Sitting(until=20 * DAY)
+    sitting = FederationBallot(until=20 * DAY)
     council, above = sitting.child.council, sitting.parent.council.id
-    names, current = PeopleNames(Shelf(sitting.child, sitting.parent), council), council.head.mandates[above]
+    names, current = PeopleNames(MemoryService(sitting.child, sitting.parent), council), council.head.mandates[above]
 
     def describe_mandate(until: int, device: int = 5, since: int = current.since) -> tuple[str, list[str]]:
-        effect = Mandated(above, [delegate(sitting.ben, council.id, above, device)], since, until)
+        effect = Mandated(above, [make_delegate(sitting.ben, council.id, above, device)], since, until)
         return format_motion_question(council, names, effect, load_language()) or "", list_motion_consequences(
             council, names, effect, load_language()
         )
@@ -87,17 +89,16 @@ def test_the_question_says_whether_a_delegate_continues_or_changes_keys() -> Non
 
 
 def test_an_application_does_not_wait_for_a_supporter_who_has_left() -> None:
-    sitting, (hill, people) = Sitting(), commune("hill")
+    sitting, (hill, people) = FederationBallot(), found_test_commune("hill")
     parent = sitting.parent
     decide(hill, people, {"kind": "join", "parent": parent.council.id})
-    application_id = apply(parent, VALLEY[0], hill)
+    application_id = submit_application(parent, VALLEY[0], hill)
     motion = parent.move(VALLEY[0], {"kind": "seat", "application": application_id}, (application_id,))
     for who in VALLEY:
         me = parent.council.head.persons()[who.key]
         parent.say(who, "member.leave", {"grant": sign(who.seed, LEAVE_DOMAIN, leave_message(parent.council.id, me))})
     assert parent.epoch() is not None
     assert parent.council.count(parent.council.pending().motions[motion]).yes == frozenset()
-    assert [one.kind for one in list_inbox_items(Shelf(parent, sitting.child, hill), parent.council, sitting.seat)] == [
-        "vote",
-        "motion",
-    ]
+    assert [
+        one.kind for one in list_inbox_items(MemoryService(parent, sitting.child, hill), parent.council, sitting.seat)
+    ] == ["vote", "motion"]

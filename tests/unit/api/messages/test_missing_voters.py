@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import Person, World
-from tests.unit.web.pages.test_pledge_rounds import plain
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 pytestmark = pytest.mark.trio
 ADA, BEN, CYD, DOV, EVE = map(Person, ("Ada", "Ben", "Cyd", "Dov", "Eve"))
@@ -24,18 +24,18 @@ async def test_members_without_an_answer_are_listed_beside_the_deciding_assent(t
     effect = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
     motion = world.move(ADA, effect, (proposal,))
     path = f"/p/{format_operation_id(proposal)}"
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert NOTHING not in await hall.page(BEN, path), "his yes decides nothing yet"
         world.assent(BEN, motion)
         await hall.hears()
-        page = plain(await hall.page(CYD, path))
+        page = plain_page_text(await hall.page(CYD, path))
         assert "If you agree, it is decided." in page
         assert "decided. Eve and " in page
         assert "have not said anything yet." in page
         assert NOTHING not in await hall.page(BEN, path), "he has said it"
         world.say(EVE, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("Who buys the soap?",))
         await hall.hears()
-        page = plain(await hall.page(CYD, path))
+        page = plain_page_text(await hall.page(CYD, path))
         assert "decided. Eve" not in page
         assert "has not said anything yet." in page
         world.say(DOV, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("I do.",))
@@ -49,6 +49,6 @@ async def test_members_without_an_answer_are_listed_beside_a_motion_too(tmp_path
     world.admit(CYD, ADA, BEN)
     membership = world.council.head.persons()[BEN.key]
     motion = world.move(BEN, {"kind": "office", "office": "treasurer", "members": [membership]})
-    async with opened(tmp_path, world) as hall:
-        page = plain(await hall.page(CYD, f"/m/{format_operation_id(motion)}"))
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(await hall.page(CYD, f"/m/{format_operation_id(motion)}"))
         assert "If you agree, it is decided. Ada has not said anything yet." in page

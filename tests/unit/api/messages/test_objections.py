@@ -6,24 +6,24 @@ from node.api.messages.objections import list_objections, parse_objection
 from node.api.queries.news import list_news
 from node.pending.inbox import list_inbox_items
 from tests.small_councils import Person
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
-from tests.unit.api.queries.test_proposals import adopt, hall, membership
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
+from tests.unit.api.queries.test_proposals import hall, membership, move_adoption
 
 __all__ = ["hall"]
 
 pytestmark = pytest.mark.trio
 
 
-def write_comment(hall: Stage, who: Person, on: bytes, words: str) -> bytes:
+def write_comment(hall: CouncilOnNode, who: Person, on: bytes, words: str) -> bytes:
     return hall.world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
 
-def amend_proposal(hall: Stage, who: Person, proposal: bytes, version: bytes, text: str) -> bytes:
+def amend_proposal(hall: CouncilOnNode, who: Person, proposal: bytes, version: bytes, text: str) -> bytes:
     body = {"proposal": proposal, "replaces": version, "text": 0}
     return hall.world.say(who, "proposal.amend", body, (proposal, version), texts=(text,))
 
 
-def list_inbox_kinds(hall: Stage, who: Person) -> list[str]:
+def list_inbox_kinds(hall: CouncilOnNode, who: Person) -> list[str]:
     return [one.kind for one in list_inbox_items(hall.service, hall.council, membership(hall, who))]
 
 
@@ -34,9 +34,9 @@ async def test_objection_is_recognized_by_its_leading_cross() -> None:
     assert parse_objection(None) is None
 
 
-async def test_an_objector_is_asked_again_when_the_text_changes(hall: Stage) -> None:
+async def test_an_objector_is_asked_again_when_the_text_changes(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(BEN, "A bench")
-    adopt(hall, CLEO, bench)
+    move_adoption(hall, CLEO, bench)
     second = amend_proposal(hall, BEN, bench, bench, "A bench by the road.")
     await hall.settle()
     assert list_inbox_kinds(hall, CLEO) == ["changed"]
@@ -52,14 +52,14 @@ async def test_an_objector_is_asked_again_when_the_text_changes(hall: Stage) -> 
     assert list_inbox_kinds(hall, CLEO) == ["changed"]
 
 
-async def test_an_objector_is_asked_about_the_new_text_until_they_answer(hall: Stage) -> None:
+async def test_an_objector_is_asked_about_the_new_text_until_they_answer(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(BEN, "A bench")
-    adopt(hall, BEN, bench)
+    move_adoption(hall, BEN, bench)
     write_comment(hall, CLEO, bench, "✗ Too near the road.")
     await hall.settle()
     assert list_inbox_kinds(hall, CLEO) == []
     second = amend_proposal(hall, BEN, bench, bench, "A bench in the yard.")
-    adopt(hall, BEN, bench, second)
+    move_adoption(hall, BEN, bench, second)
     await hall.settle()
     later = hall.council.talk.proposals[bench].versions[second].time
     assert [one.kind for one in list_inbox_items(hall.service, hall.council, membership(hall, CLEO), later)] == [
@@ -70,7 +70,7 @@ async def test_an_objector_is_asked_about_the_new_text_until_they_answer(hall: S
     assert list_inbox_kinds(hall, CLEO) == []
 
 
-async def test_objector_is_not_asked_again_about_a_request_or_motion(hall: Stage) -> None:
+async def test_objector_is_not_asked_again_about_a_request_or_motion(hall: CouncilOnNode) -> None:
     request = hall.world.request(hall.world.invite(ADA), Person("Hana"))
     office = hall.world.move(ADA, {"kind": "office", "office": "keys", "members": [membership(hall, ADA)]})
     await hall.settle()
@@ -82,7 +82,7 @@ async def test_objector_is_not_asked_again_about_a_request_or_motion(hall: Stage
     assert list_inbox_kinds(hall, CLEO) == ["join", "motion"]
 
 
-async def test_note_on_a_paper_vote_is_not_reported_as_a_reply(hall: Stage) -> None:
+async def test_note_on_a_paper_vote_is_not_reported_as_a_reply(hall: CouncilOnNode) -> None:
     ballot = await hall.open()
     cast = hall.cast(BEN, ballot, "yes")
     write_comment(hall, CLEO, cast, "On paper, with Cleo")

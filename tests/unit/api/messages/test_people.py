@@ -9,7 +9,7 @@ from protocol.ids import format_did_key
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
 from tests.small_councils import Person, attachment
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall
 
 __all__ = ["hall"]
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.trio
 DAY = 86_400_000
 
 
-async def request_to_join(hall: Stage, who: Person, name: str) -> bytes:
+async def request_to_join(hall: CouncilOnNode, who: Person, name: str) -> bytes:
     """Let someone ask to join the council under this name, and return the id of the request."""
     invitation = hall.world.invite(ADA)
     body = {**who.enrolment(invitation.id), "name": 0}
@@ -36,7 +36,7 @@ async def request_to_join(hall: Stage, who: Person, name: str) -> bytes:
     return envelope.operation.id
 
 
-async def admit_with_name(hall: Stage, who: Person, name: str) -> bytes:
+async def admit_with_name(hall: CouncilOnNode, who: Person, name: str) -> bytes:
     request = await request_to_join(hall, who, name)
     motion = hall.world.move(ADA, {"kind": "admit", "request": request}, (request,))
     for other in (BEN, CLEO):
@@ -45,7 +45,7 @@ async def admit_with_name(hall: Stage, who: Person, name: str) -> bytes:
     return request
 
 
-async def test_namesakes_are_distinguished_by_the_day_they_joined(hall: Stage) -> None:
+async def test_namesakes_are_distinguished_by_the_day_they_joined(hall: CouncilOnNode) -> None:
     first, second, third, fourth = (Person(name) for name in ("Ana", "another Ana", "third", "fourth"))
     first_id = await admit_with_name(hall, first, "Ana")
     request = await request_to_join(hall, second, "Ana")
@@ -71,7 +71,7 @@ async def test_namesakes_are_distinguished_by_the_day_they_joined(hall: Stage) -
     )
 
 
-async def test_a_name_is_taken_by_a_member_or_an_applicant(hall: Stage) -> None:
+async def test_a_name_is_taken_by_a_member_or_an_applicant(hall: CouncilOnNode) -> None:
     def is_taken(name: str) -> bool:
         return PeopleNames(without_petnames(hall.service, load_language()), hall.council).is_taken(name)
 

@@ -19,15 +19,15 @@ from protocol.council.operations.seats import (
     Suspend,
 )
 from protocol.ids import format_operation_id
-from tests.federations import commune, delegate, parent_of, seat
+from tests.federations import found_parent, found_test_commune, make_delegate, seat_council
 from tests.small_councils import Person, World, seed
 
 
 @pytest.fixture(scope="module")
 def valley() -> tuple[World, World, bytes]:
-    parent = parent_of()
-    child, people = commune("mill")
-    return parent, child, seat(parent, child, people)
+    parent = found_parent()
+    child, people = found_test_commune("mill")
+    return parent, child, seat_council(parent, child, people)
 
 
 TERM = {"since": 0, "until": 3_600_000}
@@ -62,7 +62,7 @@ def test_every_seat_motion_is_described(valley: tuple[World, World, bytes]) -> N
         (Suspend(seat_id, False), f"end the suspension of {mill}"),
         (Believe(seat_id, other), f"accept that {mill} has changed its counting computers"),
         (
-            Mandated(other, [delegate(Person("Eva"), child.council.id, other)], 0, 172_800_000),
+            Mandated(other, [make_delegate(Person("Eva"), child.council.id, other)], 0, 172_800_000),
             f"let {Person('Eva').key.hex()} represent us in {format_council(other)} for 2 days",
         ),
         (

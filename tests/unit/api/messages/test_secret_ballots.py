@@ -40,12 +40,12 @@ from protocol.ids import parse_operation_id
 from protocol.tellers.secret_votes import MAX_QUORUMS
 from tests.secret_ballots import RULES, SecretCouncil
 from tests.small_councils import World, small_charter, wire
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 LANGUAGE = Language()
 
 
-@holds_for(
+@for_each_row(
     ("openers", "needed", "words"),
     [
         (["Ana"], 1, "but Ana could find out: the counting computer is theirs."),
@@ -115,7 +115,7 @@ def test_a_candidate_who_could_read_votes_is_named() -> None:
     )
 
 
-def question(rule: str, options: int = 0, **settings: Any) -> QuestionAnswer:
+def make_question(rule: str, options: int = 0, **settings: Any) -> QuestionAnswer:
     """Return a question with this voting rule, as the API shows it.
 
     options: how many there are to choose from; without any, people vote yes or no.
@@ -128,16 +128,17 @@ def question(rule: str, options: int = 0, **settings: Any) -> QuestionAnswer:
 def test_the_visible_parts_of_secret_votes_are_listed() -> None:
     alike, unusual = "If everyone votes the same way", "a very unusual one could reveal whose it is"
     few, many = (
-        " ".join(list_secrecy_notes(["Ana"], 1, people, LANGUAGE, question("majority-simple/1"))) for people in (9, 10)
+        " ".join(list_secrecy_notes(["Ana"], 1, people, LANGUAGE, make_question("majority-simple/1")))
+        for people in (9, 10)
     )
     assert alike in few
     assert alike not in many
     assert unusual not in few
     for asked, ways in (
-        (question("approval/1", 4), 16),
-        (question("irv/1", 4), 65),  # a ranking may omit options
-        (question("score/1", 2, best=5), 49),
-        (question("equal-shares-cost/1", 5), 32),
+        (make_question("approval/1", 4), 16),
+        (make_question("irv/1", 4), 65),  # a ranking may omit options
+        (make_question("score/1", 2, best=5), 49),
+        (make_question("equal-shares-cost/1", 5), 32),
     ):
         assert unusual in list_secrecy_notes(["Ana"], 1, ways - 1, LANGUAGE, asked)[-1]
         assert unusual not in " ".join(list_secrecy_notes(["Ana"], 1, ways, LANGUAGE, asked))

@@ -31,7 +31,7 @@ from node.api.schemas.votes import CastAnswer
 from node.features.month.messages import name_month
 from node.i18n.languages import Language, load_language
 from node.pending.registry import load_features, load_item_kinds
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ENGLISH = Language(UTC)
 SATURDAY = datetime(2026, 12, 19, 17, 4, tzinfo=UTC)
@@ -41,11 +41,11 @@ TONIGHT = NOW + 2 * HOUR + 56 * 60_000
 THURSDAY = NOW - 48 * HOUR
 
 
-def person(name: str) -> PersonAnswer:
+def make_person(name: str) -> PersonAnswer:
     return PersonAnswer(name=name, person=name, membership=name.casefold(), petname=None, own_name=name)
 
 
-def cast(**changes: Any) -> CastAnswer:
+def make_cast(**changes: Any) -> CastAnswer:
     defaults: dict[str, Any] = {
         "cast": "c",
         "time": 0,
@@ -58,11 +58,11 @@ def cast(**changes: Any) -> CastAnswer:
     return CastAnswer(**{**defaults, "counted": None, "stands": "", **changes})
 
 
-def voter(name: str, vote: CastAnswer | None = None) -> VoterAnswer:
-    return VoterAnswer(voter=person(name), in_class=None, weight="1", cast=vote, earlier=0)
+def make_voter(name: str, vote: CastAnswer | None = None) -> VoterAnswer:
+    return VoterAnswer(voter=make_person(name), in_class=None, weight="1", cast=vote, earlier=0)
 
 
-def tellers(number: int = 1, **changes: Any) -> list[BallotTeller]:
+def make_tellers(number: int = 1, **changes: Any) -> list[BallotTeller]:
     defaults: dict[str, Any] = {
         "key": "k",
         "peer": None,
@@ -81,98 +81,98 @@ QUESTION = QuestionAnswer(
     rule="majority-simple/1", title="", options=[], answers=["yes", "no"], seats=1, settings={}, terms=[], how=""
 )
 INSTANCE = InstanceAnswer(number=0, deadline=TONIGHT, closes=0, attended=0, round=None, outcome=None)
-FOUR: dict[str, Any] = {"tellers": tellers(4), "needed": 3, "liars": 1}
+FOUR: dict[str, Any] = {"tellers": make_tellers(4), "needed": 3, "liars": 1}
 LINE: dict[str, Any] = {
-    "ballot": "b", "title": "Heat the hall?", "opener": person("Ben"), "time": 0, "deadline": TONIGHT, "drawn": False,
+    "ballot": "b", "title": "Heat the hall?", "opener": make_person("Ben"), "time": 0, "deadline": TONIGHT, "drawn": False,
     "hidden": False, "state": "open", "committee": None, "void": None, "people": 24, "voted": 17, "words": "",
 }  # fmt: skip
 
 
-def ballot(**changes: Any) -> BallotAnswer:
+def make_ballot(**changes: Any) -> BallotAnswer:
     """Return an open vote, as the API describes it, in which Ana and Nina can vote.
 
     changes: other values of its fields.
     """
     defaults: dict[str, Any] = {
         **LINE, "council": "c", "text": None, "question": QUESTION, "epoch": 1, "opening_deadline": TONIGHT, "remit": None,
-        "quorum": "", "quorum_needed": 12, "profile": "1", "needed": 1, "liars": 0, "tellers": tellers(), "proposal": None,
+        "quorum": "", "quorum_needed": 12, "profile": "1", "needed": 1, "liars": 0, "tellers": make_tellers(), "proposal": None,
         "pins": [], "pinned": [], "supports": 1, "effect": None, "effect_words": None, "weighted": False, "by_class": None,
-        "classes": [], "votes": [voter("Ana"), voter("Nina")], "equivocations": [], "instances": [INSTANCE], "revisions": 3,
+        "classes": [], "votes": [make_voter("Ana"), make_voter("Nina")], "equivocations": [], "instances": [INSTANCE], "revisions": 3,
         "result": None,
     }  # fmt: skip
     return BallotAnswer(**{**defaults, **changes})
 
 
-def came(**changes: Any) -> BallotAnswer:
+def make_counted_ballot(**changes: Any) -> BallotAnswer:
     """Return a vote that has a result, as the API describes it. changes: other values of the result's fields."""
     defaults: dict[str, Any] = {
         "outcome": "decided", "adopted": True, "answers": {"yes": "17", "no": "4"}, "elected": [], "persons": False, "tied": [],
         "against": [], "voted": 21, "people": 24, "needed": 12, "final": True, "lapsed": None, "idle": False, "drawn": False, "waits": False,
     }  # fmt: skip
-    return ballot(state="certified", brief=ResultLine(**{**defaults, **changes}))
+    return make_ballot(state="certified", brief=ResultLine(**{**defaults, **changes}))
 
 
-def voted(**changes: Any) -> dict[str, Any]:
+def make_votes_field(**changes: Any) -> dict[str, Any]:
     """Return the field `votes` of a ballot in which Nina has voted and Ana has not.
 
     changes: other values of Nina's vote.
     """
-    return {"votes": [voter("Ana"), voter("Nina", cast(**changes))]}
+    return {"votes": [make_voter("Ana"), make_voter("Nina", make_cast(**changes))]}
 
 
-SECRET: dict[str, Any] = {"secret": True, "openers": ["Ana", "Ben", "Cleo"], "tellers": tellers(3), "needed": 2}
+SECRET: dict[str, Any] = {"secret": True, "openers": ["Ana", "Ben", "Cleo"], "tellers": make_tellers(3), "needed": 2}
 REJECTED: dict[str, Any] = {"adopted": False, "answers": {"yes": "9", "no": "11"}}
 CHOSEN: dict[str, Any] = {"answers": {}, "elected": ["Ali"], "persons": True}
 VOTES: list[tuple[str, BallotAnswer, str, tuple[str, ...]]] = [
-    ("waiting", ballot(state="waiting"), "This question is on its way to the counting computer. Voting starts when it arrives.", ()),
-    ("declined", ballot(state="declined", tellers=tellers(rule="notice")), "This vote was not opened: it would have ended too soon.", ("vote-later",)),
-    ("declined", ballot(state="declined", tellers=tellers(rule="text")), "This vote was not opened: the text it is about has been deleted.", ("vote-anew",)),
-    ("declined", ballot(state="declined", tellers=tellers(rule="other")), "This vote was not opened.", ("vote-anew",)),
-    ("declined", ballot(state="declined", tellers=tellers(rule="key")), "This vote was not opened: a counting computer could not have opened the votes at the end.", ("vote-anew",)),
-    ("void", ballot(void="the committee was dissolved after it was opened"), "This vote will have no result: the committee that asked no longer exists.", ("vote-anew",)),
-    ("void", ballot(void="it rains"), "This vote will have no result: it rains.", ("vote-anew",)),
-    ("drawn", ballot(drawn=True), "Until 8 this evening. Then lots are drawn; no one has to vote.", ()),
-    ("drawing", ballot(drawn=True, state="closed"), "The lots are being drawn.", ()),
-    ("not-asked", ballot(votes=[voter("Ana")]), "This vote started before you joined. You can take part in the next one.", ()),
-    ("committee", ballot(votes=[voter("Ana"), voter("Ben"), voter("Mei")], committee="roads"), "Ana, Ben and Mei decide this.", ()),
-    ("extended", ballot(missed=TONIGHT - 24 * HOUR, deadline=TONIGHT + 24 * HOUR), "The counting computer was off at 8 pm yesterday, so voting continues until 8 pm tomorrow.", ("vote",)),
-    ("lost", ballot(**voted(lost=True)), "You voted from a phone or computer that has been lost, so that vote does not count.", ("vote-again",)),
-    ("open-hidden", ballot(hidden=True), "Until 8 this evening. Until then, only the counting computer sees the votes.", ("vote",)),
-    ("open-secret", ballot(**SECRET), "Until 8 this evening. Everyone can see that you voted. No one sees how you voted, unless 2 of Ana, Ben and Cleo work together, or one of them cheats while the others cannot reach each other.", ("vote",)),
-    ("closed-secret", ballot(**SECRET, state="closed"), "Voting is over. The computers run by Ana, Ben and Cleo are opening the votes together; the result will be ready in a minute.", ()),
-    ("open", ballot(), "Until 8 this evening. 17 of 24 have voted.", ("vote",)),
-    ("open", ballot(voted=1), "Until 8 this evening. 1 of 24 has voted.", ("vote",)),
-    ("sent", ballot(**voted()), "Your vote is signed and on its way to the counting computer. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
-    ("sent", ballot(**voted(seen=2), **FOUR), "Your vote is signed and on its way to the counting computers. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
-    ("received", ballot(**voted(seen=1)), "The counting computer has your vote. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
-    ("received", ballot(**voted(seen=1, revision=3)), "The counting computer has your vote. 17 of 24 have voted.", ()),
-    ("received", ballot(**voted(seen=3), **FOUR), "3 of the 4 counting computers have your vote. That is enough. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
-    ("closed", ballot(state="closed"), "Voting is over. The result will be ready in a minute.", ()),
-    ("no-quorum", came(outcome="no quorum", voted=9), "Only 9 of 24 voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
-    ("no-quorum", came(outcome="no quorum", voted=0), "No one voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
-    ("lapsed", came(outcome="lapsed"), "This vote has no result: each time it ended, too few of the counting computers were on.", ("vote-anew",)),
-    ("without-effect", came(lapsed="nobody of them is a member any more"), "This vote has no effect: those chosen have since left.", ("vote-anew",)),
-    ("without-effect", came(lapsed="it rains"), "This vote has no effect: it rains.", ("vote-anew",)),
-    ("nobody", came(**CHOSEN, idle=True), "This vote has no effect: no one was chosen who could do this. This is final.", ("see-count",)),
-    ("too-few", came(idle=True), "Most of those who voted want this, but too few of us overall. Nothing changes. This is final.", ("see-count",)),
-    ("endorses", came(waits=True, final=False), "This is decided here, and comes into force once enough of our member councils agree.", ("answer",)),
-    ("withdrawn", came(outcome="no quorum", voted=0, withdrawn="opener"), "This vote was withdrawn, so it has no result.", ("vote-anew",)),
-    ("ended", came(ended="another version was adopted later"), "What was decided here no longer applies: another version was adopted later.", ("see-count",)),
-    ("adopted", came(), "Approved, 17 to 4. This is final.", ("see-count",)),
-    ("adopted", came(final=False), "Approved, 17 to 4.", ("see-count",)),
-    ("elected", came(**CHOSEN), "Ali is elected. This is final.", ("see-count",)),
-    ("elected", came(**{**CHOSEN, "elected": ["Ali", "Mei"]}), "Ali and Mei are elected. This is final.", ("see-count",)),
-    ("elected", came(**CHOSEN, tied=["Ali", "Mei"]), "Ali is elected. Ali and Mei were tied, so it was decided by lot. This is final.", ("see-count",)),
-    ("elected", came(**{**CHOSEN, "elected": ["Larch"], "persons": False}), "Chosen: Larch. This is final.", ("see-count",)),
-    ("elected", came(**CHOSEN, drawn=True), "Chosen by lot: Ali. This is final.", ("see-count",)),
-    ("rejected", came(**REJECTED), "Not approved: 9 for, 11 against. Nothing changes. This is final.", ("see-count",)),
-    ("rejected", came(adopted=False, answers={"agree": "9", "disagree": "1", "block": "2"}), "Not approved: 9 for, 1 against, and 2 who cannot live with it. Nothing changes. This is final.", ("see-count",)),
-    ("rejected", came(adopted=False, against=["workers"]), "Not approved: there is a majority overall, but not among: workers. Nothing changes. This is final.", ("see-count",)),
-    ("rejected", came(adopted=False, answers={}), "Nothing was chosen. Nothing changes. This is final.", ("see-count",)),
+    ("waiting", make_ballot(state="waiting"), "This question is on its way to the counting computer. Voting starts when it arrives.", ()),
+    ("declined", make_ballot(state="declined", tellers=make_tellers(rule="notice")), "This vote was not opened: it would have ended too soon.", ("vote-later",)),
+    ("declined", make_ballot(state="declined", tellers=make_tellers(rule="text")), "This vote was not opened: the text it is about has been deleted.", ("vote-anew",)),
+    ("declined", make_ballot(state="declined", tellers=make_tellers(rule="other")), "This vote was not opened.", ("vote-anew",)),
+    ("declined", make_ballot(state="declined", tellers=make_tellers(rule="key")), "This vote was not opened: a counting computer could not have opened the votes at the end.", ("vote-anew",)),
+    ("void", make_ballot(void="the committee was dissolved after it was opened"), "This vote will have no result: the committee that asked no longer exists.", ("vote-anew",)),
+    ("void", make_ballot(void="it rains"), "This vote will have no result: it rains.", ("vote-anew",)),
+    ("drawn", make_ballot(drawn=True), "Until 8 this evening. Then lots are drawn; no one has to vote.", ()),
+    ("drawing", make_ballot(drawn=True, state="closed"), "The lots are being drawn.", ()),
+    ("not-asked", make_ballot(votes=[make_voter("Ana")]), "This vote started before you joined. You can take part in the next one.", ()),
+    ("committee", make_ballot(votes=[make_voter("Ana"), make_voter("Ben"), make_voter("Mei")], committee="roads"), "Ana, Ben and Mei decide this.", ()),
+    ("extended", make_ballot(missed=TONIGHT - 24 * HOUR, deadline=TONIGHT + 24 * HOUR), "The counting computer was off at 8 pm yesterday, so voting continues until 8 pm tomorrow.", ("vote",)),
+    ("lost", make_ballot(**make_votes_field(lost=True)), "You voted from a phone or computer that has been lost, so that vote does not count.", ("vote-again",)),
+    ("open-hidden", make_ballot(hidden=True), "Until 8 this evening. Until then, only the counting computer sees the votes.", ("vote",)),
+    ("open-secret", make_ballot(**SECRET), "Until 8 this evening. Everyone can see that you voted. No one sees how you voted, unless 2 of Ana, Ben and Cleo work together, or one of them cheats while the others cannot reach each other.", ("vote",)),
+    ("closed-secret", make_ballot(**SECRET, state="closed"), "Voting is over. The computers run by Ana, Ben and Cleo are opening the votes together; the result will be ready in a minute.", ()),
+    ("open", make_ballot(), "Until 8 this evening. 17 of 24 have voted.", ("vote",)),
+    ("open", make_ballot(voted=1), "Until 8 this evening. 1 of 24 has voted.", ("vote",)),
+    ("sent", make_ballot(**make_votes_field()), "Your vote is signed and on its way to the counting computer. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
+    ("sent", make_ballot(**make_votes_field(seen=2), **FOUR), "Your vote is signed and on its way to the counting computers. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
+    ("received", make_ballot(**make_votes_field(seen=1)), "The counting computer has your vote. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
+    ("received", make_ballot(**make_votes_field(seen=1, revision=3)), "The counting computer has your vote. 17 of 24 have voted.", ()),
+    ("received", make_ballot(**make_votes_field(seen=3), **FOUR), "3 of the 4 counting computers have your vote. That is enough. You can change it until 8 this evening. 17 of 24 have voted.", ("change-vote",)),
+    ("closed", make_ballot(state="closed"), "Voting is over. The result will be ready in a minute.", ()),
+    ("no-quorum", make_counted_ballot(outcome="no quorum", voted=9), "Only 9 of 24 voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
+    ("no-quorum", make_counted_ballot(outcome="no quorum", voted=0), "No one voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
+    ("lapsed", make_counted_ballot(outcome="lapsed"), "This vote has no result: each time it ended, too few of the counting computers were on.", ("vote-anew",)),
+    ("without-effect", make_counted_ballot(lapsed="nobody of them is a member any more"), "This vote has no effect: those chosen have since left.", ("vote-anew",)),
+    ("without-effect", make_counted_ballot(lapsed="it rains"), "This vote has no effect: it rains.", ("vote-anew",)),
+    ("nobody", make_counted_ballot(**CHOSEN, idle=True), "This vote has no effect: no one was chosen who could do this. This is final.", ("see-count",)),
+    ("too-few", make_counted_ballot(idle=True), "Most of those who voted want this, but too few of us overall. Nothing changes. This is final.", ("see-count",)),
+    ("endorses", make_counted_ballot(waits=True, final=False), "This is decided here, and comes into force once enough of our member councils agree.", ("answer",)),
+    ("withdrawn", make_counted_ballot(outcome="no quorum", voted=0, withdrawn="opener"), "This vote was withdrawn, so it has no result.", ("vote-anew",)),
+    ("ended", make_counted_ballot(ended="another version was adopted later"), "What was decided here no longer applies: another version was adopted later.", ("see-count",)),
+    ("adopted", make_counted_ballot(), "Approved, 17 to 4. This is final.", ("see-count",)),
+    ("adopted", make_counted_ballot(final=False), "Approved, 17 to 4.", ("see-count",)),
+    ("elected", make_counted_ballot(**CHOSEN), "Ali is elected. This is final.", ("see-count",)),
+    ("elected", make_counted_ballot(**{**CHOSEN, "elected": ["Ali", "Mei"]}), "Ali and Mei are elected. This is final.", ("see-count",)),
+    ("elected", make_counted_ballot(**CHOSEN, tied=["Ali", "Mei"]), "Ali is elected. Ali and Mei were tied, so it was decided by lot. This is final.", ("see-count",)),
+    ("elected", make_counted_ballot(**{**CHOSEN, "elected": ["Larch"], "persons": False}), "Chosen: Larch. This is final.", ("see-count",)),
+    ("elected", make_counted_ballot(**CHOSEN, drawn=True), "Chosen by lot: Ali. This is final.", ("see-count",)),
+    ("rejected", make_counted_ballot(**REJECTED), "Not approved: 9 for, 11 against. Nothing changes. This is final.", ("see-count",)),
+    ("rejected", make_counted_ballot(adopted=False, answers={"agree": "9", "disagree": "1", "block": "2"}), "Not approved: 9 for, 1 against, and 2 who cannot live with it. Nothing changes. This is final.", ("see-count",)),
+    ("rejected", make_counted_ballot(adopted=False, against=["workers"]), "Not approved: there is a majority overall, but not among: workers. Nothing changes. This is final.", ("see-count",)),
+    ("rejected", make_counted_ballot(adopted=False, answers={}), "Nothing was chosen. Nothing changes. This is final.", ("see-count",)),
 ]  # fmt: skip
 
 
-@holds_for(("name", "answer", "words", "can"), VOTES)
+@for_each_row(("name", "answer", "words", "can"), VOTES)
 def test_the_state_of_a_vote_is_described(name: str, answer: BallotAnswer, words: str, can: tuple[str, ...]) -> None:
     state = status.describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH))
     assert (state.name, str(state), state.can) == (name, words, can)
@@ -180,42 +180,44 @@ def test_the_state_of_a_vote_is_described(name: str, answer: BallotAnswer, words
 
 def test_unsent_vote_is_described_as_kept_on_the_phone() -> None:
     """The voter reads that the vote is not sent yet, and shortly before the end, when the voting ends."""
-    later = status.describe_ballot_status(ballot(), Reader(NOW, "nina", ENGLISH), kept=True)
+    later = status.describe_ballot_status(make_ballot(), Reader(NOW, "nina", ENGLISH), kept=True)
     assert later.name == "kept"
-    soon = status.describe_ballot_status(ballot(), Reader(TONIGHT - 50 * 60_000, "nina", ENGLISH), kept=True)
+    soon = status.describe_ballot_status(make_ballot(), Reader(TONIGHT - 50 * 60_000, "nina", ENGLISH), kept=True)
     assert soon.name == "kept-late"
     assert "voting ends at 8 pm." in soon.words
 
 
 def test_closed_vote_reports_an_offline_teller() -> None:
-    lots = status.describe_ballot_status(ballot(drawn=True, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
+    lots = status.describe_ballot_status(
+        make_ballot(drawn=True, state="closed"), Reader(NOW, "nina", ENGLISH), off=True
+    )
     assert lots.words.startswith("The lots have not been drawn yet: the counting computer is off.")
-    state = status.describe_ballot_status(ballot(state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
+    state = status.describe_ballot_status(make_ballot(state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert (state.name, state.can) == ("closed-off", ("whose",))
     assert state.words == "Voting is over, but the counting computer is off. Someone has to switch it on."
 
 
 def test_closed_vote_reports_a_teller_waiting_for_its_administrator() -> None:
     for answer, prefix in (
-        (ballot(state="closed"), "Voting is over."),
-        (ballot(drawn=True, state="closed"), "The lots"),
+        (make_ballot(state="closed"), "Voting is over."),
+        (make_ballot(drawn=True, state="closed"), "The lots"),
     ):
         state = status.describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH), held=True)
         assert state.words.startswith(prefix)
         assert state.words.endswith("The hall’s computer is waiting for its administrator.")
-    assert status.describe_ballot_status(ballot(), Reader(NOW, "nina", ENGLISH), held=True).name == "open"
+    assert status.describe_ballot_status(make_ballot(), Reader(NOW, "nina", ENGLISH), held=True).name == "open"
 
 
 def test_closed_secret_vote_reports_too_few_online_tellers() -> None:
-    state = status.describe_ballot_status(ballot(**SECRET, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
+    state = status.describe_ballot_status(make_ballot(**SECRET, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert (state.name, state.can) == ("closed-secret-off", ("whose",))
     assert "It takes 2 of the computers run by Ana, Ben and Cleo to open the votes" in state.words
 
 
 def test_vote_in_a_withdrawn_ballot_is_not_called_late() -> None:
-    answer = came(outcome="no quorum", voted=0, withdrawn="council")
+    answer = make_counted_ballot(outcome="no quorum", voted=0, withdrawn="council")
     withdrawn = BallotAnswer(
-        **{name: getattr(answer, name) for name in answer.__struct_fields__} | voted(counted=False)
+        **{name: getattr(answer, name) for name in answer.__struct_fields__} | make_votes_field(counted=False)
     )
     (vote,) = (one.cast for one in withdrawn.votes if one.cast is not None)
     assert (
@@ -226,8 +228,10 @@ def test_vote_in_a_withdrawn_ballot_is_not_called_late() -> None:
 
 
 def test_a_late_vote_is_reported_as_not_counted() -> None:
-    answer = came()
-    late = BallotAnswer(**{name: getattr(answer, name) for name in answer.__struct_fields__} | voted(counted=False))
+    answer = make_counted_ballot()
+    late = BallotAnswer(
+        **{name: getattr(answer, name) for name in answer.__struct_fields__} | make_votes_field(counted=False)
+    )
     assert status.describe_ballot_status(late, Reader(NOW, "nina", ENGLISH)).more == (
         "This is final.",
         "Your vote arrived too late and does not count.",
@@ -236,41 +240,44 @@ def test_a_late_vote_is_reported_as_not_counted() -> None:
 
 def test_the_state_of_a_members_vote_is_described() -> None:
     def describe(answer: BallotAnswer, **changes: Any) -> str:
-        return status.describe_vote_status(answer, cast(**changes), ENGLISH)
+        return status.describe_vote_status(answer, make_cast(**changes), ENGLISH)
 
-    assert (describe(ballot()), describe(ballot(), seen=1), describe(ballot(**FOUR), seen=2)) == (
+    assert (describe(make_ballot()), describe(make_ballot(), seen=1), describe(make_ballot(**FOUR), seen=2)) == (
         "on its way",
         "received",
         "on its way",
     )
-    assert describe(ballot(), lost=True) == "from a lost phone or computer, does not count"
-    assert (describe(came(), counted=True), describe(came(), counted=False)) == ("counted", "too late, does not count")
-    assert describe(came(outcome="lapsed"), counted=False) == ""
+    assert describe(make_ballot(), lost=True) == "from a lost phone or computer, does not count"
+    assert (describe(make_counted_ballot(), counted=True), describe(make_counted_ballot(), counted=False)) == (
+        "counted",
+        "too late, does not count",
+    )
+    assert describe(make_counted_ballot(outcome="lapsed"), counted=False) == ""
 
 
-def motion(**changes: Any) -> MotionAnswer:
+def make_motion(**changes: Any) -> MotionAnswer:
     defaults: dict[str, Any] = {
-        "motion": "m", "council": "c", "kind": "remove", "words": "remove cleo", "effect": {}, "mover": person("Ben"), "time": 0,
+        "motion": "m", "council": "c", "kind": "remove", "words": "remove cleo", "effect": {}, "mover": make_person("Ben"), "time": 0,
         "reason": None, "threshold": "", "yes": 2, "of": 5, "needed": 3, "met": False, "waits": None, "state": "open", "epoch": None,
-        "why": None, "assents": [Assent(assent="a", member=person("Nina"), time=0, counts=True)],
+        "why": None, "assents": [Assent(assent="a", member=make_person("Nina"), time=0, counts=True)],
     }  # fmt: skip
     return MotionAnswer(**{**defaults, **changes})
 
 
 MOTIONS: list[tuple[str, MotionAnswer, str, tuple[str, ...]]] = [
-    ("decided", motion(state="effective"), "Decided: 2 of us agreed. This is final.", ()),
-    ("forgotten", motion(state="lapsed", why="too old"), "Too few people agreed in time.", ("agree-anew",)),
-    ("lapsed", motion(state="lapsed", why="it rains"), "This did not go ahead: it rains.", ("agree-anew",)),
-    ("open", motion(forming=True, assents=[]), "It can be decided once enough people have joined.", ("agree", "disagree", "ask")),
-    ("agreed", motion(forming=True), "You agree. Now it is up to the others.", ("take-back",)),
-    ("forming", motion(met=True, waits="few"), "Enough of us agree. It is decided once enough people have joined.", ("invite",)),
-    ("enough", motion(met=True), "Enough of us agree. It is decided as soon as the counting computer has received this.", ()),
-    ("agreed", motion(), "You and 1 other agree. It is decided once 3 agree.", ("take-back",)),
-    ("open", motion(assents=[]), "2 of us agree. It is decided once 3 agree.", ("agree", "disagree", "ask")),
+    ("decided", make_motion(state="effective"), "Decided: 2 of us agreed. This is final.", ()),
+    ("forgotten", make_motion(state="lapsed", why="too old"), "Too few people agreed in time.", ("agree-anew",)),
+    ("lapsed", make_motion(state="lapsed", why="it rains"), "This did not go ahead: it rains.", ("agree-anew",)),
+    ("open", make_motion(forming=True, assents=[]), "It can be decided once enough people have joined.", ("agree", "disagree", "ask")),
+    ("agreed", make_motion(forming=True), "You agree. Now it is up to the others.", ("take-back",)),
+    ("forming", make_motion(met=True, waits="few"), "Enough of us agree. It is decided once enough people have joined.", ("invite",)),
+    ("enough", make_motion(met=True), "Enough of us agree. It is decided as soon as the counting computer has received this.", ()),
+    ("agreed", make_motion(), "You and 1 other agree. It is decided once 3 agree.", ("take-back",)),
+    ("open", make_motion(assents=[]), "2 of us agree. It is decided once 3 agree.", ("agree", "disagree", "ask")),
 ]  # fmt: skip
 
 
-@holds_for(("name", "answer", "words", "can"), MOTIONS)
+@for_each_row(("name", "answer", "words", "can"), MOTIONS)
 def test_the_state_of_a_motion_is_described(name: str, answer: MotionAnswer, words: str, can: tuple[str, ...]) -> None:
     state = status.describe_motion_status(answer, Reader(NOW, "nina", ENGLISH))
     assert (state.name, str(state), state.can) == (name, words, can)
@@ -291,21 +298,21 @@ def test_a_line_in_a_shared_list_does_not_depend_on_the_reader() -> None:
     )
 
 
-def standing(**changes: Any) -> StandingAnswer:
+def make_standing(**changes: Any) -> StandingAnswer:
     defaults: dict[str, Any] = {
         "agree": [f"member {number}" for number in range(9)], "agreed": [], "needed": 13, "people": 24, "smallest": 3,
-        "forming": False, "met": False, "lapsed": False, "texts": [person("Ben")], "comments": 2, "ballot": None, "until": None,
+        "forming": False, "met": False, "lapsed": False, "texts": [make_person("Ben")], "comments": 2, "ballot": None, "until": None,
         "settled": None, "decided": None,
     }  # fmt: skip
     return StandingAnswer(**{**defaults, **changes})
 
 
-def proposal(state: Any = "open", endorsement: EndorsementAnswer | None = None, **changes: Any) -> ProposalAnswer:
+def make_proposal(state: Any = "open", endorsement: EndorsementAnswer | None = None, **changes: Any) -> ProposalAnswer:
     return ProposalAnswer(
         proposal="p",
         council="c",
         title="A bench",
-        author=person("Ben"),
+        author=make_person("Ben"),
         time=0,
         state=state,
         adopted=None,
@@ -313,11 +320,11 @@ def proposal(state: Any = "open", endorsement: EndorsementAnswer | None = None, 
         versions=[],
         motions=[],
         comments=[],
-        standing=standing(**changes),
+        standing=make_standing(**changes),
     )
 
 
-def endorsed(state: Any) -> EndorsementAnswer:
+def make_endorsement(state: Any) -> EndorsementAnswer:
     return EndorsementAnswer(
         council="c", council_name="Valley", subject="s", proposal="p", title="A ferry", text=None, matter=None, above=None,
         state=state, words="", epoch=1, since=None, before=None, ballot=None, deadline=None, notice=0, threshold="", endorsed=3,
@@ -328,27 +335,27 @@ def endorsed(state: Any) -> EndorsementAnswer:
 ADOPTED: dict[str, Any] = {"settled": THURSDAY, "decided": 15}
 NINA: dict[str, Any] = {"agree": ["ana", "nina"]}
 PROPOSALS: list[tuple[str, ProposalAnswer, str, tuple[str, ...]]] = [
-    ("withdrawn", proposal("withdrawn", settled=THURSDAY), "Ben withdrew this on Thursday.", ("propose-anew",)),
-    ("returned", proposal("adopted", endorsed("returned"), **ADOPTED), "We decided this, but it is not in force: too few of our member councils agreed.", ("read-why",)),
-    ("endorsed", proposal("adopted", endorsed("asked"), **ADOPTED), "We decided this on Thursday. It is not in force yet. Councils that agree: 3 of the 5 needed.", ("answer",)),
-    ("adopted", proposal("adopted", endorsed("in force"), **ADOPTED), "We decided this on Thursday: 15 of us agreed. This is final.", ("propose-else",)),
-    ("adopted", proposal("adopted", settled=THURSDAY), "We decided this on Thursday, in a vote. This is final.", ("propose-else",)),
-    ("voting", proposal(until=TONIGHT + 24 * HOUR), "We are voting on this text until 8 pm tomorrow.", ("vote",)),
-    ("forming", proposal(met=True, forming=True, smallest=25, people=12), "Enough of us agree. It is decided once we have 25 members. So far: 12.", ("invite",)),
-    ("open", proposal(agree=[], forming=True), "It can be decided once enough people have joined.", ("agree", "disagree", "ask")),
-    ("enough", proposal(met=True), "Enough of us agree. It is decided as soon as the counting computer has received this.", ()),
-    ("texts", proposal(texts=[person("Ben"), person("Ana")]), "There are several texts, by Ben and Ana. You can agree with one of them.", ("compare",)),
-    ("changed", proposal(agreed=["nina"]), "You agreed with an earlier version of this text.", ("see-new", "agree")),
-    ("agreed", proposal(**NINA), "You and 1 other agree. It is decided once 13 agree.", ("take-back",)),
-    ("agreed", proposal(agree=["nina"]), "You agree. It is decided once 13 agree.", ("take-back",)),
-    ("forgotten", proposal(agree=[], lapsed=True), "Too few people agreed in time.", ("agree-anew",)),
-    ("new", proposal(agree=[], comments=0), "Ben proposed this. No one has said anything yet.", ("say", "agree")),
-    ("open", proposal(agree=[]), "No one has agreed yet. It is decided once 13 agree.", ("agree", "disagree", "ask")),
-    ("open", proposal(), "9 of us agree. It is decided once 13 agree.", ("agree", "disagree", "ask")),
+    ("withdrawn", make_proposal("withdrawn", settled=THURSDAY), "Ben withdrew this on Thursday.", ("propose-anew",)),
+    ("returned", make_proposal("adopted", make_endorsement("returned"), **ADOPTED), "We decided this, but it is not in force: too few of our member councils agreed.", ("read-why",)),
+    ("endorsed", make_proposal("adopted", make_endorsement("asked"), **ADOPTED), "We decided this on Thursday. It is not in force yet. Councils that agree: 3 of the 5 needed.", ("answer",)),
+    ("adopted", make_proposal("adopted", make_endorsement("in force"), **ADOPTED), "We decided this on Thursday: 15 of us agreed. This is final.", ("propose-else",)),
+    ("adopted", make_proposal("adopted", settled=THURSDAY), "We decided this on Thursday, in a vote. This is final.", ("propose-else",)),
+    ("voting", make_proposal(until=TONIGHT + 24 * HOUR), "We are voting on this text until 8 pm tomorrow.", ("vote",)),
+    ("forming", make_proposal(met=True, forming=True, smallest=25, people=12), "Enough of us agree. It is decided once we have 25 members. So far: 12.", ("invite",)),
+    ("open", make_proposal(agree=[], forming=True), "It can be decided once enough people have joined.", ("agree", "disagree", "ask")),
+    ("enough", make_proposal(met=True), "Enough of us agree. It is decided as soon as the counting computer has received this.", ()),
+    ("texts", make_proposal(texts=[make_person("Ben"), make_person("Ana")]), "There are several texts, by Ben and Ana. You can agree with one of them.", ("compare",)),
+    ("changed", make_proposal(agreed=["nina"]), "You agreed with an earlier version of this text.", ("see-new", "agree")),
+    ("agreed", make_proposal(**NINA), "You and 1 other agree. It is decided once 13 agree.", ("take-back",)),
+    ("agreed", make_proposal(agree=["nina"]), "You agree. It is decided once 13 agree.", ("take-back",)),
+    ("forgotten", make_proposal(agree=[], lapsed=True), "Too few people agreed in time.", ("agree-anew",)),
+    ("new", make_proposal(agree=[], comments=0), "Ben proposed this. No one has said anything yet.", ("say", "agree")),
+    ("open", make_proposal(agree=[]), "No one has agreed yet. It is decided once 13 agree.", ("agree", "disagree", "ask")),
+    ("open", make_proposal(), "9 of us agree. It is decided once 13 agree.", ("agree", "disagree", "ask")),
 ]  # fmt: skip
 
 
-@holds_for(("name", "answer", "words", "can"), PROPOSALS)
+@for_each_row(("name", "answer", "words", "can"), PROPOSALS)
 def test_the_state_of_a_proposal_is_described(
     name: str, answer: ProposalAnswer, words: str, can: tuple[str, ...]
 ) -> None:
@@ -358,7 +365,13 @@ def test_the_state_of_a_proposal_is_described(
 
 def test_proposal_has_the_same_status_in_a_list() -> None:
     line = ProposalLine(
-        proposal="p", title="A bench", author=person("Ben"), time=0, state="open", versions=1, standing=standing()
+        proposal="p",
+        title="A bench",
+        author=make_person("Ben"),
+        time=0,
+        state="open",
+        versions=1,
+        standing=make_standing(),
     )
     assert (
         status.describe_proposal_status(line, Reader(NOW, "nina", ENGLISH)).words
@@ -366,7 +379,7 @@ def test_proposal_has_the_same_status_in_a_list() -> None:
     )
 
 
-def council(**changes: Any) -> CouncilAnswer:
+def make_council(**changes: Any) -> CouncilAnswer:
     defaults: dict[str, Any] = {
         "council": "c", "name": "Mill Street", "purpose": "", "template": "", "visibility": "members", "epoch": 1,
         "epoch_digest": "", "members": 12, "smallest": 25, "largest": 50, "forming": False, "absent": 0, "suspended": 0,
@@ -377,13 +390,13 @@ def council(**changes: Any) -> CouncilAnswer:
 
 
 def test_a_councils_state_is_described_if_it_matters_to_all() -> None:
-    assert status.describe_council_status(council(), ENGLISH) is None
-    few = status.describe_council_status(council(forming=True), ENGLISH)
+    assert status.describe_council_status(make_council(), ENGLISH) is None
+    few = status.describe_council_status(make_council(forming=True), ENGLISH)
     assert few == StatusText("forming", "There are 12 of us. We can decide once there are 25.", ("invite",))
-    alone = status.describe_council_status(council(forming=True, members=1), ENGLISH)
+    alone = status.describe_council_status(make_council(forming=True, members=1), ENGLISH)
     assert alone is not None
     assert alone.words == "You are the only member so far. We can decide once there are 25 of us."
-    for forked in (council(rivals=1), council(baseless="its tellers signed")):
+    for forked in (make_council(rivals=1), make_council(baseless="its tellers signed")):
         divided = status.describe_council_status(forked, ENGLISH)
         assert divided is not None
         assert divided.name == "divided"
@@ -401,69 +414,69 @@ def test_an_offline_page_says_how_old_it_is() -> None:
     assert press == "The hall cannot be reached. Press again later."
 
 
-def turn(kind: str, **changes: Any) -> TurnAnswer:
+def make_pending_item(kind: str, **changes: Any) -> TurnAnswer:
     item_kind = load_item_kinds()[kind]
     defaults: dict[str, Any] = {
         "says": item_kind.says, "can": list(item_kind.can),
-        "urgency": 1, "council": "c", "council_name": "Mill", "id": "i", "title": "A ferry", "words": "", "who": person("Ben"),
+        "urgency": 1, "council": "c", "council_name": "Mill", "id": "i", "title": "A ferry", "words": "", "who": make_person("Ben"),
         "time": NOW, "until": TONIGHT, "agree": None, "needed": None, "how": None,
     }  # fmt: skip
     return TurnAnswer(kind=kind, **{**defaults, **changes})
 
 
 TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
-    (turn("mine", words="remove nina"), "This is about you, so you are not asked to agree: remove nina. If it is not right, tell the others at once.", ("say",)),
-    (turn("keys"), "Ben has new keys. Do you know about this?", ("agree",)),
-    (turn("phone"), "Ben has a new phone.", ("look",)),
-    (turn("renewed"), "Ben has lost their phone and recovery words, and has new ones.", ("look",)),
-    (turn("vote"), "You can vote until 8 this evening.", ("vote",)),
-    (turn("vote-again"), "Your vote came from a phone or computer that is lost. You can vote again until 8 this evening.", ("vote-again",)),
-    (turn("touched"), "Since you voted, Ben has said that this strongly affects them.", ("look-again", "vote-stands")),
-    (turn("deed"), "You took this on, and it is due. How is it going?", ("tell",)),
-    (turn("again"), "We wanted to look at this again. Is it still right?", ("say", "propose-else")),
-    (turn("folded"), "Ben asks for their hidden comment to be shown again. Should it be?", ("show", "keep-folded")),
-    (turn("changed"), "Ben changed the text after you agreed. Do you still agree?", ("see-new", "agree")),
-    (turn("instruct", words="The Valley"), "The Valley is voting on this until 8 this evening. What should we say there?", ("answer",)),
-    (turn("endorse", words="The Valley"), "The Valley decided this. Do we agree? We can answer until 8 this evening. If enough councils agree, it comes into force here too.", ("answer",)),
-    (turn("unseen", words="The Valley"), "The Valley is voting on this until 8 this evening, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone.", ("look",)),
-    (turn("speaker", words="The Valley"), "No one represents us in The Valley.", ("look",)),
-    (turn("joining", words="The Valley"), "No one represents us in The Valley.", ("look",)),
-    (turn("ask"), "We decided this, but no one has asked the councils that have to agree before it comes into force.", ("ask-councils",)),
-    (turn("seat", words="Elder"), "Elder would like to decide with us. Do you agree?", ("agree",)),
-    (turn("question", words="Who pays?"), "We have been asked: Who pays?", ("answer",)),
-    (turn("join"), "Ben wants to join. Do you agree?", ("agree",)),
-    (turn("motion", words="remove cleo"), "Ben asks us to agree: remove cleo.", ("agree",)),
-    (turn("carry", words="The Valley"), "Some hours with other communes are missing from our records, or from those of The Valley.", ("look",)),
-    (turn("hours"), "Ben recorded help that you received. Is this correct?", ("tell",)),
-    (turn("money"), "Ben recorded your share of a cost. Is this correct?", ("tell",)),
+    (make_pending_item("mine", words="remove nina"), "This is about you, so you are not asked to agree: remove nina. If it is not right, tell the others at once.", ("say",)),
+    (make_pending_item("keys"), "Ben has new keys. Do you know about this?", ("agree",)),
+    (make_pending_item("phone"), "Ben has a new phone.", ("look",)),
+    (make_pending_item("renewed"), "Ben has lost their phone and recovery words, and has new ones.", ("look",)),
+    (make_pending_item("vote"), "You can vote until 8 this evening.", ("vote",)),
+    (make_pending_item("vote-again"), "Your vote came from a phone or computer that is lost. You can vote again until 8 this evening.", ("vote-again",)),
+    (make_pending_item("touched"), "Since you voted, Ben has said that this strongly affects them.", ("look-again", "vote-stands")),
+    (make_pending_item("deed"), "You took this on, and it is due. How is it going?", ("tell",)),
+    (make_pending_item("again"), "We wanted to look at this again. Is it still right?", ("say", "propose-else")),
+    (make_pending_item("folded"), "Ben asks for their hidden comment to be shown again. Should it be?", ("show", "keep-folded")),
+    (make_pending_item("changed"), "Ben changed the text after you agreed. Do you still agree?", ("see-new", "agree")),
+    (make_pending_item("instruct", words="The Valley"), "The Valley is voting on this until 8 this evening. What should we say there?", ("answer",)),
+    (make_pending_item("endorse", words="The Valley"), "The Valley decided this. Do we agree? We can answer until 8 this evening. If enough councils agree, it comes into force here too.", ("answer",)),
+    (make_pending_item("unseen", words="The Valley"), "The Valley is voting on this until 8 this evening, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone.", ("look",)),
+    (make_pending_item("speaker", words="The Valley"), "No one represents us in The Valley.", ("look",)),
+    (make_pending_item("joining", words="The Valley"), "No one represents us in The Valley.", ("look",)),
+    (make_pending_item("ask"), "We decided this, but no one has asked the councils that have to agree before it comes into force.", ("ask-councils",)),
+    (make_pending_item("seat", words="Elder"), "Elder would like to decide with us. Do you agree?", ("agree",)),
+    (make_pending_item("question", words="Who pays?"), "We have been asked: Who pays?", ("answer",)),
+    (make_pending_item("join"), "Ben wants to join. Do you agree?", ("agree",)),
+    (make_pending_item("motion", words="remove cleo"), "Ben asks us to agree: remove cleo.", ("agree",)),
+    (make_pending_item("carry", words="The Valley"), "Some hours with other communes are missing from our records, or from those of The Valley.", ("look",)),
+    (make_pending_item("hours"), "Ben recorded help that you received. Is this correct?", ("tell",)),
+    (make_pending_item("money"), "Ben recorded your share of a cost. Is this correct?", ("tell",)),
     (
-        turn("list", title="The kitchen in May"),
+        make_pending_item("list", title="The kitchen in May"),
         "We know how many hours each of us can give. One press creates the rota.",
         ("look",),
     ),
-    (turn("shift", words="Cooking"), "Your shift today: Cooking.", ("look",)),
-    (turn("swap", words="Cooking"), "Ben is looking for someone to take over: Cooking.", ("look",)),
-    (turn("free", words="Cooking"), "No one is down for this yet: Cooking. Can you do it?", ("look",)),
-    (turn("taken", words="Cooking"), "Ben is taking over from you: Cooking.", ("look",)),
-    (turn("late", words="Cooking"), "You wanted to take this on, but Ben was first: Cooking.", ("look",)),
-    (turn("order", title="Flour"), "Time is up. Place the order now, or keep it open for longer.", ("look",)),
-    (turn("missed", title="Flour"), "Your last change came too late. Ask Ben if anything is left.", ("look",)),
-    (turn("till"), "Ben recorded something in the common fund. Is this correct?", ("tell",)),
-    (turn("unopened"), "This vote was not opened. Ask again, with more time.", ("vote-later",)),
-    (turn("bill"), "You have placed this order. Record who pays what.", ("look",)),
-    (turn("unordered"), "Ben has left, and no one else can place this order. If you still want it, open a new one.", ("look",)),
-    (turn("keeper"), "Ben bought something for us, and there is no other treasurer to confirm it. Who could take this on?", ("look",)),
-    (turn("ours"), "Hours worked for all of us are waiting for someone to confirm them.", ("look",)),
-    (turn("unsaid"), "Someone left before confirming the hours you recorded. Undo the entry.", ("look",)),
-    (turn("untold"), "Someone left before confirming what you recorded. Undo it, or ask a treasurer to confirm it.", ("look",)),
-    (turn("stuck"), "Everyone has answered, but too few agree. Change it, or withdraw it.", ("see-new",)),
-    (turn("gone"), "Someone left before confirming what you recorded. Undo it, or split the cost again.", ("look",)),
-    (turn("proposal"), "Ben proposes this.", ("say", "agree")),
-    (turn("proposal", idle=True), "Ben proposes this. Enough of us agree now. One more yes decides it, even from someone who has already agreed.", ("say", "agree")),
+    (make_pending_item("shift", words="Cooking"), "Your shift today: Cooking.", ("look",)),
+    (make_pending_item("swap", words="Cooking"), "Ben is looking for someone to take over: Cooking.", ("look",)),
+    (make_pending_item("free", words="Cooking"), "No one is down for this yet: Cooking. Can you do it?", ("look",)),
+    (make_pending_item("taken", words="Cooking"), "Ben is taking over from you: Cooking.", ("look",)),
+    (make_pending_item("late", words="Cooking"), "You wanted to take this on, but Ben was first: Cooking.", ("look",)),
+    (make_pending_item("order", title="Flour"), "Time is up. Place the order now, or keep it open for longer.", ("look",)),
+    (make_pending_item("missed", title="Flour"), "Your last change came too late. Ask Ben if anything is left.", ("look",)),
+    (make_pending_item("till"), "Ben recorded something in the common fund. Is this correct?", ("tell",)),
+    (make_pending_item("unopened"), "This vote was not opened. Ask again, with more time.", ("vote-later",)),
+    (make_pending_item("bill"), "You have placed this order. Record who pays what.", ("look",)),
+    (make_pending_item("unordered"), "Ben has left, and no one else can place this order. If you still want it, open a new one.", ("look",)),
+    (make_pending_item("keeper"), "Ben bought something for us, and there is no other treasurer to confirm it. Who could take this on?", ("look",)),
+    (make_pending_item("ours"), "Hours worked for all of us are waiting for someone to confirm them.", ("look",)),
+    (make_pending_item("unsaid"), "Someone left before confirming the hours you recorded. Undo the entry.", ("look",)),
+    (make_pending_item("untold"), "Someone left before confirming what you recorded. Undo it, or ask a treasurer to confirm it.", ("look",)),
+    (make_pending_item("stuck"), "Everyone has answered, but too few agree. Change it, or withdraw it.", ("see-new",)),
+    (make_pending_item("gone"), "Someone left before confirming what you recorded. Undo it, or split the cost again.", ("look",)),
+    (make_pending_item("proposal"), "Ben proposes this.", ("say", "agree")),
+    (make_pending_item("proposal", idle=True), "Ben proposes this. Enough of us agree now. One more yes decides it, even from someone who has already agreed.", ("say", "agree")),
 ]  # fmt: skip
 
 
-@holds_for(("answer", "words", "can"), TURNS)
+@for_each_row(("answer", "words", "can"), TURNS)
 def test_pending_items_are_described(answer: TurnAnswer, words: str, can: tuple[str, ...]) -> None:
     assert status.describe_pending_item(answer, Reader(NOW, "nina", ENGLISH)) == StatusText(answer.kind, words, can)
 
@@ -473,7 +486,7 @@ def test_every_kind_of_pending_item_has_a_test_case() -> None:
     assert {answer.kind for answer, *_ in TURNS} >= {kind for kinds in core_kinds for kind in kinds}
 
 
-def decision(**changes: Any) -> DecidedAnswer:
+def make_decision(**changes: Any) -> DecidedAnswer:
     defaults: dict[str, Any] = {
         "sort": "proposal", "id": "p", "title": "A bench", "kind": "adopt", "words": "ben was removed", "time": THURSDAY, "epoch": 3,
         "agreed": 15, "brief": None,
@@ -482,19 +495,19 @@ def decision(**changes: Any) -> DecidedAnswer:
 
 
 NEWS = [
-    (NewsAnswer(kind="decided", time=NOW, people=[], decided=decision()), "“A bench”: Decided on Thursday: 15 of us agreed."),
-    (NewsAnswer(kind="decided", time=NOW, people=[], decided=decision(title=None)), "Ben was removed. Decided on Thursday: 15 of us agreed."),
-    (NewsAnswer(kind="decided", time=NOW, people=[], decided=decision(agreed=None)), "“A bench”: Our member councils answered on Thursday."),
-    (NewsAnswer(kind="decided", time=NOW, people=[], decided=decision(brief=came().brief)), "“A bench”: Approved, 17 to 4."),
-    (NewsAnswer(kind="answered", time=NOW, people=[person("Mei"), person("Ben")], title="A bench"), "Mei and Ben have replied to you about “A bench”."),
-    (NewsAnswer(kind="answered", time=NOW, people=[person("Mei")]), "Mei has replied to you."),
-    (NewsAnswer(kind="joined", time=NOW, people=[person("Kofi")]), "Kofi has joined."),
+    (NewsAnswer(kind="decided", time=NOW, people=[], decided=make_decision()), "“A bench”: Decided on Thursday: 15 of us agreed."),
+    (NewsAnswer(kind="decided", time=NOW, people=[], decided=make_decision(title=None)), "Ben was removed. Decided on Thursday: 15 of us agreed."),
+    (NewsAnswer(kind="decided", time=NOW, people=[], decided=make_decision(agreed=None)), "“A bench”: Our member councils answered on Thursday."),
+    (NewsAnswer(kind="decided", time=NOW, people=[], decided=make_decision(brief=make_counted_ballot().brief)), "“A bench”: Approved, 17 to 4."),
+    (NewsAnswer(kind="answered", time=NOW, people=[make_person("Mei"), make_person("Ben")], title="A bench"), "Mei and Ben have replied to you about “A bench”."),
+    (NewsAnswer(kind="answered", time=NOW, people=[make_person("Mei")]), "Mei has replied to you."),
+    (NewsAnswer(kind="joined", time=NOW, people=[make_person("Kofi")]), "Kofi has joined."),
     (NewsAnswer(kind="unopened", time=NOW, people=[], title="A bench?", rules=["discussion"]), "“A bench?”: This vote was not opened: the proposal had not been discussed for long enough."),
     (NewsAnswer(kind="unopened", time=NOW, people=[]), "This vote was not opened."),
 ]  # fmt: skip
 
 
-@holds_for(("answer", "words"), NEWS)
+@for_each_row(("answer", "words"), NEWS)
 def test_news_items_are_described(answer: NewsAnswer, words: str) -> None:
     assert status.describe_news(answer, Reader(NOW, "nina", ENGLISH)) == words
 
@@ -510,7 +523,7 @@ def test_a_long_list_of_people_names_the_first_ones() -> None:
     assert status.join_names(["Ana", "Ben", "Cleo", "Dan", "Eva"], ENGLISH) == "Ana, Ben, Cleo and 2 others"
 
 
-@holds_for(
+@for_each_row(
     ("code", "before", "called"),
     [
         ("en", None, "Kitchen rota for June"),

@@ -8,9 +8,9 @@ from node.api.messages.strongly_affected import describe_affected, describe_affe
 from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall as founded
-from tests.unit.api.queries.test_proposals import membership, shown
+from tests.unit.api.queries.test_proposals import membership, proposal_answer
 
 __all__ = ["founded"]
 
@@ -18,18 +18,18 @@ pytestmark = pytest.mark.trio
 
 
 @pytest.fixture
-def hall(founded: Stage) -> Stage:
+def hall(founded: CouncilOnNode) -> CouncilOnNode:
     for who in (ADA, BEN, CLEO):
         founded.service.set_petname(who.key, who.name)
     return founded
 
 
-def say(hall: Stage, who: Person, on: bytes, words: str = "", touched: bool = True) -> bytes:
+def mark_strongly_affected(hall: CouncilOnNode, who: Person, on: bytes, words: str = "", touched: bool = True) -> bytes:
     body = {"on": on, "touched": touched, **({"text": 0} if words else {})}
     return hall.world.say(who, "talk.touch", body, (on,), texts=(words,) if words else ())
 
 
-def waits(hall: Stage, who: Person) -> list[str]:
+def pending_texts(hall: CouncilOnNode, who: Person) -> list[str]:
     reader = Reader(hall.clock[0])
     return [
         status.describe_pending_item(one, reader).words
@@ -38,29 +38,29 @@ def waits(hall: Stage, who: Person) -> list[str]:
     ]
 
 
-async def test_affected_members_are_shown_with_the_proposal_and_its_ballot(hall: Stage) -> None:
+async def test_affected_members_are_shown_with_the_proposal_and_its_ballot(hall: CouncilOnNode) -> None:
     bins = hall.world.proposal(BEN, "Bins")
-    first = say(hall, CLEO, bins, "Below my window. Behind the shed is fine.")
+    first = mark_strongly_affected(hall, CLEO, bins, "Below my window. Behind the shed is fine.")
     await hall.settle()
     reader = Reader(hall.clock[0], format_operation_id(membership(hall, CLEO)))
-    (annotation,) = shown(hall, bins).touched
+    (annotation,) = proposal_answer(hall, bins).touched
     assert (annotation.text, annotation.earlier) == ("Below my window. Behind the shed is fine.", False)
     assert describe_affected([annotation], reader) == "This strongly affects you."
     assert describe_affected([annotation], Reader(hall.clock[0])) == "This strongly affects Cleo."
     assert describe_affected([], reader) == ""
 
     author = Reader(hall.clock[0], format_operation_id(membership(hall, BEN)))
-    card = describe_affected_to_author(shown(hall, bins), author)
+    card = describe_affected_to_author(proposal_answer(hall, bins), author)
     assert card is not None
     assert (card.words, card.can) == ("This strongly affects Cleo.", ("change-text", "reply"))
-    assert describe_affected_to_author(shown(hall, bins), reader) is None
+    assert describe_affected_to_author(proposal_answer(hall, bins), reader) is None
 
     body = {"proposal": bins, "replaces": bins, "text": 0}
     shed = hall.world.say(BEN, "proposal.amend", body, (bins,), texts=("Behind the shed.",))
     await hall.settle()
-    assert describe_affected_to_author(shown(hall, bins), author) is None, "it was said of the text before"
+    assert describe_affected_to_author(proposal_answer(hall, bins), author) is None, "it was said of the text before"
     ballot = await hall.open(pins=[shed])
-    say(hall, ADA, ballot)
+    mark_strongly_affected(hall, ADA, ballot)
     await hall.settle()
     answer = hall.shown(ballot)
     assert answer.asks_touch
@@ -71,30 +71,30 @@ async def test_affected_members_are_shown_with_the_proposal_and_its_ballot(hall:
     assert [note.text for note in hall.shown(ballot).touched] == [None, None]
 
 
-async def test_earlier_voters_are_asked_to_look_again(hall: Stage) -> None:
+async def test_earlier_voters_are_asked_to_look_again(hall: CouncilOnNode) -> None:
     ballot = await hall.open()
     vote = hall.cast(ADA, ballot, "yes")
-    say(hall, CLEO, ballot)
+    mark_strongly_affected(hall, CLEO, ballot)
     hall.cast(BEN, ballot, "no")
     hall.cast(CLEO, ballot, "no")
     await hall.settle()
-    assert waits(hall, ADA) == ["Since you voted, Cleo has said that this strongly affects them."]
-    assert waits(hall, BEN) == waits(hall, CLEO) == []
+    assert pending_texts(hall, ADA) == ["Since you voted, Cleo has said that this strongly affects them."]
+    assert pending_texts(hall, BEN) == pending_texts(hall, CLEO) == []
     unheard = {one.voter.name: [who.name for who in one.unheard] for one in hall.shown(ballot).votes}
     assert unheard == {"Ada": ["Cleo"], "Ben": [], "Cleo": []}
     hall.cast(ADA, ballot, "yes", revision=1, replaces=vote)
     await hall.settle()
-    assert waits(hall, ADA) == []
+    assert pending_texts(hall, ADA) == []
 
 
-async def test_result_says_how_affected_members_voted(hall: Stage) -> None:
+async def test_result_says_how_affected_members_voted(hall: CouncilOnNode) -> None:
     quiet, ballot = await hall.open(), await hall.open()
     options = await hall.open(question={"rule": "approval/1", "options": ["Oak", "Larch"]})
     for who in (ADA, BEN):
         hall.cast(who, quiet, "yes")
     for one in (ballot, options):
         for who in (ADA, BEN, CLEO):
-            say(hall, who, one)
+            mark_strongly_affected(hall, who, one)
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "no")
     hall.cast(ADA, options, [0])
@@ -109,11 +109,11 @@ async def test_result_says_how_affected_members_voted(hall: Stage) -> None:
     ]
 
 
-async def test_strong_effects_are_not_asked_about_in_votes_on_people(hall: Stage) -> None:
+async def test_strong_effects_are_not_asked_about_in_votes_on_people(hall: CouncilOnNode) -> None:
     ben = membership(hall, BEN)
     effect = {"kind": "office", "office": "cook", "members": [ben]}
     ballot = await hall.open(effect=effect, deadline=hall.clock[0] + HOUR)
-    say(hall, CLEO, ballot)
+    mark_strongly_affected(hall, CLEO, ballot)
     await hall.settle()
     answer = hall.shown(ballot)
     assert (answer.asks_touch, answer.touched) == (False, [])

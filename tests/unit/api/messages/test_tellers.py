@@ -6,15 +6,15 @@ import pytest
 
 from node.cli.actions import ballot_opening
 from node.testing import address
-from tests.clocks import moving
-from tests.homes import PASSPHRASE, PATIENCE, Home, Two, found_together, running
+from tests.clocks import use_clock
+from tests.homes import PASSPHRASE, PATIENCE, Home, MemberPair, found_together, run_in_thread
 
 
 def test_members_are_told_whom_to_ask_about_an_offline_teller(tmp_path: Path) -> None:
-    two = Two(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
+    two = MemberPair(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
     advice = "Ask ana to type: moot node start"
-    with running(two.ben.path):
-        with running(two.ana.path) as ana_node:
+    with run_in_thread(two.ben.path):
+        with run_in_thread(two.ana.path) as ana_node:
             two.ana.person("ana")
             two.ben.person("ben")
             found_together(two, "--min", "2")
@@ -30,11 +30,11 @@ def test_members_are_told_why_the_local_teller_has_stopped(tmp_path: Path) -> No
     """The clock was an hour fast and was corrected while the computer was off, so its teller signs nothing."""
     home = Home(tmp_path / "hall")
     home.person("ana")
-    with moving() as clock:
+    with use_clock() as clock:
         clock.pass_by(3600)
-        with running(home.path, clock):
+        with run_in_thread(home.path, clock):
             home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
-    with running(home.path):
+    with run_in_thread(home.path):
         home.sign("propose", "A bench", "--text", "Of larch.")
         done = home.moot("assent", "A bench", "--wait", "--seconds", "0.1", passphrase=PASSPHRASE)
         assert done.code == 1
@@ -50,10 +50,10 @@ def test_vote_is_not_opened_while_a_change_of_its_voters_is_pending(
     If he opened a ballot in the committee then, the teller would refuse to count it.
     """
     monkeypatch.setattr(ballot_opening, "_SETTLING_SECONDS", 0.1)
-    two = Two(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
+    two = MemberPair(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
     command = ("ballot", "open", "Gravel?", "--committee", "Roads", "--in", "2d")
-    with running(two.ben.path):
-        with running(two.ana.path) as ana_node:
+    with run_in_thread(two.ben.path):
+        with run_in_thread(two.ana.path) as ana_node:
             two.ana.person("ana")
             two.ben.person("ben")
             found_together(two, "--min", "2", "--threshold", "adoption=at_least:1/2")

@@ -12,7 +12,7 @@ from node.features.year.queries import get_period_sums
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT
 from tests.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import membership
 
 __all__ = ["founded", "hall"]
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.trio
 
 
 def record_help(
-    hall: Stage, who: Person, whom: Person | None, minutes: int, description: str, by: Person | None = None
+    hall: CouncilOnNode, who: Person, whom: Person | None, minutes: int, description: str, by: Person | None = None
 ) -> bytes:
     """Write an accounting entry that `who` helped `whom`, and return its id.
 
@@ -37,12 +37,12 @@ def record_help(
     )
 
 
-async def read_export(hall: Stage, file: str) -> str:
+async def read_export(hall: CouncilOnNode, file: str) -> str:
     data, _ = await export_accounts(hall.service, hall.council, PeopleNames(hall.service, hall.council), file)
     return data.decode("utf-8-sig")
 
 
-async def test_exports_contain_confirmed_entries_with_names_and_notes(hall: Stage) -> None:
+async def test_exports_contain_confirmed_entries_with_names_and_notes(hall: CouncilOnNode) -> None:
     record_help(hall, BEN, ADA, 90, "=shelves", by=ADA)
     record_help(hall, CLEO, BEN, 45, "nobody said yes to this")
     snow = record_help(hall, BEN, None, 60, "snow")
@@ -59,7 +59,7 @@ async def test_exports_contain_confirmed_entries_with_names_and_notes(hall: Stag
     assert len((await read_export(hall, "money.csv")).splitlines()) == 1
 
 
-async def test_hours_for_another_council_are_shown_too(hall: Stage) -> None:
+async def test_hours_for_another_council_are_shown_too(hall: CouncilOnNode) -> None:
     lines = [[MEMBER_ACCOUNT, membership(hall, BEN), 60], [COUNCIL_ACCOUNT, bytes(32), -60]]
     entry = hall.world.say(BEN, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines})
     hall.world.say(CLEO, "book.sign", {"entries": [entry]}, (entry,))
@@ -68,13 +68,13 @@ async def test_hours_for_another_council_are_shown_too(hall: Stage) -> None:
     assert rows == [["member", "60", "1.00"], ["another council", "-60", "-1.00"]]
 
 
-async def test_unknown_export_is_refused(hall: Stage) -> None:
+async def test_unknown_export_is_refused(hall: CouncilOnNode) -> None:
     for wrong in ("hours.pdf", "people.csv", "hours.CSV"):
         with pytest.raises(Refused):
             await read_export(hall, wrong)
 
 
-async def test_export_includes_bill_descriptions_and_money_in_transit(hall: Stage) -> None:
+async def test_export_includes_bill_descriptions_and_money_in_transit(hall: CouncilOnNode) -> None:
     def member(who: Person, amount: int) -> list[Any]:
         return [MEMBER_ACCOUNT, membership(hall, who), amount]
 

@@ -28,7 +28,7 @@ from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
-from tests.small_councils import Person, Teller, World, carry, seed, small_charter, wire
+from tests.small_councils import Person, Teller, World, build_epoch_operation, seed, small_charter, wire
 
 pytestmark = pytest.mark.trio
 
@@ -38,7 +38,7 @@ HOUR = 3_600_000
 
 
 @dataclass
-class Stage:
+class CouncilOnNode:
     """A council of Ada, Ben and Cleo for tests, simulated in a `World` and copied to a node.
 
     awake: the only tellers that sign anything.
@@ -132,13 +132,13 @@ Staged = Callable[..., Any]
 
 @pytest.fixture
 def stage(tmp_path: Path) -> Staged:
-    async def staged(profile: str = "1", tellers: int = 1, **durations: int) -> Stage:
+    async def staged(profile: str = "1", tellers: int = 1, **durations: int) -> CouncilOnNode:
         clock = [1_790_000_000_000]
         service = CouncilService(Store(tmp_path / "db"), lambda: clock[0], derive_public_key(seed("node", "here")))
         service.load()
         spans = {"notice": 0, "discussion": 0, **durations}
         world = World(charter=small_charter(tellers=profile, durations=spans), tellers=TELLERS[:tellers])
-        staged = Stage(service, world, clock, list(TELLERS[:tellers]))
+        staged = CouncilOnNode(service, world, clock, list(TELLERS[:tellers]))
         for person, by in ((BEN, (ADA,)), (CLEO, (ADA, BEN))):
             request = world.request(world.invite(by[0]), person)
             motion = world.move(by[0], {"kind": "admit", "request": request}, (request,))
@@ -152,7 +152,7 @@ def stage(tmp_path: Path) -> Staged:
 
 
 async def test_late_vote_has_a_reason_why_it_does_not_count(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
 
     def why(cast: bytes) -> str | None:
         return reason_without_effect(hall.service, hall.council, cast)
@@ -173,7 +173,7 @@ async def test_late_vote_has_a_reason_why_it_does_not_count(stage: Staged) -> No
 
 
 async def test_a_vote_without_a_tellers_answer_is_not_called_counted(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     ballot = await hall.open()
     hall.awake = []
     hall.cast(ADA, ballot, "yes")
@@ -182,7 +182,7 @@ async def test_a_vote_without_a_tellers_answer_is_not_called_counted(stage: Stag
 
 
 async def test_status_of_a_cast_follows_the_stages_of_the_count(stage: Staged) -> None:
-    hall: Stage = await stage("4", 4)
+    hall: CouncilOnNode = await stage("4", 4)
     ballot = await hall.open()
     opened = hall.shown(ballot)
     assert (opened.state, opened.words, opened.needed, opened.liars) == ("open", "open: 0 of 3 have voted", 3, 1)
@@ -219,7 +219,7 @@ async def test_status_of_a_cast_follows_the_stages_of_the_count(stage: Staged) -
 
 
 async def test_a_ballot_that_its_tellers_decline_says_why(stage: Staged) -> None:
-    hall: Stage = await stage(notice=2 * 3_600)
+    hall: CouncilOnNode = await stage(notice=2 * 3_600)
     ballot = await hall.open()
     answer = hall.shown(ballot)
     assert (answer.state, answer.tellers[0].answer) == ("declined", "declined")
@@ -245,7 +245,7 @@ async def test_a_ballot_that_its_tellers_decline_says_why(stage: Staged) -> None
 
 
 async def test_a_ballot_waits_for_its_tellers(stage: Staged) -> None:
-    hall: Stage = await stage("4", 4)
+    hall: CouncilOnNode = await stage("4", 4)
     hall.awake = [TELLERS[0]]
     ballot = await hall.open()
     answer = hall.shown(ballot)
@@ -254,13 +254,13 @@ async def test_a_ballot_waits_for_its_tellers(stage: Staged) -> None:
 
 
 async def test_a_ballot_whose_tellers_were_replaced_asks_for_no_votes(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     hall.awake = []
     ballot = await hall.open()
     record = hall.council.compose_replacement(new_tellers(hall.council, Teller("other")))
     assert isinstance(record, ComposedEpoch)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in (ADA, BEN)]
-    hall.world.insert(carry(hall.world.council, record, signed, ADA.device_seed()))
+    hall.world.insert(build_epoch_operation(hall.world.council, record, signed, ADA.device_seed()))
     await hall.give()
     assert hall.council.head.digest == record.digest
     why = "the members replaced the tellers after it was opened"
@@ -273,7 +273,7 @@ async def test_a_ballot_whose_tellers_were_replaced_asks_for_no_votes(stage: Sta
 
 
 async def test_ballot_is_extended_and_lapses_while_tellers_are_offline(stage: Staged) -> None:
-    hall: Stage = await stage(extension=600, extensions=1)
+    hall: CouncilOnNode = await stage(extension=600, extensions=1)
     ballot = await hall.open()
     hall.cast(ADA, ballot, "yes")
     await hall.give()
@@ -293,7 +293,7 @@ async def test_ballot_is_extended_and_lapses_while_tellers_are_offline(stage: St
 
 
 async def test_conflicting_votes_of_one_member_are_shown(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     ballot = await hall.open()
     (head,) = hall.world.council.heads()
     bodies = [{"ballot": ballot, "revision": 0, "choice": choice} for choice in ("yes", "no", "abstain")]
@@ -312,7 +312,7 @@ async def test_conflicting_votes_of_one_member_are_shown(stage: Staged) -> None:
 
 
 async def test_votes_are_limited_to_the_pinned_roll_and_the_allowed_revisions(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     ballot = await hall.open()
     dan = hall.world.request(hall.world.invite(ADA), DAN)
     motion = hall.world.move(ADA, {"kind": "admit", "request": dan}, (dan,))
@@ -337,7 +337,7 @@ async def test_votes_are_limited_to_the_pinned_roll_and_the_allowed_revisions(st
 
 
 async def test_each_supporter_is_listed_once(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     proposal = hall.world.proposal(ADA)
     for who in (BEN, BEN, CLEO):
         hall.world.say(who, "ballot.support", {"proposal": proposal}, (proposal,))
@@ -347,7 +347,7 @@ async def test_each_supporter_is_listed_once(stage: Staged) -> None:
 
 
 async def test_an_unknown_ballot_and_one_without_effect_are_refused(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     stale = hall.world.say(
         ADA,
         "ballot.open",
@@ -362,7 +362,7 @@ async def test_an_unknown_ballot_and_one_without_effect_are_refused(stage: Stage
 
 
 async def test_event_stream_reports_ballots_and_results(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     events = stream_events(hall.service, hall.service.subscribe(hall.council.id))
     received: list[tuple[str, str]] = []
 
@@ -403,7 +403,7 @@ async def test_event_stream_reports_ballots_and_results(stage: Staged) -> None:
 
 
 async def test_an_epoch_names_the_effect_of_a_ballot(stage: Staged) -> None:
-    hall: Stage = await stage()
+    hall: CouncilOnNode = await stage()
     ballot = await hall.open()
     names = PeopleNames(hall.service, hall.council)
 

@@ -15,32 +15,32 @@ from node.api.queries.endorsements import build_ballot_endorsement
 from node.api.schemas.news import DecidedAnswer
 from node.i18n.languages import Language
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import Assembly, assembly
+from tests.endorsing_federations import TieredWorld, found_federation
 from tests.federations import VALLEY
-from tests.homes import holding
-from tests.page_client import opened
+from tests.homes import open_service
+from tests.page_client import open_pages
 from tests.small_councils import Person, World, small_charter, wire
-from tests.vectors.council_histories import cast_in, open_ballot
+from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
 TWO_THIRDS = {"threshold": ["at_least", 2, 3], "notice": 0}
 
 
-def build_commune(name: str, people: int) -> Assembly:
+def build_commune(name: str, people: int) -> TieredWorld:
     who = [Person(f"{name} {number}") for number in range(people)]
     world = World(who[0], small_charter(name, durations={"notice": 0, "discussion": 0}))
     for place in range(1, people):
         world.admit(who[place], *who[:place])
-    return Assembly(world, who)
+    return TieredWorld(world, who)
 
 
-def build_valley() -> Assembly:
-    return assembly(
+def build_valley() -> TieredWorld:
+    return found_federation(
         build_commune("Mill", 5), build_commune("Barn", 3), build_commune("Quay", 3), endorsement=TWO_THIRDS
     )
 
 
 def list_decisions_below(
-    path: Path, top: Assembly, *more: Assembly, place: int = 0
+    path: Path, top: TieredWorld, *more: TieredWorld, place: int = 0
 ) -> tuple[list[DecidedAnswer], list[str]]:
     """Return the federation's decisions as the list of one of its communes shows them, and the text for each.
 
@@ -50,7 +50,7 @@ def list_decisions_below(
     child = top.below[place]
     folder = path / str(len(list(path.iterdir())))
     folder.mkdir()
-    with holding(folder, child.world, top.world, *(one.world for one in more)) as service:
+    with open_service(folder, child.world, top.world, *(one.world for one in more)) as service:
         council = service.councils[child.id]
         decisions = [one for one in list_decisions(service, council, above=True) if one.above is not None]
         assert decisions == [
@@ -65,7 +65,7 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
     ballot = top.ask(version)
     top.answer(1, ballot, "yes")
     top.answer(2, ballot, "yes")
-    with holding(tmp_path, top.world) as service:
+    with open_service(tmp_path, top.world) as service:
         council = service.councils[top.id]
         text = build_ballot_endorsement(service, council, council.box.ballots[ballot])
         assert describe_endorsement_figures(text, Language()) == (
@@ -113,8 +113,8 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
 
     A commune then reads that the federation has answered, and that others still have to agree.
     """
-    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
-    region = assembly(top, build_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
+    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
+    region = found_federation(top, build_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
     _, version = region.adopt()
     above = region.ask(version)
     effect: dict[str, Any] = {"kind": "instruct", "parent": region.id, "ballot": above}
@@ -134,7 +134,7 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
 
 
 def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
-    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
+    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
     proposal = top.world.proposal(VALLEY[0])
     terms = {
         "proposal": proposal,
@@ -143,13 +143,13 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
     }
     vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, needs=(proposal,), **terms)
     for who in VALLEY:
-        cast_in(top.world, vote, who, "yes")
+        cast_in_ballot(top.world, vote, who, "yes")
     top.count(vote)
 
     def describe_results() -> tuple[str, str | None]:
         folder = tmp_path / str(len(top.world.said))
         folder.mkdir()
-        with holding(folder, top.world) as service:
+        with open_service(folder, top.world) as service:
             council = service.councils[top.id]
             result = build_result_line(council, PeopleNames(service, council), council.box.ballots[vote])
             assert result is not None
@@ -170,12 +170,12 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
 
 @pytest.mark.trio
 async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Path) -> None:
-    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
+    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
     _, version = top.adopt()
     asked = top.ask(version)
     top.answer(0, asked, "yes")
     top.count(asked)
-    async with opened(tmp_path / "hall", top.world) as hall:
+    async with open_pages(tmp_path / "hall", top.world) as hall:
         listed = await hall.page(VALLEY[0], "/decided/all")
         assert "did not come into force: too few of our member councils agreed" in listed
         assert "Not approved" not in listed
@@ -191,14 +191,14 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
 
 @pytest.mark.trio
 async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_path: Path) -> None:
-    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3))
+    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3))
     _, version = top.adopt()
     asked = top.ask(version)
     for place in (0, 1):
         top.answer(place, asked, "yes")
     top.count(asked)
     below = top.below[0]
-    async with opened(tmp_path / "hall", below.world) as hall:
+    async with open_pages(tmp_path / "hall", below.world) as hall:
         await hall.node.service.submit([wire(one) for one in top.world.said])
         page = await hall.page(below.people[0], f"/above/{format_operation_id(top.id)}")
     assert f'/asked/{format_operation_id(asked)}" dir="auto">Heat the hall</a>' in page
@@ -207,12 +207,12 @@ async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_p
 
 
 def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path) -> None:
-    top = assembly(build_commune("Mill", 3), build_commune("Barn", 3))
+    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3))
     vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, title="Shall a bus run?")
     for who in VALLEY:
-        cast_in(top.world, vote, who, "yes")
+        cast_in_ballot(top.world, vote, who, "yes")
     top.count(vote)
-    with holding(tmp_path, top.below[0].world, top.world) as service:
+    with open_service(tmp_path, top.below[0].world, top.world) as service:
         council = service.councils[top.below[0].id]
         (decision,) = (one for one in list_decisions(service, council, above=True) if one.sort == "ballot")
         assert decision.title == "Shall a bus run?"

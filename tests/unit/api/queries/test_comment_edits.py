@@ -5,18 +5,18 @@ import pytest
 from node.api.messages.comment_texts import list_earlier_texts
 from node.api.schemas import CommentAnswer
 from tests.unit.api.messages.test_strongly_affected import founded, hall
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
-from tests.unit.api.queries.test_proposals import shown
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
+from tests.unit.api.queries.test_proposals import proposal_answer
 
 __all__ = ["founded", "hall"]
 
 pytestmark = pytest.mark.trio
 
 
-class Bench:
+class DiscussedProposal:
     """A proposal for a bench, with a discussion."""
 
-    def __init__(self, hall: Stage) -> None:
+    def __init__(self, hall: CouncilOnNode) -> None:
         self.hall = hall
         self.id = hall.world.proposal(ADA, "A bench")
 
@@ -27,14 +27,14 @@ class Bench:
         return self.hall.world.say(who, "talk.edit", {"on": on, "text": 0}, (on, *deps), texts=(text,))
 
     def list_comments(self) -> list[CommentAnswer]:
-        return shown(self.hall, self.id).comments
+        return proposal_answer(self.hall, self.id).comments
 
     def earlier(self, comment: bytes) -> list[str | None]:
         return [one.text for one in list_earlier_texts(self.hall.service, self.hall.council, comment)]
 
 
-async def test_an_edit_does_not_change_what_others_answered(hall: Stage) -> None:
-    bench = Bench(hall)
+async def test_an_edit_does_not_change_what_others_answered(hall: CouncilOnNode) -> None:
+    bench = DiscussedProposal(hall)
     comment = bench.comment(BEN, bench.id, "Oak is best.")
     yes = bench.comment(CLEO, comment, "I agree!")
     # Ben's phone pretends that it has not seen the answer yet.
@@ -48,8 +48,8 @@ async def test_an_edit_does_not_change_what_others_answered(hall: Stage) -> None
     assert bench.earlier(comment) == ["Oak is best."]
 
 
-async def test_edit_cannot_add_or_remove_an_objection(hall: Stage) -> None:
-    bench = Bench(hall)
+async def test_edit_cannot_add_or_remove_an_objection(hall: CouncilOnNode) -> None:
+    bench = DiscussedProposal(hall)
     no, plain = bench.comment(BEN, bench.id, "✗ Too loud."), bench.comment(CLEO, bench.id, "Fine.")
     bench.edit(BEN, no, "Too loud at night.")
     bench.edit(CLEO, plain, "✗ ✗ Bad.")
@@ -57,8 +57,8 @@ async def test_edit_cannot_add_or_remove_an_objection(hall: Stage) -> None:
     assert [one.text for one in bench.list_comments()] == ["✗ Too loud at night.", "Bad."]
 
 
-async def test_erased_edits_do_not_count(hall: Stage) -> None:
-    bench = Bench(hall)
+async def test_erased_edits_do_not_count(hall: CouncilOnNode) -> None:
+    bench = DiscussedProposal(hall)
     comment = bench.comment(BEN, bench.id, "Oak.")
     larch, pine = bench.edit(BEN, comment, "Larch."), bench.edit(BEN, comment, "Pine.")
 
@@ -77,8 +77,8 @@ async def test_erased_edits_do_not_count(hall: Stage) -> None:
     assert larch in hall.council.beside.said
 
 
-async def test_contact_details_cannot_be_edited(hall: Stage) -> None:
-    bench = Bench(hall)
+async def test_contact_details_cannot_be_edited(hall: CouncilOnNode) -> None:
+    bench = DiscussedProposal(hall)
     comment = bench.comment(BEN, bench.id, "☎ 555 01")
     bench.edit(BEN, comment, "555 02")
     await hall.settle()

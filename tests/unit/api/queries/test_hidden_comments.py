@@ -10,20 +10,20 @@ from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
-from tests.unit.api.queries.test_proposals import membership, shown
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
+from tests.unit.api.queries.test_proposals import membership, proposal_answer
 
 __all__ = ["founded", "hall"]
 
 pytestmark = pytest.mark.trio
 
 
-def list_appeals(hall: Stage, who: Person) -> list[str]:
+def list_appeals(hall: CouncilOnNode, who: Person) -> list[str]:
     items = list_inbox_items(hall.service, hall.council, membership(hall, who))
     return [one.id for one in items if one.kind == "folded"]
 
 
-async def test_appeal_against_hiding_asks_each_other_member_once(hall: Stage) -> None:
+async def test_appeal_against_hiding_asks_each_other_member_once(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
     rude = hall.world.say(BEN, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("Nonsense.",))
 
@@ -32,7 +32,7 @@ async def test_appeal_against_hiding_asks_each_other_member_once(hall: Stage) ->
         hall.world.say(who, "talk.hide", body, (rude,), texts=("Rude.",) if hidden else ())
 
     def comment() -> CommentAnswer:
-        return shown(hall, bench).comments[0]
+        return proposal_answer(hall, bench).comments[0]
 
     await hall.settle()
     assert comment().folding is None
@@ -58,12 +58,12 @@ async def test_appeal_against_hiding_asks_each_other_member_once(hall: Stage) ->
     assert (folding.folded, folding.appeal, list_appeals(hall, ADA)) == (False, True, [])
 
 
-async def test_files_keep_their_names_and_summaries_are_shown_below(hall: Stage) -> None:
+async def test_files_keep_their_names_and_summaries_are_shown_below(hall: CouncilOnNode) -> None:
     body = {"title": 0, "text": 1, "files": [2, 3]}
     bench = hall.world.say(ADA, "proposal.open", body, texts=("A bench", "Oak.", "a", "b"))
     hall.world.say(ADA, "talk.names", {"on": bench, "names": 0}, (bench,), texts=("plan.pdf",))
     hall.world.say(BEN, "talk.summary", {"on": bench, "text": 0}, (bench,), texts=("For: rest.",))
     await hall.settle()
-    answer = shown(hall, bench)
+    answer = proposal_answer(hall, bench)
     assert [one.name for one in answer.versions[0].files] == ["plan.pdf", None]
     assert [(one.author.name, one.text) for one in answer.summaries] == [("Ben", "For: rest.")]

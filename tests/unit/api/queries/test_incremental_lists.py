@@ -6,7 +6,7 @@ from node.api.queries.ballots import list_ballots
 from node.api.queries.councils import list_epochs
 from node.api.queries.proposals import list_proposals
 from protocol.ids import format_operation_id
-from tests.unit.api.queries.test_ballots import ADA, BEN, HOUR, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, HOUR, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall
 
 __all__ = ["hall"]
@@ -14,7 +14,7 @@ __all__ = ["hall"]
 pytestmark = pytest.mark.trio
 
 
-async def test_only_new_items_are_returned_to_a_client_with_the_rest(hall: Stage) -> None:
+async def test_only_new_items_are_returned_to_a_client_with_the_rest(hall: CouncilOnNode) -> None:
     world, service = hall.world, hall.service
     bins, bench = world.proposal(ADA, "Bins", "By the door."), world.proposal(BEN, "Bench", "In the sun.")
     await hall.settle()
@@ -41,7 +41,7 @@ async def test_only_new_items_are_returned_to_a_client_with_the_rest(hall: Stage
     assert list_epochs(service, council, all_epochs[-1].number) == []
 
 
-async def test_running_ballots_are_listed_whatever_since_is(hall: Stage) -> None:
+async def test_running_ballots_are_listed_whatever_since_is(hall: CouncilOnNode) -> None:
     first = await hall.open()
     assert [one.ballot for one in list_ballots(hall.service, hall.council, since=1 << 60)] == [
         format_operation_id(first)

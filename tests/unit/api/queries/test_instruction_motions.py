@@ -5,9 +5,9 @@ from typing import Any
 from node.api.messages.json_data import is_same_effect
 from node.api.queries.instructions import build_instruction_plan, list_proposed_instructions
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.federation_ballots import Sitting
-from tests.federations import mandate
-from tests.table_tests import holds_for
+from tests.federation_ballots import FederationBallot
+from tests.federations import build_mandate
+from tests.table_tests import for_each_row
 
 _NO = [[1, 1, "no"]]
 
@@ -16,7 +16,7 @@ def _build_instruction(**more: Any) -> dict[str, Any]:
     return {"kind": "instruct", "parent": "aa", "ballot": "bb", "split": [], "allowed": [], "why": "", **more}
 
 
-@holds_for(
+@for_each_row(
     ("one", "other", "same"),
     [
         ({"split": _NO, "why": "It wakes my children."}, {"split": _NO}, True),
@@ -48,7 +48,7 @@ def test_same_effect_is_recognized_despite_other_words() -> None:
 
 
 def test_two_motions_for_one_instruction_are_merged_into_one() -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     child, (ada, ben, cyd) = sitting.child, sitting.people
     council, above = child.council, sitting.parent.council
     ballot = above.box.ballots[sitting.ballot]
@@ -77,7 +77,7 @@ def test_two_motions_for_one_instruction_are_merged_into_one() -> None:
 
 
 def test_a_member_can_change_an_instruction_twice() -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     child, (ada, *_) = sitting.child, sitting.people
     council, above = child.council, sitting.parent.council
     ballot, me = above.box.ballots[sitting.ballot], child.council.head.persons()[ada.key]
@@ -92,10 +92,10 @@ def test_a_member_can_change_an_instruction_twice() -> None:
 
 
 def test_mandates_for_the_same_people_are_the_same_effect() -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     child, (ada, ben, _) = sitting.child, sitting.people
     for who, since in ((ada, 1), (ben, 2)):
-        child.move(who, mandate(child, sitting.parent, ada, device=7, since=since))
+        child.move(who, build_mandate(child, sitting.parent, ada, device=7, since=since))
     one, other = (motion.effect.data() for motion in child.council.pending().motions.values())
     assert one != other
     assert is_same_effect(one, other)

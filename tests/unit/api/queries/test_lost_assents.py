@@ -19,7 +19,7 @@ from node.pending.inbox import list_inbox_items
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall, membership
 from tests.vectors.council_histories import charter_change, decide
 
@@ -28,12 +28,12 @@ __all__ = ["hall"]
 pytestmark = pytest.mark.trio
 
 
-async def newer(hall: Stage) -> None:
+async def upgrade_rules(hall: CouncilOnNode) -> None:
     decide(hall.world, [ADA, BEN, CLEO], charter_change(hall.world, rules=["folkmoot/3"]))
     await hall.settle()
 
 
-def told(hall: Stage, motion: bytes, who: Person) -> str:
+def motion_status(hall: CouncilOnNode, motion: bytes, who: Person) -> str:
     council = hall.council
     answer = shown(hall.service, council, PeopleNames(hall.service, council), council.motions[motion])
     return status.describe_motion_status(
@@ -41,47 +41,49 @@ def told(hall: Stage, motion: bytes, who: Person) -> str:
     ).words
 
 
-def asked(hall: Stage, who: Person) -> list[str]:
+def pending_ids(hall: CouncilOnNode, who: Person) -> list[str]:
     return [turn.id for turn in list_inbox_items(hall.service, hall.council, membership(hall, who))]
 
 
-async def test_only_earlier_supporters_are_asked_again_after_another_decision(hall: Stage) -> None:
-    await newer(hall)
+async def test_only_earlier_supporters_are_asked_again_after_another_decision(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     office = {"kind": "office", "office": "Cashier"}
     bens = hall.world.move(ADA, {**office, "members": [membership(hall, BEN)]})
     decide(hall.world, [CLEO, BEN], {**office, "members": [membership(hall, CLEO)]})
     await hall.settle()
-    assert told(hall, bens, ADA) == "You agreed before we decided otherwise. If you still want this, agree again."
-    assert (asked(hall, ADA), asked(hall, BEN)) == ([format_operation_id(bens)], [])
+    assert (
+        motion_status(hall, bens, ADA) == "You agreed before we decided otherwise. If you still want this, agree again."
+    )
+    assert (pending_ids(hall, ADA), pending_ids(hall, BEN)) == ([format_operation_id(bens)], [])
     assert build_assent_plan(hall.service, hall.council, bens, membership(hall, ADA)).assent == [
         format_operation_id(bens)
     ]
 
 
-async def test_a_motion_by_a_departed_member_is_not_asked_about(hall: Stage) -> None:
-    await newer(hall)
+async def test_a_motion_by_a_departed_member_is_not_asked_about(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     motion = hall.world.move(CLEO, {"kind": "office", "office": "Cashier", "members": [membership(hall, BEN)]})
     await hall.settle()
-    assert asked(hall, ADA) == [format_operation_id(motion)]
+    assert pending_ids(hall, ADA) == [format_operation_id(motion)]
     decide(hall.world, [ADA, BEN], {"kind": "remove", "membership": membership(hall, CLEO)})
     await hall.settle()
-    assert asked(hall, ADA) == []
+    assert pending_ids(hall, ADA) == []
     chosen = decide(
         hall.world, [ADA, BEN], {"kind": "office", "office": "Gardener", "members": [membership(hall, BEN)]}
     )
     decide(hall.world, [ADA, BEN], {"kind": "office", "office": "Gardener", "members": []})
     await hall.settle()
-    assert told(hall, chosen, ADA) == "What was decided here no longer applies: no one has that task now."
+    assert motion_status(hall, chosen, ADA) == "What was decided here no longer applies: no one has that task now."
 
 
-async def test_supporters_are_told_that_one_more_assent_is_needed(hall: Stage) -> None:
-    await newer(hall)
+async def test_supporters_are_told_that_one_more_assent_is_needed(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     motion = hall.world.move(ADA, {"kind": "office", "office": "Cashier", "members": [membership(hall, BEN)]})
     for person in (BEN, CLEO):
         hall.world.say(person, "member.absent", {})
     await hall.settle()
-    assert "One more yes decides it" in told(hall, motion, ADA)
-    assert asked(hall, ADA) == [format_operation_id(motion)]
+    assert "One more yes decides it" in motion_status(hall, motion, ADA)
+    assert pending_ids(hall, ADA) == [format_operation_id(motion)]
     assert build_assent_plan(hall.service, hall.council, motion, membership(hall, ADA)).assent == [
         format_operation_id(motion)
     ]
@@ -90,8 +92,8 @@ async def test_supporters_are_told_that_one_more_assent_is_needed(hall: Stage) -
     assert hall.council.head.offices["Cashier"] == (membership(hall, BEN),)
 
 
-async def test_supporters_who_voted_against_it_since_are_reminded_of_that(hall: Stage) -> None:
-    await newer(hall)
+async def test_supporters_who_voted_against_it_since_are_reminded_of_that(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     effect = {"kind": "office", "office": "Cashier", "members": [membership(hall, BEN)]}
     motion = hall.world.move(ADA, effect)
     deadline = hall.clock[0] + 600_000
@@ -99,13 +101,13 @@ async def test_supporters_who_voted_against_it_since_are_reminded_of_that(hall: 
     ballot = hall.world.say(BEN, "ballot.open", {**body, "deadline": deadline}, texts=("Shall he?",))
     hall.world.say(ADA, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "no"}, (ballot,))
     await hall.settle()
-    assert "voted against it since" in told(hall, motion, ADA)
-    assert told(hall, motion, BEN).startswith("No one agrees any more.")
-    assert [id for who in (ADA, BEN, CLEO) for id in asked(hall, who) if id == format_operation_id(motion)] == []
+    assert "voted against it since" in motion_status(hall, motion, ADA)
+    assert motion_status(hall, motion, BEN).startswith("No one agrees any more.")
+    assert [id for who in (ADA, BEN, CLEO) for id in pending_ids(hall, who) if id == format_operation_id(motion)] == []
 
 
-async def test_voters_are_not_asked_the_same_question_again(hall: Stage) -> None:
-    await newer(hall)
+async def test_voters_are_not_asked_the_same_question_again(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     world = hall.world
     request, text = world.request(world.invite(ADA), Person("Gil")), world.proposal(BEN)
     effects = {
@@ -122,12 +124,12 @@ async def test_voters_are_not_asked_the_same_question_again(hall: Stage) -> None
         await hall.settle()
         world.say(CLEO, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "no"}, (ballot,))
     await hall.end(ballot)
-    assert asked(hall, CLEO) == []
-    assert len(asked(hall, BEN)) == 3  # he wrote the text himself, and his yes would decide it
+    assert pending_ids(hall, CLEO) == []
+    assert len(pending_ids(hall, BEN)) == 3  # he wrote the text himself, and his yes would decide it
 
 
-async def test_two_texts_adopted_while_the_teller_is_offline_apply_in_order(hall: Stage) -> None:
-    await newer(hall)
+async def test_two_texts_adopted_while_the_teller_is_offline_apply_in_order(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     world, hall.awake = hall.world, []
     first = world.proposal(BEN)
     decide(world, [ADA, BEN], {"kind": "adopt", "proposal": first, "version": first}, (first,))
@@ -147,9 +149,9 @@ async def test_two_texts_adopted_while_the_teller_is_offline_apply_in_order(hall
     assert hall.council.head.adopted[first].version == second
 
 
-async def test_a_change_while_the_teller_is_offline_builds_on_the_last_decision(hall: Stage) -> None:
+async def test_a_change_while_the_teller_is_offline_builds_on_the_last_decision(hall: CouncilOnNode) -> None:
     """Decisions take no effect while the teller is offline, but members can already make the next motion."""
-    await newer(hall)
+    await upgrade_rules(hall)
     world, hall.awake = hall.world, []
     ben = membership(hall, BEN)
     for effect in (
@@ -177,9 +179,9 @@ async def test_a_change_while_the_teller_is_offline_builds_on_the_last_decision(
     assert related.words.startswith("We have just decided this: give the role 'Cashier' to ")
 
 
-async def test_two_charter_changes_while_the_teller_is_offline_both_apply(hall: Stage) -> None:
+async def test_two_charter_changes_while_the_teller_is_offline_both_apply(hall: CouncilOnNode) -> None:
     """The teller is offline. A second change of the rules builds on the one that was just decided."""
-    await newer(hall)
+    await upgrade_rules(hall)
     world, hall.awake = hall.world, []
     people = [ADA, BEN, CLEO]
     decide(world, people, charter_change(world, purpose="to mend the roof"))

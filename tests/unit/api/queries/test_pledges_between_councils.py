@@ -8,12 +8,12 @@ from msgspec import to_builtins
 
 from node.parsing.pledges import build_pledge_question
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import Assembly, hamlet
-from tests.federations import VALLEY, decide, mandate, parent_of
-from tests.page_client import opened
+from tests.endorsing_federations import TieredWorld, found_commune
+from tests.federations import VALLEY, build_mandate, decide, found_parent
+from tests.page_client import open_pages
 from tests.small_councils import wire
-from tests.unit.web.pages.test_pledge_rounds import plain
-from tests.vectors.council_histories import cast_in, open_ballot, tell
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -21,10 +21,10 @@ TITLE = "The season"
 
 
 async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> None:
-    mill = hamlet("Mill")
-    farm = Assembly(parent_of(name="The farm"), VALLEY, [mill])
+    mill = found_commune("Mill")
+    farm = TieredWorld(found_parent(name="The farm"), VALLEY, [mill])
     decide(mill.world, mill.people, {"kind": "join", "parent": farm.id})
-    decide(mill.world, mill.people, mandate(mill.world, farm.world, mill.people[0]))
+    decide(mill.world, mill.people, build_mandate(mill.world, farm.world, mill.people[0]))
     farm.bring(0)
     people, above = mill.people, farm.world
     above.clock = mill.world.clock = max(above.clock, mill.world.clock)
@@ -32,7 +32,7 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
     asked = open_ballot(above, farm.tellers, question, title=TITLE, deadline=above.clock + 86_400_000)
     page = f"/asked/{format_operation_id(asked)}"
     fields = re.compile(r'id="amount\d"[^>]*value="(\d*)"')
-    async with opened(tmp_path, mill.world) as hall:
+    async with open_pages(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in above.said])
         shown = await hall.page(people[1], page)
         assert "How much can we easily give together?" in shown
@@ -54,9 +54,9 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
         for who, amounts in zip(
             people, ([30, 10, 0, 2, 0, 0], [40, 0, 10, 3, 1, 0], [20, 0, 0, 50, 0, 0]), strict=True
         ):
-            cast_in(mill.world, ours, who, amounts)
+            cast_in_ballot(mill.world, ours, who, amounts)
         mill.world.clock += 600_000
-        tell(mill.world, mill.tellers, 60)
+        run_tellers(mill.world, mill.tellers, 60)
         mill.world.epoch()
         await hall.hears()
         assert fields.findall(await hall.page(people[0], **as_delegate)) == ["90", "100", "110", "40", "40", "40"]
@@ -64,17 +64,17 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
         assert fields.findall(await hall.page(people[1], page)) == ["90", "100", "110", "40", "40", "40"]
         result = await hall.page(people[1], f"/b/{format_operation_id(ours)}")
         assert page in result
-        assert "Tell the common council" in plain(result)
-        assert "Propose that we go ahead" not in plain(result), "which amount counts is decided there"
+        assert "Tell the common council" in plain_page_text(result)
+        assert "Propose that we go ahead" not in plain_page_text(result), "which amount counts is decided there"
 
         # The federation needs everyone's highest offer, so the commune owes more than its own result suggested.
         for who in VALLEY:
-            cast_in(above, asked, who, [100, 10, 20, 10, 0, 0])
+            cast_in_ballot(above, asked, who, [100, 10, 20, 10, 0, 0])
         above.clock = above.council.box.ballots[asked].current.deadline - 1000
-        tell(above, farm.tellers, 300)
+        run_tellers(above, farm.tellers, 300)
         await hall.node.service.submit([wire(one) for one in above.said])
-        result = plain(await hall.page(people[1], f"/b/{format_operation_id(ours)}"))
-        assert "We need 110. Everyone gives the most they offered." in plain(
+        result = plain_page_text(await hall.page(people[1], f"/b/{format_operation_id(ours)}"))
+        assert "We need 110. Everyone gives the most they offered." in plain_page_text(
             await hall.page(people[1], f"/new?what=proposal&after={format_operation_id(ours)}&given=0")
         )
         assert "Propose that we go ahead" in result

@@ -23,28 +23,28 @@ from node.storage.store import Store
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, derive_public_key, sign
-from tests.federation_ballots import YES, Sitting
+from tests.federation_ballots import YES, FederationBallot
 from tests.small_councils import Person, World, seed, small_charter, wire
-from tests.step_counter import effort
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, TELLERS, Stage
+from tests.step_counter import count_instructions
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, TELLERS, CouncilOnNode
 
 pytestmark = pytest.mark.trio
 
 
 @pytest.fixture
-async def hall(tmp_path: Path) -> Stage:
+async def hall(tmp_path: Path) -> CouncilOnNode:
     """A council of Ada, Ben and Cleo, in which more than half must agree to adopt a text."""
     clock = [1_790_000_000_000]
     service = CouncilService(Store(tmp_path / "db"), lambda: clock[0], derive_public_key(seed("node", "here")))
     service.load()
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), tellers=TELLERS[:1])
-    staged = Stage(service, world, clock, [TELLERS[0]])
-    await join(staged, BEN, ADA)
-    await join(staged, CLEO, ADA, BEN)
+    staged = CouncilOnNode(service, world, clock, [TELLERS[0]])
+    await admit(staged, BEN, ADA)
+    await admit(staged, CLEO, ADA, BEN)
     return staged
 
 
-async def join(hall: Stage, who: Person, *by: Person) -> bytes:
+async def admit(hall: CouncilOnNode, who: Person, *by: Person) -> bytes:
     """Let the members `by` admit a person, and return the id of her membership."""
     request = hall.world.request(hall.world.invite(by[0]), who)
     motion = hall.world.move(by[0], {"kind": "admit", "request": request}, (request,))
@@ -55,21 +55,21 @@ async def join(hall: Stage, who: Person, *by: Person) -> bytes:
     return request
 
 
-def membership(hall: Stage, who: Person) -> bytes:
+def membership(hall: CouncilOnNode, who: Person) -> bytes:
     return hall.council.head.persons()[who.key]
 
 
-def adopt(hall: Stage, who: Person, proposal: bytes, version: bytes | None = None) -> bytes:
+def move_adoption(hall: CouncilOnNode, who: Person, proposal: bytes, version: bytes | None = None) -> bytes:
     version = version or proposal
     effect = {"kind": "adopt", "proposal": proposal, "version": version}
     return hall.world.move(who, effect, (proposal, version))
 
 
-def shown(hall: Stage, proposal: bytes, newest: int | None = None) -> ProposalAnswer:
+def proposal_answer(hall: CouncilOnNode, proposal: bytes, newest: int | None = None) -> ProposalAnswer:
     return proposals.build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[proposal], newest)
 
 
-def state(hall: Stage, proposal: bytes, who: Person) -> str:
+def proposal_state(hall: CouncilOnNode, proposal: bytes, who: Person) -> str:
     """Return the state of a proposal as one member sees it, after checking that its page and the list agree."""
     reader = Reader(hall.clock[0], format_operation_id(membership(hall, who)))
     (line,) = [
@@ -78,38 +78,38 @@ def state(hall: Stage, proposal: bytes, who: Person) -> str:
         if one.proposal == format_operation_id(proposal)
     ]
     one, listed = (
-        status.describe_proposal_status(shown(hall, proposal), reader),
+        status.describe_proposal_status(proposal_answer(hall, proposal), reader),
         status.describe_proposal_status(line, reader),
     )
     assert one == listed
     return one.name
 
 
-async def test_a_proposals_state_is_shown_for_each_member(hall: Stage) -> None:
+async def test_a_proposals_state_is_shown_for_each_member(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(BEN, "A bench")
     await hall.settle()
-    assert state(hall, bench, ADA) == "new"
+    assert proposal_state(hall, bench, ADA) == "new"
     hall.world.say(CLEO, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("Of oak?",))
-    adopt(hall, ADA, bench)
+    move_adoption(hall, ADA, bench)
     await hall.settle()
-    assert (state(hall, bench, ADA), state(hall, bench, BEN)) == ("agreed", "open")
+    assert (proposal_state(hall, bench, ADA), proposal_state(hall, bench, BEN)) == ("agreed", "open")
     body = {"proposal": bench, "replaces": bench, "text": 0}
     larch = hall.world.say(BEN, "proposal.amend", body, (bench,), texts=("Of larch.",))
     await hall.settle()
-    assert (state(hall, bench, ADA), state(hall, bench, CLEO)) == ("changed", "open")
-    motion = adopt(hall, BEN, bench, larch)
+    assert (proposal_state(hall, bench, ADA), proposal_state(hall, bench, CLEO)) == ("changed", "open")
+    motion = move_adoption(hall, BEN, bench, larch)
     await hall.settle()
-    assert (state(hall, bench, ADA), state(hall, bench, BEN)) == ("changed", "agreed")
+    assert (proposal_state(hall, bench, ADA), proposal_state(hall, bench, BEN)) == ("changed", "agreed")
     hall.world.assent(ADA, motion)
     await hall.settle()
-    assert state(hall, bench, CLEO) == "adopted"
-    answer = shown(hall, bench)
+    assert proposal_state(hall, bench, CLEO) == "adopted"
+    answer = proposal_answer(hall, bench)
     assert answer.standing is not None
     assert (answer.standing.decided, answer.standing.agree) == (2, [])
     assert answer.standing.settled == hall.world.clock
 
 
-async def test_proposal_is_shown_as_voting_or_withdrawn(hall: Stage) -> None:
+async def test_proposal_is_shown_as_voting_or_withdrawn(hall: CouncilOnNode) -> None:
     """The API shows the state of the proposal as `voting` or `withdrawn`."""
     bench, well = hall.world.proposal(BEN, "A bench"), hall.world.proposal(CLEO, "A well")
     await hall.settle()
@@ -118,10 +118,10 @@ async def test_proposal_is_shown_as_voting_or_withdrawn(hall: Stage) -> None:
     hall.world.say(ADA, "ballot.open", {**body, "proposal": bench, "pins": [bench]}, (bench,), texts=("A bench?",))
     hall.world.say(CLEO, "proposal.withdraw", {"proposal": well}, (well,))
     await hall.settle()
-    assert (state(hall, bench, ADA), state(hall, well, ADA)) == ("voting", "withdrawn")
+    assert (proposal_state(hall, bench, ADA), proposal_state(hall, well, ADA)) == ("voting", "withdrawn")
 
 
-async def test_an_assent_plan_contains_the_right_operations(hall: Stage) -> None:
+async def test_an_assent_plan_contains_the_right_operations(hall: CouncilOnNode) -> None:
     ada, ben = membership(hall, ADA), membership(hall, BEN)
     bench = hall.world.proposal(BEN, "A bench")
     await hall.settle()
@@ -141,7 +141,7 @@ async def test_an_assent_plan_contains_the_right_operations(hall: Stage) -> None
     assert (done.motions, done.assent, done.effect) == ([format_operation_id(motion)], [], None)
 
 
-async def test_assent_applies_to_the_version_that_the_member_read(hall: Stage) -> None:
+async def test_assent_applies_to_the_version_that_the_member_read(hall: CouncilOnNode) -> None:
     """A member agrees to a proposal on a page that was open for a while.
 
     Another text may have been proposed or even adopted meanwhile.
@@ -154,7 +154,7 @@ async def test_assent_applies_to_the_version_that_the_member_read(hall: Stage) -
         effect = build_assent_plan(hall.service, hall.council, bench, ada, holds=holds).effect
         assert effect is not None
         assert effect["version"] == version.hex()
-    hall.world.assent(BEN, adopt(hall, CLEO, bench, larch))
+    hall.world.assent(BEN, move_adoption(hall, CLEO, bench, larch))
     await hall.settle()
     with pytest.raises(Refused, match="Another text has been adopted in the meantime"):
         build_assent_plan(hall.service, hall.council, bench, ada, holds="")
@@ -163,7 +163,7 @@ async def test_assent_applies_to_the_version_that_the_member_read(hall: Stage) -
     assert replacement["replaces"] == larch.hex()
 
 
-async def test_assent_plan_for_a_request_admits_the_applicant(hall: Stage) -> None:
+async def test_assent_plan_for_a_request_admits_the_applicant(hall: CouncilOnNode) -> None:
     request = hall.world.request(hall.world.invite(ADA), Person("Dan"))
     await hall.settle()
     answer = build_assent_plan(hall.service, hall.council, request, membership(hall, ADA))
@@ -173,7 +173,7 @@ async def test_assent_plan_for_a_request_admits_the_applicant(hall: Stage) -> No
     )
 
 
-async def test_agreeing_is_refused_where_it_is_impossible(hall: Stage) -> None:
+async def test_agreeing_is_refused_where_it_is_impossible(hall: CouncilOnNode) -> None:
     ada = membership(hall, ADA)
     bench, well = hall.world.proposal(BEN, "A bench"), hall.world.proposal(CLEO, "A well")
     for who, text in ((BEN, "Of larch."), (ADA, "Of oak.")):
@@ -190,12 +190,12 @@ async def test_agreeing_is_refused_where_it_is_impossible(hall: Stage) -> None:
         with pytest.raises(Refused) as refused:
             build_assent_plan(hall.service, hall.council, what, ada)
         assert refused.value.rule == rule
-    assert state(hall, bench, CLEO) == "texts"
+    assert proposal_state(hall, bench, CLEO) == "texts"
 
 
-async def test_decisions_are_listed_newest_first(hall: Stage) -> None:
+async def test_decisions_are_listed_newest_first(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(BEN, "A bench")
-    motion = adopt(hall, BEN, bench)
+    motion = move_adoption(hall, BEN, bench)
     hall.world.assent(ADA, motion)
     await hall.settle()
     between = hall.world.clock
@@ -219,7 +219,7 @@ async def test_decisions_are_listed_newest_first(hall: Stage) -> None:
     )
 
 
-async def test_cost_of_listing_the_newest_decision_does_not_grow_with_history(hall: Stage) -> None:
+async def test_cost_of_listing_the_newest_decision_does_not_grow_with_history(hall: CouncilOnNode) -> None:
     async def measure_listing(votes: int) -> int:
         opened = [await hall.open() for _ in range(votes)]
         for ballot in opened:
@@ -230,7 +230,7 @@ async def test_cost_of_listing_the_newest_decision_does_not_grow_with_history(ha
         assert [list_decisions(hall.service, hall.council, most=most) for most in range(4)] == [
             decisions[:most] for most in range(4)
         ]
-        with effort() as taken:
+        with count_instructions() as taken:
             list_decisions(hall.service, hall.council, most=1)
         return taken.steps
 
@@ -238,7 +238,7 @@ async def test_cost_of_listing_the_newest_decision_does_not_grow_with_history(ha
     assert await measure_listing(10) < 1.5 * few
 
 
-async def test_news_since_a_members_last_visit_is_listed(hall: Stage) -> None:
+async def test_news_since_a_members_last_visit_is_listed(hall: CouncilOnNode) -> None:
     ada = membership(hall, ADA)
     bench = hall.world.proposal(ADA, "A bench")
     mine = hall.world.say(ADA, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("Where?",))
@@ -247,9 +247,9 @@ async def test_news_since_a_members_last_visit_is_listed(hall: Stage) -> None:
     assert list_news(hall.service, hall.council, ada, since) == []
     for who, on, text in ((BEN, bench, "Good."), (CLEO, mine, "Under the tree."), (CLEO, bench, "Of oak.")):
         hall.world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(text,))
-    motion = adopt(hall, BEN, bench)
+    motion = move_adoption(hall, BEN, bench)
     hall.world.assent(ADA, motion)
-    dan = await join(hall, Person("Dan"), ADA, BEN)
+    dan = await admit(hall, Person("Dan"), ADA, BEN)
     news = list_news(hall.service, hall.council, ada, since)
     assert [one.kind for one in news] == ["decided", "answered", "joined"]
     assert (news[1].title, news[1].text) == ("A bench", "Of oak.")
@@ -265,7 +265,7 @@ async def test_news_since_a_members_last_visit_is_listed(hall: Stage) -> None:
     assert texts[2].endswith(" has joined.")
 
 
-def waiting(hall: Stage, who: Person, seen: int = 0) -> list[tuple[str, str]]:
+def pending_items(hall: CouncilOnNode, who: Person, seen: int = 0) -> list[tuple[str, str]]:
     """Return the kind and the text of each item on this member's page 'Now'.
 
     seen: the time of her last visit, in ms.
@@ -277,37 +277,37 @@ def waiting(hall: Stage, who: Person, seen: int = 0) -> list[tuple[str, str]]:
     return [(one.kind, status.describe_pending_item(one, reader).words) for one in items]
 
 
-async def test_open_tasks_are_listed_by_urgency(hall: Stage) -> None:
-    assert waiting(hall, ADA) == []
+async def test_open_tasks_are_listed_by_urgency(hall: CouncilOnNode) -> None:
+    assert pending_items(hall, ADA) == []
     bench = hall.world.proposal(BEN, "A bench")
-    adopt(hall, CLEO, bench)
+    move_adoption(hall, CLEO, bench)
     hall.world.request(hall.world.invite(BEN), Person("Dan"))
     ballot = await hall.open()
-    kinds = [kind for kind, _ in waiting(hall, CLEO)]
+    kinds = [kind for kind, _ in pending_items(hall, CLEO)]
     assert kinds == ["vote", "join"]
-    assert [kind for kind, _ in waiting(hall, ADA)] == ["vote", "join", "proposal"]
-    assert [kind for kind, _ in waiting(hall, BEN)] == ["vote", "join", "proposal"], "his yes would decide it"
-    assert [kind for kind, _ in waiting(hall, ADA, seen=hall.world.clock)] == ["vote", "join", "proposal"]
+    assert [kind for kind, _ in pending_items(hall, ADA)] == ["vote", "join", "proposal"]
+    assert [kind for kind, _ in pending_items(hall, BEN)] == ["vote", "join", "proposal"], "his yes would decide it"
+    assert [kind for kind, _ in pending_items(hall, ADA, seen=hall.world.clock)] == ["vote", "join", "proposal"]
     everybody = list_inbox_items(hall.service, hall.council, None)
     assert [one.kind for one in everybody] == ["vote", "join", "proposal"]
 
     hall.cast(CLEO, ballot, "yes")
     hall.world.say(BEN, "proposal.amend", {"proposal": bench, "replaces": bench, "text": 0}, (bench,), texts=("Oak.",))
     await hall.settle()
-    changed, join_us = waiting(hall, CLEO)
+    changed, join_us = pending_items(hall, CLEO)
     assert changed[0] == "changed"
     assert changed[1].endswith(" changed the text after you agreed. Do you still agree?")
     assert join_us[0] == "join"
 
 
-async def test_a_text_that_needs_many_assents_is_shown_until_it_was_seen(hall: Stage) -> None:
+async def test_a_text_that_needs_many_assents_is_shown_until_it_was_seen(hall: CouncilOnNode) -> None:
     hall.world.proposal(BEN, "A bench")
     await hall.settle()
-    assert [kind for kind, _ in waiting(hall, ADA)] == ["proposal"]
-    assert waiting(hall, ADA, seen=hall.world.clock) == []
+    assert [kind for kind, _ in pending_items(hall, ADA)] == ["proposal"]
+    assert pending_items(hall, ADA, seen=hall.world.clock) == []
 
 
-async def test_an_objector_is_asked_again_once_the_text_changes(hall: Stage) -> None:
+async def test_an_objector_is_asked_again_once_the_text_changes(hall: CouncilOnNode) -> None:
     def write_comment(who: Person, on: bytes, words: str) -> None:
         hall.world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
@@ -315,34 +315,34 @@ async def test_an_objector_is_asked_again_once_the_text_changes(hall: Stage) -> 
     write_comment(CLEO, bench, "✗ Too long.")
     write_comment(ADA, bench, "Which wood?")
     await hall.settle()
-    assert waiting(hall, CLEO) == [], "it is for Ben"
+    assert pending_items(hall, CLEO) == [], "it is for Ben"
     amend = {"proposal": bench, "replaces": bench, "text": 0}
     short = hall.world.say(BEN, "proposal.amend", amend, (bench,), texts=("A short one.",))
     await hall.settle()
-    [(kind, words)] = waiting(hall, CLEO)
+    [(kind, words)] = pending_items(hall, CLEO)
     assert (kind, words.partition(" ")[2]) == ("changed", "changed the text after you disagreed. Do you agree now?")
-    [(kind, words)] = waiting(hall, ADA)
+    [(kind, words)] = pending_items(hall, ADA)
     assert (kind, words.partition(" ")[2]) == (
         "changed",
         "changed the text after you commented on it. Do you agree now?",
     )
-    assert waiting(hall, BEN) == [], "he wrote it, and nobody agrees yet"
+    assert pending_items(hall, BEN) == [], "he wrote it, and nobody agrees yet"
     write_comment(CLEO, short, "✗ Still too long.")
     await hall.settle()
-    assert waiting(hall, CLEO) == []
+    assert pending_items(hall, CLEO) == []
 
 
-async def test_member_is_not_asked_to_agree_to_their_own_removal(hall: Stage) -> None:
+async def test_member_is_not_asked_to_agree_to_their_own_removal(hall: CouncilOnNode) -> None:
     ben = membership(hall, BEN)
     hall.world.move(ADA, {"kind": "remove", "membership": ben}, (ben,))
     await hall.settle()
-    assert [kind for kind, _ in waiting(hall, BEN)] == ["mine"]
-    assert [kind for kind, _ in waiting(hall, CLEO)] == ["motion"]
-    assert waiting(hall, ADA) == []
+    assert [kind for kind, _ in pending_items(hall, BEN)] == ["mine"]
+    assert [kind for kind, _ in pending_items(hall, CLEO)] == ["motion"]
+    assert pending_items(hall, ADA) == []
 
 
 async def test_votes_of_the_parent_council_are_listed(tmp_path: Path) -> None:
-    above = Sitting()
+    above = FederationBallot()
     now = above.parent.clock
     service = CouncilService(Store(tmp_path / "db"), lambda: now, derive_public_key(seed("node", "here")))
     service.load()
@@ -362,7 +362,7 @@ async def test_votes_of_the_parent_council_are_listed(tmp_path: Path) -> None:
 
 
 async def test_a_delegate_is_asked_to_vote_only_in_the_parent_council(tmp_path: Path) -> None:
-    above = Sitting()
+    above = FederationBallot()
     service = CouncilService(
         Store(tmp_path / "db"), lambda: above.parent.clock, derive_public_key(seed("node", "here"))
     )
@@ -377,13 +377,13 @@ async def test_a_delegate_is_asked_to_vote_only_in_the_parent_council(tmp_path: 
     ]
 
 
-async def test_signed_operations_are_listed_by_device(hall: Stage) -> None:
+async def test_signed_operations_are_listed_by_device(hall: CouncilOnNode) -> None:
     ben = membership(hall, BEN)
     bench = hall.world.proposal(BEN, "A bench")
     comment = hall.world.say(BEN, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("Of oak.",))
     ballot = await hall.open()
     hall.cast(BEN, ballot, "yes")
-    adopt(hall, BEN, bench)
+    move_adoption(hall, BEN, bench)
     hall.world.say(BEN, "comment.write", {"on": comment, "text": 0}, (comment,), texts=("Or larch.",))
     await hall.settle()
     (device,) = build_signed_operations(hall.service, hall.council, ben).devices
@@ -418,7 +418,7 @@ async def test_signed_operations_are_listed_by_device(hall: Stage) -> None:
     assert list_lost_assents(hall.service, hall.council, ben) == []
 
 
-async def test_latest_comments_include_the_comments_they_reply_to(hall: Stage) -> None:
+async def test_latest_comments_include_the_comments_they_reply_to(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(BEN, "A bench")
     ids = [bench]
     for number in range(4):
@@ -428,17 +428,17 @@ async def test_latest_comments_include_the_comments_they_reply_to(hall: Stage) -
     await hall.settle()
 
     def texts(newest: int | None) -> list[str | None]:
-        return [one.text for one in shown(hall, bench, newest).comments]
+        return [one.text for one in proposal_answer(hall, bench, newest).comments]
 
     assert set(texts(None)) == {f"Comment {number}" for number in range(4)}
     assert texts(1) == ["Comment 0", "Comment 3"]
     assert texts(0) == []
-    everything = shown(hall, bench, 1).standing
+    everything = proposal_answer(hall, bench, 1).standing
     assert everything is not None
     assert everything.comments == 4
 
 
-async def test_remote_readers_see_no_petnames(hall: Stage) -> None:
+async def test_remote_readers_see_no_petnames(hall: CouncilOnNode) -> None:
     ben = membership(hall, BEN)
     hall.service.set_petname(BEN.key, "the one who snores")
     public = without_petnames(hall.service)
@@ -447,5 +447,5 @@ async def test_remote_readers_see_no_petnames(hall: Stage) -> None:
     assert (answer.name, answer.petname) != ("the one who snores", "the one who snores")
     assert answer.petname is None
     before = public.changed
-    await join(hall, Person("Dan"), ADA, BEN)
+    await admit(hall, Person("Dan"), ADA, BEN)
     assert public.changed is hall.service.changed is not before

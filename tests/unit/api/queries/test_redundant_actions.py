@@ -1,13 +1,13 @@
 """Tests of the reasons that members are given when adding a program's key has no effect."""
 
 from node.api.queries.redundant_actions import find_redundant_reason
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import seed
 from tests.unit.council.membership.test_program_keys import enrol
 
 
 def test_ineffective_enrolment_of_a_program_has_a_reason() -> None:
-    world, (_, ben) = founded("Ben", rules=["folkmoot/5"], limits={"devices": 2})
+    world, (_, ben) = found_with_members("Ben", rules=["folkmoot/5"], limits={"devices": 2})
     assert find_redundant_reason(world.council, enrol(world, ben)) is None
     world.epoch()
     assert find_redundant_reason(world.council, enrol(world, ben)) == "this device has already been added."

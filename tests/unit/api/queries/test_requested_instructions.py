@@ -5,28 +5,28 @@ from pathlib import Path
 from node.api.queries.requested_instructions import list_requested_instructions
 from node.api.schemas.mandates import WordAnswer
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.federation_ballots import YES, Sitting
+from tests.federation_ballots import YES, FederationBallot
 from tests.federations import decide
-from tests.unit.api.queries.test_seat_votes import held
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.unit.api.queries.test_seat_votes import run_node_with_logs
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 NO = [[1, 1, "no"]]
 
 
-def load_instructions(path: Path, sitting: Sitting, who: int) -> list[WordAnswer]:
-    with held(path, sitting) as service:
+def load_instructions(path: Path, sitting: FederationBallot, who: int) -> list[WordAnswer]:
+    with run_node_with_logs(path, sitting) as service:
         council = service.councils[sitting.child.council.id]
         return list_requested_instructions(
             service, council, sitting.ballot, council.head.persons()[sitting.people[who].key]
         )
 
 
-def summarize_instructions(path: Path, sitting: Sitting, who: int) -> list[tuple[str, int, bool, str | None]]:
+def summarize_instructions(path: Path, sitting: FederationBallot, who: int) -> list[tuple[str, int, bool, str | None]]:
     return [(one.words, one.yes, one.decided, one.own) for one in load_instructions(path, sitting, who)]
 
 
 def test_instruction_with_too_few_supporters_stays_listed(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     effect = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot}
     assert summarize_instructions(tmp_path, sitting, 0) == []
     sitting.child.move(sitting.people[0], {**effect, "split": NO, "why": "It wakes my children."})
@@ -38,14 +38,14 @@ def test_instruction_with_too_few_supporters_stays_listed(tmp_path: Path) -> Non
 
 def test_vote_on_an_instruction_is_listed_with_its_result(tmp_path: Path) -> None:
     """The member's own council holds a vote on how its delegate should vote in the federation."""
-    sitting = Sitting()
+    sitting = FederationBallot()
     child = sitting.child
-    tellers = [TellerTasks(child.council, child.teller.seed, OnTime())]
+    tellers = [TellerTasks(child.council, child.teller.seed, PunctualWitness())]
     effect = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot, "split": NO}
     ballot = open_ballot(child, tellers, {"rule": "majority-simple/1"}, effect=effect)
     for who, choice in zip(sitting.people, ("no", "yes", "yes"), strict=True):
-        cast_in(child, ballot, who, choice)
+        cast_in_ballot(child, ballot, who, choice)
     assert summarize_instructions(tmp_path, sitting, 0) == [("no", 0, False, "no")]
-    tell(child, tellers, 1000)
+    run_tellers(child, tellers, 1000)
     assert summarize_instructions(tmp_path, sitting, 0) == [("no", 2, True, "no")]
     assert summarize_instructions(tmp_path, sitting, 1) == [("no", 2, True, "yes")]

@@ -17,53 +17,53 @@ from node.councils.council_service import CouncilService
 from protocol.council.operations.seats import Instruct
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership, format_did_key
-from tests.federation_ballots import YES, Sitting
-from tests.federations import decide, mandate
-from tests.homes import holding
-from tests.vectors.council_histories import OnTime
+from tests.federation_ballots import YES, FederationBallot
+from tests.federations import build_mandate, decide
+from tests.homes import open_service
+from tests.vectors.council_histories import PunctualWitness
 
 
 @contextlib.contextmanager
-def held(path: Path, sitting: Sitting, *, child: bool = True) -> Iterator[CouncilService]:
+def run_node_with_logs(path: Path, sitting: FederationBallot, *, child: bool = True) -> Iterator[CouncilService]:
     """Run a new node that has the log of the federation and, unless `child` is False, of its member council."""
     folder = path / str(len(list(path.iterdir())))
     folder.mkdir()
-    with holding(folder, sitting.parent, *([sitting.child] if child else [])) as service:
+    with open_service(folder, sitting.parent, *([sitting.child] if child else [])) as service:
         yield service
 
 
-def vote(service: CouncilService, sitting: Sitting) -> SeatVote:
+def get_seat_vote(service: CouncilService, sitting: FederationBallot) -> SeatVote:
     parent = service.councils[sitting.parent.council.id]
     return build_seat_vote(service, parent, parent.box.ballots[sitting.ballot], Membership(sitting.seat))
 
 
 def test_an_instruction_in_transit_is_not_yet_the_vote(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.says("no")
     effect = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot, "split": YES}
     decide(sitting.child, sitting.people, effect)
-    with held(tmp_path, sitting) as service:
-        shown = vote(service, sitting)
+    with run_node_with_logs(tmp_path, sitting) as service:
+        shown = get_seat_vote(service, sitting)
         assert (shown.told, shown.later, shown.late, shown.vote) == (None, "yes", False, "no")
         assert shown.words[1] == "instructed to vote yes, which has not arrived there yet"
         (stand,) = list_seat_standings(service, service.councils[sitting.child.council.id])
         assert stand.seat == shown
-    with held(tmp_path, sitting, child=False) as service:
+    with run_node_with_logs(tmp_path, sitting, child=False) as service:
         # Without the commune's log, the node knows only what has reached the federation.
-        assert vote(service, sitting).later is None
+        assert get_seat_vote(service, sitting).later is None
 
 
 def test_a_late_instruction_is_shown_as_late(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.answers()
     sitting.instruct(split=[[1, 3, "yes"]])
-    with held(tmp_path, sitting) as service:
-        shown = vote(service, sitting)
+    with run_node_with_logs(tmp_path, sitting) as service:
+        shown = get_seat_vote(service, sitting)
         assert (shown.late, shown.later, shown.vote) == (True, "1/3 yes", None)
         assert shown.words[1] == "instructed to vote 1/3 yes, but after the vote had ended"
 
 
-class LateForOne(OnTime):
+class LateReceiver(PunctualWitness):
     """A simulated teller that received one operation too late, and all others in time."""
 
     def __init__(self, missed: bytes) -> None:
@@ -74,53 +74,57 @@ class LateForOne(OnTime):
 
 
 def test_instruction_that_a_teller_received_late_is_shown_as_not_counted(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     instruction = sitting.instruct(split=YES)
-    sitting.tellers = [TellerTasks(sitting.parent.council, sitting.parent.teller.seed, LateForOne(instruction))]
+    sitting.tellers = [TellerTasks(sitting.parent.council, sitting.parent.teller.seed, LateReceiver(instruction))]
     assert sitting.answers() == {"voted": 4, "no": 4}
     for child in (True, False):
-        with held(tmp_path, sitting, child=child) as service:
-            shown = vote(service, sitting)
+        with run_node_with_logs(tmp_path, sitting, child=child) as service:
+            shown = get_seat_vote(service, sitting)
             assert (shown.late, shown.later, shown.vote) == (True, "yes", None)
             assert shown.words[-1] == "instructed to vote yes, which the tellers did not count because it was late"
 
 
 def test_missing_delegates_and_invalid_answers_are_shown(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     for who in (sitting.ben, sitting.cyd):
         decide(
             sitting.child, sitting.people, {"kind": "recall", "parent": sitting.parent.council.id, "person": who.key}
         )
     sitting.bring()
-    with held(tmp_path, sitting) as service:
-        assert vote(service, sitting).words == ["no one represents it in this ballot"]
+    with run_node_with_logs(tmp_path, sitting) as service:
+        assert get_seat_vote(service, sitting).words == ["no one represents it in this ballot"]
     sitting.instruct(split=[[1, 1, "perhaps"]])
-    with held(tmp_path, sitting) as service:
-        shown = vote(service, sitting)
+    with run_node_with_logs(tmp_path, sitting) as service:
+        shown = get_seat_vote(service, sitting)
         assert (shown.told, shown.vote) == ("an invalid answer", None)
 
 
-def get_delegate_states(service: CouncilService, sitting: Sitting) -> dict[str, str]:
+def get_delegate_states(service: CouncilService, sitting: FederationBallot) -> dict[str, str]:
     parent = service.councils[sitting.parent.council.id]
     return {one.person: one.state for one in list_child_delegates(service, parent)}
 
 
 def test_current_alternate_and_former_delegates_are_listed(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     ada, ben, cyd = (format_did_key(person.key) for person in sitting.people)
-    with held(tmp_path, sitting) as service:
+    with run_node_with_logs(tmp_path, sitting) as service:
         assert get_delegate_states(service, sitting) == {ben: "speaks", cyd: "steps in"}
-    decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.people[0], device=6, until=1))
+    decide(
+        sitting.child,
+        sitting.people,
+        build_mandate(sitting.child, sitting.parent, sitting.people[0], device=6, until=1),
+    )
     sitting.bring()
-    with held(tmp_path, sitting) as service:
+    with run_node_with_logs(tmp_path, sitting) as service:
         service.clock = lambda: 2
         assert get_delegate_states(service, sitting) == {ada: "over", ben: "ended", cyd: "ended"}
         (answer,) = list_mandates(service, service.councils[sitting.child.council.id])
         assert (answer.state, answer.heard, answer.limits, len(answer.spent)) == ("over", True, None, 2)
     # A mandate with a key that was used before is void.
-    decide(sitting.child, sitting.people, mandate(sitting.child, sitting.parent, sitting.ben))
+    decide(sitting.child, sitting.people, build_mandate(sitting.child, sitting.parent, sitting.ben))
     sitting.bring()
-    with held(tmp_path, sitting) as service:
+    with run_node_with_logs(tmp_path, sitting) as service:
         assert get_delegate_states(service, sitting)[ben] == "void"
         (answer,) = list_mandates(service, service.councils[sitting.child.council.id])
         assert answer.void
@@ -129,15 +133,15 @@ def test_current_alternate_and_former_delegates_are_listed(tmp_path: Path) -> No
 
 
 def test_a_delegate_without_a_known_name_is_called_by_her_role(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     mill = "Mill Lane"
-    with held(tmp_path, sitting, child=False) as service:
+    with run_node_with_logs(tmp_path, sitting, child=False) as service:
         parent = service.councils[sitting.parent.council.id]
         assert build_seats(service, parent).seats[0].delegates == [f"{mill}'s delegate", f"{mill}'s alternate"]
     recall = {"kind": "recall", "parent": sitting.parent.council.id, "person": sitting.ben.key}
     decide(sitting.child, sitting.people, recall)
     sitting.bring()
-    with held(tmp_path, sitting, child=False) as service:
+    with run_node_with_logs(tmp_path, sitting, child=False) as service:
         parent = service.councils[sitting.parent.council.id]
         assert [one.name for one in list_child_delegates(service, parent)] == [
             f"{mill}'s delegate",
@@ -152,7 +156,7 @@ def test_a_delegate_without_a_known_name_is_called_by_her_role(tmp_path: Path) -
 
 
 def test_instruction_is_described_in_words(tmp_path: Path) -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     parent_id, ballot = sitting.parent.council.id, sitting.ballot
     cases: list[tuple[dict[str, Any], str, str]] = [
         (
@@ -166,7 +170,7 @@ def test_instruction_is_described_in_words(tmp_path: Path) -> None:
             "our delegate in The valley chooses on 'Shall we?': yes or no",
         ),
     ]
-    with held(tmp_path, sitting) as service:
+    with run_node_with_logs(tmp_path, sitting) as service:
         council = service.councils[sitting.child.council.id]
         names = PeopleNames(service, council)
         for fields, motion_text, effect_text in cases:

@@ -13,23 +13,23 @@ from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Refusal
 from protocol.ids import format_operation_id
-from tests.attacks.councils import forge, new_tellers
+from tests.attacks.councils import forge_epoch, new_tellers
 from tests.federations import (
     VALLEY,
-    apply,
-    carry_up,
-    commune,
+    build_mandate,
     decide,
-    mandate,
-    parent_of,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    pack_seals,
     roll_bytes,
-    seals,
-    seat,
-    shown,
+    seat_council,
+    submit_application,
 )
-from tests.homes import holding
-from tests.small_councils import Person, Teller, World, carry, seed
-from tests.unit.council.federation.test_seats import recovered
+from tests.homes import open_service
+from tests.small_councils import Person, Teller, World, build_epoch_operation, seed
+from tests.unit.council.federation.test_seats import apply_after_recovery
 
 NODE = seed("node", "mill 0")
 
@@ -48,21 +48,21 @@ class NetworkWithPrograms(Network):
 
 
 def build_seated_commune() -> tuple[World, World, list[Person], bytes]:
-    parent, (child, people) = parent_of(), commune("mill")
-    return parent, child, people, seat(parent, child, people)
+    parent, (child, people) = found_parent(), found_test_commune("mill")
+    return parent, child, people, seat_council(parent, child, people)
 
 
 def test_operations_carried_without_effect_are_shown_with_their_author(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     parent, child, _, seat_id = build_seated_commune()
-    lie = forge(child, [{"kind": "part", "parent": parent.council.id}]).data
-    carry_up(parent, NODE, seat_id, [(lie, seals(lie, Teller("a stranger")), None)])
-    carry_up(parent, VALLEY[1].device_seed(), seat_id, shown(child, 1))
-    carry_up(parent, NODE, seat_id, [(lie, seals(lie, child.teller), None)])
-    forged = forge(child, [{"kind": "join", "parent": seed("elsewhere")}]).data
-    carry_up(parent, NODE, seat_id, [(forged, seals(forged, child.teller), None)])
-    with holding(tmp_path, parent) as service:
+    lie = forge_epoch(child, [{"kind": "part", "parent": parent.council.id}]).data
+    deliver_epochs(parent, NODE, seat_id, [(lie, pack_seals(lie, Teller("a stranger")), None)])
+    deliver_epochs(parent, VALLEY[1].device_seed(), seat_id, epochs_from(child, 1))
+    deliver_epochs(parent, NODE, seat_id, [(lie, pack_seals(lie, child.teller), None)])
+    forged = forge_epoch(child, [{"kind": "join", "parent": seed("elsewhere")}]).data
+    deliver_epochs(parent, NODE, seat_id, [(forged, pack_seals(forged, child.teller), None)])
+    with open_service(tmp_path, parent) as service:
         answer = build_seats(service, service.councils[parent.council.id])
     (shown_seat,) = answer.seats
     assert [refused.rule for refused in shown_seat.refused] == ["seat-stale", "seat-signatures"]
@@ -89,15 +89,17 @@ def test_the_seat_list_asks_to_verify_a_replacement_of_tellers(
     record = child.council.compose_replacement(new_tellers(child.council, Teller("hall")))
     assert not isinstance(record, Refusal)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
-    assert isinstance(child.insert(carry(child.council, record, signed, people[0].device_seed())), InsertedOperation)
-    carry_up(parent, NODE, seat_id, [(record.data, pack_signatures(0, sorted(signed)), before)])
-    with holding(tmp_path, parent) as service:
+    assert isinstance(
+        child.insert(build_epoch_operation(child.council, record, signed, people[0].device_seed())), InsertedOperation
+    )
+    deliver_epochs(parent, NODE, seat_id, [(record.data, pack_signatures(0, sorted(signed)), before)])
+    with open_service(tmp_path, parent) as service:
         answer = build_seats(service, service.councils[parent.council.id])
     assert answer.seats[0].replaced == [record.digest.hex()]
     show_seats("The valley", answer)
     assert "its members have replaced its counting computers" in capsys.readouterr().out
     (tmp_path / "mill").mkdir()
-    with holding(tmp_path / "mill", parent, child) as service:
+    with open_service(tmp_path / "mill", parent, child) as service:
         own = build_seats(service, service.councils[child.council.id])
     assert own.parents[0].unbelieved
     show_seats("Mill", own)
@@ -107,8 +109,8 @@ def test_the_seat_list_asks_to_verify_a_replacement_of_tellers(
 def test_an_applicant_councils_replacement_of_tellers_is_reported(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    parent, _, asked, record = recovered()
-    with holding(tmp_path, parent) as service:
+    parent, _, asked, record = apply_after_recovery()
+    with open_service(tmp_path, parent) as service:
         answer = build_seats(service, service.councils[parent.council.id])
     assert answer.applications[0].replaced == [record.digest.hex()]
     show_seats("The valley", answer)
@@ -118,10 +120,10 @@ def test_an_applicant_councils_replacement_of_tellers_is_reported(
 
 def test_a_delegate_has_the_name_used_in_her_own_council(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     parent, child, people, seat_id = build_seated_commune()
-    decide(child, people, mandate(child, parent, people[1], people[2]))
-    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    decide(child, people, build_mandate(child, parent, people[1], people[2]))
+    deliver_epochs(parent, NODE, seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1))
     assert parent.epoch() is not None
-    with holding(tmp_path, parent, child) as service:
+    with open_service(tmp_path, parent, child) as service:
         service.set_petname(people[1].key, "Ben")
         service.set_petname(people[2].key, "Cyd")
         answer = build_seats(service, service.councils[parent.council.id])
@@ -137,8 +139,8 @@ def test_a_delegate_has_the_name_used_in_her_own_council(tmp_path: Path, capsys:
 
 def test_council_tree_is_finite_despite_a_cycle_of_seats(tmp_path: Path) -> None:
     parent, child, people, _ = build_seated_commune()
-    other, _ = commune("barn")
-    with holding(tmp_path, parent, child, other) as service:
+    other, _ = found_test_commune("barn")
+    with open_service(tmp_path, parent, child, other) as service:
         top, alone = sorted(list_council_tree(service), key=lambda line: -len(line.seats))
         assert [line.council for line in top.seats] == [
             build_seats(service, service.councils[child.council.id]).council
@@ -146,10 +148,10 @@ def test_council_tree_is_finite_despite_a_cycle_of_seats(tmp_path: Path) -> None
         assert (top.people, top.members, alone.people, alone.seats) == (7, 4, 3, [])
     # The federation now also gets a seat in the commune, which makes a cycle.
     decide(parent, VALLEY, {"kind": "join", "parent": child.council.id})
-    asked = apply(child, people[0], parent)
+    asked = submit_application(child, people[0], parent)
     assert decide(child, people, {"kind": "seat", "application": asked}, asked)["kind"] == "seat"
     (tmp_path / "ring").mkdir()
-    with holding(tmp_path / "ring", parent, child) as service:
+    with open_service(tmp_path / "ring", parent, child) as service:
         (first,) = list_council_tree(service)
         assert first.seats[0].seats[0].council == first.council
         assert first.seats[0].seats[0].seats == []
@@ -158,12 +160,12 @@ def test_council_tree_is_finite_despite_a_cycle_of_seats(tmp_path: Path) -> None
 def test_outdated_programs_are_reported_before_a_seat_is_granted(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    parent, (child, people) = parent_of(rules=["folkmoot/2"]), commune("mill")
+    parent, (child, people) = found_parent(rules=["folkmoot/2"]), found_test_commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    apply(parent, parent.founder, child)
+    submit_application(parent, parent.founder, child)
     hall, laptop, other = child.teller.node, people[0].node, seed("node", "elsewhere")
     old, new = ("folkmoot/1",), ("folkmoot/1", "folkmoot/2")
-    with holding(tmp_path, parent) as service:
+    with open_service(tmp_path, parent) as service:
 
         def lacks(**met: tuple[str, ...]) -> list[str] | None:
             programs = {{"hall": hall, "laptop": laptop, "other": other}[who]: rules for who, rules in met.items()}

@@ -9,8 +9,8 @@ import pytest
 
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.accounting.closed_periods import compute_balances_digest
-from tests.account_entries import account, sign, stands, write
-from tests.attacks.councils import again, founded, membership, remove, revoke
+from tests.account_entries import account, account_balances, confirm_entries, write_entry
+from tests.attacks.councils import copy_council, found_with_members, membership, remove, revoke
 from tests.small_councils import Person, World
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
@@ -19,10 +19,10 @@ TILL, KITCHEN = (PLACE_ACCOUNT, "till"), (COMMON_ACCOUNT, "kitchen")
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
-def report(world: World, *entries: bytes, text: bytes | None = None, **other: Any) -> tuple[bytes, bytes]:
+def write_report(world: World, *entries: bytes, text: bytes | None = None, **other: Any) -> tuple[bytes, bytes]:
     """Let Ada write a report on the accounts that closes a period once it is adopted. Return the ids of its text and of
     the closing operation.
 
@@ -47,9 +47,9 @@ def adopt(world: World, version: bytes, *needs: bytes, **more: Any) -> None:
 
 def test_a_report_closes_a_period_once_it_is_adopted(world: World) -> None:
     book, ada, ben = world.council.book, account(world, ADA), account(world, BEN)
-    first = write(world, ADA, (BEN, 60), (ADA, -60))
-    open_ = write(world, BEN, (BEN, 30), (ADA, -30))
-    version, close = report(world)
+    first = write_entry(world, ADA, (BEN, 60), (ADA, -60))
+    open_ = write_entry(world, BEN, (BEN, 30), (ADA, -30))
+    version, close = write_report(world)
     assert (book.periods(), [one.id for one in book.closes(version)]) == ([], [close])
     would = book.would_close(close)
     assert would is not None
@@ -58,24 +58,24 @@ def test_a_report_closes_a_period_once_it_is_adopted(world: World) -> None:
     (march,) = book.periods()
     assert (march.close, march.version, march.entries) == (close, version, {first})
     assert march.balances == {"min": {ada: -60, ben: 60}}
-    sign(world, ADA, open_)
-    version, _ = report(world)
+    confirm_entries(world, ADA, open_)
+    version, _ = write_report(world)
     adopt(world, version)
     assert [period.entries for period in book.periods()] == [{first}, {open_}]
-    assert again(world).book.periods() == book.periods()
+    assert copy_council(world).book.periods() == book.periods()
 
 
 def test_entries_in_a_report_stay_valid_when_every_phone_is_revoked(world: World) -> None:
-    write(world, DOV, (ADA, 60), (DOV, -60))
-    version, _ = report(world)
+    write_entry(world, DOV, (ADA, 60), (DOV, -60))
+    version, _ = write_report(world)
     basis = tuple(world.council.heads())
     adopt(world, version)
     assert basis
-    before = stands(world, ADA, DOV)
+    before = account_balances(world, ADA, DOV)
     for who in (ADA, DOV):
         revoke(world, who, carrier=BEN)
     world.epoch()
-    assert stands(world, ADA, DOV) == before == {"Ada": 60, "Dov": -60}
+    assert account_balances(world, ADA, DOV) == before == {"Ada": 60, "Dov": -60}
     assert len(world.council.book.periods()) == 1
 
 
@@ -83,11 +83,11 @@ def test_unconfirmed_entries_count_if_the_report_includes_them(world: World) -> 
     """The report contains hours that no one has confirmed, and the council adopts it. In this way, old spreadsheets are
     imported, and hours that a former member received are recorded.
     """
-    entry = write(world, BEN, (BEN, 120), (DOV, -120))
-    version, close = report(world, entry)
+    entry = write_entry(world, BEN, (BEN, 120), (DOV, -120))
+    version, close = write_report(world, entry)
     assert not world.council.book.counts(entry)
     adopt(world, version)
-    assert (world.council.book.counts(entry), stands(world, BEN, DOV)) == (True, {"Ben": 120, "Dov": -120})
+    assert (world.council.book.counts(entry), account_balances(world, BEN, DOV)) == (True, {"Ben": 120, "Dov": -120})
     assert world.council.book.would_close(close) is None, "it is closed already"
 
 
@@ -96,8 +96,8 @@ def test_a_reports_cash_balance_survives_a_change_of_treasurer(world: World) -> 
     closed.
     """
     book = world.council.book
-    refund = write(world, ADA, (TILL, 500), (BEN, -500), unit="EUR")
-    version, _ = report(world)
+    refund = write_entry(world, ADA, (TILL, 500), (BEN, -500), unit="EUR")
+    version, _ = write_report(world)
     adopt(world, version)
     (period,) = book.periods()
     balances = {account(world, TILL): 500, Account("way", refund): -500}
@@ -107,8 +107,8 @@ def test_a_reports_cash_balance_survives_a_change_of_treasurer(world: World) -> 
         world.assent(who, motion)
     world.epoch()
     assert book.balances("EUR") == balances
-    sign(world, BEN, refund)
-    version, _ = report(world)
+    confirm_entries(world, BEN, refund)
+    version, _ = write_report(world)
     adopt(world, version)
     assert (book.periods()[-1].entries, book.balances("EUR")) == (
         {refund},
@@ -118,15 +118,15 @@ def test_a_reports_cash_balance_survives_a_change_of_treasurer(world: World) -> 
 
 def test_a_report_with_wrong_balances_or_predecessor_closes_no_period(world: World) -> None:
     book = world.council.book
-    write(world, ADA, (BEN, 60), (ADA, -60))
-    wrong, close = report(world, balances=bytes(32))
+    write_entry(world, ADA, (BEN, 60), (ADA, -60))
+    wrong, close = write_report(world, balances=bytes(32))
     assert book.would_close(close) is None
     adopt(world, wrong)
-    not_after, _ = report(world, after=close)
+    not_after, _ = write_report(world, after=close)
     adopt(world, not_after)
     bare = world.proposal(BEN)
     before = tuple(world.council.heads())
-    _, close = report(world, text=bare)
+    _, close = write_report(world, text=bare)
     assert book.would_close(close) is not None
     adopt(world, bare, deps=before)
     assert book.periods() == [], "nobody who agreed had it"
@@ -134,14 +134,14 @@ def test_a_report_with_wrong_balances_or_predecessor_closes_no_period(world: Wor
 
 def test_a_concurrent_entry_belongs_to_the_next_period(world: World) -> None:
     book = world.council.book
-    write(world, ADA, (BEN, 60), (ADA, -60))
+    write_entry(world, ADA, (BEN, 60), (ADA, -60))
     before = tuple(world.council.heads())
-    version, _ = report(world)
-    concurrent = write(world, CYD, (BEN, 15), (CYD, -15), deps=before)
+    version, _ = write_report(world)
+    concurrent = write_entry(world, CYD, (BEN, 15), (CYD, -15), deps=before)
     adopt(world, version)
     assert concurrent not in book.periods()[0].entries
-    assert stands(world, ADA, BEN, CYD) == {"Ada": -60, "Ben": 75, "Cyd": -15}
-    version, _ = report(world)
+    assert account_balances(world, ADA, BEN, CYD) == {"Ada": -60, "Ben": 75, "Cyd": -15}
+    version, _ = write_report(world)
     adopt(world, version)
     assert book.periods()[1].entries == {concurrent}
 
@@ -152,8 +152,8 @@ def test_revoking_a_phone_before_adoption_does_not_change_the_report(world: Worl
     The report therefore contains what its supporters have read.
     """
     before = tuple(world.council.heads())
-    entry = write(world, DOV, (BEN, 60), (DOV, -60))
-    version, _ = report(world)
+    entry = write_entry(world, DOV, (BEN, 60), (DOV, -60))
+    version, _ = write_report(world)
     lost = revoke(world, DOV, carrier=ADA, deps=before)
     record = world.council.compose((lost,))  # This epoch does not include Dov's entry.
     assert record is not None
@@ -170,13 +170,13 @@ def test_revoking_a_phone_before_adoption_does_not_change_the_report(world: Worl
 def test_a_member_removed_before_the_report_adds_nothing_to_it(world: World) -> None:
     before = tuple(world.council.heads())
     remove(world, DOV, ADA, BEN, CYD)
-    entry = write(world, DOV, (BEN, 600), (DOV, -600), deps=before)
+    entry = write_entry(world, DOV, (BEN, 600), (DOV, -600), deps=before)
     record = world.council.compose(tuple(head for head in world.council.heads() if head != entry))
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
     yes = world.say(BEN, "book.sign", {"entries": [entry]}, (entry,)) if entry in world.council else None
     assert yes is not None
-    version, _ = report(world)
+    version, _ = write_report(world)
     motion = world.move(ADA, {"kind": "adopt", "proposal": version, "version": version}, (version,))
     for who in (BEN, CYD):
         world.assent(who, motion)

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
-from tests.account_entries import account, lines_of, sign, stands, write
-from tests.attacks.councils import founded, leave, membership, revoke
+from tests.account_entries import account, account_balances, confirm_entries, lines_of, write_entry
+from tests.attacks.councils import found_with_members, leave, membership, revoke
 from tests.small_councils import Person, World
 
 ADA, BEN, CYD, MEI = (Person(name) for name in ("Ada", "Ben", "Cyd", "Mei"))
@@ -22,7 +22,7 @@ TILL, KITCHEN, FLAT, DEPOSIT = (
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", "Mei", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", "Mei", durations={"discussion": 0, "notice": 0})[0]
 
 
 def elect_treasurers(world: World, *people: Person, office: str = "treasurer") -> None:
@@ -34,11 +34,11 @@ def elect_treasurers(world: World, *people: Person, office: str = "treasurer") -
 
 
 def write_euros(world: World, who: Person, *lines: tuple[Person | tuple[str, str] | None, int], **more: Any) -> bytes:
-    return write(world, who, *lines, unit="EUR", **more)
+    return write_entry(world, who, *lines, unit="EUR", **more)
 
 
 def get_balances(world: World) -> dict[str, int]:
-    return stands(world, ADA, BEN, CYD, MEI, unit="EUR")
+    return account_balances(world, ADA, BEN, CYD, MEI, unit="EUR")
 
 
 def test_the_treasurer_refunds_purchases_for_the_group(world: World) -> None:
@@ -50,15 +50,15 @@ def test_the_treasurer_refunds_purchases_for_the_group(world: World) -> None:
         {"place till": -5000, "ours kitchen": 5000},
         {Account(COMMON_ACCOUNT, b"kitchen")},
     )
-    sign(world, CYD, flour)
+    confirm_entries(world, CYD, flour)
     assert not book.counts(flour), "only who looks after the money says so"
     assert [one.id for one in book.asked(membership(world, MEI))] == [flour]
     assert book.asked(membership(world, CYD)) == []
-    sign(world, MEI, flour)
+    confirm_entries(world, MEI, flour)
     back = write_euros(world, MEI, (TILL, 1234), (BEN, -1234))
     assert get_balances(world) == {"place till": -3766, "ours kitchen": 3766, "Ben": 1234, "way": -1234}
     assert [one.id for one in book.asked(membership(world, BEN))] == [back]
-    sign(world, BEN, back)
+    confirm_entries(world, BEN, back)
     assert get_balances(world) == {"place till": -3766, "ours kitchen": 3766}
 
 
@@ -66,13 +66,13 @@ def test_no_one_confirms_her_own_payment_from_the_common_fund(world: World) -> N
     elect_treasurers(world, MEI)
     hers = write_euros(world, MEI, (MEI, 1000), (KITCHEN, -1000))
     flat = write_euros(world, MEI, (MEI, 1000), (FLAT, -1000))
-    sign(world, MEI, hers, flat)
+    confirm_entries(world, MEI, hers, flat)
     assert (get_balances(world), world.council.book.asked(membership(world, MEI))) == ({}, [])
     lent = write_euros(world, MEI, (MEI, 500), (TILL, -500))
     assert world.council.book.counts(lent), "what lies in a place can be counted"
     elect_treasurers(world, MEI, CYD)
     assert [one.id for one in world.council.book.asked(membership(world, CYD))] == [hers, flat]
-    sign(world, CYD, hers)
+    confirm_entries(world, CYD, hers)
     assert world.council.book.counts(hers)
 
 
@@ -86,9 +86,9 @@ def test_payments_from_the_fund_to_a_household_need_two_people(world: World) -> 
         write_euros(world, MEI, (FLAT, 5000), (None, -5000)),
         write_euros(world, MEI, (FLAT, 8000), (DEPOSIT, -8000)),
     ):
-        sign(world, MEI, lost)
+        confirm_entries(world, MEI, lost)
         assert not world.council.book.counts(lost)
-        sign(world, CYD, lost)
+        confirm_entries(world, CYD, lost)
         assert world.council.book.counts(lost)
     assert get_balances(world) == {"place till": -8000, "home flat 07": 8000}
 
@@ -98,10 +98,10 @@ def test_the_founder_manages_the_fund_until_a_treasurer_is_chosen(world: World) 
     assert book.keepers() == {membership(world, ADA)}
     paid = write_euros(world, BEN, (TILL, -500), (None, 500))
     assert get_balances(world) == {}
-    sign(world, ADA, paid)
+    confirm_entries(world, ADA, paid)
     elect_treasurers(world, MEI, office=" Treasurer")
     assert book.keepers() == {membership(world, MEI)}, "whatever its case"
-    sign(world, ADA, later := write_euros(world, BEN, (TILL, -700), (None, 700)))
+    confirm_entries(world, ADA, later := write_euros(world, BEN, (TILL, -700), (None, 700)))
     assert (get_balances(world), book.counts(later)) == ({"place till": -500, "ours": 500}, False)
     elect_treasurers(world, office=" Treasurer")
     assert book.keepers() == frozenset()
@@ -123,17 +123,17 @@ def test_a_backdated_entry_of_a_former_treasurer_does_not_count(world: World) ->
     assert (world.council.book.counts(in_time), world.council.book.counts(late)) == (True, False)
     elect_treasurers(world, MEI)
     assert not world.council.book.counts(late), "who is chosen again says it again"
-    sign(world, MEI, late)
+    confirm_entries(world, MEI, late)
     assert world.council.book.counts(late)
 
 
 def test_a_later_treasurer_has_to_confirm_again(world: World) -> None:
     elect_treasurers(world, CYD)
     flour = write_euros(world, BEN, (BEN, 1234), (KITCHEN, -1234))
-    sign(world, MEI, flour)
+    confirm_entries(world, MEI, flour)
     elect_treasurers(world, MEI)
     assert not world.council.book.counts(flour), "she was not the treasurer when she said so"
-    sign(world, MEI, flour)
+    confirm_entries(world, MEI, flour)
     assert world.council.book.counts(flour)
 
 
@@ -160,7 +160,7 @@ def test_a_backdated_confirmation_from_a_revoked_phone_does_not_count(world: Wor
     before = tuple(world.council.heads())
     revoke(world, CYD, carrier=ADA)
     world.epoch()
-    yes = sign(world, CYD, entry, deps=before)
+    yes = confirm_entries(world, CYD, entry, deps=before)
     world.say(BEN, "comment.write", {"on": yes, "text": 0}, (yes,), texts=("See?",))
     assert get_balances(world) == {}
 
@@ -190,7 +190,7 @@ def test_receipts_are_attached_with_an_entry_or_later(world: World) -> None:
     assert world.council.book.receipts(flour) == [(flour, 0), (flour, 1)]
     later = world.say(CYD, "book.receipt", {"on": flour, "files": [0]}, (flour,), texts=("three",))
     world.say(CYD, "comment.write", {"on": flour, "text": 0}, (flour,), texts=("Bread?",))
-    sign(world, ADA, flour)
+    confirm_entries(world, ADA, flour)
     assert world.council.book.receipts(flour) == [(flour, 0), (flour, 1), (later, 0)]
 
 
@@ -207,5 +207,5 @@ def test_imported_line_of_a_bank_file_is_recognized(world: World) -> None:
     assert book.marks()[a] == {taken, again}, "Ben does not look after the money"
     hers = write_euros(world, ADA, (ADA, 900), (None, -900), mark=a)
     assert hers in book.marks()[a]
-    sign(world, ADA, hers, no=True)
+    confirm_entries(world, ADA, hers, no=True)
     assert hers not in book.marks()[a]

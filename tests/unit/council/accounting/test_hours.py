@@ -13,10 +13,10 @@ from protocol.council.accounting.accounts import COMMON_ACCOUNT, Account
 from protocol.council.accounting.units import get_decimal_places
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import WaitingOperation
-from tests.account_entries import account, bill, lines_of, sign, stands, write
-from tests.attacks.councils import founded, leave, membership, remove
+from tests.account_entries import account, account_balances, confirm_entries, lines_of, record_bill, write_entry
+from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.small_councils import Person, World
-from tests.step_counter import effort
+from tests.step_counter import count_instructions
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 VECTORS = Path(__file__).parents[3] / "vectors"
@@ -24,40 +24,40 @@ VECTORS = Path(__file__).parents[3] / "vectors"
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
 def get_balances(world: World) -> dict[str, int]:
-    return stands(world, ADA, BEN, CYD, DOV)
+    return account_balances(world, ADA, BEN, CYD, DOV)
 
 
 def test_an_entry_counts_once_the_helped_person_confirms_it(world: World) -> None:
-    shelves = write(world, BEN, (BEN, 120), (ADA, -120))
+    shelves = write_entry(world, BEN, (BEN, 120), (ADA, -120))
     assert (get_balances(world), world.council.book.missing(shelves)) == ({}, {account(world, ADA)})
     assert [one.id for one in world.council.book.asked(membership(world, ADA))] == [shelves]
-    sign(world, ADA, shelves, no=True)
+    confirm_entries(world, ADA, shelves, no=True)
     assert world.council.book.asked(membership(world, ADA)) == []
     assert world.council.book.said(shelves, no=True) == {membership(world, ADA)}
-    sign(world, CYD, shelves)
+    confirm_entries(world, CYD, shelves)
     assert get_balances(world) == {}
-    sign(world, ADA, shelves)
+    confirm_entries(world, ADA, shelves)
     assert get_balances(world) == {"Ada": -120, "Ben": 120}
-    sign(world, ADA, shelves, no=True)
-    sign(world, BEN, shelves, no=True)
+    confirm_entries(world, ADA, shelves, no=True)
+    confirm_entries(world, BEN, shelves, no=True)
     assert get_balances(world) == {"Ada": -120, "Ben": 120}, (
         "a yes stays a yes; it is put right by an entry the other way"
     )
-    write(world, ADA, (ADA, -30), (CYD, 30))
+    write_entry(world, ADA, (ADA, -30), (CYD, 30))
     assert get_balances(world) == {"Ada": -150, "Ben": 120, "Cyd": 30}, (
         "whoever was given time says so by writing it down"
     )
 
 
 def test_work_for_the_group_is_confirmed_by_another_member(world: World) -> None:
-    snow = write(world, BEN, (BEN, 60), (None, -60))
-    sign(world, BEN, snow)
+    snow = write_entry(world, BEN, (BEN, 60), (None, -60))
+    confirm_entries(world, BEN, snow)
     assert (get_balances(world), world.council.book.missing(snow)) == ({}, {Account(COMMON_ACCOUNT, b"")})
-    sign(world, DOV, snow)
+    confirm_entries(world, DOV, snow)
     assert get_balances(world) == {"Ben": 60, "ours": -60}
 
 
@@ -66,8 +66,8 @@ def test_an_hours_entry_with_three_lines_does_not_count(world: World) -> None:
     sign.
     """
     for given in (((BEN, 120), (ADA, -119), (CYD, -1)), ((BEN, 60), (CYD, 60), (None, -120)), ((None, 60), (ADA, -60))):
-        sign(world, ADA, write(world, ADA, *given))
-    write(world, ADA, (BEN, 9), (("ours", "kitchen"), -9))
+        confirm_entries(world, ADA, write_entry(world, ADA, *given))
+    write_entry(world, ADA, (BEN, 9), (("ours", "kitchen"), -9))
     assert (world.council.book.entries(), world.council.book.unread(), get_balances(world)) == ([], 4, {})
 
 
@@ -75,35 +75,35 @@ def test_a_withdrawn_entry_costs_its_author_nothing(world: World) -> None:
     """Ada records that Ben helped Cyd, and withdraws that. Cyd confirms it, so the entry counts between Ben and Cyd,
     and Ada owes nothing.
     """
-    hers = write(world, ADA, (BEN, 60), (CYD, -60))
-    sign(world, ADA, hers, no=True)
-    sign(world, CYD, hers)
+    hers = write_entry(world, ADA, (BEN, 60), (CYD, -60))
+    confirm_entries(world, ADA, hers, no=True)
+    confirm_entries(world, CYD, hers)
     assert get_balances(world) == {"Ben": 60, "Cyd": -60}
 
 
 def test_a_removed_member_cannot_sign_entries_on_an_old_branch(world: World) -> None:
     before, ben, dov = tuple(world.council.heads()), account(world, BEN), account(world, DOV)
-    write(world, DOV, (BEN, 60), (DOV, -60))
+    write_entry(world, DOV, (BEN, 60), (DOV, -60))
     lines = lines_of(world, (BEN, 600), (DOV, -600))
     remove(world, DOV, ADA, BEN, CYD)
     world.epoch()
     assert world.council.book.balances() == {ben: 60, dov: -60}, "what was said in time stays"
     late = world.say(DOV, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines}, deps=before)
     assert late not in {one.id for one in world.council.book.entries()}, "nobody builds on it"
-    sign(world, BEN, late)
+    confirm_entries(world, BEN, late)
     assert world.council.book.missing(late) == {dov}
     assert world.council.book.balances() == {ben: 60, dov: -60}
 
 
 def test_dropped_entries_return_when_an_operation_refers_to_them(world: World) -> None:
     ben, cyd, dov = (account(world, who) for who in (BEN, CYD, DOV))
-    wood = write(world, BEN, (BEN, 30), (DOV, -30))
+    wood = write_entry(world, BEN, (BEN, 30), (DOV, -30))
     before = tuple(world.council.heads())
     remove(world, DOV, ADA, BEN, CYD)
     basis = tuple(world.council.heads())
-    write(world, DOV, (CYD, 60), (DOV, -60), deps=before)
+    write_entry(world, DOV, (CYD, 60), (DOV, -60), deps=before)
     yes = world.say(DOV, "book.sign", {"entries": [wood]}, deps=before)
-    bill(world, DOV, 100, deps=before)
+    record_bill(world, DOV, 100, deps=before)
     assert world.council.book.balances() == {ben: 30, cyd: 60, dov: -90}
     record = world.council.compose(basis)
     assert record is not None
@@ -114,10 +114,10 @@ def test_dropped_entries_return_when_an_operation_refers_to_them(world: World) -
 
 
 def test_any_order_gives_the_same_balances(world: World) -> None:
-    shelves = write(world, BEN, (BEN, 120), (ADA, -120))
-    sign(world, ADA, shelves)
-    sign(world, ADA, shelves, no=True)
-    write(world, CYD, (BEN, 30), (CYD, -30))
+    shelves = write_entry(world, BEN, (BEN, 120), (ADA, -120))
+    confirm_entries(world, ADA, shelves)
+    confirm_entries(world, ADA, shelves, no=True)
+    write_entry(world, CYD, (BEN, 30), (CYD, -30))
     *rest, a, b, c, d = world.said
     for order in permutations((a, b, c, d)):
         council = Council.found(rest[0])
@@ -129,7 +129,7 @@ def test_any_order_gives_the_same_balances(world: World) -> None:
 
 
 def test_entries_of_newer_programs_are_reported_and_do_not_count(world: World) -> None:
-    write(world, ADA, (ADA, -60), (BEN, 60), unit="share")
+    write_entry(world, ADA, (ADA, -60), (BEN, 60), unit="share")
     assert (world.council.book.entries(), world.council.book.unread(), get_balances(world)) == ([], 1, {})
 
 
@@ -145,7 +145,7 @@ def test_bills_receipts_marks_and_closes_are_accepted(world: World) -> None:
     text = world.proposal(ADA)
     supper = {"day": "2027-03-01", "unit": "EUR", "paid": 3000, "by": membership(world, ADA)}
     bill = world.say(ADA, "book.bill", supper)
-    part = write(world, BEN, (ADA, 1000), (BEN, -1000), unit="EUR", on=bill, deps=(bill,))
+    part = write_entry(world, BEN, (ADA, 1000), (BEN, -1000), unit="EUR", on=bill, deps=(bill,))
     operations = [
         bill,
         world.say(ADA, "book.receipt", {"on": part, "files": [0]}, (part,), texts=("receipt",)),
@@ -159,16 +159,16 @@ def test_bills_receipts_marks_and_closes_are_accepted(world: World) -> None:
 def test_invalid_accounting_operations_name_the_broken_rule(world: World) -> None:
     """For each invalid operation about accounting entries, the council names the rule that it breaks."""
     before = tuple(world.council.heads())
-    good = write(world, BEN, (BEN, 120), (ADA, -120))
+    good = write_entry(world, BEN, (BEN, 120), (ADA, -120))
     teller = world.draft(world.teller.seed, "book.sign", {"entries": [good]}, (good,))
     world.insert(teller)
     for operation, rule in (
-        (write(world, BEN, (BEN, 120), (ADA, -60)), "book-lines"),
-        (write(world, BEN, (BEN, 0), (ADA, 0)), "book-lines"),
-        (write(world, BEN, (BEN, 60), (BEN, -60)), "book-lines"),
-        (write(world, BEN, (BEN, 60), (ADA, -60), day="2027-02-29"), "book-day"),
-        (write(world, BEN, (BEN, 60), (ADA, -60), on=good, deps=before), "book-on"),
-        (sign(world, ADA, world.proposal(ADA)), "book-entry"),
+        (write_entry(world, BEN, (BEN, 120), (ADA, -60)), "book-lines"),
+        (write_entry(world, BEN, (BEN, 0), (ADA, 0)), "book-lines"),
+        (write_entry(world, BEN, (BEN, 60), (BEN, -60)), "book-lines"),
+        (write_entry(world, BEN, (BEN, 60), (ADA, -60), day="2027-02-29"), "book-day"),
+        (write_entry(world, BEN, (BEN, 60), (ADA, -60), on=good, deps=before), "book-on"),
+        (confirm_entries(world, ADA, world.proposal(ADA)), "book-entry"),
         (world.say(ADA, "book.mark", {"marks": [[world.proposal(ADA), bytes(32)]]}), "book-entry"),
         (teller.operation.id, "voice"),
     ):
@@ -177,27 +177,27 @@ def test_invalid_accounting_operations_name_the_broken_rule(world: World) -> Non
 
 def test_the_owner_of_hours_can_give_them_away(world: World) -> None:
     """Ada owes Ben two hours of help, and he gives her one of them: she does not have to confirm it."""
-    write(world, ADA, (BEN, 120), (ADA, -120))
+    write_entry(world, ADA, (BEN, 120), (ADA, -120))
     on = world.say(BEN, "book.gift", {})
-    gift = write(world, BEN, (ADA, 60), (BEN, -60), needs=(on,), on=on)
+    gift = write_entry(world, BEN, (ADA, 60), (BEN, -60), needs=(on,), on=on)
     assert get_balances(world) == {"Ada": -60, "Ben": 60}
     assert [one.id for one in world.council.book.entries() if world.council.book.is_gift(one)] == [gift]
-    write(world, CYD, (ADA, 60), (BEN, -60), needs=(on,), on=on)
+    write_entry(world, CYD, (ADA, 60), (BEN, -60), needs=(on,), on=on)
     assert get_balances(world) == {"Ada": -60, "Ben": 60}, "nobody gives away what is another's"
 
 
 def test_only_new_entries_are_computed_on_the_next_read() -> None:
     first, again = [], []
     for entries in (5, 50):
-        world, _ = founded("Ben")
+        world, _ = found_with_members("Ben")
         book = world.council.book
         for _ in range(entries):
-            write(world, ADA, (BEN, 60), (ADA, -60))
-        with effort() as taken:
+            write_entry(world, ADA, (BEN, 60), (ADA, -60))
+        with count_instructions() as taken:
             assert book.balances()[account(world, BEN)] == entries * 60
         first.append(taken.steps)
-        write(world, ADA, (BEN, 60), (ADA, -60))
-        with effort() as taken:
+        write_entry(world, ADA, (BEN, 60), (ADA, -60))
+        with count_instructions() as taken:
             assert len(book.closing().entries) == entries + 1
         again.append(taken.steps)
     assert first[1] <= 10 * first[0]
@@ -208,12 +208,12 @@ def test_only_changed_entries_are_checked_again(world: World) -> None:
     """A program that has seen all accounting entries gets only those whose state may have changed, and the entries
     related to them.
     """
-    shelves, snow = write(world, BEN, (BEN, 120), (ADA, -120)), write(world, BEN, (BEN, 60), (None, -60))
+    shelves, snow = write_entry(world, BEN, (BEN, 120), (ADA, -120)), write_entry(world, BEN, (BEN, 60), (None, -60))
     world.epoch()
     book = world.council.book
     number = book.begin()
     assert book.moved(number) == (number, set())
-    confirmation = sign(world, ADA, shelves)
+    confirmation = confirm_entries(world, ADA, shelves)
     after, moved = book.moved(number)
     assert {shelves, confirmation} <= moved
     assert snow not in moved
@@ -221,7 +221,7 @@ def test_only_changed_entries_are_checked_again(world: World) -> None:
     assert book.moved(after) == (after, set())
     assert book.begin() == after, "whoever else begins disturbs nobody"
     # Dov leaves, so the entry that he wrote just before may no longer be valid.
-    late = write(world, DOV, (DOV, 30), (ADA, -30))
+    late = write_entry(world, DOV, (DOV, 30), (ADA, -30))
     after, _ = book.moved(after)
     leave(world, DOV, deps=tuple(world.council.heads()))
     world.epoch()

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
-from tests.account_entries import sign
-from tests.attacks.councils import founded, membership
+from tests.account_entries import confirm_entries
+from tests.attacks.councils import found_with_members, membership
 from tests.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
@@ -15,7 +15,7 @@ FARM, PORT = bytes(32), b"\1" * 32
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", durations={"discussion": 0, "notice": 0})[0]
 
 
 def write_entry(world: World, who: Person, giver: tuple[str, bytes], receiver: tuple[str, bytes], **more: Any) -> bytes:
@@ -28,11 +28,11 @@ def test_help_between_councils_is_confirmed_on_the_receiving_side(world: World) 
     book = world.council.book
     got = write_entry(world, BEN, (COUNCIL_ACCOUNT, FARM), ada)
     assert (book.missing(got), book.may_say(ben[1], got)) == ({Account(*ada)}, frozenset())
-    sign(world, ADA, got)
+    confirm_entries(world, ADA, got)
     gave = write_entry(world, ADA, ada, (COUNCIL_ACCOUNT, FARM))
     assert (book.counts(gave), book.missing(gave)) == (False, {Account(COUNCIL_ACCOUNT, FARM)})
     assert book.balances() == {Account(COUNCIL_ACCOUNT, FARM): 60, Account(*ada): -60}
-    sign(world, BEN, gave)
+    confirm_entries(world, BEN, gave)
     all_ = write_entry(world, ADA, (COUNCIL_ACCOUNT, PORT), (COMMON_ACCOUNT, b""))
     assert book.counts(all_)
     assert book.balances() == {Account(COUNCIL_ACCOUNT, PORT): 60, Account(COMMON_ACCOUNT, b""): -60}

@@ -3,8 +3,8 @@
 import pytest
 
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
-from tests.account_entries import account, bill, sign, stands, write
-from tests.attacks.councils import founded, membership
+from tests.account_entries import account, account_balances, confirm_entries, record_bill, write_entry
+from tests.attacks.councils import found_with_members, membership
 from tests.small_councils import Person, World
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
@@ -12,16 +12,16 @@ ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})[0]
 
 
 def get_balances(world: World) -> dict[str, int]:
-    return stands(world, ADA, BEN, CYD, unit="EUR")
+    return account_balances(world, ADA, BEN, CYD, unit="EUR")
 
 
 def write_shares(world: World, who: Person, bill_id: bytes, payer: Person, *parts: tuple[Person, int]) -> list[bytes]:
     return [
-        write(world, who, (payer, part), (debtor, -part), unit="EUR", needs=(bill_id,), on=bill_id)
+        write_entry(world, who, (payer, part), (debtor, -part), unit="EUR", needs=(bill_id,), on=bill_id)
         for debtor, part in parts
     ]
 
@@ -29,27 +29,27 @@ def write_shares(world: World, who: Person, bill_id: bytes, payer: Person, *part
 def test_each_share_of_a_bill_counts_once_its_debtor_confirms(world: World) -> None:
     """Ada paid 30.00 for three people, including herself. Each of the others confirms their share."""
     book = world.council.book
-    supper = bill(world, ADA, 3000)
+    supper = record_bill(world, ADA, 3000)
     bens, cyds = write_shares(world, ADA, supper, ADA, (BEN, 1000), (CYD, 1000))
     (found,) = book.bills()
     assert (book.bill(supper), book.bill(bens)) == (found, None)
     assert [book.bill_of(part) for part in book.parts(found)] == [found, found]
     assert (found.body.paid, [part.id for part in book.parts(found)], get_balances(world)) == (3000, [bens, cyds], {})
     assert [one.id for one in book.asked(membership(world, BEN))] == [bens]
-    sign(world, BEN, bens)
+    confirm_entries(world, BEN, bens)
     assert (book.counts(bens), book.counts(cyds), get_balances(world)) == (True, False, {"Ada": 1000, "Ben": -1000})
     assert [one.id for one in book.waiting()] == [cyds]
-    sign(world, CYD, cyds, no=True)
+    confirm_entries(world, CYD, cyds, no=True)
     assert (book.asked(membership(world, CYD)), [one.id for one in book.waiting()]) == ([], [cyds])
     assert book.units() == ["EUR"]
 
 
 def test_a_share_has_its_bills_currency_and_goes_to_the_payer(world: World) -> None:
-    supper = bill(world, BEN, 3000, ADA)
+    supper = record_bill(world, BEN, 3000, ADA)
     write_shares(world, BEN, supper, CYD, (BEN, 1000))
-    write(world, BEN, (ADA, 1000), (BEN, -1000), unit="CHF", needs=(supper,), on=supper)
+    write_entry(world, BEN, (ADA, 1000), (BEN, -1000), unit="CHF", needs=(supper,), on=supper)
     world.say(BEN, "comment.write", {"on": supper, "text": 0}, (supper,), texts=("Thank you.",))
-    bill(world, BEN, 3000, unit="share")
+    record_bill(world, BEN, 3000, unit="share")
     (found,) = world.council.book.bills()
     assert (found.body.by, world.council.book.parts(found)) == (membership(world, ADA), [])
 
@@ -58,20 +58,20 @@ def test_no_one_confirms_an_entry_for_two_people(world: World) -> None:
     """At most one member may receive something in an accounting entry: otherwise she would sign for another member's
     debt.
     """
-    write(world, ADA, (CYD, 2000), (ADA, -1000), (BEN, -1000), unit="EUR")
+    write_entry(world, ADA, (CYD, 2000), (ADA, -1000), (BEN, -1000), unit="EUR")
     assert (world.council.book.unread(), world.council.book.waiting(), get_balances(world)) == (1, [], {})
-    write(world, ADA, (CYD, 500), (BEN, 500), (ADA, -1000), unit="EUR")
+    write_entry(world, ADA, (CYD, 500), (BEN, 500), (ADA, -1000), unit="EUR")
     assert get_balances(world) == {"Ada": -1000, "Ben": 500, "Cyd": 500}
 
 
 def test_debts_between_two_members_are_netted(world: World) -> None:
     ada, ben, cyd = (account(world, who) for who in (ADA, BEN, CYD))
-    write(world, BEN, (ADA, 1000), (BEN, -1000), unit="EUR")
-    write(world, ADA, (BEN, 300), (CYD, 200), (ADA, -500), unit="EUR")
+    write_entry(world, BEN, (ADA, 1000), (BEN, -1000), unit="EUR")
+    write_entry(world, ADA, (BEN, 300), (CYD, 200), (ADA, -500), unit="EUR")
     between = world.council.book.between("EUR")
     assert between == {(ada, ben): 700, (cyd, ada): 200}
-    write(world, ADA, (BEN, 1700), (ADA, -1700), unit="EUR")
-    write(world, ADA, (CYD, -200), (ADA, 200), unit="EUR")
+    write_entry(world, ADA, (BEN, 1700), (ADA, -1700), unit="EUR")
+    write_entry(world, ADA, (CYD, -200), (ADA, 200), unit="EUR")
     assert world.council.book.between("EUR") == {(ben, ada): 1000, (cyd, ada): 200}, "Cyd has not said so"
     assert world.council.book.between("CHF") == {}
 

@@ -11,10 +11,10 @@ import pytest
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
-from tests.account_entries import sign, stands, write
-from tests.attacks.councils import again, founded, leave, membership, revoke
+from tests.account_entries import account_balances, confirm_entries, write_entry
+from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.small_councils import Person, Teller, World
-from tests.unit.council.accounting.test_closed_periods import adopt, report
+from tests.unit.council.accounting.test_closed_periods import adopt, write_report
 from tests.vectors.council_histories import charter_change, decide, replace_tellers
 
 DAY = 86_400_000
@@ -22,7 +22,7 @@ ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "D
 
 
 def found_house(rules: str = "folkmoot/5", **more: Any) -> World:
-    return founded("Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, **more)[0]
+    return found_with_members("Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, **more)[0]
 
 
 def report_entries(world: World, day: float, *entries: bytes, by: Teller | None = None, **more: Any) -> bytes:
@@ -44,7 +44,7 @@ def pass_days(world: World, *entries: bytes, days: int = 3, since: int = 10) -> 
 
 def write_debt(world: World) -> bytes:
     """Let Ada write an accounting entry that she helped Ben, and return its id."""
-    return write(world, ADA, (ADA, 60), (BEN, -60))
+    return write_entry(world, ADA, (ADA, 60), (BEN, -60))
 
 
 def test_entry_counts_after_three_days_without_an_objection() -> None:
@@ -57,9 +57,9 @@ def test_entry_counts_after_three_days_without_an_objection() -> None:
         report_entries(world, day, entry)
         assert book.counts(entry) == counts
         assert counts or book.objection_end(entry) == 13 * DAY
-    assert stands(world, ADA, BEN) == {"Ada": 60, "Ben": -60}
+    assert account_balances(world, ADA, BEN) == {"Ada": 60, "Ben": -60}
     assert book.is_unconfirmed(entry)
-    sign(world, BEN, entry)
+    confirm_entries(world, BEN, entry)
     assert (book.counts(entry), book.is_unconfirmed(entry)) == (True, False)
 
 
@@ -68,11 +68,11 @@ def test_after_an_objection_an_entry_needs_its_confirmation(who: Person) -> None
     world = found_house()
     book, entry = world.council.book, write_debt(world)
     pass_days(world, entry, days=2)
-    sign(world, who, entry, no=True)
+    confirm_entries(world, who, entry, no=True)
     pass_days(world, entry, since=12)
     assert (book.counts(entry), book.needs_no_answer(entry)) == (False, False)
     assert [one.id for one in book.asked(membership(world, BEN))] == ([entry] if who == CYD else [])
-    sign(world, BEN, entry)
+    confirm_entries(world, BEN, entry)
     assert (book.counts(entry), book.is_unconfirmed(entry)) == (True, False)
 
 
@@ -86,8 +86,8 @@ def test_late_objection_changes_nothing_in_any_order_of_arrival() -> None:
     pass_days(world, entry, days=2)
     before, known = tuple(world.council.heads()), len(world.said)
     report_entries(world, 13, entry)
-    sign(world, BEN, entry, no=True, deps=tuple(sorted({*before, entry})))
-    sign(world, CYD, entry, no=True)
+    confirm_entries(world, BEN, entry, no=True, deps=tuple(sorted({*before, entry})))
+    confirm_entries(world, CYD, entry, no=True)
     assert world.council.book.counts(entry)
     for order in permutations(world.said[known:]):
         node = Council.found(world.said[0])
@@ -142,7 +142,7 @@ def test_time_does_not_run_while_the_debtor_cannot_object(why: str) -> None:
 
 def test_entry_keeps_counting_after_its_debtor_or_author_left() -> None:
     world = found_house()
-    entries = write_debt(world), write(world, BEN, (BEN, 15), (DOV, -15))
+    entries = write_debt(world), write_entry(world, BEN, (BEN, 15), (DOV, -15))
     pass_days(world, *entries)
     for who in (BEN, DOV):
         leave(world, who)
@@ -153,14 +153,14 @@ def test_entry_keeps_counting_after_its_debtor_or_author_left() -> None:
 
 def test_only_debts_of_members_count_without_confirmation() -> None:
     world = found_house()
-    paid = write(world, ADA, (ADA, 500), (BEN, -500), unit="EUR")
-    due = write(world, ADA, (("ours", "kitchen"), 20), (BEN, -20), unit="EUR")
+    paid = write_entry(world, ADA, (ADA, 500), (BEN, -500), unit="EUR")
+    due = write_entry(world, ADA, (("ours", "kitchen"), 20), (BEN, -20), unit="EUR")
     others = [
-        write(world, BEN, (BEN, 60), (None, -60)),
-        write(world, BEN, (BEN, 500), (("ours", "kitchen"), -500), unit="EUR"),
-        write(world, BEN, (BEN, 500), (("place", "till"), -500), unit="EUR"),
-        write(world, BEN, (("home", "flat 1"), -500), (("ours", "kitchen"), 500), unit="EUR"),
-        write(world, CYD, (("place", "till"), 500), (BEN, -500), unit="EUR"),
+        write_entry(world, BEN, (BEN, 60), (None, -60)),
+        write_entry(world, BEN, (BEN, 500), (("ours", "kitchen"), -500), unit="EUR"),
+        write_entry(world, BEN, (BEN, 500), (("place", "till"), -500), unit="EUR"),
+        write_entry(world, BEN, (("home", "flat 1"), -500), (("ours", "kitchen"), 500), unit="EUR"),
+        write_entry(world, CYD, (("place", "till"), 500), (BEN, -500), unit="EUR"),
     ]
     book = world.council.book
     assert [book.needs_no_answer(entry) for entry in (paid, due, *others)] == [True, True, *[False] * 4, True]
@@ -223,7 +223,7 @@ def test_replaced_teller_adds_no_statements_on_an_old_state() -> None:
     assert [book.counts(one) for one in (entry, kept)] == [False, True]
     world.say(ADA, "comment.write", {"on": deps[0], "text": 0}, deps, texts=("What is this?",))
     assert [book.counts(one) for one in (entry, kept)] == [False, True]
-    early = again(world, [*world.said[:known], *late[-4:]])
+    early = copy_council(world, [*world.said[:known], *late[-4:]])
     assert early.book.counts(entry), "a node that has not heard of the new tellers"
     for envelope in (*late, world.said[-1]):
         early.insert(envelope)
@@ -235,7 +235,7 @@ def test_entry_written_just_before_a_report_belongs_to_the_next_period() -> None
     book, early, late = world.council.book, write_debt(world), write_debt(world)
     pass_days(world, early)
     report_entries(world, 20, late)
-    version, close = report(world)
+    version, close = write_report(world)
     pass_days(world, late, since=21)
     assert book.counts(late), "it counts by now, but was not in the report"
     would = book.would_close(close)
@@ -247,15 +247,15 @@ def test_entry_written_just_before_a_report_belongs_to_the_next_period() -> None
     leave(world, BEN)
     world.epoch()
     assert (book.periods(), book.is_unconfirmed(early)) == ([period], True)
-    assert again(world).book.periods() == [period]
+    assert copy_council(world).book.periods() == [period]
     assert compute_balances_digest(book.closing().balances) != compute_balances_digest(period.balances)
 
 
 def test_opposed_entry_adopted_in_a_report_is_not_marked_unconfirmed() -> None:
     world = found_house()
     entry = write_debt(world)
-    sign(world, BEN, entry, no=True)
-    version, _ = report(world, entry)
+    confirm_entries(world, BEN, entry, no=True)
+    version, _ = write_report(world, entry)
     adopt(world, version)
     assert (world.council.book.counts(entry), world.council.book.is_unconfirmed(entry)) == (True, False)
 

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from protocol.council.accounting.accounts import Account
-from tests.account_entries import lines_of, sign, write
-from tests.attacks.councils import founded, leave, membership
-from tests.councils_v4 import RULES, alike
+from tests.account_entries import confirm_entries, lines_of, write_entry
+from tests.attacks.councils import found_with_members, leave, membership
+from tests.councils_v4 import RULES, assert_converges
 from tests.small_councils import Person, World
-from tests.unit.council.accounting.test_closed_periods import adopt, report
+from tests.unit.council.accounting.test_closed_periods import adopt, write_report
 from tests.vectors.council_histories import charter_change, decide
 
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
@@ -23,7 +23,7 @@ BACK = ((ONE, 50), (TWO, 60), (OURS, -110))
 
 def found_house(**more: Any) -> World:
     """Found a council in which Ada, the founder, manages the money alone. more: terms of its charter."""
-    return founded("Ben", "Cyd", "Dov", **{**RULES, **more})[0]
+    return found_with_members("Ben", "Cyd", "Dov", **{**RULES, **more})[0]
 
 
 def get_debt(world: World, home: str = "flat 1") -> int:
@@ -32,7 +32,7 @@ def get_debt(world: World, home: str = "flat 1") -> int:
 
 def write_euros(world: World, who: Person, *lines: Any, on: bytes | None = None) -> bytes:
     more = {} if on is None else {"on": on}
-    return write(world, who, *lines, unit="EUR", needs=() if on is None else (on,), **more)
+    return write_entry(world, who, *lines, unit="EUR", needs=() if on is None else (on,), **more)
 
 
 def test_a_duplicate_charge_to_all_homes_is_withdrawn_by_its_author_alone() -> None:
@@ -43,7 +43,7 @@ def test_a_duplicate_charge_to_all_homes_is_withdrawn_by_its_author_alone() -> N
     back = write_euros(world, ADA, *BACK, on=twice)
     assert (get_debt(world), world.council.book.counts(back)) == (50, True)
     world.epoch()
-    alike(world)
+    assert_converges(world)
 
 
 def test_withdrawing_a_charge_twice_counts_only_once() -> None:
@@ -93,12 +93,12 @@ def test_a_report_includes_withdrawn_charges() -> None:
     due = write_euros(world, ADA, *DUE)
     write_euros(world, ADA, *BACK, on=due)
     write_euros(world, ADA, (ONE, -5), (OURS, 5))
-    version, _ = report(world)
+    version, _ = write_report(world)
     adopt(world, version)
     world.epoch()
     (period,) = world.council.book.periods()
     assert (len(period.entries), get_debt(world)) == (3, 5)
-    alike(world)
+    assert_converges(world)
 
 
 def test_under_the_older_rules_a_withdrawal_needs_two_people() -> None:
@@ -117,8 +117,8 @@ def test_under_the_older_rules_a_withdrawal_needs_two_people() -> None:
 def test_the_treasurer_confirms_for_a_departed_member() -> None:
     """Ben owes Dov 6 euros; Dov moves out; Ben pays it back, and Ada, the treasurer, confirms the payment."""
     world = found_house()
-    write(world, DOV, (DOV, 6), (BEN, -6), unit="EUR")
-    sign(world, BEN, *(one.id for one in world.council.book.entries()))
+    write_entry(world, DOV, (DOV, 6), (BEN, -6), unit="EUR")
+    confirm_entries(world, BEN, *(one.id for one in world.council.book.entries()))
     gone, lines = membership(world, DOV), lines_of(world, (BEN, 6), (DOV, -6))
     leave(world, DOV)
     world.epoch()
@@ -128,13 +128,13 @@ def test_the_treasurer_confirms_for_a_departed_member() -> None:
     assert book.missing(paid) == {Account("member", gone)}
     assert [one.id for one in book.asked(membership(world, ADA))] == [paid]
     assert not book.asked(membership(world, CYD))
-    sign(world, CYD, paid)
+    confirm_entries(world, CYD, paid)
     assert not book.counts(paid)
-    sign(world, ADA, paid)
+    confirm_entries(world, ADA, paid)
     assert book.counts(paid)
     assert not book.balances("EUR")
     world.epoch()
-    alike(world)
+    assert_converges(world)
 
 
 def test_a_treasurer_does_not_confirm_a_departed_members_payment_to_herself() -> None:
@@ -149,9 +149,9 @@ def test_a_treasurer_does_not_confirm_a_departed_members_payment_to_herself() ->
 
 def test_a_departed_members_confirmations_stay_valid() -> None:
     world = found_house()
-    write(world, BEN, (BEN, 6), (DOV, -6), unit="EUR")
+    write_entry(world, BEN, (BEN, 6), (DOV, -6), unit="EUR")
     (entry,) = world.council.book.entries()
-    sign(world, DOV, entry.id)
+    confirm_entries(world, DOV, entry.id)
     leave(world, DOV)
     world.epoch()
     assert world.council.book.counts(entry.id)
@@ -162,7 +162,7 @@ def test_an_entry_of_a_departed_member_counts_with_the_treasurers_signature(unit
     """Dov received 10 euros or minutes and left without confirming it. Only money can be confirmed for him."""
     world = found_house()
     given = ((("place", "till"), 10), (DOV, -10)) if unit == "EUR" else ((ADA, 10), (DOV, -10))
-    entry = write(world, ADA, *given, unit=unit)
+    entry = write_entry(world, ADA, *given, unit=unit)
     assert not world.council.book.counts(entry)
     leave(world, DOV)
     world.epoch()

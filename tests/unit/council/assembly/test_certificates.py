@@ -17,8 +17,8 @@ from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
 from protocol.errors import Malformed
 from protocol.ids import digest
-from tests.assembly_certificates import certify, find, forge, sign_again
-from tests.assembly_evenings import DAY, Evening, describe
+from tests.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
+from tests.assembly_evenings import DAY, AssemblyEvening, describe_result
 from tests.small_councils import public_key
 
 LINES = [
@@ -34,13 +34,13 @@ LINES = [
 
 
 @pytest.fixture(scope="module")
-def evening() -> Evening:
-    return Evening(LINES, "3-absence")
+def evening() -> AssemblyEvening:
+    return AssemblyEvening(LINES, "3-absence")
 
 
-def build_file(evening: Evening, *, casts: bool = False) -> AssemblyFile:
+def build_file(evening: AssemblyEvening, *, casts: bool = False) -> AssemblyFile:
     assembly, links = evening.council.assemblies[evening.call], evening.council.branch.links
-    return build_assembly_file(assembly, links, find(evening), casts=casts)
+    return build_assembly_file(assembly, links, make_lookup(evening), casts=casts)
 
 
 def get_refusal_rule(certificate: Certificate) -> str:
@@ -53,7 +53,7 @@ def get_refusal_rule(certificate: Certificate) -> str:
 
 
 @pytest.mark.parametrize("casts", [True, False])
-def test_a_certificate_shows_that_the_vote_was_announced(evening: Evening, casts: bool) -> None:
+def test_a_certificate_shows_that_the_vote_was_announced(evening: AssemblyEvening, casts: bool) -> None:
     certificate = read_certificate(certify(evening, "house", casts=casts).encode())
     findings = verify_certificate(certificate, frozenset(certificate.tellers))
     assert findings.refusal is None
@@ -63,11 +63,11 @@ def test_a_certificate_shows_that_the_vote_was_announced(evening: Evening, casts
     assert any("counted again" in line for line in findings.proved) is casts
 
 
-def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Evening) -> None:
+def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: AssemblyEvening) -> None:
     good = certify(evening, "accounts", casts=False)
     shown = good.assembly
     assert shown is not None
-    other = find(evening)(evening.votes["house"][0]).bare().encode()
+    other = make_lookup(evening)(evening.votes["house"][0]).bare().encode()
     teller = evening["t0"].seed
     assert teller is not None
     late = sign_again(shown.noticed[0], teller, time=evening.now)
@@ -90,7 +90,7 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Evenin
 
 def test_a_second_call_needs_the_first_vote() -> None:
     lines = ["0 20:05 Ana opens accounts 5", "0 20:06 Ana votes accounts yes", "0 20:15 Ana opens accounts 30 again"]
-    evening = Evening([*LINES[:2], "0 20:05 Gil opens house 5", *lines, "0 20:16 Ana votes accounts yes"])
+    evening = AssemblyEvening([*LINES[:2], "0 20:05 Gil opens house 5", *lines, "0 20:16 Ana votes accounts yes"])
     good, house = certify(evening, "accounts"), certify(evening, "house")
     assert get_refusal_rule(good) == ""
     assert good.assembly is not None
@@ -104,18 +104,23 @@ def test_a_second_call_needs_the_first_vote() -> None:
 @pytest.mark.parametrize(
     ("title", "late", "refused"), [("", 0, ""), ("Sell the house", 0, "item-title"), ("", 8 * DAY, "item-notice")]
 )
-def test_a_forged_title_or_late_notice_is_reported(evening: Evening, title: str, late: int, refused: str) -> None:
-    forged = forge(evening, certify(evening, "accounts", casts=False), "Ana", title, late)
+def test_a_forged_title_or_late_notice_is_reported(
+    evening: AssemblyEvening, title: str, late: int, refused: str
+) -> None:
+    forged = forge_certificate(evening, certify(evening, "accounts", casts=False), "Ana", title, late)
     assert get_refusal_rule(forged) == refused
     problems = verify_assembly(msgspec.structs.replace(build_file(evening), certificates=[forged.encode()])).problems
     assert [problem.partition(":")[0] for problem in problems] == ["Item 1"] * bool(refused)
 
 
-def test_a_vote_outside_the_agenda_is_refused(evening: Evening) -> None:
-    assert get_refusal_rule(forge(evening, certify(evening, "accounts", casts=False), "Ana", item=3)) == "item-agenda"
+def test_a_vote_outside_the_agenda_is_refused(evening: AssemblyEvening) -> None:
+    assert (
+        get_refusal_rule(forge_certificate(evening, certify(evening, "accounts", casts=False), "Ana", item=3))
+        == "item-agenda"
+    )
 
 
-def test_the_file_of_an_assembly_has_all_votes(evening: Evening) -> None:
+def test_the_file_of_an_assembly_has_all_votes(evening: AssemblyEvening) -> None:
     for casts in (True, False):
         data = build_file(evening, casts=casts).encode()
         assert is_assembly_file(data)
@@ -128,7 +133,7 @@ def test_the_file_of_an_assembly_has_all_votes(evening: Evening) -> None:
         ]
 
 
-def test_a_malformed_assembly_file_is_refused(evening: Evening) -> None:
+def test_a_malformed_assembly_file_is_refused(evening: AssemblyEvening) -> None:
     good, vote = build_file(evening), certify(evening, "accounts")
     assert not is_assembly_file(vote.encode())
     assert vote.assembly is not None
@@ -148,7 +153,7 @@ def test_a_malformed_assembly_file_is_refused(evening: Evening) -> None:
     ):
         with pytest.raises(Malformed):
             verify_assembly(read_assembly_file(encode({**fields, **changed})))
-    other = Evening(
+    other = AssemblyEvening(
         [*LINES[:3], "0 20:05 Ana opens accounts 5", "0 20:06 Ana,Ben,Cleo,Dov vote accounts yes"], "3-absence", 1
     )
     with pytest.raises(Malformed, match="different assemblies"):
@@ -163,8 +168,8 @@ def test_a_second_vote_on_an_item_is_reported() -> None:
         LINES[0], "-21 18:00 Ana calls accounts=ordinary", "-1 10:00 T3 sleeps", "0 20:05 Ana opens accounts 6 ~T1", "0 20:05 Gil opens accounts 6 ~T2",
         "0 20:07 Ana,Ben,Cleo,Dov vote accounts yes", "0 23:00 T3 wakes",
     ]  # fmt: skip
-    evening = Evening(lines, "3-absence")
-    results = sorted(describe(evening.council, ballot) for ballot in evening.votes["accounts"])
+    evening = AssemblyEvening(lines, "3-absence")
+    results = sorted(describe_result(evening.council, ballot) for ballot in evening.votes["accounts"])
     assert results == ["adopted 4:0", "the item was decided already"]
     findings = verify_assembly(build_file(evening))
     assert sorted(vote.lapsed for vote in findings.votes) == ["", "the item was decided already"]

@@ -22,8 +22,8 @@ import pytest
 
 from protocol.council.voting.certificate import read_certificate, verify_certificate
 from tests.assembly_certificates import certify
-from tests.assembly_evenings import Evening, count_in_another_order
-from tests.operation_delivery import portrait
+from tests.assembly_evenings import AssemblyEvening, count_in_another_order
+from tests.operation_delivery import comparable_state
 
 CALL = "-21 18:00 Ana calls accounts=ordinary statutes=statutes board=choice"
 
@@ -74,11 +74,11 @@ def list_plays() -> Iterator[Any]:
 
 @pytest.mark.parametrize(("story", "profile", "seed"), [*list_plays()])
 def test_each_story_has_its_expected_results(story: Story, profile: str, seed: int) -> None:
-    evening = Evening(story.events, profile, seed, **story.rules)
+    evening = AssemblyEvening(story.events, profile, seed, **story.rules)
     assert {item: evening.describe(item) for item in story.results} == story.results
     other = count_in_another_order(evening, seed)
     assert {item: evening.describe(item, other) for item in story.results} == story.results
-    assert portrait(other) == portrait(evening.council)
+    assert comparable_state(other) == comparable_state(evening.council)
     names = [name for name, openings in evening.votes.items() if openings[-1] in evening.council.box.ballots]
     proofs = [certify(evening, name) for name in names if evening.get_ballot(name).final is not None]
     assert [verify_certificate(read_certificate(proof.encode())).refusal for proof in proofs] == [None] * len(proofs)

@@ -5,10 +5,10 @@ from typing import Any
 
 from protocol.council.operation_outcomes import AttachmentsErased
 from protocol.log.operation import decode_envelope
-from tests.assembly_evenings import BEGINS, DAY, Evening
-from tests.operation_delivery import meet
-from tests.small_assemblies import GathersNow
-from tests.table_tests import holds_for
+from tests.assembly_evenings import BEGINS, DAY, AssemblyEvening
+from tests.operation_delivery import build_replica
+from tests.small_assemblies import AssemblyCouncil
+from tests.table_tests import for_each_row
 
 PEOPLE = "Ana,Ben,Cleo,Dov,Eve,Finn,Gil,Hal,Ida,Jon,Kim,Leo"
 LINES = (
@@ -18,7 +18,7 @@ LINES = (
 )
 
 
-def confirm(evening: Evening) -> bytes:
+def confirm(evening: AssemblyEvening) -> bytes:
     """Make the teller confirm the call at once, whether or not it is valid. Return the confirmation's id."""
     teller = evening["t0"].seed
     assert teller is not None
@@ -29,7 +29,7 @@ def confirm(evening: Evening) -> bytes:
 
 
 def test_a_call_needs_enough_people_in_time() -> None:
-    evening = Evening(LINES, ends=False)
+    evening = AssemblyEvening(LINES, ends=False)
     assert evening.council.assemblies[evening.call].needed == 2
     assert evening.council.without_effect[confirm(evening)].rule == "call-support"
     evening.happen("-1 10:00 Cleo supports")
@@ -41,7 +41,7 @@ def test_a_call_needs_enough_people_in_time() -> None:
 
 
 def test_a_teller_confirms_at_most_sixteen_calls_per_member() -> None:
-    evening = Evening(LINES, ends=False)
+    evening = AssemblyEvening(LINES, ends=False)
     item = ["ordinary", None, None, False]
     body = {"epoch": evening.council.head.digest, "chairs": [evening.member["Ana"]], "titles": [0], "items": [item]}
     for _ in range(17):
@@ -50,11 +50,11 @@ def test_a_teller_confirms_at_most_sixteen_calls_per_member() -> None:
     assert sum(len(assembly.confirmed) for assembly in evening.council.assemblies.values()) == 16
 
 
-@holds_for(("name", "changed", "rule"), [("house", {"replaces": True}, "text"), ("accounts", {}, "item")])
+@for_each_row(("name", "changed", "rule"), [("house", {"replaces": True}, "text"), ("accounts", {}, "item")])
 def test_tellers_decline_an_outdated_text_or_a_decided_item(name: str, changed: dict[str, bool], rule: str) -> None:
     """A vote names the wrong text to replace, or a chair reopens an item because she has not seen its result."""
     story = ["-30 10:00 Eve writes rules", "-21 18:00 Ana calls accounts=ordinary house=ordinary:rules"]
-    evening = Evening(story, ends=False)
+    evening = AssemblyEvening(story, ends=False)
     evening.wait_until(BEGINS + 1)
     body, needs = evening.prepare_opening(evening.now, name, "30")
     if changed:
@@ -77,22 +77,22 @@ def test_an_erasure_with_a_false_time_waits_until_the_assembly_is_over() -> None
         "-21 18:00 Ana calls house=ordinary:rules",
         "9 10:00 Eve erases rules ~-1/20:00",
     ]
-    evening = Evening(story)
+    evening = AssemblyEvening(story)
     (text,) = evening.texts["rules"]
     assert not evening.council.erased(text)
     evening.happen("4 10:00 Olga leaves")
     first, *others, epoch = map(decode_envelope, evening["street"].log)
-    assert AttachmentsErased(text, frozenset({0, 1})) in meet(first, others).insert(epoch).events
+    assert AttachmentsErased(text, frozenset({0, 1})) in build_replica(first, others).insert(epoch).events
 
 
 def test_a_future_dated_call_is_confirmed_once_its_time_is_reached() -> None:
-    evening = Evening(["-21 18:00 Ana calls accounts=ordinary ~17:00"])
+    evening = AssemblyEvening(["-21 18:00 Ana calls accounts=ordinary ~17:00"])
     ((_, confirmed),) = evening.council.assemblies[evening.call].confirmed.values()
     assert confirmed == evening.council.assemblies[evening.call].time - 60_000
 
 
 def test_past_among_gives_the_same_result_without_search_past() -> None:
-    world = GathersNow().world
+    world = AssemblyCouncil().world
     *earlier, middle, last = (one.operation.id for one in world.said)
     lookup = world.council.box.assemblies._ask
     for one in (lookup, replace(lookup, search_past=None)):

@@ -4,9 +4,9 @@ from protocol.council.charter import ASSEMBLY_RULES, LASTING_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from tests.assembly_evenings import RULES
-from tests.federations import VALLEY, commune, parent_of, seat
+from tests.federations import VALLEY, found_parent, found_test_commune, seat_council
 from tests.small_councils import World, attachment, seed
-from tests.vectors.council_histories import OnTime, cast_in, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 TITLE = attachment("A new roof")
 QUESTION = {"rule": "majority-qualified/1", "settings": dict(RULES["majorities"])["ordinary"]}
@@ -24,24 +24,24 @@ def open_item(parent: World, call: bytes, item: int, epoch: bytes, deps: tuple[b
 
 
 def test_a_council_that_gets_a_seat_has_no_part_in_an_assembly() -> None:
-    parent = parent_of(rules=[LASTING_RULES, ASSEMBLY_RULES], assembly={**RULES, "notice": 0})
-    council, tellers = parent.council, [TellerTasks(parent.council, parent.teller.seed, OnTime())]
+    parent = found_parent(rules=[LASTING_RULES, ASSEMBLY_RULES], assembly={**RULES, "notice": 0})
+    council, tellers = parent.council, [TellerTasks(parent.council, parent.teller.seed, PunctualWitness())]
     body = {"epoch": council.head.digest, "begins": parent.clock + 60_000, "chairs": [council.id], "titles": [0, 0]}
     items = [["ordinary", None, None, False]] * 2
     call = parent.draft(parent.founder.device_seed(), "assembly.call", {**body, "items": items}, contents=(TITLE,))
     parent.insert(call)
-    tell(parent, tellers, 60)
+    run_tellers(parent, tellers, 60)
     known = council.head.digest, tuple(council.heads())
     running = council.box.ballots[open_item(parent, call.operation.id, 0, *known)]
-    tell(parent, tellers, 1)
+    run_tellers(parent, tellers, 1)
 
-    joined = seat(parent, *commune("mill"))
+    joined = seat_council(parent, *found_test_commune("mill"))
     envelope = parent.draft(seed("node", "mill 0"), "seat.tell", {"ballot": running.id, "seat": joined}, (running.id,))
     parent.insert(envelope)
     outdated = council.box.ballots[open_item(parent, call.operation.id, 1, *known)]
     for who in VALLEY:
-        cast_in(parent, running.id, who, "yes")
-    tell(parent, tellers, 1000)
+        cast_in_ballot(parent, running.id, who, "yes")
+    run_tellers(parent, tellers, 1000)
     assert council.without_effect[envelope.operation.id].rule == "tell-seat"
     assert not running.moved([joined], council.branch.links[-1])
     assert running.final is not None

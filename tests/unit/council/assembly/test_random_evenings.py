@@ -10,9 +10,9 @@ from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.voting.certificate import build_certificate, verify_certificate
 from protocol.council.voting.decision_record import read_decision
 from protocol.tellers.ballot_close import compute_close_value
-from tests.assembly_certificates import find
-from tests.assembly_evenings import Evening, count_in_another_order
-from tests.operation_delivery import portrait
+from tests.assembly_certificates import make_lookup
+from tests.assembly_evenings import AssemblyEvening, count_in_another_order
+from tests.operation_delivery import comparable_state
 from tests.repetitions import repetitions
 
 PEOPLE = ("Ana", "Ben", "Cleo", "Dov", "Eve", "Finn", "Gil", "Olga")
@@ -26,7 +26,7 @@ def format_event(minute: int, words: str) -> str:
     return f"{day} {minutes // 60}:{minutes % 60:02} {words}"
 
 
-def invent(rng: random.Random) -> list[str]:
+def random_events(rng: random.Random) -> list[str]:
     """Return the events of a random evening. Half of the votes come in its last hour, some of them too late."""
     lines = ["-21 18:00 Ana calls accounts=ordinary statutes=statutes house=ordinary"]
     ends = {name: max(EVENING + 6, start + rng.randint(5, 40)) for name, start in ITEMS.items()}
@@ -73,13 +73,13 @@ def test_a_dishonest_and_an_offline_teller_change_no_result(first: int) -> None:
     counted = 0
     for seed in range(first, first + 3):
         rng = random.Random(seed)
-        lines = invent(rng)
-        evening = Evening(lines, "4", seed, proxies=rng.randint(0, 3), quorum=["at_least", 1, 4])
-        assert portrait(count_in_another_order(evening, seed)) == portrait(evening.council), lines
+        lines = random_events(rng)
+        evening = AssemblyEvening(lines, "4", seed, proxies=rng.randint(0, 3), quorum=["at_least", 1, 4])
+        assert comparable_state(count_in_another_order(evening, seed)) == comparable_state(evening.council), lines
         for ballot in evening.council.box.ballots.values():
             assert isinstance(ballot, ItemBallot)
             assert ballot.final is not None, lines
-            proof = build_certificate(ballot, ballot.final, find(evening), casts=True)
+            proof = build_certificate(ballot, ballot.final, make_lookup(evening), casts=True)
             assert verify_certificate(proof).refusal is None, lines
             results = count_every_value(ballot)
             assert all(result == results[0] for result in results), lines

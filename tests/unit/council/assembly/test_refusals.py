@@ -8,34 +8,34 @@ from protocol.codec import encode
 from protocol.council.charter import LASTING_RULES
 from protocol.council.operations.members import program_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from tests.assembly_evenings import BEGINS, DAY, MINUTE, Evening
+from tests.assembly_evenings import BEGINS, DAY, MINUTE, AssemblyEvening
 from tests.small_councils import Person
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 CALL = "-21 18:00 Ana calls accounts=ordinary house=ordinary:rules board=choice money=election laws=statutes:rules+"
 WRITES = ("-30 10:00 Eve writes rules", "-29 10:00 Eve writes songs")
 
 
 @pytest.fixture(scope="module")
-def evening() -> Evening:
-    return begin()
+def evening() -> AssemblyEvening:
+    return begin_assembly()
 
 
-def begin() -> Evening:
+def begin_assembly() -> AssemblyEvening:
     """Return an assembly that has just begun. Operations without effect do not change it."""
-    assembly = Evening([*WRITES, CALL, "-2 10:00 Olga gives Ben", "0 20:04 Gil opens board 5 A/B"], ends=False)
+    assembly = AssemblyEvening([*WRITES, CALL, "-2 10:00 Olga gives Ben", "0 20:04 Gil opens board 5 A/B"], ends=False)
     assembly.run(1)
     return assembly
 
 
-def test_what_has_no_effect_is_refused_for_its_rule(evening: Evening) -> None:
-    calls(evening)
+def test_what_has_no_effect_is_refused_for_its_rule(evening: AssemblyEvening) -> None:
+    check_invalid_calls(evening)
     check_openings(evening)
-    proxies(evening)
+    check_invalid_proxies(evening)
     check_notices(evening)
 
 
-def calls(evening: Evening) -> None:
+def check_invalid_calls(evening: AssemblyEvening) -> None:
     """Check that invalid calls of an assembly are refused."""
     ana, rules = evening.member["Ana"], evening.texts["rules"][0]
     plain: dict[str, Any] = {
@@ -73,7 +73,7 @@ def calls(evening: Evening) -> None:
     del evening.left["Ana"]
 
 
-def check_openings(evening: Evening) -> None:
+def check_openings(evening: AssemblyEvening) -> None:
     """Check that votes that the agenda did not announce are refused."""
     call, now = evening.call, evening.now
     plain, needs = evening.prepare_opening(now, "accounts", "5")
@@ -122,7 +122,7 @@ def check_openings(evening: Evening) -> None:
     assert evening.attempt("Gil", "assembly.open", plain | {"call": needs[1]}, *needs, texts=("accounts",)) == "call"
 
 
-def proxies(evening: Evening) -> None:
+def check_invalid_proxies(evening: AssemblyEvening) -> None:
     """Check that invalid proxies, proxy votes and changes to the call are refused."""
     call, board = evening.call, evening.votes["board"][0]
     give, member = evening.said["gives", "Olga", evening.call.hex()], evening.member
@@ -149,7 +149,7 @@ def proxies(evening: Evening) -> None:
     assert evening.council.erased(call) == frozenset()  # The text of a call cannot be erased.
 
 
-def check_notices(evening: Evening) -> None:
+def check_notices(evening: AssemblyEvening) -> None:
     """Check that only tellers confirm calls, that they confirm nothing else, and that they give no proxies."""
     call = evening.call
     assert evening.attempt("Eve", "teller.noticed", {"call": call}, call) == "teller"
@@ -165,7 +165,7 @@ def check_notices(evening: Evening) -> None:
     assert evening.council.without_effect[operation].rule == "voice"
 
 
-def test_a_close_lists_who_may_vote_for_whom(evening: Evening) -> None:
+def test_a_close_lists_who_may_vote_for_whom(evening: AssemblyEvening) -> None:
     board, council = evening.votes["board"][0], evening.council
     teller, accept = evening["t0"].seed, next(iter(council.box.ballots[board].accepts))
     assert teller is not None
@@ -178,7 +178,7 @@ def test_a_close_lists_who_may_vote_for_whom(evening: Evening) -> None:
         assert (None if refusal is None else refusal.rule) == rule
 
 
-def test_programs_cannot_take_part_in_assemblies(evening: Evening) -> None:
+def test_programs_cannot_take_part_in_assemblies(evening: AssemblyEvening) -> None:
     kinds = ["assembly.call", "assembly.open", "proxy.cast", "proxy.give"]
     olga, member, bot = evening.people["Olga"], evening.member["Olga"], Person("bot")
     message = program_message(member, olga.key, bot.device(), kinds)
@@ -209,8 +209,8 @@ def test_programs_cannot_take_part_in_assemblies(evening: Evening) -> None:
     assert evening.attempt("bot", "proxy.cast", vote, board, give) == "voice"
 
 
-def test_assembly_operations_have_no_effect_without_assembly_rules(evening: Evening) -> None:
-    plain = Evening([*WRITES, CALL, "0 20:04 Gil opens accounts 5", "0 20:05 Olga gives Ben"], ends=False)
+def test_assembly_operations_have_no_effect_without_assembly_rules(evening: AssemblyEvening) -> None:
+    plain = AssemblyEvening([*WRITES, CALL, "0 20:04 Gil opens accounts 5", "0 20:05 Olga gives Ben"], ends=False)
     charter = {name: value for name, value in plain.council.charter.data().items() if name != "assembly"}
     effect = {
         "kind": "charter",
@@ -234,9 +234,9 @@ def test_assembly_operations_have_no_effect_without_assembly_rules(evening: Even
     assert plain.attempt("Ben", "ballot.cast", body, ballot) is None
 
 
-@holds_for("changed", [{"notice": 86_400}, {"proxies": 3}])
+@for_each_row("changed", [{"notice": 86_400}, {"proxies": 3}])
 def test_a_call_needs_the_rules_under_which_it_was_sent(changed: dict[str, int]) -> None:
-    evening = Evening([CALL.replace(":rules+", "").replace(":rules", "")], ends=False)
+    evening = AssemblyEvening([CALL.replace(":rules+", "").replace(":rules", "")], ends=False)
     charter = evening.council.charter.data()
     charter["assembly"] = {**charter["assembly"], **changed}
     effect = {"kind": "charter", "charter": charter, "replaces": evening.council.charter.digest()}

@@ -3,7 +3,7 @@
 from typing import Any
 
 from protocol.council.charter import LASTING_RULES
-from tests.assembly_evenings import Evening
+from tests.assembly_evenings import AssemblyEvening
 
 STORY = (
     "-30 10:00 Eve writes rules",
@@ -17,13 +17,13 @@ STORY = (
 )
 
 
-def get_lapse_reason(evening: Evening) -> str:
+def get_lapse_reason(evening: AssemblyEvening) -> str:
     """Return why the last decision has no effect, or an empty string."""
     last: dict[str, Any] = evening.council.branch.links[-1].effects[-1]
     return str(last.get("why", ""))
 
 
-def elect_treasurer(evening: Evening, name: str) -> None:
+def elect_treasurer(evening: AssemblyEvening, name: str) -> None:
     """Let an ordinary vote elect a treasurer."""
     effect = {"kind": "elect", "office": "Treasurer", "candidates": [evening.member[name], None]}
     question = {"rule": "schulze-winning/1", "options": [name, "nobody"]}
@@ -34,7 +34,7 @@ def elect_treasurer(evening: Evening, name: str) -> None:
 
 
 def test_only_an_assembly_changes_an_assemblys_decision() -> None:
-    evening, why = Evening(STORY), "only an assembly can change this"
+    evening, why = AssemblyEvening(STORY), "only an assembly can change this"
     adopted = evening.council.adopted(evening.texts["rules"][0])
     assert adopted is not None
     assert adopted.version == evening.texts["rules"][-1]
@@ -55,7 +55,7 @@ def test_only_an_assembly_changes_an_assemblys_decision() -> None:
 
 def test_assembly_decisions_can_be_changed_once_assemblies_are_abolished() -> None:
     """The teller is offline, so that one epoch contains both the new charter and the change."""
-    evening = Evening([*STORY, "2 10:00 T1 sleeps"])
+    evening = AssemblyEvening([*STORY, "2 10:00 T1 sleeps"])
     charter = {name: value for name, value in evening.council.charter.data().items() if name != "assembly"}
     effect = {"kind": "charter", "charter": {**charter, "rules": [LASTING_RULES]}}
     evening.agree("street", evening.people.values(), {**effect, "replaces": evening.council.charter.digest()})

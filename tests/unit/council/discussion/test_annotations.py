@@ -13,17 +13,17 @@ from protocol.council.operations import kinds
 from protocol.council.operations.annotations import ANNOTATION_KINDS
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership
-from tests.attacks.councils import again, founded, membership, remove
+from tests.attacks.councils import copy_council, found_with_members, membership, remove
 from tests.small_councils import Person, World
-from tests.vectors.annotations import beside
-from tests.vectors.council_histories import OnTime, open_ballot
+from tests.vectors.annotations import annotations_history
+from tests.vectors.council_histories import PunctualWitness, open_ballot
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
 def annotate(world: World, who: Person, word: str, on: bytes, *also: bytes, words: str = "", **body: Any) -> bytes:
@@ -40,7 +40,7 @@ def get_broken_rule(world: World, operation: bytes) -> str:
 
 
 def open_simple_ballot(world: World, **more: Any) -> bytes:
-    hall = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    hall = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     return open_ballot(world, hall, {"rule": "majority-simple/1"}, **more)
 
 
@@ -260,11 +260,11 @@ def test_dropped_annotations_return_when_an_operation_refers_to_them(world: Worl
         comment(world, CYD, annotation)
         assert list_affected(world, yard) == [ben]
     assert len(world.council.beside.said) == 2
-    assert again(world).digest() == world.council.digest()
+    assert copy_council(world).digest() == world.council.digest()
 
 
 def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytest.MonkeyPatch) -> None:
-    founding, envelopes = beside()
+    founding, envelopes = annotations_history()
 
     def build_council() -> Council:
         council = Council.found(founding)

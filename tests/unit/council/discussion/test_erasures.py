@@ -1,30 +1,30 @@
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import AttachmentsErased, InsertedOperation
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person, World, attachment, seed
 
 ADA = Person("Ada")
 NOTHING = seed("nothing")
 
 
-def erased(outcome: object) -> list[AttachmentsErased]:
+def erasure_events(outcome: object) -> list[AttachmentsErased]:
     assert isinstance(outcome, InsertedOperation), outcome
     return [event for event in outcome.events if isinstance(event, AttachmentsErased)]
 
 
 def test_authors_erase_their_own_attachments() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ben)
     body = {"operation": proposal, "attachments": [1]}
     outcome = world.insert(world.draft(ben.device_seed(), "talk.erase", body, (proposal,)))
-    assert erased(outcome) == [AttachmentsErased(proposal, frozenset({1}))]
+    assert erasure_events(outcome) == [AttachmentsErased(proposal, frozenset({1}))]
     assert world.council.erased(proposal) == {1}
     more = world.insert(world.draft(ben.device_seed(), "talk.erase", {**body, "attachments": [0]}, (proposal,)))
-    assert erased(more) == [AttachmentsErased(proposal, frozenset({0, 1}))]
+    assert erasure_events(more) == [AttachmentsErased(proposal, frozenset({0, 1}))]
 
 
 def test_a_motion_erases_an_attachment_once() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     picture = world.draft(
         world.teller.seed, "comment.write", {"on": NOTHING, "text": 0}, contents=(attachment("ugly"),)
     )
@@ -34,7 +34,7 @@ def test_a_motion_erases_an_attachment_once() -> None:
     record = world.council.compose()
     assert isinstance(record, ComposedEpoch)
     outcome = world.insert(world.teller.seal(world.council, record))
-    assert erased(outcome) == [AttachmentsErased(target, frozenset({0}))]
+    assert erasure_events(outcome) == [AttachmentsErased(target, frozenset({0}))]
     assert world.council.erased(target) == {0}
     world.assent(ben, world.move(ada, {"kind": "erase", "operation": target, "attachment": 0}, (target,)))
     again_ = world.epoch()
@@ -56,23 +56,23 @@ def adopt(world: World, version: bytes, proposal: bytes, replaces: bytes | None 
 
 
 def test_an_author_cannot_erase_an_adopted_text() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ben)
-    assert erased(adopt(world, proposal, proposal)) == []
+    assert erasure_events(adopt(world, proposal, proposal)) == []
     body = {"operation": proposal, "attachments": [0, 1]}
-    assert erased(world.insert(world.draft(ben.device_seed(), "talk.erase", body, (proposal,)))) == []
+    assert erasure_events(world.insert(world.draft(ben.device_seed(), "talk.erase", body, (proposal,)))) == []
     assert world.council.erased(proposal) == frozenset()
     # The author can erase it once another version has replaced it.
     amendment = {"proposal": proposal, "replaces": proposal, "text": 0}
     second = world.say(ben, "proposal.amend", amendment, (proposal,), texts=("better",))
     outcome = adopt(world, second, proposal, proposal)
-    assert erased(outcome) == [AttachmentsErased(proposal, frozenset({0, 1}))]
+    assert erasure_events(outcome) == [AttachmentsErased(proposal, frozenset({0, 1}))]
     assert world.council.erased(proposal) == {0, 1}
     assert world.council.erased(second) == frozenset()
 
 
 def test_adoption_needs_the_replaced_version_and_an_existing_text() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ben)
     other = world.proposal(ben, "Roof")
     gone = world.proposal(ben, "Gone")
@@ -89,18 +89,20 @@ def test_adoption_needs_the_replaced_version_and_an_existing_text() -> None:
 
 def test_the_title_of_an_adopted_text_cannot_be_erased() -> None:
     """The second version of the adopted proposal has no title of its own, so it keeps the first one's."""
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ada)
     body = {"proposal": proposal, "replaces": proposal, "text": 0}
     second = world.say(ben, "proposal.amend", body, (proposal,), texts=("better",))
     adopt(world, second, proposal)
     gone = {"operation": proposal, "attachments": [0, 1]}
     outcome = world.insert(world.draft(ada.device_seed(), "talk.erase", gone, (proposal,)))
-    assert erased(outcome) == [AttachmentsErased(proposal, frozenset({1}))]
+    assert erasure_events(outcome) == [AttachmentsErased(proposal, frozenset({1}))]
     assert world.council.erased(proposal) == {1}
     third = world.say(
         ben, "proposal.amend", {**body, "replaces": second, "title": 1}, (second,), texts=("best", "A stove")
     )
     outcome = adopt(world, third, proposal, second)
-    assert erased(outcome) == [AttachmentsErased(proposal, frozenset({0, 1}))], "another title stands in its place"
+    assert erasure_events(outcome) == [AttachmentsErased(proposal, frozenset({0, 1}))], (
+        "another title stands in its place"
+    )
     assert world.council.talk.proposals[proposal].titled(NOTHING) is None

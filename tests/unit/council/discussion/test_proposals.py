@@ -1,12 +1,12 @@
 from protocol.council.discussion.proposals import CommentRecord, Discussion
 from protocol.council.operations.kinds import Comment, Merge, WithdrawProposal
 from protocol.ids import Membership
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.small_councils import seed
 
 
 def test_versions_form_a_tree() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ada)
     amendment = {"proposal": proposal, "replaces": proposal, "text": 0}
     heads = tuple(world.council.heads())
@@ -23,7 +23,7 @@ def test_versions_form_a_tree() -> None:
 
 
 def test_comments_belong_to_the_operation_that_they_name() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ada)
     first = world.say(ben, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("why?",))
     answer = world.say(ada, "comment.write", {"on": first, "text": 0}, (first,), texts=("because",))
@@ -33,7 +33,7 @@ def test_comments_belong_to_the_operation_that_they_name() -> None:
 
 
 def test_author_can_withdraw_a_proposal() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     proposal = world.proposal(ada)
     withdrawal = world.say(ada, "proposal.withdraw", {"proposal": proposal}, (proposal,))
     assert world.council.talk.proposals[proposal].withdrawn == {withdrawal}

@@ -9,9 +9,9 @@ from protocol.council.epoch.record import ComposedEpoch, seal_epoch
 from protocol.council.epoch.signatures import sign_replacement
 from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
-from tests.attacks.councils import founded, new_tellers
+from tests.attacks.councils import found_with_members, new_tellers
 from tests.small_councils import Person, Teller, World, seed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 BASIS = [seed("basis")]
 GOOD: dict[str, Any] = {"version": 1, "number": 3, "previous": seed("previous"), "basis": BASIS, "effects": []}
@@ -25,7 +25,7 @@ def test_epoch_claim_has_the_fields_of_its_record() -> None:
     assert claim.signatures == [(b"key", b"signature")]
 
 
-@holds_for(
+@for_each_row(
     "value",
     [
         None,
@@ -49,7 +49,7 @@ def test_invalid_records_are_refused(value: Any) -> None:
 
 
 def test_a_branch_continues_from_epoch_to_epoch() -> None:
-    world, _ = founded("Ben", "Cyd")
+    world, _ = found_with_members("Ben", "Cyd")
     links = world.council.branch.links
     assert [link.number for link in links] == [0, 1, 2]
     assert links[0].operation == world.council.id
@@ -64,7 +64,7 @@ def test_a_branch_continues_from_epoch_to_epoch() -> None:
 
 
 def test_the_next_record_needs_signatures_of_the_current_tellers() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     branch = world.council.branch
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
@@ -82,7 +82,7 @@ def test_the_next_record_needs_signatures_of_the_current_tellers() -> None:
     "change", [{"tellers": []}, {"kind": "remove"}, {"more": 1}, {"profile": 1}, {"replaces": b""}]
 )
 def test_malformed_replacement_record_is_refused(change: dict[str, Any]) -> None:
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
     data = decode(record.data, len(record.data))

@@ -14,23 +14,23 @@ from protocol.council.voting.certificate import build_certificate, verify_certif
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, leave, membership
-from tests.attacks.test_roll import kinds, why
-from tests.small_councils import Person, World, refused
-from tests.vectors.council_histories import OnTime, cast_in, charter_change, decide, tell
+from tests.attacks.councils import found_with_members, leave, membership
+from tests.attacks.test_roll import sign_due_changes, sign_lapse
+from tests.small_councils import Person, World, broken_rule
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 
 PLAIN = {"rule": "majority-simple/1"}
 ROADS = "Roads"
 REMIT = "Repairs of the lane up to 500 a month."
 
 
-class Lane:
+class CommitteeCouncil:
     """A council of Ada, Ben, Cyd and Dov, who form committees."""
 
     def __init__(self) -> None:
-        self.world, self.people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+        self.world, self.people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
         self.ids = {person.name: membership(self.world, person) for person in self.people}
-        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness())]
 
     def members(self, *names: str) -> list[bytes]:
         return [self.ids[name] for name in names]
@@ -42,12 +42,12 @@ class Lane:
         """Let everyone agree to these effects, and return the kinds of the effects that the teller then signs."""
         for effect in effects:
             decide(self.world, self.people, effect)
-        return kinds(self.world)
+        return sign_due_changes(self.world)
 
     def why(self, effect: dict[str, Any]) -> str:
         """Let everyone agree to an impossible change of the council, and return the reason for which the motion lapses."""
         decide(self.world, self.people, effect)
-        return why(self.world)
+        return sign_lapse(self.world)
 
     def open(self, who: str, **terms: Any) -> bytes:
         """Let someone open a ballot for ten minutes, in the committee 'Roads' unless `terms` says otherwise.
@@ -65,7 +65,7 @@ class Lane:
         """
         ballot = self.open(who, **terms)
         assert ballot not in self.world.council.without_effect, self.world.council.without_effect[ballot]
-        tell(self.world, self.duty, 0, "teller.accept")
+        run_tellers(self.world, self.duty, 0, "teller.accept")
         return ballot
 
     def refused(self, who: str, **terms: Any) -> str:
@@ -77,11 +77,11 @@ class Lane:
 
     def cast(self, ballot: bytes, **choices: str) -> None:
         for name, choice in choices.items():
-            cast_in(self.world, ballot, Person(name), choice)
+            cast_in_ballot(self.world, ballot, Person(name), choice)
 
     def certify(self, ballot: bytes) -> dict[str, Any]:
         """Let the ballot end, and return what its result changes in the council."""
-        tell(self.world, self.duty, 700)
+        run_tellers(self.world, self.duty, 700)
         certified = self.world.council.box.ballots[ballot].certified[0]
         return self.world.council.settled[certified.operation][1]
 
@@ -94,8 +94,8 @@ class Lane:
 
 
 @pytest.fixture
-def lane() -> Lane:
-    return Lane()
+def lane() -> CommitteeCouncil:
+    return CommitteeCouncil()
 
 
 def get_broken_rule(world: World, effect: dict[str, Any]) -> str:
@@ -103,7 +103,7 @@ def get_broken_rule(world: World, effect: dict[str, Any]) -> str:
     return world.council.without_effect[world.move(world.founder, effect)].rule
 
 
-def test_a_committee_is_formed_changed_and_dissolved(lane: Lane) -> None:
+def test_a_committee_is_formed_changed_and_dissolved(lane: CommitteeCouncil) -> None:
     assert lane.decide(lane.form("Ben", "Cyd")) == ["form"]
     formed = lane.state.committees[ROADS]
     assert (formed.remit, list(formed.members), formed.since) == (REMIT, lane.members("Ben", "Cyd"), lane.state.number)
@@ -127,7 +127,7 @@ def test_a_committee_is_formed_changed_and_dissolved(lane: Lane) -> None:
     assert not lane.state.committees
 
 
-def test_decisions_that_no_longer_fit_lapse(lane: Lane) -> None:
+def test_decisions_that_no_longer_fit_lapse(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     assert lane.why(lane.form("Dov")) == "there is a committee of that name already"
     nobody = {"kind": "reform", "committee": ROADS, "members": [bytes(32)]}
@@ -141,7 +141,7 @@ def test_decisions_that_no_longer_fit_lapse(lane: Lane) -> None:
     assert list(lane.state.committees[ROADS].members) == lane.members("Ben", "Cyd")
 
 
-def test_a_motion_for_an_invalid_committee_has_no_effect(lane: Lane) -> None:
+def test_a_motion_for_an_invalid_committee_has_no_effect(lane: CommitteeCouncil) -> None:
     twice = {**lane.form("Ben"), "members": lane.members("Ben", "Ben")}
     nothing = {"kind": "reform", "committee": ROADS}
     blank = {"kind": "reform", "committee": ROADS, "remit": " \t"}
@@ -150,14 +150,14 @@ def test_a_motion_for_an_invalid_committee_has_no_effect(lane: Lane) -> None:
     assert get_broken_rule(lane.world, {**lane.form("Ben"), "members": []}) == "body"
 
 
-def test_leaving_the_council_ends_committee_memberships(lane: Lane) -> None:
+def test_leaving_the_council_ends_committee_memberships(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"), lane.form("Cyd", committee="Bridges"))
     leave(lane.world, Person("Cyd"))
     lane.world.epoch()
     assert {name: list(c.members) for name, c in lane.state.committees.items()} == {ROADS: lane.members("Ben")}
 
 
-def test_the_state_digest_includes_committees(lane: Lane) -> None:
+def test_the_state_digest_includes_committees(lane: CommitteeCouncil) -> None:
     before = lane.world.council.data()
     assert "committees" not in before
     lane.decide(lane.form("Ben"))
@@ -168,11 +168,13 @@ def test_the_state_digest_includes_committees(lane: Lane) -> None:
 # --- committee decisions ----------------------------------------------------------------------
 
 
-def test_only_committee_members_vote_in_its_ballots(lane: Lane) -> None:
+def test_only_committee_members_vote_in_its_ballots(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd", "Dov"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes", Dov="no")
-    assert lane.world.council.without_effect[cast_in(lane.world, ballot, Person("Ada"), "no")].rule == "cast-roll"
+    assert (
+        lane.world.council.without_effect[cast_in_ballot(lane.world, ballot, Person("Ada"), "no")].rule == "cast-roll"
+    )
     effect = lane.certify(ballot)
     assert (effect["kind"], effect["committee"]) == ("decision", ROADS)
     assert lane.state.resolved == {ballot: ROADS}
@@ -183,7 +185,7 @@ def test_only_committee_members_vote_in_its_ballots(lane: Lane) -> None:
     assert ["resolved", [[ballot, ROADS]]] in [list(item) for item in lane.world.council.data().items()]
 
 
-def test_a_text_that_a_committee_decided_on_cannot_be_erased(lane: Lane) -> None:
+def test_a_text_that_a_committee_decided_on_cannot_be_erased(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     roof, early = lane.world.proposal(Person("Dov"), "The roof"), lane.world.proposal(Person("Dov"), "The door")
     gone = {"operation": early, "attachments": [1]}
@@ -197,7 +199,7 @@ def test_a_text_that_a_committee_decided_on_cannot_be_erased(lane: Lane) -> None
     assert lane.world.council.erased(early) == {1}, "that was erased before it was decided"
 
 
-def test_committee_ballots_ignore_the_charters_openers_and_classes(lane: Lane) -> None:
+def test_committee_ballots_ignore_the_charters_openers_and_classes(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     lane.decide({"kind": "office", "office": "Chair", "members": lane.members("Ada")})
     classes = {
@@ -221,51 +223,51 @@ def test_committee_ballots_ignore_the_charters_openers_and_classes(lane: Lane) -
         {"kind": "part", "parent": bytes(32)},
     ],
 )
-def test_a_committees_decision_changes_nothing_in_the_council(lane: Lane, effect: dict[str, Any]) -> None:
+def test_a_committees_decision_changes_nothing_in_the_council(lane: CommitteeCouncil, effect: dict[str, Any]) -> None:
     """A decision of the committee cannot change the members, the charter, offices, other committees or adopted texts."""
     lane.decide(lane.form("Ben", "Cyd"))
     assert lane.refused("Ben", effect=effect) == "ballot-committee"
 
 
-def test_a_committee_cannot_elect_to_an_office(lane: Lane) -> None:
+def test_a_committee_cannot_elect_to_an_office(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     elect = {"kind": "elect", "office": "Chair", "candidates": lane.members("Ben")}
     question = {"rule": "approval/1", "options": ["Ben"]}
     assert lane.refused("Ben", question=question, effect=elect) == "ballot-committee"
 
 
-def test_only_members_of_an_existing_committee_open_its_ballots(lane: Lane) -> None:
+def test_only_members_of_an_existing_committee_open_its_ballots(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     assert lane.refused("Ada") == "ballot-committee"
     assert lane.refused("Ben", committee="Bridges") == "ballot-committee"
 
 
-def test_votes_of_a_dissolved_committee_lapse(lane: Lane) -> None:
+def test_votes_of_a_dissolved_committee_lapse(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")
     decide(lane.world, lane.people, {"kind": "dissolve", "committee": ROADS})
-    tell(lane.world, lane.duty, 1)
+    run_tellers(lane.world, lane.duty, 1)
     effect = lane.certify(ballot)
     assert (effect["kind"], effect["why"]) == ("lapse", "the committee was dissolved after it was opened")
     assert not lane.state.resolved
 
 
-def test_votes_opened_under_another_remit_lapse(lane: Lane) -> None:
+def test_votes_opened_under_another_remit_lapse(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")
     decide(lane.world, lane.people, {"kind": "reform", "committee": ROADS, "members": lane.members("Ben", "Dov")})
-    tell(lane.world, lane.duty, 1)
+    run_tellers(lane.world, lane.duty, 1)
     assert lane.certify(ballot)["kind"] == "decision"  # The voters are fixed at the opening, as in every ballot.
     late = lane.ballot("Ben")
     lane.cast(late, Ben="yes")
     decide(lane.world, lane.people, {"kind": "reform", "committee": ROADS, "remit": "The lane's north side."})
-    tell(lane.world, lane.duty, 1)
+    run_tellers(lane.world, lane.duty, 1)
     assert lane.certify(late)["why"] == "the committee was given another remit after it was opened"
 
 
-def test_the_council_overrules_a_committees_decision(lane: Lane) -> None:
+def test_the_council_overrules_a_committees_decision(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")
@@ -280,7 +282,7 @@ def test_the_council_overrules_a_committees_decision(lane: Lane) -> None:
     assert lane.why(overrule) == "no committee decided that, or it is set aside already"
 
 
-def test_a_certificate_says_that_a_committee_decided(lane: Lane) -> None:
+def test_a_certificate_says_that_a_committee_decided(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")
@@ -303,4 +305,4 @@ def test_a_certificate_says_that_a_committee_decided(lane: Lane) -> None:
     )
     opening = next(envelope for envelope in lane.world.said if envelope.operation.id == other)
     forged = msgspec.structs.replace(proofs[0], opening=opening.encode())
-    assert refused(verify_certificate(forged)) == "certificate-opening"
+    assert broken_rule(verify_certificate(forged)) == "certificate-opening"

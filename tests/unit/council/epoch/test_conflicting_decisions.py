@@ -8,24 +8,24 @@ from protocol.council.charter import SECRET_RULES
 from protocol.council.operations.base import LATEST
 from protocol.council.operations.seats import ElectDelegates, Mandated
 from tests.attacks.councils import leave, membership, remove
-from tests.attacks.test_roll import kinds
-from tests.councils_v3 import PLAIN, Street, cashier
-from tests.federations import delegate
+from tests.attacks.test_roll import sign_due_changes
+from tests.councils_v3 import PLAIN, V3World, cashier_effect
+from tests.federations import make_delegate
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Teller
-from tests.vectors.council_histories import cast_in, charter_change, decide, open_ballot, tell
+from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot, run_tellers
 
 ABOVE = bytes([7]) * 32
 NOBODY = {"rule": "approval/1", "options": ["Ben", "nobody"]}
 
 
-def found_council_of_nine() -> Street:
+def found_council_of_nine() -> V3World:
     """Return a council of nine members, of whom five must agree to fill an office, and six to remove someone."""
-    return Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", "Hal", "Ida")
+    return V3World("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", "Hal", "Ida")
 
 
 def hold_simultaneous_votes(
-    street: Street, effects: list[tuple[dict[str, Any], tuple[bytes, ...]]], title: str
+    street: V3World, effects: list[tuple[dict[str, Any], tuple[bytes, ...]]], title: str
 ) -> list[bytes]:
     """Hold votes on these changes that end in the same minute, in which everyone votes yes. Return their ids.
 
@@ -41,7 +41,7 @@ def hold_simultaneous_votes(
         street.tell_accepted()
     for ballot in ballots:
         street.say(ballot, *["yes"] * len(street.people))
-    tell(world, street.duty, 900)
+    run_tellers(world, street.duty, 900)
     return ballots
 
 
@@ -50,7 +50,7 @@ def hold_simultaneous_votes(
 
 def test_a_candidate_who_lost_is_not_elected_by_one_late_assent() -> None:
     street = found_council_of_nine()
-    motion = street.decide(4, cashier(street, "Ben"))
+    motion = street.decide(4, cashier_effect(street, "Ben"))
     election = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], None]}
     ballot = street.vote(election, **NOBODY)
     street.say(ballot, *[[1]] * 9)
@@ -68,8 +68,8 @@ def test_a_yes_in_a_hidden_vote_keeps_the_earlier_assent() -> None:
     Then a fifth member changes her mind and agrees to the motion, which is enough.
     """
     street = found_council_of_nine()
-    motion = street.decide(4, cashier(street, "Ben"))
-    ballot = open_ballot(street.world, street.duty, PLAIN, effect=cashier(street, "Ben"), hidden=True)
+    motion = street.decide(4, cashier_effect(street, "Ben"))
+    ballot = open_ballot(street.world, street.duty, PLAIN, effect=cashier_effect(street, "Ben"), hidden=True)
     for person, choice in zip(street.people, ["yes"] * 4 + ["no"] * 5, strict=True):
         street.hide(ballot, person, choice)
     assert street.end(ballot)["kind"] == "decision"
@@ -94,7 +94,7 @@ def test_a_motion_rejected_in_secret_is_not_decided_by_one_late_assent(choices: 
     ended = world.council.ended(world.council.pending().motions[motion], motion)
     assert ended == (None if after else "decided")  # its readers may have supported it
     world.assent(people[4], motion)
-    assert kinds(world) == after
+    assert sign_due_changes(world) == after
 
 
 def test_an_election_by_few_without_a_winner_does_not_undo_a_larger_decision() -> None:
@@ -102,8 +102,8 @@ def test_an_election_by_few_without_a_winner_does_not_undo_a_larger_decision() -
     election = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], None]}
     ballot = street.vote(election, **NOBODY)
     street.say(ballot, *[[1]] * 4)
-    street.decide(5, cashier(street, "Ben"))
-    again = street.decide(4, cashier(street, "Cyd"))
+    street.decide(5, cashier_effect(street, "Ben"))
+    again = street.decide(4, cashier_effect(street, "Cyd"))
     assert street.end(ballot)["kind"] == "decision"
     street.world.assent(street.people[4], again)
     assert street.sleep() == ["office"]
@@ -119,7 +119,7 @@ def test_a_delegate_whom_everyone_rejected_is_not_chosen_by_one_more_assent() ->
     world, people = street.world, street.people
     decide(world, people, {"kind": "join", "parent": ABOVE})
     street.sleep()
-    delegates = [delegate(people[1], world.council.id, ABOVE)]
+    delegates = [make_delegate(people[1], world.council.id, ABOVE)]
     motion = street.decide(4, Mandated(ABOVE, delegates, 1000, LATEST - 1).data())
     ballot = street.vote(Mandated(ABOVE, delegates, 2000, LATEST).data())
     street.say(ballot, *["no"] * 9)
@@ -192,7 +192,9 @@ def test_a_text_under_vote_keeps_its_title(choice: str, gone: set[int]) -> None:
 def test_the_later_opened_of_two_simultaneous_votes_wins(title: str, in_order: bool) -> None:
     """The ids of ballots are random, so they must not decide which of the two votes counts."""
     street = found_council_of_nine()
-    first, second = hold_simultaneous_votes(street, [(cashier(street, name), ()) for name in ("Ben", "Cyd")], title)
+    first, second = hold_simultaneous_votes(
+        street, [(cashier_effect(street, name), ()) for name in ("Ben", "Cyd")], title
+    )
     assert (first < second) is in_order
     assert street.holder() == "Cyd"
 
@@ -225,7 +227,7 @@ def test_a_vote_on_a_matter_decided_meanwhile_reports_that_it_changes_nothing() 
     text = world.proposal(people[1])
     barn = {"profile": "1", "tellers": [Teller("barn").keys(world.council.id)]}
     effects = [
-        (cashier(street, "Ben"), ()),
+        (cashier_effect(street, "Ben"), ()),
         ({"kind": "adopt", "proposal": text, "version": text}, (text,)),
         (charter_change(world, purpose="another"), ()),
         ({"kind": "tellers", **barn, "replaces": world.council.head.tellers_digest()}, ()),
@@ -236,7 +238,7 @@ def test_a_vote_on_a_matter_decided_meanwhile_reports_that_it_changes_nothing() 
         street.say(ballot, *["yes"] * 9)
         decide(world, people, effect, needs)
         if effect["kind"] == "tellers":
-            tell(world, street.duty, 900, "teller.certify")
+            run_tellers(world, street.duty, 900, "teller.certify")
             world.tellers = (Teller("hall"), Teller("barn"))
             street.sleep()
         outcomes.append(street.end(ballot))
@@ -267,17 +269,17 @@ def test_a_removed_or_departed_member_does_not_decide_a_vote(how: str, awake: bo
     street = found_council_of_nine()
     world, people = street.world, street.people
     eve, others = people[4], [*people[:4], *people[5:]]
-    before, after = street.vote(cashier(street, "Ben")), street.vote(cashier(street, "Cyd"))
+    before, after = street.vote(cashier_effect(street, "Ben")), street.vote(cashier_effect(street, "Cyd"))
     for ballot in (before, after):
         for person, choice in zip(others, ["yes", "yes", "no", "no"], strict=False):
-            cast_in(world, ballot, person, choice)
-    cast_in(world, before, eve, "yes")
+            cast_in_ballot(world, ballot, person, choice)
+    cast_in_ballot(world, before, eve, "yes")
     if how == "removed":
         remove(world, eve, *others)
     else:
         leave(world, eve)
     if not awake:
-        cast_in(world, after, eve, "yes")
+        cast_in_ballot(world, after, eve, "yes")
     else:
         street.sleep()
     assert street.end(before)["kind"] == "office"

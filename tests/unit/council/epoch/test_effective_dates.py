@@ -9,15 +9,15 @@ from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import parse_body
 from protocol.log.operation import Content
-from tests.account_entries import lines_of, sign, write
-from tests.attacks.councils import founded, leave, membership, remove, revoke
+from tests.account_entries import confirm_entries, lines_of, write_entry
+from tests.attacks.councils import found_with_members, leave, membership, remove, revoke
 from tests.attacks.test_roll import enrol
-from tests.councils_v3 import Street
-from tests.councils_v4 import NIGHTS, RULES, alike
+from tests.councils_v3 import V3World
+from tests.councils_v4 import NIGHTS, RULES, assert_converges
 from tests.small_councils import Person, World
-from tests.unit.council.accounting.test_closed_periods import report
-from tests.unit.council.household.test_rota import does, plan
-from tests.vectors.council_histories import decide, tell
+from tests.unit.council.accounting.test_closed_periods import write_report
+from tests.unit.council.household.test_rota import cooks_by_day, write_plan
+from tests.vectors.council_histories import decide, run_tellers
 
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
 TILL = ("place", "till")
@@ -26,13 +26,13 @@ TILL = ("place", "till")
 @pytest.fixture
 def world() -> World:
     """A council in which Ben manages the money."""
-    world = founded("Ben", "Cyd", "Dov", **RULES)[0]
-    decide(world, PEOPLE, treasurer(world, BEN))
+    world = found_with_members("Ben", "Cyd", "Dov", **RULES)[0]
+    decide(world, PEOPLE, treasurer_effect(world, BEN))
     sign_due_epochs(world)
     return world
 
 
-def treasurer(world: World, who: Person, office: str = "treasurer") -> dict:
+def treasurer_effect(world: World, who: Person, office: str = "treasurer") -> dict:
     return {"kind": "office", "office": office, "members": [membership(world, who)]}
 
 
@@ -46,7 +46,7 @@ def settle_and_check_money(world: World) -> bool:
     sign_due_epochs(world)
     decide(world, PEOPLE, {"kind": "office", "office": "Cook", "members": [membership(world, DOV)]})
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     return bool(world.council.book.balances("EUR"))
 
 
@@ -57,10 +57,10 @@ def settle_and_check_money(world: World) -> bool:
 @pytest.mark.parametrize("help", ["none", "old deps", "a friend", "a late yes"])
 def test_a_replaced_treasurer_takes_nothing_out_of_the_common_fund(world: World, awake: bool, help: str) -> None:
     old = (world.council.branch.links[-1].operation,)
-    motion = decide(world, PEOPLE[:3], treasurer(world, CYD))
+    motion = decide(world, PEOPLE[:3], treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
-    entry = write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=None if help == "none" else old)
+    entry = write_entry(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=None if help == "none" else old)
     if help == "a friend":
         world.say(DOV, "comment.write", {"on": entry, "text": 0}, deps=(entry,), texts=("Fine",))
     if help == "a late yes":  # Ben builds on this assent at once, so that it sorts early.
@@ -74,8 +74,8 @@ def test_entries_before_the_last_assent_count(world: World, awake: bool) -> None
     """Ada proposes Cyd as treasurer on Monday, Ben, the present one, buys bread on Tuesday, and the others assent on
     Wednesday.
     """
-    motion = world.move(ADA, treasurer(world, CYD))
-    write(world, BEN, (TILL, 5), (BEN, -5), unit="EUR")
+    motion = world.move(ADA, treasurer_effect(world, CYD))
+    write_entry(world, BEN, (TILL, 5), (BEN, -5), unit="EUR")
     for who in (CYD, DOV):
         world.assent(who, motion)
     if awake:
@@ -87,32 +87,32 @@ def test_entries_before_the_last_assent_count(world: World, awake: bool) -> None
 
 def test_an_entry_written_offline_waits_for_the_new_treasurer(world: World) -> None:
     old = (world.council.branch.links[-1].operation,)
-    decide(world, PEOPLE, treasurer(world, CYD))
-    entry = write(world, BEN, (TILL, 5), (BEN, -5), unit="EUR", deps=old)
+    decide(world, PEOPLE, treasurer_effect(world, CYD))
+    entry = write_entry(world, BEN, (TILL, 5), (BEN, -5), unit="EUR", deps=old)
     assert not settle_and_check_money(world)
-    sign(world, CYD, entry)
+    confirm_entries(world, CYD, entry)
     assert world.council.book.balances("EUR")
 
 
 @NIGHTS
 def test_entries_by_the_new_treasurer_before_the_epoch_count(world: World, awake: bool) -> None:
-    decide(world, PEOPLE, treasurer(world, CYD))
+    decide(world, PEOPLE, treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
-    write(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
+    write_entry(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
     assert settle_and_check_money(world)
 
 
 def test_an_entry_from_before_a_treasurers_election_does_not_count(world: World) -> None:
     old = (world.council.branch.links[-1].operation,)
-    decide(world, PEOPLE, treasurer(world, CYD))
-    write(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR", deps=old)
+    decide(world, PEOPLE, treasurer_effect(world, CYD))
+    write_entry(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR", deps=old)
     assert not settle_and_check_money(world)
 
 
 @pytest.mark.parametrize("when", ["while it runs", "once it is over", "with his own certificate"])
 def test_a_replaced_treasurers_entries_count_only_until_the_vote_ends(when: str) -> None:
-    street = Street(**RULES)
+    street = V3World(**RULES)
     world, (_, ben, *_), ids = street.world, street.people, street.ids
     decide(world, street.people, {"kind": "office", "office": "treasurer", "members": [ids["Ben"]]})
     street.sleep()
@@ -120,10 +120,10 @@ def test_a_replaced_treasurers_entries_count_only_until_the_vote_ends(when: str)
     ballot = street.vote({"kind": "office", "office": "treasurer", "members": [ids["Cyd"]]})
     street.say(ballot, "yes", "no", "yes", "yes", "yes")
     if when == "while it runs":
-        write(world, ben, (TILL, 5), (ben, -5), unit="EUR")
-    tell(world, street.duty, 900, "teller.certify")
+        write_entry(world, ben, (TILL, 5), (ben, -5), unit="EUR")
+    run_tellers(world, street.duty, 900, "teller.certify")
     if when != "while it runs":
-        entry = write(world, ben, (TILL, 500), (ben, -500), unit="EUR", deps=old)
+        entry = write_entry(world, ben, (TILL, 500), (ben, -500), unit="EUR", deps=old)
     if when == "with his own certificate":  # Of two certificates, the one with the lower id comes first.
         (theirs,) = [one for one in world.said if one.operation.kind == "teller.certify"]
         body = dict(theirs.operation.body)
@@ -139,7 +139,7 @@ def test_a_replaced_treasurers_entries_count_only_until_the_vote_ends(when: str)
     decide(world, street.people, {"kind": "office", "office": "Cook", "members": [ids["Dov"]]})
     street.sleep()
     assert bool(world.council.book.balances("EUR")) is (when == "while it runs")
-    alike(world)
+    assert_converges(world)
 
 
 @NIGHTS
@@ -148,16 +148,16 @@ def test_an_entry_from_a_revoked_phone_does_not_count(world: World, awake: bool,
     """Ben revokes his phone; the thief who has it records that Ben gave Ada an hour. This must not count."""
     enrol(world, BEN, BEN.device_seed(1))
     sign_due_epochs(world)
-    write(world, BEN, (ADA, 20), (BEN, -20))
+    write_entry(world, BEN, (ADA, 20), (BEN, -20))
     before = tuple(world.council.heads())
     revoke(world, BEN, 0, carrier=ADA)
     comment = world.say(CYD, "comment.write", {"on": before[0], "text": 0}, (before[0],), texts=("Did you hear?",))
     if awake:
         sign_due_epochs(world)
-    entry = write(world, BEN, (ADA, 60), (BEN, -60), deps=before if help or awake else (comment,))
+    entry = write_entry(world, BEN, (ADA, 60), (BEN, -60), deps=before if help or awake else (comment,))
     world.say(CYD, "comment.write", {"on": entry, "text": 0}, (entry,), texts=("So much?",))
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     assert sorted(world.council.book.balances().values()) == [-20, 20]
 
 
@@ -169,7 +169,7 @@ def test_a_removed_member_confirms_nothing_afterwards(world: World, awake: bool)
         sign_due_epochs(world)
     world.say(DOV, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines}, deps=old)
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     assert not world.council.book.balances()
 
 
@@ -183,19 +183,19 @@ def test_an_absent_members_late_assent_that_raises_the_threshold_changes_nothing
     terms = {"thresholds": {**world.council.charter.data()["thresholds"]}}
     assert terms["thresholds"]["adoption"] == ["more_than", 1, 2]
     old = (world.council.branch.links[-1].operation,)
-    motion = world.move(ADA, treasurer(world, CYD))
+    motion = world.move(ADA, treasurer_effect(world, CYD))
     world.assent(CYD, motion)
-    entry = write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=old)
+    entry = write_entry(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=old)
     yes = world.say(DOV, "motion.assent", {"motion": motion}, deps=tuple(sorted((motion, entry))))
     world.say(BEN, "comment.write", {"on": entry, "text": 0}, deps=(yes,), texts=("Fine",))
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
     assert not world.council.book.balances("EUR")
 
 
 def test_the_last_elected_treasurer_counts_in_any_capitalization(world: World) -> None:
-    decide(world, PEOPLE, treasurer(world, CYD, "Treasurer"))
+    decide(world, PEOPLE, treasurer_effect(world, CYD, "Treasurer"))
     sign_due_epochs(world)
     assert world.council.book.keepers() == {membership(world, CYD)}
     decide(world, PEOPLE, {"kind": "office", "office": "TREASURER", "members": []})
@@ -209,20 +209,20 @@ def test_the_last_elected_treasurer_counts_in_any_capitalization(world: World) -
 @NIGHTS
 def test_the_last_adopted_rota_is_valid(world: World, awake: bool) -> None:
     week, march = world.proposal(BEN), world.proposal(ADA)
-    plan(world, BEN, week, BEN, BEN, first="2027-03-02")
-    plan(world, ADA, march, ADA, ADA, ADA, ADA)
+    write_plan(world, BEN, week, BEN, BEN, first="2027-03-02")
+    write_plan(world, ADA, march, ADA, ADA, ADA, ADA)
     for text in (march, week):
         decide(world, PEOPLE, {"kind": "adopt", "proposal": text, "version": text}, (text,))
         if awake:
             sign_due_epochs(world)
     sign_due_epochs(world)
-    assert does(world) == {"1": "Ada", "2": "Ben", "3": "Ben", "4": "Ada"}
+    assert cooks_by_day(world) == {"1": "Ada", "2": "Ben", "3": "Ben", "4": "Ada"}
 
 
 @NIGHTS
 def test_a_report_adopted_before_the_one_that_it_follows_closes_nothing(world: World, awake: bool) -> None:
-    write(world, ADA, (BEN, 60), (ADA, -60))
-    first, close = report(world)
+    write_entry(world, ADA, (BEN, 60), (ADA, -60))
+    first, close = write_report(world)
     second = world.proposal(ADA, "The second year")
     balances = compute_balances_digest(world.council.book.closing(()).balances)
     world.say(ADA, "book.close", {"on": second, "balances": balances, "after": close}, (second, close))
@@ -236,7 +236,7 @@ def test_a_report_adopted_before_the_one_that_it_follows_closes_nothing(world: W
 
 @pytest.mark.parametrize("named", [{}, {"matter": "heat"}], ids=["plain", "for a matter"])
 def test_a_rejected_text_is_not_adopted_by_one_more_assent(named: dict) -> None:
-    street = Street(**RULES)
+    street = V3World(**RULES)
     text = street.world.proposal(street.people[0])
     effect = {"kind": "adopt", "proposal": text, "version": text}
     motion = street.world.move(street.people[0], {**effect, **named}, (text,))
@@ -255,10 +255,10 @@ def test_departed_members_do_not_count_as_supporters(awake: bool) -> None:
 
     They did not know of the earlier choice. Those who left must not count as supporters of Ben.
     """
-    street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", **RULES)
+    street = V3World("Ben", "Cyd", "Dov", "Eve", "Fay", **RULES)
     world, people, ids = street.world, street.people, street.ids
     before = tuple(world.council.heads())
-    first = world.move(people[0], cook(ids["Ben"]))
+    first = world.move(people[0], cook_effect(ids["Ben"]))
     for who in people[3:]:
         world.assent(who, first)
     if awake:
@@ -267,12 +267,12 @@ def test_departed_members_do_not_count_as_supporters(awake: bool) -> None:
         leave(world, who)
         if awake:
             street.sleep()
-    other = world.say(people[1], "motion.move", {"effect": cook(ids["Cyd"])}, deps=before)
+    other = world.say(people[1], "motion.move", {"effect": cook_effect(ids["Cyd"])}, deps=before)
     for who in people[2:4]:
         world.say(who, "motion.assent", {"motion": other}, deps=(other,))
     street.sleep()
     assert world.council.head.offices["Cook"] == (ids["Cyd"],)
 
 
-def cook(who: bytes) -> dict:
+def cook_effect(who: bytes) -> dict:
     return {"kind": "office", "office": "Cook", "members": [who]}

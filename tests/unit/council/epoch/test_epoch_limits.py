@@ -5,18 +5,18 @@ import pytest
 from protocol.council.charter import UnknownRules
 from protocol.council.epoch.transition_v3 import MAX_EPOCH_DECISIONS
 from tests.attacks.councils import remove
-from tests.attacks.test_roll import kinds
-from tests.councils_v3 import Street, cashier
+from tests.attacks.test_roll import sign_due_changes
+from tests.councils_v3 import V3World, cashier_effect
 from tests.small_councils import Person
 from tests.vectors.council_histories import charter_change, decide, list_node
 
 
-def found_forming_council(**charter: object) -> Street:
+def found_forming_council(**charter: object) -> V3World:
     """Return a council of Ada and Ben, who need a third member before they can decide. charter: terms of its charter."""
-    return Street("Ben", size={"min": 3, "max": 24, "reason": "few"}, **charter)
+    return V3World("Ben", size={"min": 3, "max": 24, "reason": "few"}, **charter)
 
 
-def admit_third_member(street: Street) -> None:
+def admit_third_member(street: V3World) -> None:
     world, people = street.world, street.people
     request = world.request(world.invite(people[0]), Person("Cyd"))
     decide(world, people, {"kind": "admit", "request": request}, (request,))
@@ -25,7 +25,7 @@ def admit_third_member(street: Street) -> None:
 @pytest.mark.parametrize("awake", [False, True])
 def test_a_revoked_node_is_not_restored_by_earlier_enrolments(awake: bool) -> None:
     """Ben's computer publishes nine addresses in one night. Then it is stolen, and Ben revokes it."""
-    street = Street()
+    street = V3World()
     ben = street.people[1]
     for number in range(9):
         list_node(street.world, ben, f"/ip4/192.0.2.{number}/tcp/4747")
@@ -59,11 +59,11 @@ def test_motions_that_waited_for_members_fit_into_epochs() -> None:
         for n in range(MAX_EPOCH_DECISIONS)
     ]
     admit_third_member(street)
-    assert kinds(street.world) == ["admit"] + ["office"] * (MAX_EPOCH_DECISIONS - 1)
-    assert kinds(street.world) == []
+    assert sign_due_changes(street.world) == ["admit"] + ["office"] * (MAX_EPOCH_DECISIONS - 1)
+    assert sign_due_changes(street.world) == []
     # Enough members agree, but only a new assent triggers the decision.
     street.world.assent(street.people[1], max(motions))
-    assert kinds(street.world) == ["office"]
+    assert sign_due_changes(street.world) == ["office"]
 
 
 def test_a_decision_waiting_for_room_can_still_invalidate_an_entry() -> None:
@@ -72,7 +72,7 @@ def test_a_decision_waiting_for_room_can_still_invalidate_an_entry() -> None:
     An accounting entry is checked again each time they sign some, until they have signed all operations that were sent
     with it.
     """
-    street = Street()
+    street = V3World()
     world, book, (_, ben, *_) = street.world, street.world.council.book, street.people
     number = book.begin()
     lines = sorted([["member", street.ids["Ben"], 900], ["member", street.ids["Cyd"], -900]])
@@ -83,7 +83,7 @@ def test_a_decision_waiting_for_room_can_still_invalidate_an_entry() -> None:
     for _ in range(4):
         number, moved = book.moved(number)
         rechecked.append(entry in moved)
-        kinds(world)
+        sign_due_changes(world)
     assert rechecked == [True, True, True, False]
 
 
@@ -91,7 +91,7 @@ def test_decisions_waiting_for_room_are_applied_in_their_order() -> None:
     """The tellers cannot sign all decisions at once. Everyone adopts a text. Its author withdraws it afterwards, which
     is too late.
     """
-    street = Street()
+    street = V3World()
     world, people = street.world, street.people
     text = world.proposal(people[1])
     for number in range(MAX_EPOCH_DECISIONS):
@@ -106,13 +106,13 @@ def test_a_removed_member_does_not_count_as_a_supporter() -> None:
 
     Cyd has four supporters and one who has been removed, and who must not count.
     """
-    street = Street("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus")
+    street = V3World("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus")
     world, (ada, ben, cyd, dov, eve, fay, gus) = street.world, street.people
     old = tuple(world.council.heads())
-    chosen = decide(world, [ada, ben, cyd, dov], cashier(street, "Cyd"))
+    chosen = decide(world, [ada, ben, cyd, dov], cashier_effect(street, "Cyd"))
     remove(world, eve, ada, ben, cyd, dov, fay)
     world.assent(eve, chosen)
-    motion = world.say(fay, "motion.move", {"effect": cashier(street, "Ben")}, deps=old)
+    motion = world.say(fay, "motion.move", {"effect": cashier_effect(street, "Ben")}, deps=old)
     for person in (gus, ada, ben, cyd):
         world.say(person, "motion.assent", {"motion": motion}, deps=(motion,))
     street.sleep()

@@ -5,13 +5,13 @@ from typing import Any
 import pytest
 
 from protocol.council.epoch.transition_v3 import MAX_EPOCH_DECISIONS
-from tests.account_entries import write
-from tests.attacks.councils import founded, leave, membership, remove
+from tests.account_entries import write_entry
+from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.attacks.test_roll import enrol
-from tests.councils_v3 import Street
-from tests.councils_v4 import NIGHTS, RULES, alike, let_in_again
+from tests.councils_v3 import V3World
+from tests.councils_v4 import NIGHTS, RULES, assert_converges, readmit
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import charter_change, decide, tell
+from tests.vectors.council_histories import charter_change, decide, run_tellers
 
 ADA, BEN, CYD, DOV, EVE = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eve")]
 TILL = ("place", "till")
@@ -19,18 +19,18 @@ TILL = ("place", "till")
 
 def found_house(many: int = 5, **charter: Any) -> World:
     """Found a council with the first `many` people, in which Ben manages the money. charter: terms of its charter."""
-    world = founded(*(person.name for person in PEOPLE[1:many]), **{**RULES, **charter})[0]
-    decide(world, PEOPLE[:many], treasurer(world, BEN))
+    world = found_with_members(*(person.name for person in PEOPLE[1:many]), **{**RULES, **charter})[0]
+    decide(world, PEOPLE[:many], treasurer_effect(world, BEN))
     sign_due_epochs(world)
     return world
 
 
-def office(world: World, name: str, *who: Person) -> dict[str, Any]:
+def office_effect(world: World, name: str, *who: Person) -> dict[str, Any]:
     return {"kind": "office", "office": name, "members": [membership(world, one) for one in who]}
 
 
-def treasurer(world: World, who: Person) -> dict[str, Any]:
-    return office(world, "treasurer", who)
+def treasurer_effect(world: World, who: Person) -> dict[str, Any]:
+    return office_effect(world, "treasurer", who)
 
 
 def sign_due_epochs(world: World) -> None:
@@ -43,7 +43,7 @@ def take_money(world: World, deps: tuple[bytes, ...] | None = None) -> bytes:
 
     deps: the operations on which it builds, if not the latest ones.
     """
-    return write(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=deps)
+    return write_entry(world, BEN, (TILL, 500), (BEN, -500), unit="EUR", deps=deps)
 
 
 def build_on(world: World, operation: bytes) -> None:
@@ -57,7 +57,7 @@ def settle_and_check_money(world: World) -> bool:
     Also check that all copies of the council agree.
     """
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     return bool(world.council.book.balances("EUR"))
 
 
@@ -73,7 +73,7 @@ def test_a_purchase_before_an_absent_members_deciding_assent_counts(awake: bool)
     world = found_house()
     world.say(DOV, "member.absent", {})
     sign_due_epochs(world)
-    motion = decide(world, [ADA, CYD], treasurer(world, CYD))
+    motion = decide(world, [ADA, CYD], treasurer_effect(world, CYD))
     if awake:
         assert world.epoch() is None
     take_money(world)
@@ -90,7 +90,7 @@ def test_treasurers_entry_counts_whichever_assent_completed_her_election() -> No
     world = found_house(4)
     enrol(world, CYD, CYD.device_seed(1))
     sign_due_epochs(world)
-    motion = decide(world, [ADA, CYD], treasurer(world, CYD))
+    motion = decide(world, [ADA, CYD], treasurer_effect(world, CYD))
     take_money(world)
     world.say(BEN, "member.absent", {})
     sign_due_epochs(world)
@@ -116,8 +116,8 @@ def test_a_replaced_treasurer_cannot_take_money_while_the_epoch_is_full(awake: b
     world.say(ADA, "member.return", {})
     sign_due_epochs(world)
     for number in range(MAX_EPOCH_DECISIONS):
-        decide(world, [ADA, CYD], office(world, f"Task {number}", ADA))
-    decide(world, [ADA, CYD], treasurer(world, CYD))
+        decide(world, [ADA, CYD], office_effect(world, f"Task {number}", ADA))
+    decide(world, [ADA, CYD], treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
     take_money(world)
@@ -131,7 +131,7 @@ def test_a_replaced_treasurer_cannot_take_money_while_the_epoch_is_full(awake: b
 def test_a_replaced_treasurer_cannot_take_money_while_the_rules_change(awake: bool) -> None:
     world = found_house(3, rules=["folkmoot/3"])
     decide(world, PEOPLE[:3], charter_change(world, rules=["folkmoot/4"]))
-    decide(world, [ADA, CYD], treasurer(world, CYD))
+    decide(world, [ADA, CYD], treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
     take_money(world)
@@ -143,7 +143,7 @@ def test_a_replaced_treasurer_cannot_take_money_while_the_rules_change(awake: bo
 
 def pay_common_bill(world: World) -> None:
     """Let Cyd pay a common bill from the common fund."""
-    write(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
+    write_entry(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
 
 
 @NIGHTS
@@ -153,7 +153,7 @@ def test_the_new_treasurers_entries_count_despite_an_assent_she_had_not_received
     if away:  # Two of the three remaining members are enough.
         world.say(DOV, "member.absent", {})
         sign_due_epochs(world)
-    motion = decide(world, [ADA, CYD] if away else [ADA, CYD, EVE], treasurer(world, CYD))
+    motion = decide(world, [ADA, CYD] if away else [ADA, CYD, EVE], treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
     pay_common_bill(world)
@@ -165,7 +165,7 @@ def test_the_new_treasurers_entries_count_despite_an_assent_she_had_not_received
 def test_a_treasurers_confirmation_counts_after_her_reelection(awake: bool) -> None:
     world = found_house()
     for first in True, False:
-        decide(world, [ADA, CYD, EVE], treasurer(world, CYD))
+        decide(world, [ADA, CYD, EVE], treasurer_effect(world, CYD))
         if awake:
             sign_due_epochs(world)
         if first:
@@ -180,7 +180,11 @@ def test_the_new_treasurers_entries_count_though_another_was_chosen_before_her(a
     The tellers must sign the change of the rules before the decisions that follow it.
     """
     world = found_house(rules=["folkmoot/3"])
-    for effect in treasurer(world, DOV), charter_change(world, rules=["folkmoot/4"]), treasurer(world, CYD):
+    for effect in (
+        treasurer_effect(world, DOV),
+        charter_change(world, rules=["folkmoot/4"]),
+        treasurer_effect(world, CYD),
+    ):
         decide(world, PEOPLE, effect)
         if awake:
             sign_due_epochs(world)
@@ -191,7 +195,7 @@ def test_the_new_treasurers_entries_count_though_another_was_chosen_before_her(a
 def test_entries_signed_an_epoch_before_the_election_do_not_count() -> None:
     """Cyd paid from the fund when three members had assented to her as treasurer, of whom Dov had withdrawn his assent."""
     world = found_house()
-    motion = world.move(ADA, treasurer(world, CYD))
+    motion = world.move(ADA, treasurer_effect(world, CYD))
     world.say(DOV, "motion.withdraw", {"assent": world.assent(DOV, motion)})
     world.assent(CYD, motion)
     pay_common_bill(world)
@@ -203,13 +207,13 @@ def test_entries_signed_an_epoch_before_the_election_do_not_count() -> None:
 
 
 def test_an_elected_treasurer_signs_from_the_election_on() -> None:
-    street = Street(**RULES)
+    street = V3World(**RULES)
     world = street.world
-    decide(world, street.people, treasurer(world, BEN))
+    decide(world, street.people, treasurer_effect(world, BEN))
     street.sleep()
-    ballot = street.vote(treasurer(world, CYD))
+    ballot = street.vote(treasurer_effect(world, CYD))
     street.say(ballot, *["yes"] * 5)
-    tell(world, street.duty, 900, "teller.certify")
+    run_tellers(world, street.duty, 900, "teller.certify")
     pay_common_bill(world)
     assert settle_and_check_money(world)
 
@@ -229,7 +233,7 @@ def test_a_member_who_returns_does_not_undo_a_decision(awake: bool, since: str) 
     if awake or since == "before":
         sign_due_epochs(world)
     old = (gone, world.council.branch.links[-1].operation)
-    decide(world, [ADA, CYD], treasurer(world, CYD))
+    decide(world, [ADA, CYD], treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
     take_money(world, tuple(sorted(old)))
@@ -247,7 +251,7 @@ def test_an_absent_friends_late_assent_does_not_backdate_an_entry(awake: bool) -
     old = (world.say(DOV, "member.absent", {}),)
     if awake:
         sign_due_epochs(world)
-    motion = world.move(ADA, treasurer(world, CYD))
+    motion = world.move(ADA, treasurer_effect(world, CYD))
     world.assent(CYD, motion)
     if awake:
         sign_due_epochs(world)
@@ -266,7 +270,7 @@ def test_a_concurrent_admission_does_not_undo_a_decision(awake: bool) -> None:
     admission = world.move(ADA, {"kind": "admit", "request": request}, (request,))
     second = world.assent(CYD, admission)
     old = tuple(world.council.heads())
-    decide(world, [ADA, CYD, EVE], treasurer(world, CYD))
+    decide(world, [ADA, CYD, EVE], treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
     take_money(world, old)
@@ -278,7 +282,7 @@ def test_a_concurrent_admission_does_not_undo_a_decision(awake: bool) -> None:
 @NIGHTS
 def test_a_returning_member_does_not_undo_a_removal(awake: bool) -> None:
     """Gus, one of seven members, is away, so four assents are enough to remove someone; with him it takes five."""
-    world, (ada, ben, cyd, dov, eve, _, gus) = founded("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", **RULES)
+    world, (ada, ben, cyd, dov, eve, _, gus) = found_with_members("Ben", "Cyd", "Dov", "Eve", "Fay", "Gus", **RULES)
     removed = membership(world, ben)
     world.say(gus, "member.absent", {})
     sign_due_epochs(world)
@@ -288,13 +292,13 @@ def test_a_returning_member_does_not_undo_a_removal(awake: bool) -> None:
         sign_due_epochs(world)
     build_on(world, world.say(gus, "member.return", {}, deps=old))
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     assert removed not in world.council.head.members
 
 
 def test_a_founder_decides_nothing_alone_while_the_others_are_being_admitted() -> None:
     """Before the new members are admitted, there are too few to decide at all."""
-    world, (ada,) = founded(**RULES, size={"min": 3, "max": 24, "reason": "few"})
+    world, (ada,) = found_with_members(**RULES, size={"min": 3, "max": 24, "reason": "few"})
     world.move(ada, charter_change(world, purpose="mine"))
     invitation = world.invite(ada, uses=2)
     for person in BEN, CYD:
@@ -312,7 +316,7 @@ def test_a_founder_decides_nothing_alone_while_the_others_are_being_admitted() -
 @pytest.mark.parametrize("how", ["takes it back", "leaves"])
 def test_a_supporter_can_undo_a_decision_until_an_epoch_contains_it(awake: bool, how: str) -> None:
     world = found_house()
-    motion = world.move(ADA, treasurer(world, CYD))
+    motion = world.move(ADA, treasurer_effect(world, CYD))
     yes = world.assent(DOV, motion)
     world.assent(CYD, motion)
     if awake:
@@ -322,20 +326,20 @@ def test_a_supporter_can_undo_a_decision_until_an_epoch_contains_it(awake: bool,
     else:
         world.say(DOV, "motion.withdraw", {"assent": yes}, deps=(yes,))
     sign_due_epochs(world)
-    alike(world)
+    assert_converges(world)
     assert world.council.book.keepers() == {membership(world, CYD if awake else BEN)}
 
 
 @NIGHTS
 def test_entries_of_a_treasurer_whom_no_epoch_recorded_do_not_count(awake: bool) -> None:
     world = found_house()
-    decide(world, PEOPLE, treasurer(world, CYD))
+    decide(world, PEOPLE, treasurer_effect(world, CYD))
     if awake:
         sign_due_epochs(world)
     pay_common_bill(world)
     if awake:
         sign_due_epochs(world)
-    decide(world, PEOPLE, treasurer(world, DOV))
+    decide(world, PEOPLE, treasurer_effect(world, DOV))
     assert settle_and_check_money(world) is awake
 
 
@@ -344,7 +348,7 @@ def test_entries_of_a_treasurer_whom_no_epoch_recorded_do_not_count(awake: bool)
 
 @NIGHTS
 def test_a_candidate_who_left_and_is_back_is_elected(awake: bool) -> None:
-    street = Street(**RULES)
+    street = V3World(**RULES)
     world, (*others, eve) = street.world, street.people
     invitation = world.invite(ADA, 2)
     election = {"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], street.ids["Eve"]]}
@@ -352,10 +356,10 @@ def test_a_candidate_who_left_and_is_back_is_elected(awake: bool) -> None:
     leave(world, eve)
     if awake:
         street.sleep()
-    let_in_again(world, eve, 1, *others, invitation=invitation)
+    readmit(world, eve, 1, *others, invitation=invitation)
     street.sleep()
     street.say(ballot, *[[1]] * 4)
     assert street.end(ballot)["kind"] == "office"
     street.sleep()
-    alike(world)
+    assert_converges(world)
     assert world.council.head.offices["Cashier"] == (membership(world, eve),)

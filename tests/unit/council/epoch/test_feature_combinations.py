@@ -7,11 +7,11 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, remove, revoke
-from tests.attacks.test_roll import enrol, kinds, rekey
-from tests.councils_v3 import CASHIER, PLAIN, Street, cashier
+from tests.attacks.test_roll import enrol, rekey, sign_due_changes
+from tests.councils_v3 import CASHIER, PLAIN, V3World, cashier_effect
 from tests.small_councils import Person, World, small_charter
-from tests.unit.council.epoch.test_committees import ROADS, Lane
-from tests.vectors.council_histories import cast_in, charter_change, decide, tell
+from tests.unit.council.epoch.test_committees import ROADS, CommitteeCouncil
+from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, run_tellers
 
 
 @pytest.fixture(autouse=True)
@@ -21,8 +21,8 @@ def in_turn(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def street() -> Street:
-    return Street()
+def street() -> V3World:
+    return V3World()
 
 
 def sign_epoch_kinds(world: World) -> list[str]:
@@ -33,7 +33,7 @@ def sign_epoch_kinds(world: World) -> list[str]:
 # --- a motion and a vote on the same effect ---------------------------------------------------
 
 
-def test_a_rejected_motion_is_not_decided_by_one_late_assent(street: Street) -> None:
+def test_a_rejected_motion_is_not_decided_by_one_late_assent(street: V3World) -> None:
     ada, ben, cyd, *_ = street.people
     effect = {"kind": "remove", "membership": street.ids["Eve"]}
     motion = street.world.move(ada, effect)
@@ -50,26 +50,26 @@ def test_a_rejected_motion_is_not_decided_by_one_late_assent(street: Street) -> 
 PARENT = bytes([7]) * 32
 
 
-def remit(_: Street, text: str) -> dict[str, Any]:
+def remit_effect(_: V3World, text: str) -> dict[str, Any]:
     return {"kind": "reform", "committee": ROADS, "remit": text}
 
 
-def matter(_: Street, handed: str) -> dict[str, Any]:
+def hand_up_effect(_: V3World, handed: str) -> dict[str, Any]:
     return {"kind": "hand-up", "parent": PARENT, "matter": "water", "handed": handed == "handed up"}
 
 
 @pytest.mark.parametrize(
     ("about", "first", "second"),
     [
-        (cashier, ["Ben"], ["Cyd"]),
-        (cashier, ["Ben"], []),  # The second motion vacates the office.
-        (remit, ["up to 9000"], ["up to 100"]),
-        (matter, ["handed up"], ["taken back"]),
+        (cashier_effect, ["Ben"], ["Cyd"]),
+        (cashier_effect, ["Ben"], []),  # The second motion vacates the office.
+        (remit_effect, ["up to 9000"], ["up to 100"]),
+        (hand_up_effect, ["handed up"], ["taken back"]),
     ],
     ids=["another", "nobody", "remit", "matter"],
 )
 def test_the_last_decision_of_all_members_is_valid(
-    street: Street, about: Any, first: list[str], second: list[str]
+    street: V3World, about: Any, first: list[str], second: list[str]
 ) -> None:
     """Four of five members assent to the first motion, all five to the second, which contradicts it.
 
@@ -77,7 +77,7 @@ def test_the_last_decision_of_all_members_is_valid(
     """
 
     def play(*, awake: bool) -> Any:
-        here = Street()
+        here = V3World()
         world, people = here.world, here.people
         members = [here.ids["Ben"], here.ids["Cyd"]]
         decide(world, people, {"kind": "form", "committee": ROADS, "remit": "?", "members": members})
@@ -97,7 +97,7 @@ def test_the_last_decision_of_all_members_is_valid(
 # --- one member acts against a running vote ---------------------------------------------------
 
 
-def test_withdrawing_a_proposal_does_not_undo_its_vote(street: Street) -> None:
+def test_withdrawing_a_proposal_does_not_undo_its_vote(street: V3World) -> None:
     proposal = street.world.proposal(street.people[1])
     ballot = street.vote({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     street.say(ballot, "yes", "no", "yes", "yes", "yes")
@@ -105,7 +105,7 @@ def test_withdrawing_a_proposal_does_not_undo_its_vote(street: Street) -> None:
     assert street.end(ballot)["kind"] == "adopt"
 
 
-def test_erasing_a_text_does_not_undo_its_vote(street: Street) -> None:
+def test_erasing_a_text_does_not_undo_its_vote(street: V3World) -> None:
     proposal = street.world.proposal(street.people[1])
     ballot = street.vote({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     street.say(ballot, "yes", "no", "yes", "yes", "yes")
@@ -113,7 +113,7 @@ def test_erasing_a_text_does_not_undo_its_vote(street: Street) -> None:
     assert street.end(ballot)["kind"] == "adopt"
 
 
-def test_one_member_does_not_undo_a_vote_by_withdrawing_the_invitation(street: Street) -> None:
+def test_one_member_does_not_undo_a_vote_by_withdrawing_the_invitation(street: V3World) -> None:
     invitation = street.world.invite(street.people[0])
     request = street.world.request(invitation, Person("Fay"))
     ballot = street.vote({"kind": "admit", "request": request}, request)
@@ -122,12 +122,12 @@ def test_one_member_does_not_undo_a_vote_by_withdrawing_the_invitation(street: S
     assert street.end(ballot)["kind"] == "admit"
 
 
-def test_an_adopted_text_can_be_amended_despite_its_authors_withdrawal(street: Street) -> None:
+def test_an_adopted_text_can_be_amended_despite_its_authors_withdrawal(street: V3World) -> None:
     world, (_, ben, cyd, *_) = street.world, street.people
     proposal = world.proposal(ben)
     offline_heads = tuple(world.council.heads())  # Ben goes offline here.
     decide(world, street.people, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
-    assert kinds(world) == ["adopt"]
+    assert sign_due_changes(world) == ["adopt"]
     world.say(ben, "proposal.withdraw", {"proposal": proposal}, deps=offline_heads)
     body = {"proposal": proposal, "replaces": proposal, "text": 0}
     version = world.say(cyd, "proposal.amend", body, (proposal,), texts=("Two stoves.",))
@@ -137,31 +137,31 @@ def test_an_adopted_text_can_be_amended_despite_its_authors_withdrawal(street: S
         {"kind": "adopt", "proposal": proposal, "version": version, "replaces": proposal},
         (version,),
     )
-    assert kinds(world) == ["adopt"]
+    assert sign_due_changes(world) == ["adopt"]
 
 
 # --- a lost phone -----------------------------------------------------------------------------
 
 
-def test_an_assent_from_a_revoked_phone_does_not_count(street: Street) -> None:
+def test_an_assent_from_a_revoked_phone_does_not_count(street: V3World) -> None:
     world, (ada, ben, cyd, _, eve) = street.world, street.people
     enrol(world, ben, ben.device_seed(1))
-    kinds(world)
+    sign_due_changes(world)
     motion = remove(world, eve, ada, cyd)
     revoke(world, ben, 0, carrier=ada)
     world.assent(ben, motion)  # signed by the thief who has the phone, after the revocation
     assert sign_epoch_kinds(world) == ["revoke-device"]
 
 
-def test_a_rekey_invalidates_the_lost_phones_vote(street: Street) -> None:
+def test_a_rekey_invalidates_the_lost_phones_vote(street: V3World) -> None:
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
     ballot = street.vote(None)
-    cast_in(world, ballot, ben, "no")  # signed by the thief who has the phone
+    cast_in_ballot(world, ballot, ben, "no")  # signed by the thief who has the phone
     decide(world, [ada, cyd, dov, eve], rekey(world, ben, Person("Ben", 1)))
-    assert kinds(world) == ["rekey"]
-    cast_in(world, ballot, ada, "yes")
-    cast_in(world, ballot, cyd, "yes")
-    cast_in(world, ballot, dov, "yes")
+    assert sign_due_changes(world) == ["rekey"]
+    cast_in_ballot(world, ballot, ada, "yes")
+    cast_in_ballot(world, ballot, cyd, "yes")
+    cast_in_ballot(world, ballot, dov, "yes")
     street.end(ballot)
     assert dict(street.record(ballot)["result"]["rounds"][0]["answers"])["no"] == 0
 
@@ -169,18 +169,18 @@ def test_a_rekey_invalidates_the_lost_phones_vote(street: Street) -> None:
 # --- an older vote and a newer decision -------------------------------------------------------
 
 
-def test_an_older_election_does_not_undo_a_newer_choice(street: Street) -> None:
+def test_an_older_election_does_not_undo_a_newer_choice(street: V3World) -> None:
     ben, cyd = street.ids["Ben"], street.ids["Cyd"]
     ballot = street.vote({"kind": "elect", "office": "Cashier", "candidates": [ben, cyd]}, **CASHIER)
     street.say(ballot, [0], [0], [0])
     decide(street.world, street.people, {"kind": "office", "office": "Cashier", "members": [cyd]})  # Ben took money
-    assert kinds(street.world) == ["office"]
+    assert sign_due_changes(street.world) == ["office"]
     street.end(ballot)
     assert street.world.council.head.offices["Cashier"] == (cyd,)
 
 
 def test_a_vote_of_a_replaced_committee_lapses() -> None:
-    lane = Lane()
+    lane = CommitteeCouncil()
     assert lane.decide(lane.form("Ben", "Cyd")) == ["form"]
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")
@@ -191,19 +191,19 @@ def test_a_vote_of_a_replaced_committee_lapses() -> None:
 # --- members who leave, and erased texts ------------------------------------------------------
 
 
-def test_a_vote_does_not_lapse_when_the_council_falls_below_its_minimum(street: Street) -> None:
+def test_a_vote_does_not_lapse_when_the_council_falls_below_its_minimum(street: V3World) -> None:
     world = street.world
     decide(world, street.people, charter_change(world, size={"min": 5, "max": 24, "reason": "few"}))
-    assert kinds(world) == ["charter"]
+    assert sign_due_changes(world) == ["charter"]
     proposal = world.proposal(street.people[1])
     ballot = street.vote({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     street.say(ballot, "yes", "yes", "yes", "yes", "yes")
     leave(world, street.people[4])
-    assert kinds(world) == ["leave"]
+    assert sign_due_changes(world) == ["leave"]
     assert street.end(ballot)["kind"] != "lapse"  # motions wait until there are enough members again
 
 
-def test_elections_continue_after_the_last_member_of_a_class_has_left(street: Street) -> None:
+def test_elections_continue_after_the_last_member_of_a_class_has_left(street: V3World) -> None:
     world = street.world
     classes = {
         "by": "each",
@@ -211,21 +211,21 @@ def test_elections_continue_after_the_last_member_of_a_class_has_left(street: St
     }
     ballots = {**world.council.charter.data()["ballots"], "classes": classes}
     decide(world, street.people, charter_change(world, ballots=ballots))
-    assert kinds(world) == ["charter"]
+    assert sign_due_changes(world) == ["charter"]
     leave(world, street.people[4])
-    assert kinds(world) == ["leave"]
+    assert sign_due_changes(world) == ["leave"]
     street.vote({"kind": "elect", "office": "Cashier", "candidates": [street.ids["Ben"], street.ids["Cyd"]]}, **CASHIER)
 
 
 def test_a_text_that_a_committee_decided_on_cannot_be_erased() -> None:
-    lane = Lane()
+    lane = CommitteeCouncil()
     assert lane.decide(lane.form("Ben", "Cyd")) == ["form"]
     world = lane.world
     proposal = world.proposal(Person("Dov"))
     terms = {"epoch": world.council.head.digest, "question": PLAIN, "deadline": world.clock + 600_000, "title": 0}
     body = {**terms, "committee": ROADS, "proposal": proposal, "pins": [proposal]}
     ballot = world.say(Person("Ben"), "ballot.open", body, (proposal,), texts=("Shall we?",))
-    tell(world, lane.duty, 0, "teller.accept")
+    run_tellers(world, lane.duty, 0, "teller.accept")
     lane.cast(ballot, Ben="yes", Cyd="yes")
     assert lane.certify(ballot)["kind"] == "decision"
     world.say(Person("Dov"), "talk.erase", {"operation": proposal, "attachments": [0, 1]}, (proposal,))

@@ -7,11 +7,11 @@ from protocol.council.epoch.record import Motion
 from protocol.council.operation_outcomes import RefusedOperation
 from protocol.council.operations.kinds import Remove
 from protocol.ids import Membership
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person, World, seed
 
 
-def motion(n: int, moved: int = 0) -> Motion:
+def make_motion(n: int, moved: int = 0) -> Motion:
     return Motion(seed("motion", n), moved, Remove(seed("member")), {})
 
 
@@ -21,7 +21,7 @@ def make_count(assents: int) -> MotionCount:
 
 
 def test_a_record_has_a_limited_number_of_motions() -> None:
-    motions = [(motion(n), make_count(1)) for n in range(MAX_MOTIONS + 5)]
+    motions = [(make_motion(n), make_count(1)) for n in range(MAX_MOTIONS + 5)]
     assert limit_motions(motions) == motions[:MAX_MOTIONS]
     assert limit_motions(motions[:3]) == motions[:3]
     assert limit_motions([]) == []
@@ -29,17 +29,21 @@ def test_a_record_has_a_limited_number_of_motions() -> None:
 
 def test_a_record_has_a_limited_number_of_assents() -> None:
     third = MAX_ASSENTS // 3
-    motions = [(motion(n), make_count(third)) for n in range(5)]
+    motions = [(make_motion(n), make_count(third)) for n in range(5)]
     assert limit_motions(motions) == motions[:3]
-    wide = [(motion(0), make_count(third)), (motion(1), make_count(MAX_ASSENTS)), (motion(2), make_count(1))]
+    wide = [
+        (make_motion(0), make_count(third)),
+        (make_motion(1), make_count(MAX_ASSENTS)),
+        (make_motion(2), make_count(1)),
+    ]
     assert limit_motions(wide) == wide[:1]
 
 
 def test_a_motion_is_stale_after_the_charters_number_of_epochs() -> None:
     state = replace(World().council.head, number=60, turns=tuple(range(1, 61)))
     age = state.charter.durations.motion_epochs
-    assert not is_stale(state, motion(0, moved=61 - age))
-    assert is_stale(state, motion(0, moved=60 - age))
+    assert not is_stale(state, make_motion(0, moved=61 - age))
+    assert is_stale(state, make_motion(0, moved=60 - age))
 
 
 @pytest.mark.parametrize("rules", ["folkmoot/3", "folkmoot/4", "folkmoot/5"])
@@ -47,7 +51,7 @@ def test_a_newcomer_cannot_assent_before_the_epoch_that_admits_her(rules: str) -
     """A newcomer is a member, and can agree to motions, only once the tellers have signed her admission. Otherwise one
     old member and one newcomer could decide as if there were only one member.
     """
-    world, (ada,) = founded(rules=[rules])
+    world, (ada,) = found_with_members(rules=[rules])
     ben = Person("Ben")
     request = world.request(world.invite(ada), ben)
     motion = world.move(ada, {"kind": "admit", "request": request}, (request,))

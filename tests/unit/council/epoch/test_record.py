@@ -12,16 +12,16 @@ ANN, BEN = Membership(seed("ann")), Membership(seed("ben"))
 DEVICE = seed("device")
 
 
-def fact(name: str, body: object, who: Membership | None = ANN, epoch: int = 0) -> GoverningOperation:
+def governing_operation(name: str, body: object, who: Membership | None = ANN, epoch: int = 0) -> GoverningOperation:
     return GoverningOperation(seed(name), epoch, 0, DEVICE, who, body)  # type: ignore[arg-type]  # bodies of all kinds
 
 
 STATE = World().council.head
-MOVE = fact("move", Move(Remove(seed("member"))), epoch=3)
+MOVE = governing_operation("move", Move(Remove(seed("member"))), epoch=3)
 
 
 def test_absorbing_operations_only_changes_the_pending_state() -> None:
-    after = absorb_operations(STATE, [MOVE, fact("absent", Absent())])
+    after = absorb_operations(STATE, [MOVE, governing_operation("absent", Absent())])
     assert (after.members, after.number, after.charter) == (STATE.members, STATE.number, STATE.charter)
     assert STATE.motions == {}
     assert after.motions[MOVE.id].moved == 3
@@ -33,11 +33,11 @@ def test_absorbing_in_batches_gives_the_same_state() -> None:
     """If the tellers sign operations in two batches, they lead to the same state of the council as in one."""
     facts = [
         MOVE,
-        fact("assent", Assent(MOVE.id), BEN),
-        fact("again", Assent(MOVE.id), BEN),
-        fact("back", Withdraw(seed("assent")), BEN),
-        fact("invite", Invite(seed("key"), 1)),
-        fact("uninvite", Uninvite(seed("invite"))),
+        governing_operation("assent", Assent(MOVE.id), BEN),
+        governing_operation("again", Assent(MOVE.id), BEN),
+        governing_operation("back", Withdraw(seed("assent")), BEN),
+        governing_operation("invite", Invite(seed("key"), 1)),
+        governing_operation("uninvite", Uninvite(seed("invite"))),
     ]
     whole = absorb_operations(STATE, facts)
     for cut in range(len(facts) + 1):
@@ -50,20 +50,20 @@ def test_absorbing_in_batches_gives_the_same_state() -> None:
 
 def test_operations_without_a_pending_subject_change_nothing() -> None:
     facts = [
-        fact("assent", Assent(MOVE.id), BEN),
-        fact("back", Withdraw(seed("assent")), BEN),
-        fact("uninvite", Uninvite(seed("invite"))),
+        governing_operation("assent", Assent(MOVE.id), BEN),
+        governing_operation("back", Withdraw(seed("assent")), BEN),
+        governing_operation("uninvite", Uninvite(seed("invite"))),
     ]
     assert absorb_operations(STATE, facts) == STATE
 
 
 def test_no_one_withdraws_for_another_member() -> None:
-    after = absorb_operations(STATE, [MOVE, fact("back", Withdraw(MOVE.id), BEN)])
+    after = absorb_operations(STATE, [MOVE, governing_operation("back", Withdraw(MOVE.id), BEN)])
     assert after.motions[MOVE.id].withdrawn == frozenset()
 
 
 def make_decision(name: str, ballot: str = "ballot") -> GoverningOperation:
-    return fact(name, Decision(seed(ballot), 0, seed("record")), None)
+    return governing_operation(name, Decision(seed(ballot), 0, seed("record")), None)
 
 
 def test_the_certificate_with_the_lowest_id_is_kept() -> None:
@@ -76,7 +76,8 @@ def test_the_certificate_with_the_lowest_id_is_kept() -> None:
 
 def test_accepting_tellers_are_kept_until_the_ballot_is_decided() -> None:
     ann, ben = (
-        replace(fact(name, BallotAcceptance(seed("ballot"), 0, 2), None), author=seed(name)) for name in ("a", "b")
+        replace(governing_operation(name, BallotAcceptance(seed("ballot"), 0, 2), None), author=seed(name))
+        for name in ("a", "b")
     )
     assert absorb_operations(STATE, [ann, ben]).accepted == {seed("ballot"): (0, 2, frozenset({seed("a"), seed("b")}))}
     assert absorb_operations(replace(STATE, decided=frozenset({seed("ballot")})), [ann]).accepted == {}
@@ -84,11 +85,11 @@ def test_accepting_tellers_are_kept_until_the_ballot_is_decided() -> None:
 
 def test_a_request_that_is_not_proven_is_not_pending() -> None:
     body = Request(seed("person"), DEVICE, bytes(64), bytes(64))
-    assert absorb_operations(STATE, [fact("request", body, None)]).requests == {}
-    proven = replace(fact("request", body, None), subject=Membership(seed("invitation")))
+    assert absorb_operations(STATE, [governing_operation("request", body, None)]).requests == {}
+    proven = replace(governing_operation("request", body, None), subject=Membership(seed("invitation")))
     assert absorb_operations(STATE, [proven]).requests == {seed("request"): (seed("invitation"), 0, body)}
 
 
 def test_operation_by_a_teller_cannot_be_absorbed_as_an_act() -> None:
     with pytest.raises(Misuse, match="no voice"):
-        absorb_operations(STATE, [fact("absent", Absent(), None)])
+        absorb_operations(STATE, [governing_operation("absent", Absent(), None)])

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from tests.assembly_evenings import Evening
+from tests.assembly_evenings import AssemblyEvening
 
 
 def shares_effect(*shares: tuple[bytes, int]) -> dict[str, Any]:
@@ -10,7 +10,9 @@ def shares_effect(*shares: tuple[bytes, int]) -> dict[str, Any]:
 
 
 def test_only_members_with_shares_decide_on_them() -> None:
-    evening = Evening(["-900 12:00 Ana,Ben,Dov joins", "-30 10:00 council sets Ana=2 Ben=1"], ends=False, shares=0)
+    evening = AssemblyEvening(
+        ["-900 12:00 Ana,Ben,Dov joins", "-30 10:00 council sets Ana=2 Ben=1"], ends=False, shares=0
+    )
     ana, ben, dov = (evening.people[name] for name in ("Ana", "Ben", "Dov"))
     effect = shares_effect((evening.member["Dov"], 5))
     motion = evening.agree("street", [dov, ana], effect)
@@ -26,8 +28,8 @@ def test_only_members_with_shares_decide_on_them() -> None:
 
 
 def test_invalid_share_changes_are_refused() -> None:
-    evening = Evening(["-900 12:00 Ana,Ben joins"], ends=False, shares=0)
-    ana, plain = evening.member["Ana"], Evening(["-900 12:00 Ana,Ben joins"], ends=False)
+    evening = AssemblyEvening(["-900 12:00 Ana,Ben joins"], ends=False, shares=0)
+    ana, plain = evening.member["Ana"], AssemblyEvening(["-900 12:00 Ana,Ben joins"], ends=False)
     twice, once = shares_effect((ana, 1), (ana, 2)), shares_effect((ana, 1))
     assert evening.attempt("Ana", "motion.move", {"effect": twice}) == "motion-shares"
     assert plain.attempt("Ana", "motion.move", {"effect": shares_effect((plain.member["Ana"], 1))}) == "motion-shares"

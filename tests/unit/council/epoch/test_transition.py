@@ -9,9 +9,9 @@ from protocol.council.epoch.transition import MAX_ACTS, MAX_DECISIONS, compose_e
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import Admit, CharterChange, Effect, Remove, enrolment_message, node_message
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
-from tests.attacks.councils import founded, leave, membership, new_tellers, remove, revoke
-from tests.attacks.test_roll import enrol, kinds, why
-from tests.small_councils import Person, Teller, World, refused, seed, small_charter
+from tests.attacks.councils import found_with_members, leave, membership, new_tellers, remove, revoke
+from tests.attacks.test_roll import enrol, sign_due_changes, sign_lapse
+from tests.small_councils import Person, Teller, World, broken_rule, seed, small_charter
 
 
 def list_node(world: World, who: Person, n: int, *addresses: str, **more: Any) -> bytes:
@@ -37,24 +37,24 @@ def get_nodes(world: World, who: Person) -> dict[bytes, tuple[str, ...]]:
 
 
 def test_nodes_are_enrolled_moved_and_revoked() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     home = ada.node
     node = list_node(world, ada, 1, "/ip4/10.0.0.1/tcp/1")
-    assert kinds(world) == ["enrol-node"]
+    assert sign_due_changes(world) == ["enrol-node"]
     assert get_nodes(world, ada) == {home: (), node: ("/ip4/10.0.0.1/tcp/1",)}
     list_node(world, ada, 1, "/ip4/10.0.0.2/tcp/1")
-    assert kinds(world) == ["enrol-node"]
+    assert sign_due_changes(world) == ["enrol-node"]
     assert get_nodes(world, ada)[node] == ("/ip4/10.0.0.2/tcp/1",)
     world.say(ada, "node.revoke", {"node": node})
     world.say(ada, "node.revoke", {"node": node})
-    assert kinds(world) == ["revoke-node"]
+    assert sign_due_changes(world) == ["revoke-node"]
     assert get_nodes(world, ada) == {home: ()}
 
 
 def test_a_node_without_proof_is_not_listed() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     world.say(ada, "node.enrol", {"node": seed("node"), "possession": bytes(64), "addresses": []})
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
 
 
 def test_changes_to_a_members_nodes_apply_in_the_order_they_were_signed() -> None:
@@ -62,72 +62,72 @@ def test_changes_to_a_members_nodes_apply_in_the_order_they_were_signed() -> Non
     addresses count.
     """
     for n in range(8):  # Each run gives the operations other ids.
-        world, (ada, _ben) = founded("Ben")
+        world, (ada, _ben) = found_with_members("Ben")
         world.clock += n
         gone = list_node(world, ada, 1)
         world.say(ada, "node.revoke", {"node": gone})
         moved = list_node(world, ada, 2, "/ip4/10.0.0.1/tcp/1")
         list_node(world, ada, 2, "/ip4/10.0.0.2/tcp/1")
-        assert kinds(world) == ["enrol-node", "revoke-node", "enrol-node", "enrol-node"]
+        assert sign_due_changes(world) == ["enrol-node", "revoke-node", "enrol-node", "enrol-node"]
         assert get_nodes(world, ada) == {ada.node: (), moved: ("/ip4/10.0.0.2/tcp/1",)}
 
 
 def test_absence_and_return_apply_in_the_order_in_which_they_were_signed() -> None:
     for n in range(8):
-        world, (ada, _ben) = founded("Ben")
+        world, (ada, _ben) = found_with_members("Ben")
         world.clock += n
         world.say(ada, "member.absent", {})
         world.say(ada, "member.return", {})
-        assert kinds(world) == ["absent", "return"]
+        assert sign_due_changes(world) == ["absent", "return"]
         world.say(ada, "member.absent", {})
         world.say(ada, "member.absent", {})
-        assert kinds(world) == ["absent"]
+        assert sign_due_changes(world) == ["absent"]
         world.say(ada, "member.return", {})
         world.say(ada, "member.absent", {})
-        assert kinds(world) == ["return", "absent"]
+        assert sign_due_changes(world) == ["return", "absent"]
         assert world.council.head.members[membership(world, ada)].absent
 
 
 def test_a_revoked_devices_request_in_the_same_epoch_has_no_effect() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     world.say(ben, "member.absent", {})
     list_node(world, ben, 1)
     revoke(world, ben)
-    assert kinds(world) == ["revoke-device"]
+    assert sign_due_changes(world) == ["revoke-device"]
     assert not world.council.head.members[membership(world, ben)].absent
 
 
 def test_unproven_or_late_acts_have_no_effect() -> None:
-    world, (ada, ben, cyd) = founded("Ben", "Cyd")
+    world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")
     world.say(ben, "member.leave", {"grant": bytes(64)})
     who = membership(world, ben)
     world.say(ben, "device.revoke", {"membership": who, "device": ben.device(), "grant": bytes(64)})
     body = {"membership": who, "device": ben.device(1), "grant": bytes(64), "possession": bytes(64)}
     world.say(ben, "device.enrol", body)
     world.say(ben, "device.enrol", {**body, "membership": seed("nobody")})
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     enrol(world, ben, ben.device_seed(1))
-    assert kinds(world) == ["enrol-device"]
+    assert sign_due_changes(world) == ["enrol-device"]
     # The proof of possession is signed with a different key than the enrolled one.
     message = enrolment_message(who, ben.key, ben.device(2))
     grant = sign(ben.seed, ENROLMENT_DOMAIN, message)
     possession = sign(cyd.device_seed(), POSSESSION_DOMAIN, message)
     world.say(ben, "device.enrol", {**body, "device": ben.device(2), "grant": grant, "possession": possession})
-    assert kinds(world) == []
+    assert sign_due_changes(world) == []
     leave(world, cyd)
     world.say(cyd, "member.absent", {})
-    assert kinds(world) == ["leave"]
+    assert sign_due_changes(world) == ["leave"]
     assert ada.key in world.council.head.persons()
 
 
 def test_more_acts_than_one_epoch_holds_wait_for_the_next() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     for n in range(MAX_ACTS + 4):
         list_node(world, ada, 1, f"/ip4/10.0.0.{n}/tcp/1")
     world.say(ben, "member.absent", {})
-    assert kinds(world) == ["enrol-node"] * MAX_ACTS
-    assert kinds(world) == ["enrol-node"] * 4 + ["absent"]
-    assert kinds(world) == []
+    assert sign_due_changes(world) == ["enrol-node"] * MAX_ACTS
+    assert sign_due_changes(world) == ["enrol-node"] * 4 + ["absent"]
+    assert sign_due_changes(world) == []
     assert f"/ip4/10.0.0.{MAX_ACTS + 3}/tcp/1" in str(get_nodes(world, ada))
 
 
@@ -135,7 +135,7 @@ def test_more_acts_than_one_epoch_holds_wait_for_the_next() -> None:
 
 
 def test_motions_take_effect_by_class_then_by_assents_then_by_id() -> None:
-    world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
+    world, (ada, ben, cyd, dov) = found_with_members("Ben", "Cyd", "Dov")
     proposals = [world.proposal(ada, str(n)) for n in range(3)]
     motions = [world.move(ada, {"kind": "adopt", "proposal": p, "version": p}, (p,)) for p in proposals]
     for person in (ben, cyd, dov):
@@ -152,13 +152,13 @@ def test_motions_take_effect_by_class_then_by_assents_then_by_id() -> None:
 
 
 def test_more_motions_than_one_epoch_holds_wait_for_the_next() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     proposals = [world.proposal(ada, str(n)) for n in range(MAX_MOTIONS + 2)]
     for proposal in proposals:
         motion = world.move(ada, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
         world.assent(ben, motion)
-    assert kinds(world) == ["adopt"] * MAX_MOTIONS
-    assert kinds(world) == ["adopt"] * 2
+    assert sign_due_changes(world) == ["adopt"] * MAX_MOTIONS
+    assert sign_due_changes(world) == ["adopt"] * 2
     assert len(world.council.head.adopted) == MAX_MOTIONS + 2
 
 
@@ -173,7 +173,7 @@ def charter_change(world: World, **changes: Any) -> dict[str, Any]:
 
 
 def test_an_invalid_charter_change_lapses() -> None:
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     size = {"min": 1, "max": 1, "reason": "alone"}
     for change, reason in (
         ({"name": " "}, "the new charter is not valid: charter-name"),
@@ -183,11 +183,11 @@ def test_an_invalid_charter_change_lapses() -> None:
         ({"size": {**size, "min": 3, "max": 9}}, "the council has fewer members than the new charter asks for"),
     ):
         decide(world, charter_change(world, **change))
-        assert why(world) == reason
+        assert sign_lapse(world) == reason
 
 
 def test_tellers_are_replaced_with_their_profile() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     three = (Teller("barn"), Teller("mill"), Teller("forge"))
     effect = new_tellers(world.council, *three, profile="3-absence").data() | {"kind": "tellers"}
     decide(world, effect)
@@ -204,7 +204,7 @@ def test_tellers_are_replaced_with_their_profile() -> None:
 
 
 def test_an_invalid_teller_change_lapses() -> None:
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     barn = new_tellers(world.council, Teller("barn")).data() | {"kind": "tellers"}
     for change, reason in (
         ({"profile": "3-absence"}, "the profile does not fit the number of tellers"),
@@ -215,7 +215,7 @@ def test_an_invalid_teller_change_lapses() -> None:
         ),
     ):
         decide(world, {**barn, **change})
-        assert why(world) == reason
+        assert sign_lapse(world) == reason
 
 
 def test_a_teller_change_lapses_if_the_charter_would_be_too_long() -> None:
@@ -224,15 +224,15 @@ def test_a_teller_change_lapses_if_the_charter_would_be_too_long() -> None:
     room = MAX_CHARTER - len(encode(long))
     wide = {**long, "purpose": "\U0001f600" * ((room - 4) // 4)}
     wide["purpose"] += "x" * (MAX_CHARTER - len(encode(wide)))
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     decide(world, charter_change(world, **wide))
-    assert kinds(world) == ["charter"]
+    assert sign_due_changes(world) == ["charter"]
     assert len(world.council.charter.encode()) == MAX_CHARTER
     three = (Teller("barn"), Teller("mill"), Teller("forge"))
     effect = new_tellers(world.council, *three, profile="3-absence")
     decide(world, effect.data() | {"kind": "tellers"})
-    assert why(world) == "the charter would not be valid: charter"
-    assert refused(world.council.compose_replacement(effect)) == "tellers"
+    assert sign_lapse(world) == "the charter would not be valid: charter"
+    assert broken_rule(world.council.compose_replacement(effect)) == "tellers"
 
 
 # --- certified ballots ------------------------------------------------------------------------
@@ -257,7 +257,7 @@ def apply_decisions(world: World, *effects: Effect | None, **changes: Any) -> tu
 
 
 def test_a_ballots_decision_takes_effect_like_a_motion() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     state, (effect,) = apply_decisions(world, Remove(membership(world, ben)))
     assert effect == {
         "kind": "remove",
@@ -270,14 +270,14 @@ def test_a_ballots_decision_takes_effect_like_a_motion() -> None:
 
 
 def test_a_decision_without_effect_is_recorded() -> None:
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     state, (effect,) = apply_decisions(world, None)
     assert effect["kind"] == "decision"
     assert state.members == world.council.head.members
 
 
 def test_an_inapplicable_decision_lapses() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     _, (effect,) = apply_decisions(world, Remove(seed("nobody")))
     assert (effect["kind"], effect["why"]) == ("lapse", "the membership had ended already")
     _, (effect,) = apply_decisions(world, None, replaced=2)
@@ -290,13 +290,13 @@ def test_an_inapplicable_decision_lapses() -> None:
 
 
 def test_more_decisions_than_one_epoch_holds_wait_for_the_next() -> None:
-    world, _ = founded("Ben")
+    world, _ = found_with_members("Ben")
     _, effects = apply_decisions(world, *[None] * (MAX_DECISIONS + 2))
     assert len(effects) == MAX_DECISIONS
 
 
 def test_no_epoch_is_composed_if_nothing_is_due() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     assert world.council.compose() is None
     world.say(ada, "merge", {})
     world.move(ada, charter_change(world, purpose="x"))
@@ -305,7 +305,7 @@ def test_no_epoch_is_composed_if_nothing_is_due() -> None:
 
 
 def test_composing_changes_nothing() -> None:
-    world, (ada, _ben) = founded("Ben")
+    world, (ada, _ben) = found_with_members("Ben")
     world.say(ada, "member.absent", {})
     before = world.council.digest()
     one = world.council.compose()
@@ -316,7 +316,7 @@ def test_composing_changes_nothing() -> None:
 
 
 def test_a_teller_composes_the_epoch_that_it_absorbs_only_once() -> None:
-    world, (ada, ben) = founded("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     world.say(ada, "member.absent", {})
     early = world.council.compose()
     world.say(ben, "member.absent", {})
@@ -329,7 +329,7 @@ def test_a_teller_composes_the_epoch_that_it_absorbs_only_once() -> None:
 
 
 def test_a_lapsed_decision_has_a_reason() -> None:
-    world, (_ada, ben) = founded("Ben")
+    world, (_ada, ben) = found_with_members("Ben")
     assert predict_lapse(world.council.pending(), Remove(membership(world, ben))) is None
     assert predict_lapse(world.council.pending(), Remove(seed("nobody"))) == "the membership had ended already"
     later = charter_change(world, rules=["folkmoot/99"])

@@ -15,9 +15,18 @@ from protocol.council.voting.decision_record import is_decision_adopted, read_de
 from protocol.ids import Membership, format_operation_id
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave
-from tests.federations import VALLEY, carry_up, commune, decide, mandate, parent_of, seat, shown
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
 from tests.small_councils import Person, World, seed
-from tests.vectors.council_histories import OnTime, charter_change, tell
+from tests.vectors.council_histories import PunctualWitness, charter_change, run_tellers
 
 PLAIN = {"rule": "majority-simple/1"}
 BELOW = ("depot", "garage", "riders", "town")
@@ -29,13 +38,13 @@ class Board:
     """A bus company's board. Its members are four councils, represented by the first member of each."""
 
     def __init__(self, by: str) -> None:
-        self.world = parent_of()
-        self.councils: dict[str, tuple[World, list[Person]]] = {name: commune(name) for name in BELOW}
-        self.seats = {name: seat(self.world, *council) for name, council in self.councils.items()}
+        self.world = found_parent()
+        self.councils: dict[str, tuple[World, list[Person]]] = {name: found_test_commune(name) for name in BELOW}
+        self.seats = {name: seat_council(self.world, *council) for name, council in self.councils.items()}
         for name, (child, people) in self.councils.items():
-            decide(child, people, mandate(child, self.world, people[0]))
+            decide(child, people, build_mandate(child, self.world, people[0]))
             self.bring(name)
-        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness())]
         change = self.world.move(
             VALLEY[0], charter_change(self.world, ballots={**self.ballots, "classes": self.classes(by)})
         )
@@ -75,7 +84,7 @@ class Board:
         """Deliver this council's new decisions to the board, whose teller applies them."""
         held = self.world.council.head.seats[self.seats[name]].number
         node = seed("node", self.councils[name][0].teller.name)
-        carry_up(self.world, node, self.seats[name], shown(self.councils[name][0], held + 1))
+        deliver_epochs(self.world, node, self.seats[name], epochs_from(self.councils[name][0], held + 1))
         self.world.epoch()
 
     def ask(self, **answers: str) -> tuple[dict[str, Any], str]:
@@ -92,7 +101,7 @@ class Board:
         body = {"title": 0, **terms, "effect": effect}
         ballot = self.world.say(self.speaker, "ballot.open", body, (proposal,), texts=("Night buses?",), device=5)
         assert ballot not in self.world.council.without_effect, self.world.council.without_effect[ballot]
-        tell(self.world, self.duty, 0, "teller.accept")
+        run_tellers(self.world, self.duty, 0, "teller.accept")
         for name, answer in answers.items():
             child, people = self.councils[name]
             instruct = {"kind": "instruct", "parent": self.world.council.id, "ballot": ballot, "split": ANSWERS[answer]}
@@ -101,7 +110,7 @@ class Board:
             report = {"ballot": ballot, "seat": self.seats[name]}
             node = seed("node", child.teller.name)
             self.world.insert(self.world.draft(node, "seat.tell", report, (ballot,)))
-        tell(self.world, self.duty, 700)
+        run_tellers(self.world, self.duty, 700)
         self.ballot = self.world.council.box.ballots[ballot]
         (certified,) = self.ballot.certified.values()
         return read_decision(certified.record), self.world.council.settled[certified.operation][1]["kind"]

@@ -2,17 +2,19 @@
 
 import pytest
 
-from tests.councils_v4 import NIGHTS, alike
-from tests.endorsing_federations import Assembly, assembly, hamlet
-from tests.federations import VALLEY, apply, decide
+from tests.councils_v4 import NIGHTS, assert_converges
+from tests.endorsing_federations import TieredWorld, found_commune, found_federation
+from tests.federations import VALLEY, decide, submit_application
 from tests.vectors.council_histories import decide as agree
 
 
-def found_valley(**more: object) -> Assembly:
-    return assembly(hamlet("mill"), hamlet("barn"), hamlet("weir"), rules=["folkmoot/4"], **more)
+def found_valley(**more: object) -> TieredWorld:
+    return found_federation(
+        found_commune("mill"), found_commune("barn"), found_commune("weir"), rules=["folkmoot/4"], **more
+    )
 
 
-def leave_federation(top: Assembly, index: int) -> None:
+def leave_federation(top: TieredWorld, index: int) -> None:
     """Let a commune decide to leave the federation, and deliver this decision.
 
     top: the federation.
@@ -33,7 +35,7 @@ def test_the_yes_of_a_commune_that_left_does_not_endorse() -> None:
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (2, 1)
     assert top.came_of(ballot)["kind"] == "returned", "one of the two who stay is no more than half"
-    alike(top.world)
+    assert_converges(top.world)
 
 
 def test_communes_that_left_without_a_vote_block_nothing() -> None:
@@ -46,7 +48,7 @@ def test_communes_that_left_without_a_vote_block_nothing() -> None:
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (1, 1)
     assert top.came_of(ballot)["kind"] == "in-force"
-    alike(top.world)
+    assert_converges(top.world)
 
 
 def test_a_text_is_returned_if_all_councils_that_were_asked_have_left() -> None:
@@ -59,16 +61,16 @@ def test_a_text_is_returned_if_all_councils_that_were_asked_have_left() -> None:
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (0, 0)
     assert top.came_of(ballot)["kind"] == "returned"
-    alike(top.world)
+    assert_converges(top.world)
 
 
 @NIGHTS
 def test_a_commune_seated_before_the_ballot_is_asked(awake: bool) -> None:
-    top = assembly(hamlet("mill"), hamlet("barn"), rules=["folkmoot/4"])
+    top = found_federation(found_commune("mill"), found_commune("barn"), rules=["folkmoot/4"])
     _, version = top.adopt()
-    late = hamlet("weir")
+    late = found_commune("weir")
     decide(late.world, late.people, {"kind": "join", "parent": top.id})
-    seat = apply(top.world, top.world.founder, late.world)
+    seat = submit_application(top.world, top.world.founder, late.world)
     agree(top.world, VALLEY, {"kind": "seat", "application": seat}, (seat,))
     if awake:
         assert top.world.epoch()
@@ -77,7 +79,7 @@ def test_a_commune_seated_before_the_ballot_is_asked(awake: bool) -> None:
         pass
     assert seat in top.world.council.box.ballots[ballot].roll
     assert top.count(ballot)["people"] == 3
-    alike(top.world)
+    assert_converges(top.world)
 
 
 def test_a_suspended_commune_is_not_asked() -> None:
@@ -100,9 +102,9 @@ def test_a_commune_that_returned_is_asked_as_before(answers: bool) -> None:
     leave_federation(top, 0)
     mill = top.below[0]
     decide(mill.world, mill.people, {"kind": "join", "parent": top.id})
-    again = apply(top.world, top.world.founder, mill.world)
+    again = submit_application(top.world, top.world.founder, mill.world)
     top.decide({"kind": "seat", "application": again}, again)
     assert again in top.world.council.box.ballots[ballot].roll
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (3, 1 + answers)
-    alike(top.world)
+    assert_converges(top.world)

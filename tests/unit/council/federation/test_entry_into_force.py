@@ -6,25 +6,25 @@ import pytest
 
 from protocol.council.charter import parse_charter
 from protocol.council.federation.adopted_texts import AdoptedText
-from tests.attacks.councils import again
-from tests.endorsing_federations import MORE_THAN_HALF, Assembly, assembly, hamlet
-from tests.federations import VALLEY, mandate
-from tests.operation_delivery import portrait
+from tests.attacks.councils import copy_council
+from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune, found_federation
+from tests.federations import VALLEY, build_mandate
+from tests.operation_delivery import comparable_state
 
 
-def found_valley(**more: Any) -> Assembly:
+def found_valley(**more: Any) -> TieredWorld:
     """Return a federation of a large commune and two small ones. more: terms of its charter."""
-    return assembly(hamlet("mill"), hamlet("barn"), hamlet("weir", 8), **more)
+    return found_federation(found_commune("mill"), found_commune("barn"), found_commune("weir", 8), **more)
 
 
-def get_version_in_force(federation: Assembly, proposal: bytes) -> bytes | None:
+def get_version_in_force(federation: TieredWorld, proposal: bytes) -> bytes | None:
     """Return the version of a proposal that is in force, or None. Also check that a replay of the log agrees."""
     adopted = federation.world.council.head.in_force(proposal)
-    assert portrait(again(federation.world)) == portrait(federation.world.council)
+    assert comparable_state(copy_council(federation.world)) == comparable_state(federation.world.council)
     return None if adopted is None else adopted.version
 
 
-def get_broken_rule(where: Assembly, operation: bytes) -> str | None:
+def get_broken_rule(where: TieredWorld, operation: bytes) -> str | None:
     refusal = where.world.council.without_effect.get(operation)
     return None if refusal is None else refusal.rule
 
@@ -124,11 +124,11 @@ def test_the_text_in_force_can_be_readopted_at_once() -> None:
 
 
 def test_a_text_is_in_force_at_once_without_member_councils_or_an_endorsement_rule() -> None:
-    alone = assembly()
+    alone = found_federation()
     proposal, version = alone.adopt()
     assert get_version_in_force(alone, proposal) == version
     assert get_broken_rule(alone, alone.ask(version)) == "endorsement-subject"
-    free = assembly(hamlet("mill"), endorsement=None)
+    free = found_federation(found_commune("mill"), endorsement=None)
     proposal, version = free.adopt()
     assert get_version_in_force(free, proposal) == version
     question = {"rule": "majority-simple/1"}
@@ -150,7 +150,7 @@ def test_a_delegate_does_not_answer_for_her_council() -> None:
     top = found_valley()
     mill = top.below[0]
     ben = mill.people[1]
-    mill.decide(mandate(mill.world, top.world, ben))
+    mill.decide(build_mandate(mill.world, top.world, ben))
     top.bring(0)
     _, version = top.adopt()
     ballot = top.ask(version)
@@ -172,7 +172,7 @@ def test_a_delegate_does_not_answer_for_her_council() -> None:
     ],
 )
 def test_a_council_answers_as_a_whole_or_not_at_all(told: dict[str, Any]) -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     _, version = top.adopt()
     ballot = top.ask(version)
     effect = {"kind": "instruct", "parent": top.id, "ballot": ballot, **told}
@@ -183,7 +183,7 @@ def test_a_council_answers_as_a_whole_or_not_at_all(told: dict[str, Any]) -> Non
 
 
 def test_the_later_answer_of_a_council_counts_with_its_reason() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
@@ -217,7 +217,7 @@ def test_the_councils_with_a_seat_at_the_opening_are_asked() -> None:
 
 
 def test_a_question_without_member_councils_is_refused() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     proposal, version = top.adopt()
     top.decide({"kind": "suspend", "seat": top.seats[0], "suspended": True})
     assert get_broken_rule(top, top.ask(version)) == "ballot-voters"
@@ -254,7 +254,7 @@ def test_any_member_can_ask_but_only_on_the_charters_terms() -> None:
 
 
 def test_tellers_accept_an_endorsement_ballot_only_with_enough_notice() -> None:
-    top = assembly(hamlet("mill"), endorsement={**MORE_THAN_HALF, "notice": 86_400})
+    top = found_federation(found_commune("mill"), endorsement={**MORE_THAN_HALF, "notice": 86_400})
     _, version = top.adopt()
     ballot = top.ask(version)
     (rule,) = top.world.council.box.ballots[ballot].declines.values()
@@ -267,7 +267,7 @@ def test_tellers_accept_an_endorsement_ballot_only_with_enough_notice() -> None:
 
 
 def test_the_first_endorsing_ballot_on_a_text_counts() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     proposal, version = top.adopt()
     first, second = top.ask(version), top.ask(version)
     for ballot in (first, second):
@@ -280,7 +280,7 @@ def test_the_first_endorsing_ballot_on_a_text_counts() -> None:
 
 
 def test_an_old_ballot_does_not_put_a_replaced_or_readopted_text_in_force() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
@@ -296,7 +296,7 @@ def test_an_old_ballot_does_not_put_a_replaced_or_readopted_text_in_force() -> N
 
 
 def test_a_text_that_was_erased_is_not_in_force() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
@@ -314,7 +314,7 @@ def test_absent_tellers_decide_nothing(rules: str) -> None:
     rules.
     """
     durations = {"extensions": 0, "notice": 0, "discussion": 0}
-    top = assembly(hamlet("mill"), durations=durations, rules=[rules])
+    top = found_federation(found_commune("mill"), durations=durations, rules=[rules])
     proposal, version = top.adopt()
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
@@ -327,7 +327,7 @@ def test_absent_tellers_decide_nothing(rules: str) -> None:
 # --- charters -----------------------------------------------------------------------------------
 
 
-def make_charter_change(federation: Assembly, **changes: Any) -> dict[str, Any]:
+def make_charter_change(federation: TieredWorld, **changes: Any) -> dict[str, Any]:
     """Return the decision that changes these fields of the federation's charter; a field that is None is removed."""
     council = federation.world.council
     data = {name: value for name, value in {**council.charter.data(), **changes}.items() if value is not None}
@@ -335,7 +335,7 @@ def make_charter_change(federation: Assembly, **changes: Any) -> dict[str, Any]:
 
 
 def test_abolishing_endorsement_needs_an_endorsement() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     effect = make_charter_change(top, endorsement=None)
     name = parse_charter(effect["charter"]).digest()
     assert top.decide(effect)["referred"] is True
@@ -355,7 +355,7 @@ def test_abolishing_endorsement_needs_an_endorsement() -> None:
 
 
 def test_an_old_ballot_does_not_apply_a_charter_that_was_readopted_or_no_longer_fits() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     effect = make_charter_change(top, purpose="to endorse")
     name = parse_charter(effect["charter"]).digest()
     top.decide(effect)
@@ -378,10 +378,10 @@ def test_an_old_ballot_does_not_apply_a_charter_that_was_readopted_or_no_longer_
 # --- nested federations -------------------------------------------------------------------------
 
 
-def found_nested_federations() -> tuple[Assembly, Assembly]:
+def found_nested_federations() -> tuple[TieredWorld, TieredWorld]:
     """Return a federation, and a second federation of three communes that is a member of the first."""
-    middle = assembly(hamlet("mill"), hamlet("barn", 5), name="The dale")
-    return assembly(middle, name="The land"), middle
+    middle = found_federation(found_commune("mill"), found_commune("barn", 5), name="The dale")
+    return found_federation(middle, name="The land"), middle
 
 
 def test_a_federation_cannot_answer_without_asking_its_member_councils() -> None:
@@ -426,7 +426,7 @@ def test_an_answer_lapses_if_the_council_has_left_its_parent() -> None:
 
 
 def test_state_includes_texts_that_wait_for_endorsement() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     assert "referred" not in top.world.council.data()
     proposal, _ = top.adopt()
     assert top.world.council.data()["referred"] == [[proposal, None, False]]

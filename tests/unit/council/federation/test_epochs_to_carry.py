@@ -16,10 +16,19 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Refusal
 from protocol.ids import Membership
 from protocol.log.operation import MAX_PARTS, Content, Envelope
-from tests.attacks.councils import again, forge, new_tellers
-from tests.federation_ballots import SIMPLE, YES, Sitting
-from tests.federations import VALLEY, apply, carry_up, commune, decide, parent_of, seals, seat
-from tests.small_councils import Person, Teller, World, carry, seed
+from tests.attacks.councils import copy_council, forge_epoch, new_tellers
+from tests.federation_ballots import SIMPLE, YES, FederationBallot
+from tests.federations import (
+    VALLEY,
+    decide,
+    deliver_epochs,
+    found_parent,
+    found_test_commune,
+    pack_seals,
+    seat_council,
+    submit_application,
+)
+from tests.small_councils import Person, Teller, World, build_epoch_operation, seed
 from tests.vectors.council_histories import open_ballot
 
 NODE = seed("node", "mill 0")
@@ -55,8 +64,8 @@ def bring(parent: World, child: World, at: bytes, author: bytes = NODE) -> list[
 
 
 def seat_commune() -> tuple[World, World, list[Person], bytes]:
-    parent, (child, people) = parent_of(), commune("mill")
-    return parent, child, people, seat(parent, child, people)
+    parent, (child, people) = found_parent(), found_test_commune("mill")
+    return parent, child, people, seat_council(parent, child, people)
 
 
 def toggle_absence(child: World, who: Person, times: int) -> None:
@@ -80,7 +89,9 @@ def test_many_missing_epochs_of_a_child_are_carried_in_parts() -> None:
     assert {epoch[2] for epochs in brought for epoch in epochs} == {None}
     assert parent.council.compose() is None
     child.admit(Person("Eve"), *people)
-    apply(parent, parent.founder, commune("barn")[0])  # Another council's application makes no difference.
+    submit_application(
+        parent, parent.founder, found_test_commune("barn")[0]
+    )  # Another council's application makes no difference.
     (epochs,) = bring(parent, child, at)
     assert epochs[-1][2] is not None
     assert parent.epoch() is not None
@@ -103,7 +114,9 @@ def test_a_teller_replacement_by_members_is_carried_with_their_roll() -> None:
     record = child.council.compose_replacement(new_tellers(child.council, Teller("hall")))
     assert not isinstance(record, Refusal)
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
-    assert isinstance(child.insert(carry(child.council, record, signed, people[0].device_seed())), InsertedOperation)
+    assert isinstance(
+        child.insert(build_epoch_operation(child.council, record, signed, people[0].device_seed())), InsertedOperation
+    )
     ((epoch,),) = bring(parent, child, at)
     assert epoch[1] == pack_signatures(0, sorted(signed))
     assert decide(parent, VALLEY, {"kind": "believe", "seat": at, "epoch": record.digest})["kind"] == "believe"
@@ -113,8 +126,8 @@ def test_a_teller_replacement_by_members_is_carried_with_their_roll() -> None:
 
 def test_the_proof_is_carried_if_the_parent_accepted_another_epoch() -> None:
     parent, child, people, at = seat_commune()
-    lie = forge(child, [{"kind": "join", "parent": seed("elsewhere")}]).data
-    carry_up(parent, NODE, at, [(lie, seals(lie, child.teller), None)])
+    lie = forge_epoch(child, [{"kind": "join", "parent": seed("elsewhere")}]).data
+    deliver_epochs(parent, NODE, at, [(lie, pack_seals(lie, child.teller), None)])
     decide(parent, VALLEY, {"kind": "office", "office": "Clerk", "members": [parent.council.id]})
     assert parent.council.head.seats[at].number == child.council.head.number + 1
     toggle_absence(child, people[0], 2)
@@ -126,15 +139,15 @@ def test_the_proof_is_carried_if_the_parent_accepted_another_epoch() -> None:
 
 def test_nothing_is_carried_for_an_unknown_seat() -> None:
     parent, child, _, _ = seat_commune()
-    other, _ = commune("barn")
+    other, _ = found_test_commune("barn")
     assert count_missing_epochs(parent.council, other.council, seed("nothing")) == 0
     assert find_next_carriage(parent.council, child.council, seed("nothing"), parts_of(child)) is None
 
 
 def test_an_application_contains_all_epochs_and_can_be_updated() -> None:
-    parent, (child, people) = parent_of(), commune("mill")
+    parent, (child, people) = found_parent(), found_test_commune("mill")
     early = build_seat_application(child.council, child.said[0], parts_of(child))
-    asked = apply(parent, parent.founder, child, founding=early.founding, epochs=early.epochs[0])
+    asked = submit_application(parent, parent.founder, child, founding=early.founding, epochs=early.epochs[0])
     decide(child, people, {"kind": "join", "parent": parent.council.id})
     toggle_absence(child, people[0], MAX_CARRIED)
     assert len(build_seat_application(child.council, child.said[0], parts_of(child)).epochs) == 2
@@ -148,12 +161,12 @@ def test_a_council_without_epochs_can_apply() -> None:
     assert application.epochs == (b"\x80",)
 
 
-def list_unreported(valley: Sitting, later: int = 0) -> list[tuple[bytes, Membership]]:
+def list_unreported(valley: FederationBallot, later: int = 0) -> list[tuple[bytes, Membership]]:
     return list(list_unreported_standpoints(valley.parent.council, valley.parent.clock + later))
 
 
 def test_changes_to_a_seats_vote_are_delivered_to_the_ballot_once() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     here = [(valley.ballot, Membership(valley.seat))]
     assert list_unreported(valley) == []
     effect = {"kind": "instruct", "parent": valley.parent.council.id, "ballot": valley.ballot, "split": YES}
@@ -174,7 +187,7 @@ def test_changes_to_a_seats_vote_are_delivered_to_the_ballot_once() -> None:
 
 
 def test_a_recall_alone_is_delivered_too() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     recall = {"kind": "recall", "parent": valley.parent.council.id, "person": valley.ben.key}
     decide(valley.child, valley.people, recall)
     valley.bring()
@@ -182,16 +195,16 @@ def test_a_recall_alone_is_delivered_too() -> None:
 
 
 def test_instructions_that_cannot_count_are_not_delivered() -> None:
-    hidden = Sitting(SIMPLE, hidden=True)
+    hidden = FederationBallot(SIMPLE, hidden=True)
     recall = {"kind": "recall", "parent": hidden.parent.council.id, "person": hidden.ben.key}
     decide(hidden.child, hidden.people, recall)
     hidden.bring()
     assert list_unreported(hidden) == []
-    valley = Sitting(until=1000)
+    valley = FederationBallot(until=1000)
     decide(valley.parent, VALLEY, {"kind": "suspend", "seat": valley.seat, "suspended": True})
     valley.ballot = open_ballot(valley.parent, valley.tellers, SIMPLE)
-    barn, people = commune("barn")
-    assert seat(valley.parent, barn, people)
+    barn, people = found_test_commune("barn")
+    assert seat_council(valley.parent, barn, people)
     assert list_unreported(valley) == []
 
 
@@ -200,7 +213,7 @@ def test_no_epochs_are_missing_from_an_incomplete_child_log() -> None:
     toggle_absence(child, people[0], 4)
     bring(parent, child, at)
     epochs = [index for index, envelope in enumerate(child.said) if envelope.operation.kind == "council.epoch"]
-    half = again(child, child.said[: epochs[-2] + 1])
+    half = copy_council(child, child.said[: epochs[-2] + 1])
     assert half.head.number == child.council.head.number - 1
     assert count_missing_epochs(parent.council, half, at) == 0
     assert find_next_carriage(parent.council, half, at, parts_of(child)) is None

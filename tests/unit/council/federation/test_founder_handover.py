@@ -2,7 +2,16 @@
 
 from protocol.council.epoch.transition import leave_message
 from protocol.keys import LEAVE_DOMAIN, sign
-from tests.federations import VALLEY, carry_up, commune, decide, mandate, parent_of, seat, shown
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
 from tests.small_councils import Person, World, seed
 
 
@@ -14,12 +23,14 @@ def leave(world: World, who: Person) -> None:
 
 
 def test_a_federation_decides_after_its_founders_have_left() -> None:
-    valley = parent_of(least=2)
-    communes = [commune(name) for name in ("mill", "barn", "forge")]
-    seats = [seat(valley, child, people) for child, people in communes]
+    valley = found_parent(least=2)
+    communes = [found_test_commune(name) for name in ("mill", "barn", "forge")]
+    seats = [seat_council(valley, child, people) for child, people in communes]
     child, people = communes[0]
-    decide(child, people, mandate(child, valley, people[1]))
-    carry_up(valley, seed("node", "mill 0"), seats[0], shown(child, valley.council.head.seats[seats[0]].number + 1))
+    decide(child, people, build_mandate(child, valley, people[1]))
+    deliver_epochs(
+        valley, seed("node", "mill 0"), seats[0], epochs_from(child, valley.council.head.seats[seats[0]].number + 1)
+    )
     assert valley.epoch() is not None
     for who in VALLEY:
         leave(valley, who)
@@ -31,8 +42,10 @@ def test_a_federation_decides_after_its_founders_have_left() -> None:
     motion = valley.say(people[1], "motion.move", {"effect": effect}, device=5)
     assert valley.epoch() is None
     barn, others = communes[1]
-    decide(barn, others, mandate(barn, valley, others[0]))
-    carry_up(valley, seed("node", "barn 0"), seats[1], shown(barn, valley.council.head.seats[seats[1]].number + 1))
+    decide(barn, others, build_mandate(barn, valley, others[0]))
+    deliver_epochs(
+        valley, seed("node", "barn 0"), seats[1], epochs_from(barn, valley.council.head.seats[seats[1]].number + 1)
+    )
     assert valley.epoch() is not None
     valley.say(others[0], "motion.assent", {"motion": motion}, (motion,), device=5)
     assert valley.epoch() is not None

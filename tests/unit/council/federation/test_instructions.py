@@ -13,16 +13,16 @@ from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.epoch_record import read_record
 from protocol.light_client.instruction import MAX_INSTRUCTIONS, Instruction, apply_instruction
 from protocol.log.operation import Envelope
-from tests.federation_ballots import SIMPLE, YES, Sitting
-from tests.federations import VALLEY, begun, commune, decide, epochs_of, parent_of
+from tests.federation_ballots import SIMPLE, YES, FederationBallot
+from tests.federations import VALLEY, decide, epochs_of, found_parent, found_test_commune, new_light_client
 from tests.small_councils import seed
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 NOTHING = seed("nothing")
 
 
 def test_without_an_instruction_the_delegate_decides() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     valley.says("yes")
     valley.tells()
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
@@ -30,7 +30,7 @@ def test_without_an_instruction_the_delegate_decides() -> None:
 
 def test_an_instruction_is_the_cast_whatever_the_delegate_says() -> None:
     for choice in (None, "no"):
-        valley = Sitting()
+        valley = FederationBallot()
         if choice is not None:
             valley.says(choice)
         valley.instruct(split=YES)
@@ -38,20 +38,20 @@ def test_an_instruction_is_the_cast_whatever_the_delegate_says() -> None:
 
 
 def test_the_later_instruction_counts() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     valley.instruct(split=YES)
     valley.instruct(split=[[1, 1, "abstain"]])
     assert valley.answers() == {"voted": 5, "abstain": 1, "no": 4}
 
 
 def test_a_council_may_instruct_by_a_ballot_of_its_own() -> None:
-    valley = Sitting()
-    tellers = [TellerTasks(valley.child.council, valley.child.teller.seed, OnTime())]
+    valley = FederationBallot()
+    tellers = [TellerTasks(valley.child.council, valley.child.teller.seed, PunctualWitness())]
     effect = {"kind": "instruct", "parent": valley.parent.council.id, "ballot": valley.ballot, "split": YES}
     own = open_ballot(valley.child, tellers, SIMPLE, effect=effect)
     for person in valley.people:
-        cast_in(valley.child, own, person, "yes")
-    tell(valley.child, tellers, 700)
+        cast_in_ballot(valley.child, own, person, "yes")
+    run_tellers(valley.child, tellers, 700)
     (certified,) = valley.child.council.box.ballots[own].certified.values()
     (instruction,) = read_record(epochs_of(valley.child.council, valley.child.said)[-1][0]).effects
     assert (instruction["ballot"], instruction["record"]) == (valley.ballot, digest(certified.record))
@@ -61,7 +61,7 @@ def test_a_council_may_instruct_by_a_ballot_of_its_own() -> None:
 
 
 def test_an_instruction_delivered_by_several_counts_once() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     first = valley.instruct(split=YES)
     second = valley.tells(VALLEY[1].device_seed())
     third = valley.tells(valley.parent.teller.seed)
@@ -72,21 +72,21 @@ def test_an_instruction_delivered_by_several_counts_once() -> None:
 
 
 def test_a_seats_weight_is_split_and_the_rest_abstains() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     valley.instruct(split=[[1, 2, "yes"], [1, 4, "no"]])
     valley.says("no")
     assert valley.answers() == {"voted": 5, "yes": "1/2", "no": "17/4"}
 
 
 def test_split_vote_counts_with_weights_and_in_classes() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     ada, seat = valley.parent.council.id, format_operation_id(valley.seat)
     classes = {"by": "each", "of": [{"name": "people"}, {"name": "seats", "members": [seat]}]}
     for more in ({"weights": [[ada, 3, 1]]}, {"classes": classes}):
         valley.ballot = open_ballot(valley.parent, valley.tellers, SIMPLE, **more)
         valley.instruct(split=[[1, 2, "yes"], [1, 2, "no"]])
-        cast_in(valley.parent, valley.ballot, VALLEY[0], "yes")
-        cast_in(valley.parent, valley.ballot, VALLEY[1], "no")
+        cast_in_ballot(valley.parent, valley.ballot, VALLEY[0], "yes")
+        cast_in_ballot(valley.parent, valley.ballot, VALLEY[1], "no")
         record = valley.result()
         result = dict(record["result"]["rounds"][0]["answers"])
         if "classes" in more:
@@ -101,14 +101,14 @@ def test_split_vote_counts_with_weights_and_in_classes() -> None:
 
 def test_a_delegate_is_free_among_the_allowed_choices() -> None:
     for choice, voted in (("yes", {"voted": 5, "yes": 1, "no": 4}), ("no", {"voted": 4, "no": 4})):
-        valley = Sitting()
+        valley = FederationBallot()
         valley.instruct(allowed=["yes", "abstain"])
         valley.says(choice)
         assert valley.answers() == voted
 
 
 def test_an_instruction_unknown_to_the_voting_rule_is_an_abstention() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     valley.instruct(split=[[1, 1, "perhaps"]])
     valley.says("no")
     assert valley.answers() == {"voted": 4, "no": 4}
@@ -116,7 +116,7 @@ def test_an_instruction_unknown_to_the_voting_rule_is_an_abstention() -> None:
 
 def test_a_recalled_delegates_votes_lapse_and_the_alternate_votes() -> None:
     for cyd_too in (False, True):
-        valley = Sitting()
+        valley = FederationBallot()
         first = valley.says("yes")
         decide(
             valley.child,
@@ -132,15 +132,15 @@ def test_a_recalled_delegates_votes_lapse_and_the_alternate_votes() -> None:
 
 
 def test_without_a_mandate_only_the_instruction_counts() -> None:
-    valley = Sitting(until=1000)
+    valley = FederationBallot(until=1000)
     assert valley.parent.council.without_effect[valley.says("no")].rule == "cast-mandate"
     valley.instruct(split=YES)
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
 
 
 def test_an_instruction_after_the_close_is_late() -> None:
-    valley = Sitting()
-    late = OnTime()
+    valley = FederationBallot()
+    late = PunctualWitness()
     delivery = valley.instruct(split=YES)
     received = {delivery: valley.parent.clock + 10_000_000}
     valley.tellers = [TellerTasks(valley.parent.council, valley.parent.teller.seed, LateReceiver(late, received))]
@@ -150,7 +150,7 @@ def test_an_instruction_after_the_close_is_late() -> None:
 class LateReceiver:
     """A stand-in for a teller's node that received some operations at given times, and all others in time."""
 
-    def __init__(self, rest: OnTime, received: dict[bytes, int]) -> None:
+    def __init__(self, rest: PunctualWitness, received: dict[bytes, int]) -> None:
         self._rest, self._received = rest, received
 
     def received(self, operation: bytes) -> int | None:
@@ -161,7 +161,7 @@ class LateReceiver:
 
 
 def test_a_delegates_many_votes_do_not_displace_an_instruction() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     last = valley.says("no")
     ballot = valley.parent.council.box.ballots[valley.ballot]
     for revision in range(1, ballot.share):
@@ -171,7 +171,7 @@ def test_a_delegates_many_votes_do_not_displace_an_instruction() -> None:
 
 
 def test_a_ballot_with_seats_has_a_certificate_without_evidence() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     valley.instruct(split=YES)
     valley.answers()
     ballot = valley.parent.council.box.ballots[valley.ballot]
@@ -181,7 +181,7 @@ def test_a_ballot_with_seats_has_a_certificate_without_evidence() -> None:
 
 
 def test_invalid_instructions_have_no_effect() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
 
     def why(operation: bytes) -> str:
         return valley.parent.council.without_effect[operation].rule
@@ -193,12 +193,12 @@ def test_invalid_instructions_have_no_effect() -> None:
     decide(valley.parent, VALLEY, {"kind": "suspend", "seat": valley.seat, "suspended": True})
     valley.ballot = open_ballot(valley.parent, valley.tellers, SIMPLE)
     assert why(valley.tells()) == "tell-seat"
-    hidden = Sitting(hidden=True)
+    hidden = FederationBallot(hidden=True)
     assert hidden.parent.council.without_effect[hidden.tells()].rule == "tell-seat"
 
 
 def test_a_seat_that_left_gets_no_more_instructions() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     decide(valley.child, valley.people, {"kind": "part", "parent": valley.parent.council.id})
     valley.bring()
     delivery = valley.tells(VALLEY[0].device_seed())
@@ -208,7 +208,7 @@ def test_a_seat_that_left_gets_no_more_instructions() -> None:
 # --- whether delegates follow their instructions -----------------------------------------------------
 
 
-def get_verdict(sitting: Sitting) -> tuple[str, list[Any]]:
+def get_verdict(sitting: FederationBallot) -> tuple[str, list[Any]]:
     """Return the verdict on whether the delegate voted as his council decided, and his choices that contradict it."""
     (report,) = sitting.parent.council.box.ballots[sitting.ballot].obedience().values()
     assert {cast.id for cast in report.against} <= {cast.id for cast in report.said}
@@ -216,7 +216,7 @@ def get_verdict(sitting: Sitting) -> tuple[str, list[Any]]:
 
 
 def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     ballot = sitting.parent.council.box.ballots[sitting.ballot]
     assert ballot.obedience() == {}
     sitting.tells()
@@ -238,12 +238,14 @@ def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
 
 def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
     for late in (False, True):
-        sitting = Sitting()
+        sitting = FederationBallot()
         delivery = sitting.instruct(split=YES)
         if late:
             received = {delivery: sitting.parent.clock + 10_000_000}
             sitting.tellers = [
-                TellerTasks(sitting.parent.council, sitting.parent.teller.seed, LateReceiver(OnTime(), received))
+                TellerTasks(
+                    sitting.parent.council, sitting.parent.teller.seed, LateReceiver(PunctualWitness(), received)
+                )
             ]
         sitting.answers()
         verdicts = [one.verdict for one in sitting.parent.council.box.ballots[sitting.ballot].obedience().values()]
@@ -251,21 +253,21 @@ def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
 
 
 def test_a_lapsed_ballot_lists_no_votes() -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.instruct(split=YES)
     ballot = sitting.parent.council.box.ballots[sitting.ballot]
     assert ballot.listed() is None
     while not ballot.certified:
         # The teller misses every deadline.
         sitting.parent.clock = ballot.current.deadline + ATTENDANCE_PERIOD + 1
-        tell(sitting.parent, sitting.tellers, 30)
+        run_tellers(sitting.parent, sitting.tellers, 30)
     assert read_decision(ballot.certified[max(ballot.certified)].record)["outcome"] == "lapsed"
     assert ballot.listed() is None
     assert get_verdict(sitting) == ("silent", [])
 
 
 def test_voting_only_half_of_a_split_instruction_is_a_deviation() -> None:
-    sitting = Sitting()
+    sitting = FederationBallot()
     sitting.instruct(split=[[1, 2, "yes"], [1, 2, "no"]])
     sitting.says("yes")
     assert get_verdict(sitting) == ("differs", ["yes"])
@@ -276,8 +278,8 @@ def test_voting_only_half_of_a_split_instruction_is_a_deviation() -> None:
 
 def test_invalid_instructions_lapse_or_are_refused() -> None:
     """A council's decision how to vote in a ballot of its federation lapses if it is invalid, with the reason."""
-    parent = parent_of()
-    child, people = commune("mill")
+    parent = found_parent()
+    child, people = found_test_commune("mill")
     effect = {"kind": "instruct", "parent": parent.council.id, "ballot": NOTHING, "split": YES}
     assert decide(child, people, effect)["why"] == "the council does not belong to that one"
     broken: list[dict[str, Any]] = [
@@ -292,9 +294,9 @@ def test_invalid_instructions_lapse_or_are_refused() -> None:
 
 
 def test_a_light_client_reads_instructions() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     valley.instruct(split=[[1, 3, "yes"]])
-    chain = begun(valley.child.said[0])
+    chain = new_light_client(valley.child.said[0])
     for epoch in epochs_of(valley.child.council, valley.child.said):
         assert isinstance(chain.take(*epoch), EpochLink)
     instruction = chain.tip.instructions[(valley.parent.council.id, valley.ballot)]
@@ -317,7 +319,7 @@ def test_the_oldest_instruction_is_dropped_at_the_limit() -> None:
 
 
 def test_standpoints_are_dropped_with_the_operations_that_delivered_them() -> None:
-    valley = Sitting()
+    valley = FederationBallot()
     delivery = valley.instruct(split=YES)
     points = valley.parent.council.box.ballots[valley.ballot].standpoints
     assert points.told.keys() == {delivery}

@@ -11,25 +11,25 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership
 from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.mandate import Mandate, read_mandate, remove_delegate
-from tests.attacks.councils import again, forge, leave
+from tests.attacks.councils import copy_council, forge_epoch, leave
 from tests.federations import (
     VALLEY,
-    apply,
-    begun,
-    carry_up,
-    commune,
+    build_mandate,
     decide,
-    delegate,
+    deliver_epochs,
+    epochs_from,
     epochs_of,
-    mandate,
-    parent_of,
-    seals,
-    seat,
-    shown,
+    found_parent,
+    found_test_commune,
+    make_delegate,
+    new_light_client,
+    pack_seals,
+    seat_council,
+    submit_application,
 )
-from tests.operation_delivery import portrait
-from tests.small_councils import Person, World, refused, seed
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.operation_delivery import comparable_state
+from tests.small_councils import Person, World, broken_rule, seed
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 NODE = seed("node", "mill 0")
 NOTHING = seed("nothing")
@@ -37,14 +37,14 @@ NOTHING = seed("nothing")
 
 def seat_commune() -> tuple[World, World, list[Person], bytes]:
     """Return a parent council, its child council, the child's members, and the id of the child's membership."""
-    parent = parent_of()
-    child, people = commune("mill")
-    return parent, child, people, seat(parent, child, people)
+    parent = found_parent()
+    child, people = found_test_commune("mill")
+    return parent, child, people, seat_council(parent, child, people)
 
 
 def bring(parent: World, child: World, seat_id: bytes) -> None:
     """Deliver the child council's new decisions to the parent, whose teller applies them."""
-    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    deliver_epochs(parent, NODE, seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1))
     assert parent.epoch() is not None
 
 
@@ -55,7 +55,7 @@ def get_devices(parent: World, seat_id: bytes) -> frozenset[bytes]:
 def test_a_delegate_represents_her_council() -> None:
     parent, child, people, seat_id = seat_commune()
     ben, cyd = people[1], people[2]
-    effect = decide(child, people, mandate(child, parent, ben, cyd, since=1, until=2_000_000_000_000))
+    effect = decide(child, people, build_mandate(child, parent, ben, cyd, since=1, until=2_000_000_000_000))
     assert effect["kind"] == "mandate"
     assert child.council.data()["mandates"] == [
         [parent.council.id, [[ben.key, ben.device(5)], [cyd.key, cyd.device(5)]], 1, 2_000_000_000_000]
@@ -71,33 +71,33 @@ def test_a_delegate_represents_her_council() -> None:
     parent.assent(ben, motion, device=5)
     standing = parent.council.count(parent.council.pending().motions[motion])
     assert (len(standing.yes), standing.of) == (2, 5)
-    assert portrait(again(parent)) == portrait(parent.council)
+    assert comparable_state(copy_council(parent)) == comparable_state(parent.council)
 
 
 def test_an_alternate_replaces_a_recalled_delegate() -> None:
     parent, child, people, seat_id = seat_commune()
     _, ben, cyd = people
-    decide(child, people, mandate(child, parent, ben, cyd))
+    decide(child, people, build_mandate(child, parent, ben, cyd))
     bring(parent, child, seat_id)
     recall = {"kind": "recall", "parent": parent.council.id, "person": ben.key}
     assert decide(child, people, recall)["kind"] == "recall"
     bring(parent, child, seat_id)
     assert get_devices(parent, seat_id) == {cyd.device(5)}
-    assert refused(parent.council.insert(parent.draft(ben.device_seed(5), "merge", {}))) == "standing"
+    assert broken_rule(parent.council.insert(parent.draft(ben.device_seed(5), "merge", {}))) == "standing"
     assert decide(child, people, recall)["why"] == "the person has no mandate there"
     decide(child, people, {**recall, "person": cyd.key})
     bring(parent, child, seat_id)
     member = parent.council.head.members[Membership(seat_id)]
     assert (member.devices, member.seat and member.seat.until) == (frozenset(), None)
     # A re-elected delegate needs another device, because a key that has ended cannot be used again.
-    decide(child, people, mandate(child, parent, ben))
+    decide(child, people, build_mandate(child, parent, ben))
     bring(parent, child, seat_id)
     assert get_devices(parent, seat_id) == frozenset()
-    decide(child, people, mandate(child, parent, ben, device=6))
+    decide(child, people, build_mandate(child, parent, ben, device=6))
     bring(parent, child, seat_id)
     assert get_devices(parent, seat_id) == {ben.device(6)}
     # A consecutive term keeps the same device.
-    decide(child, people, mandate(child, parent, ben, device=6, until=9))
+    decide(child, people, build_mandate(child, parent, ben, device=6, until=9))
     bring(parent, child, seat_id)
     assert get_devices(parent, seat_id) == {ben.device(6)}
 
@@ -105,7 +105,7 @@ def test_an_alternate_replaces_a_recalled_delegate() -> None:
 def test_a_delegate_who_leaves_her_council_loses_the_mandate() -> None:
     parent, child, people, seat_id = seat_commune()
     _, ben, cyd = people
-    decide(child, people, mandate(child, parent, ben, cyd))
+    decide(child, people, build_mandate(child, parent, ben, cyd))
     bring(parent, child, seat_id)
     leave(child, ben)
     record = child.epoch()
@@ -119,7 +119,7 @@ def test_a_delegate_who_leaves_her_council_loses_the_mandate() -> None:
 def test_a_mandate_ends_on_time_without_anyone_acting() -> None:
     parent, child, people, seat_id = seat_commune()
     ben = people[1]
-    decide(child, people, mandate(child, parent, ben, until=parent.clock + 60_000))
+    decide(child, people, build_mandate(child, parent, ben, until=parent.clock + 60_000))
     bring(parent, child, seat_id)
     counted = []
     for _ in range(2):
@@ -135,7 +135,7 @@ def test_a_mandate_ends_on_time_without_anyone_acting() -> None:
 def test_a_delegate_votes_only_in_ballots_that_end_within_her_mandate() -> None:
     parent, child, people, seat_id = seat_commune()
     ben = people[1]
-    decide(child, people, mandate(child, parent, ben, until=parent.clock + 60_000))
+    decide(child, people, build_mandate(child, parent, ben, until=parent.clock + 60_000))
     bring(parent, child, seat_id)
     for late in (False, True):
         body = {
@@ -155,7 +155,7 @@ def test_a_delegate_votes_only_in_ballots_that_end_within_her_mandate() -> None:
 def test_a_suspended_seat_can_comment_but_not_decide() -> None:
     parent, child, people, seat_id = seat_commune()
     ben = people[1]
-    decide(child, people, mandate(child, parent, ben))
+    decide(child, people, build_mandate(child, parent, ben))
     bring(parent, child, seat_id)
     decide(parent, VALLEY, {"kind": "suspend", "seat": seat_id, "suspended": True})
     proposal = parent.say(ben, "proposal.open", {"title": 0, "text": 1}, texts=("t", "u"), device=5)
@@ -176,22 +176,22 @@ def test_a_members_device_cannot_also_be_a_delegates() -> None:
     eva = Person("Eva")
     parent.admit(eva, *VALLEY)
     child.admit(eva, *people)
-    decide(child, people, mandate(child, parent, eva, ben, device=0))
+    decide(child, people, build_mandate(child, parent, eva, ben, device=0))
     bring(parent, child, seat_id)
     assert get_devices(parent, seat_id) == frozenset()
 
 
 def test_a_delegate_chosen_before_the_seat_exists_represents_it_from_the_beginning() -> None:
-    parent = parent_of()
-    child, people = commune("mill")
+    parent = found_parent()
+    child, people = found_test_commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    decide(child, people, mandate(child, parent, people[0]))
+    decide(child, people, build_mandate(child, parent, people[0]))
     seat_id = seat_again(parent, child)
     assert get_devices(parent, seat_id) == {people[0].device(5)}
 
 
 def seat_again(parent: World, child: World) -> bytes:
-    asked = apply(parent, parent.founder, child)
+    asked = submit_application(parent, parent.founder, child)
     decide(parent, VALLEY, {"kind": "seat", "application": asked}, asked)
     return asked
 
@@ -204,7 +204,7 @@ def elect_delegates(
     people: the voters. candidates: what can be chosen, or None for nobody. votes: one for each voter. more: other terms
     of the ballot, with `parent`.
     """
-    tellers = [TellerTasks(child.council, child.teller.seed, OnTime())]
+    tellers = [TellerTasks(child.council, child.teller.seed, PunctualWitness())]
     options = [f"option {number}" for number in range(len(candidates))]
     question = {"rule": more.pop("rule", "approval/1"), "options": options, "seats": 2}
     plain = [None if one is None else to_builtins(one, builtin_types=(bytes,)) for one in candidates]
@@ -212,8 +212,8 @@ def elect_delegates(
     before = child.council.head.number
     ballot = open_ballot(child, tellers, question, effect=effect, **more)
     for who, vote in zip(people, votes, strict=True):
-        cast_in(child, ballot, who, vote)
-    tell(child, tellers, 1000)
+        cast_in_ballot(child, ballot, who, vote)
+    run_tellers(child, tellers, 1000)
     links = child.council.branch.links[before + 1 :]
     return [effect for link in links for effect in link.effects]
 
@@ -221,7 +221,7 @@ def elect_delegates(
 def test_delegates_are_elected_by_any_rule_with_the_runner_up_as_alternate() -> None:
     parent, child, people, _ = seat_commune()
     child_id, parent_id = child.council.id, parent.council.id
-    one, two, three = (delegate(who, child_id, parent_id) for who in people)
+    one, two, three = (make_delegate(who, child_id, parent_id) for who in people)
     votes = [[0, 2], [2], [0, 1, 2]]
     (effect,) = elect_delegates(child, people, [one, two, three], votes, parent=parent_id)
     assert (effect["kind"], [who["person"] for who in effect["delegates"]]) == ("mandate", [three.person, one.person])
@@ -238,7 +238,7 @@ def test_delegates_are_elected_by_any_rule_with_the_runner_up_as_alternate() -> 
 @pytest.mark.parametrize("fault", ["rule", "number", "twice", "nobody"])
 def test_invalid_elections_of_delegates_are_refused(fault: str) -> None:
     parent, child, people, _ = seat_commune()
-    one = delegate(people[0], child.council.id, parent.council.id)
+    one = make_delegate(people[0], child.council.id, parent.council.id)
     several: dict[str, list[Any]] = {"twice": [one, one], "nobody": [None, None]}
     candidates = several.get(fault, [one])
     plain = [None if each is None else to_builtins(each, builtin_types=(bytes,)) for each in candidates]
@@ -261,22 +261,22 @@ def test_invalid_mandates_lapse_with_a_reason() -> None:
     def why(effect: dict[str, Any]) -> str:
         return str(decide(child, people, effect)["why"])
 
-    assert why({**mandate(child, parent, ben), "parent": NOTHING}) == "the council does not belong to that one"
-    assert why(mandate(child, parent, ben, since=5, until=5)) == "the mandate would end before it begins"
+    assert why({**build_mandate(child, parent, ben), "parent": NOTHING}) == "the council does not belong to that one"
+    assert why(build_mandate(child, parent, ben, since=5, until=5)) == "the mandate would end before it begins"
     nobody = "nobody of the delegates is a member, or speaks here for one as long, and proven; or one is named twice"
-    assert why(mandate(child, parent, stranger)) == nobody
-    assert why(mandate(child, parent, ben, ben)) == nobody
-    elsewhere = delegate(ben, child.council.id, NOTHING)
+    assert why(build_mandate(child, parent, stranger)) == nobody
+    assert why(build_mandate(child, parent, ben, ben)) == nobody
+    elsewhere = make_delegate(ben, child.council.id, NOTHING)
     assert why(Mandated(parent.council.id, [elsewhere], 0, 1).data()) == nobody
     recall = {"kind": "recall", "parent": parent.council.id, "person": ben.key}
     assert why(recall) == "the person has no mandate there"
-    granted = decide(child, people, mandate(child, parent, stranger, ben))
+    granted = decide(child, people, build_mandate(child, parent, stranger, ben))
     assert [one["person"] for one in granted["delegates"]] == [ben.key]
     assert why({**recall, "person": stranger.key}) == "the person has no mandate there"
     # A council's mandates end when it leaves its parent.
     decide(child, people, {"kind": "part", "parent": parent.council.id})
     assert "mandates" not in child.council.data()
-    chain = begun(child.said[0])
+    chain = new_light_client(child.said[0])
     for epoch in epochs_of(child.council, child.said):
         assert isinstance(chain.take(*epoch), EpochLink)
     assert chain.tip.mandates == {}
@@ -290,7 +290,7 @@ def test_invalid_mandates_are_ignored(effect: dict[str, Any]) -> None:
 
 def test_invalid_mandates_signed_by_tellers_change_nothing() -> None:
     _, child, people, _ = seat_commune()
-    chain = begun(child.said[0])
+    chain = new_light_client(child.said[0])
     for epoch in epochs_of(child.council, child.said):
         chain.take(*epoch)
     effects: list[dict[str, Any]] = [
@@ -299,8 +299,8 @@ def test_invalid_mandates_signed_by_tellers_change_nothing() -> None:
         {"kind": "join", "parent": "a council"},
         {"kind": "part", "parent": 7},
     ]
-    record = forge(child, effects).data
-    taken = chain.take(record, seals(record, *child.tellers))
+    record = forge_epoch(child, effects).data
+    taken = chain.take(record, pack_seals(record, *child.tellers))
     assert isinstance(taken, EpochLink)
     assert (taken.mandates, taken.parents) == ({}, chain.links[-2].parents)
     assert people

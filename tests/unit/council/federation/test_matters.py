@@ -5,19 +5,19 @@ from typing import Any
 from protocol.council.federation.matters import MAX_MATTERS, apply_hand_up, list_bound_seats
 from protocol.council.operations.seats import HandUp
 from protocol.light_client.matters import MAX_REMEMBERED_MATTERS, apply_matter_change
-from tests.endorsing_federations import Assembly, assembly, hamlet
+from tests.endorsing_federations import TieredWorld, found_commune, found_federation
 from tests.federations import epochs_of
 from tests.small_councils import seed
 
 ROADS = "Roads and bridges"
 
 
-def hand_up_effect(top: Assembly, matter: str = ROADS, *, handed: bool = True) -> dict[str, Any]:
+def hand_up_effect(top: TieredWorld, matter: str = ROADS, *, handed: bool = True) -> dict[str, Any]:
     return {"kind": "hand-up", "parent": top.id, "matter": matter, "handed": handed}
 
 
 def test_a_text_binds_and_asks_only_councils_that_handed_its_matter_up() -> None:
-    top = assembly(hamlet("mill"), hamlet("barn"))
+    top = found_federation(found_commune("mill"), found_commune("barn"))
     assert top.below[0].decide(hand_up_effect(top))["kind"] == "hand-up"
     top.bring(0)
     head = top.world.council.head
@@ -39,13 +39,13 @@ def test_a_text_binds_and_asks_only_councils_that_handed_its_matter_up() -> None
 
 
 def test_a_matter_that_no_council_handed_up_has_no_voters() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     _, version = top.adopt(matter=ROADS)
     assert top.world.council.without_effect[top.ask(version)].rule == "ballot-voters"
 
 
 def test_a_council_takes_back_a_matter_and_certifies_one_that_it_never_handed_up() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     mill = top.below[0]
     state = mill.world.council
     outcome = mill.decide(hand_up_effect(top, "Schools", handed=False))
@@ -63,7 +63,7 @@ def test_a_council_takes_back_a_matter_and_certifies_one_that_it_never_handed_up
 
 
 def test_handing_up_needs_more_assents_than_taking_back() -> None:
-    top = assembly(hamlet("mill", 5))
+    top = found_federation(found_commune("mill", 5))
     mill = top.below[0]
     three = mill.people[:3]
 
@@ -78,7 +78,7 @@ def test_handing_up_needs_more_assents_than_taking_back() -> None:
 
 
 def test_leaving_takes_back_all_matters() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     mill = top.below[0]
     mill.decide(hand_up_effect(top))
     top.bring(0)
@@ -88,7 +88,7 @@ def test_leaving_takes_back_all_matters() -> None:
 
 
 def test_the_number_of_handed_up_matters_is_limited() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     state = top.below[0].world.council.head
     for number in range(MAX_MATTERS):
         state, _ = apply_hand_up(state, 1, HandUp(top.id, str(number), True))
@@ -99,7 +99,7 @@ def test_the_number_of_handed_up_matters_is_limited() -> None:
 
 
 def test_a_blank_matter_name_is_refused() -> None:
-    top = assembly(hamlet("mill"))
+    top = found_federation(found_commune("mill"))
     mill = top.below[0]
     text = mill.world.proposal(mill.people[0])
     adoption = {"kind": "adopt", "proposal": text, "version": text, "matter": " "}

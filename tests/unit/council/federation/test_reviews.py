@@ -11,23 +11,23 @@ from protocol.council.charter import parse_charter
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.reviews import MAX_QUESTIONS, MAX_TEXTS, apply_review
-from tests.endorsing_federations import MORE_THAN_HALF, assembly, hamlet
-from tests.federations import VALLEY, mandate, seat
-from tests.reviewed_federations import SPAN, Checked
+from tests.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
+from tests.federations import VALLEY, build_mandate, seat_council
+from tests.reviewed_federations import SPAN, ReviewedFederation
 
 
 @pytest.fixture
-def valley() -> Checked:
-    return Checked()
+def valley() -> ReviewedFederation:
+    return ReviewedFederation()
 
 
 # --- the reviewer's seat --------------------------------------------------------------------------
 
 
-def test_a_reviewers_seat_never_votes_or_counts(valley: Checked) -> None:
+def test_a_reviewers_seat_never_votes_or_counts(valley: ReviewedFederation) -> None:
     top, ben = valley.top, valley.coalition.people[1]
     assert valley.state.members[valley.seat].seat.suspended
-    valley.coalition.decide(mandate(valley.coalition.world, top.world, ben))
+    valley.coalition.decide(build_mandate(valley.coalition.world, top.world, ben))
     top.bring(2)
     proposal, version = top.adopt()
     ballot = valley.ask(version)
@@ -52,13 +52,13 @@ def test_a_reviewers_seat_never_votes_or_counts(valley: Checked) -> None:
     assert proposal in valley.state.referred
 
 
-def test_the_federation_cannot_give_a_reviewer_a_vote(valley: Checked) -> None:
+def test_the_federation_cannot_give_a_reviewer_a_vote(valley: ReviewedFederation) -> None:
     effect = valley.top.decide({"kind": "suspend", "seat": valley.seat, "suspended": False})
     assert effect["why"] == "the council checks this one, and never votes here"
 
 
 def test_a_seat_is_suspended_once_the_charter_names_its_council_as_reviewer() -> None:
-    top = assembly(hamlet("mill"), endorsement=None)
+    top = found_federation(found_commune("mill"), endorsement=None)
     assert not top.world.council.head.members[Membership(top.seats[0])].seat.suspended  # type: ignore[union-attr]  # a seat
     check = {"council": format_operation_id(top.below[0].id), "stay": 0, "questions": 1}
     data = {**top.world.council.charter.data(), "endorsement": MORE_THAN_HALF, "check": check}
@@ -72,7 +72,7 @@ def test_a_seat_is_suspended_once_the_charter_names_its_council_as_reviewer() ->
 # --- questions ------------------------------------------------------------------------------------
 
 
-def test_a_text_waits_until_every_question_is_answered(valley: Checked) -> None:
+def test_a_text_waits_until_every_question_is_answered(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     assert valley.says("ask", version, "Who pays?")["kind"] == "ask"
     valley.says("ask", version, "Who cleans?")
@@ -88,7 +88,7 @@ def test_a_text_waits_until_every_question_is_answered(valley: Checked) -> None:
     assert valley.answer(version, "Who cleans?")["why"] == "nobody asks that, or it is answered already"
 
 
-def test_a_question_answered_in_time_does_not_delay_the_text(valley: Checked) -> None:
+def test_a_question_answered_in_time_does_not_delay_the_text(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
     valley.answer(version, "Who pays?")
@@ -96,7 +96,7 @@ def test_a_question_answered_in_time_does_not_delay_the_text(valley: Checked) ->
     assert valley.in_force(proposal) == version
 
 
-def test_questions_beyond_the_limit_are_ignored(valley: Checked) -> None:
+def test_questions_beyond_the_limit_are_ignored(valley: ReviewedFederation) -> None:
     """Only the first two questions of the reviewing coalition about a text have to be answered."""
     proposal, version = valley.top.adopt()
     for number in range(5):
@@ -111,7 +111,7 @@ def test_questions_beyond_the_limit_are_ignored(valley: Checked) -> None:
     assert valley.in_force(proposal) == version
 
 
-def test_open_questions_end_when_the_reviewer_leaves(valley: Checked) -> None:
+def test_open_questions_end_when_the_reviewer_leaves(valley: ReviewedFederation) -> None:
     """If the reviewing council leaves the federation or is removed, its open questions delay no text any more."""
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
@@ -122,7 +122,7 @@ def test_open_questions_end_when_the_reviewer_leaves(valley: Checked) -> None:
     assert valley.in_force(proposal) == version
 
 
-def test_only_the_reviewer_can_delay_a_text(valley: Checked) -> None:
+def test_only_the_reviewer_can_delay_a_text(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     mill = valley.top.below[0]
     for kind in ("ask", "stay"):
@@ -137,7 +137,7 @@ def test_only_the_reviewer_can_delay_a_text(valley: Checked) -> None:
 # --- second readings --------------------------------------------------------------------------------
 
 
-def test_a_text_gets_one_second_reading_with_its_minimum_time(valley: Checked) -> None:
+def test_a_text_gets_one_second_reading_with_its_minimum_time(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     ballot = valley.ask(version)
     for index in range(2):
@@ -156,7 +156,7 @@ def test_a_text_gets_one_second_reading_with_its_minimum_time(valley: Checked) -
     assert valley.in_force(proposal) == version
 
 
-def test_a_text_in_force_cannot_be_delayed(valley: Checked) -> None:
+def test_a_text_in_force_cannot_be_delayed(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     valley.endorse(version)
     number = valley.state.number
@@ -167,7 +167,7 @@ def test_a_text_in_force_cannot_be_delayed(valley: Checked) -> None:
     assert valley.state.stayed == {}
 
 
-def test_reviews_before_the_adoption_count_from_the_adoption_on(valley: Checked) -> None:
+def test_reviews_before_the_adoption_count_from_the_adoption_on(valley: ReviewedFederation) -> None:
     proposal = valley.top.world.proposal(VALLEY[0])
     valley.says("stay", proposal, "The river was forgotten.")
     assert valley.state.stayed == {}
@@ -176,7 +176,7 @@ def test_reviews_before_the_adoption_count_from_the_adoption_on(valley: Checked)
     assert valley.top.world.council.data()["stayed"] == [[proposal, valley.state.number]]
 
 
-def test_an_endorsed_text_with_an_open_question_can_get_a_second_reading(valley: Checked) -> None:
+def test_an_endorsed_text_with_an_open_question_can_get_a_second_reading(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
     valley.endorse(version)
@@ -187,7 +187,7 @@ def test_an_endorsed_text_with_an_open_question_can_get_a_second_reading(valley:
     assert valley.in_force(proposal) == version
 
 
-def test_an_answer_does_not_put_an_erased_text_in_force(valley: Checked) -> None:
+def test_an_answer_does_not_put_an_erased_text_in_force(valley: ReviewedFederation) -> None:
     proposal, version = valley.top.adopt()
     valley.says("ask", version, "Who pays?")
     valley.endorse(version)
@@ -200,7 +200,7 @@ def test_an_answer_does_not_put_an_erased_text_in_force(valley: Checked) -> None
 # --- charters -----------------------------------------------------------------------------------------
 
 
-def test_a_charter_that_removes_the_reviewer_is_reviewed_too(valley: Checked) -> None:
+def test_a_charter_that_removes_the_reviewer_is_reviewed_too(valley: ReviewedFederation) -> None:
     council = valley.top.world.council
     data = {name: value for name, value in council.charter.data().items() if name != "check"}
     name = parse_charter(data).digest()
@@ -216,7 +216,7 @@ def test_a_charter_that_removes_the_reviewer_is_reviewed_too(valley: Checked) ->
     assert council.charter.check is None
 
 
-def test_a_charter_is_returned_if_it_no_longer_fits_after_its_review(valley: Checked) -> None:
+def test_a_charter_is_returned_if_it_no_longer_fits_after_its_review(valley: ReviewedFederation) -> None:
     council = valley.top.world.council
     size = {**council.charter.data()["size"], "max": len(council.head.members)}
     data = {**council.charter.data(), "size": size}
@@ -224,8 +224,8 @@ def test_a_charter_is_returned_if_it_no_longer_fits_after_its_review(valley: Che
     valley.top.decide({"kind": "charter", "charter": data, "replaces": council.charter.digest()})
     valley.says("ask", name, "Why so few?")
     valley.endorse(name)
-    weir = hamlet("weir")
-    seat(valley.top.world, weir.world, weir.people)
+    weir = found_commune("weir")
+    seat_council(valley.top.world, weir.world, weir.people)
     valley.answer(name, "Why so few?")
     assert valley.last() == ["answer", "returned"]
     assert council.data()["amendment"] == [name, True]
@@ -239,7 +239,7 @@ def test_a_charter_is_returned_if_it_no_longer_fits_after_its_review(valley: Che
         {"check": {"council": "", "stay": 1, "questions": 1}},
     ],
 )
-def test_charters_with_an_invalid_review_are_refused(valley: Checked, changes: dict[str, Any]) -> None:
+def test_charters_with_an_invalid_review_are_refused(valley: ReviewedFederation, changes: dict[str, Any]) -> None:
     data = {**valley.top.world.council.charter.data(), **changes}
     with pytest.raises(Malformed) as caught:
         parse_charter({name: value for name, value in data.items() if value is not None})

@@ -5,9 +5,19 @@ from typing import Any
 import pytest
 
 from protocol.council.federation.term_limits import TermHistory
-from tests.attacks.councils import again, leave
-from tests.federations import VALLEY, carry_up, commune, decide, delegate, mandate, parent_of, seat, shown
-from tests.operation_delivery import portrait
+from tests.attacks.councils import copy_council, leave
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    make_delegate,
+    seat_council,
+)
+from tests.operation_delivery import comparable_state
 from tests.small_councils import Person, World, seed
 
 LIMITS = {"term": 100, "terms": 2, "notice": 0, "petition": ["at_least", 1, 3]}
@@ -19,8 +29,8 @@ def found_with_limits(**changed: Any) -> tuple[World, World, list[Person]]:
 
     changed: other term limits.
     """
-    parent = parent_of()
-    child, people = commune("mill", mandates={**LIMITS, **changed})
+    parent = found_parent()
+    child, people = found_test_commune("mill", mandates={**LIMITS, **changed})
     decide(child, people, {"kind": "join", "parent": parent.council.id})
     return parent, child, people
 
@@ -31,7 +41,7 @@ def try_mandate(parent: World, child: World, people: list[Person], *who: Person,
     It is `mandate`, or the reason why the decision lapsed. lasts: for how many seconds they are sent.
     """
     since = child.clock
-    effect = decide(child, people, mandate(child, parent, *who, since=since, until=since + lasts * 1000))
+    effect = decide(child, people, build_mandate(child, parent, *who, since=since, until=since + lasts * 1000))
     return str(effect.get("why", effect["kind"]))
 
 
@@ -51,7 +61,7 @@ def test_a_delegate_serves_no_more_terms_in_a_row_than_the_charter_allows() -> N
     assert try_mandate(parent, child, people, cyd, ben) == TOO_MANY_TERMS
     assert try_mandate(parent, child, people, cyd) == "mandate"
     assert try_mandate(parent, child, people, ben) == "mandate"
-    assert portrait(again(child)) == portrait(child.council)
+    assert comparable_state(copy_council(child)) == comparable_state(child.council)
 
 
 def test_an_alternates_term_counts_once_she_takes_over() -> None:
@@ -65,8 +75,8 @@ def test_an_alternates_term_counts_once_she_takes_over() -> None:
 
 
 def test_terms_are_counted_before_there_is_a_limit() -> None:
-    parent = parent_of()
-    child, people = commune("mill")
+    parent = found_parent()
+    child, people = found_test_commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
     assert try_mandate(parent, child, people, people[1], lasts=10**6) == "mandate"
     charter = {**child.council.charter.data(), "mandates": {**LIMITS, "terms": 1}}
@@ -85,9 +95,9 @@ def test_a_term_without_a_delegate_starts_the_count_again() -> None:
 def test_a_mandate_that_starts_in_the_future_is_refused() -> None:
     parent, child, people = found_with_limits()
     late = child.clock + 10_000_000
-    motion = child.move(people[0], mandate(child, parent, people[1], since=late, until=late + 1))
+    motion = child.move(people[0], build_mandate(child, parent, people[1], since=late, until=late + 1))
     assert child.council.without_effect[motion].rule == "motion-mandate"
-    effect = mandate(child, parent, people[1], since=late, until=late + 1)
+    effect = build_mandate(child, parent, people[1], since=late, until=late + 1)
     body: dict[str, Any] = {"epoch": child.council.head.digest, "title": 0, "deadline": late, "effect": effect}
     for deadline in (late, late - 1):
         asked = {**body, "question": {"rule": "majority-simple/1"}, "deadline": deadline}
@@ -99,14 +109,14 @@ def test_a_mandate_that_starts_in_the_future_is_refused() -> None:
 # --- delegates of delegates ------------------------------------------------------------------------
 
 
-class Region:
+class NestedCouncils:
     """Three councils: a mill belongs to a valley, which belongs to a region. Ben represents the mill in the valley."""
 
     def __init__(self) -> None:
-        self.region, self.valley = parent_of(halls=4), parent_of()
-        self.mill, self.people = commune("mill")
+        self.region, self.valley = found_parent(halls=4), found_parent()
+        self.mill, self.people = found_test_commune("mill")
         self.ben, self.cyd = self.people[1], self.people[2]
-        self.seat = seat(self.valley, self.mill, self.people)
+        self.seat = seat_council(self.valley, self.mill, self.people)
         decide(self.valley, VALLEY, {"kind": "join", "parent": self.region.council.id})
 
     def sends(self, *who: Person, **more: Any) -> None:
@@ -114,13 +124,13 @@ class Region:
 
         more: other arguments of `mandate`.
         """
-        decide(self.mill, self.people, mandate(self.mill, self.valley, *who, **more))
+        decide(self.mill, self.people, build_mandate(self.mill, self.valley, *who, **more))
         self.heard()
 
     def heard(self) -> tuple[dict[str, Any], ...]:
         """Deliver the mill's decisions to the valley, and return the changes that the valley's teller then signs."""
         held = self.valley.council.head.seats[self.seat].number
-        carry_up(self.valley, seed("node", "mill 0"), self.seat, shown(self.mill, held + 1))
+        deliver_epochs(self.valley, seed("node", "mill 0"), self.seat, epochs_from(self.mill, held + 1))
         record = self.valley.epoch()
         assert record is not None
         return record.effects
@@ -130,7 +140,7 @@ class Region:
 
         until: the end of the mandate, in ms.
         """
-        effect = decide(self.valley, VALLEY, mandate(self.valley, self.region, *who, until=until, device=7))
+        effect = decide(self.valley, VALLEY, build_mandate(self.valley, self.region, *who, until=until, device=7))
         return str(effect.get("why", effect["kind"]))
 
 
@@ -140,19 +150,19 @@ NO_VALID_DELEGATE = (
 
 
 def test_a_member_councils_delegate_can_represent_this_council_too() -> None:
-    world = Region()
+    world = NestedCouncils()
     end = world.valley.clock + 10_000_000
     assert world.sent(world.ben, until=end) == NO_VALID_DELEGATE
     world.sends(world.ben, world.cyd, until=end)
     assert world.sent(world.ben, until=end + 1) == NO_VALID_DELEGATE
     assert world.sent(world.cyd, until=end) == NO_VALID_DELEGATE
     assert world.sent(world.ben, VALLEY[0], until=end) == "mandate"
-    assert portrait(again(world.valley)) == portrait(world.valley.council)
+    assert comparable_state(copy_council(world.valley)) == comparable_state(world.valley.council)
 
 
 @pytest.mark.parametrize("how", ["recall", "leave", "shorter", "again"])
 def test_a_mandate_above_ends_with_the_one_below(how: str) -> None:
-    world = Region()
+    world = NestedCouncils()
     end = world.valley.clock + 10_000_000
     world.sends(world.ben, until=end)
     assert world.sent(world.ben, VALLEY[0], until=end) == "mandate"
@@ -163,7 +173,7 @@ def test_a_mandate_above_ends_with_the_one_below(how: str) -> None:
         world.mill.epoch()
     else:
         ends = end + (-1 if how == "shorter" else 1)
-        decide(world.mill, world.people, mandate(world.mill, world.valley, world.ben, until=ends, device=5))
+        decide(world.mill, world.people, build_mandate(world.mill, world.valley, world.ben, until=ends, device=5))
     above = [effect for effect in world.heard() if effect["kind"] == "recall"]
     gone = {"kind": "recall", "parent": world.region.council.id, "person": world.ben.key}
     assert above == ([] if how == "again" else [gone])
@@ -172,8 +182,8 @@ def test_a_mandate_above_ends_with_the_one_below(how: str) -> None:
 
 
 def test_a_member_needs_no_seat_to_be_a_delegate() -> None:
-    world = Region()
+    world = NestedCouncils()
     ada = VALLEY[0]
-    one = delegate(ada, world.mill.council.id, world.valley.council.id)
+    one = make_delegate(ada, world.mill.council.id, world.valley.council.id)
     assert one.person == ada.key
     assert world.sent(ada, until=2**62) == "mandate"

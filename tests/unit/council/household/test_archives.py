@@ -9,7 +9,7 @@ import pytest
 
 from protocol.council.operations import kinds
 from protocol.council.operations.archives import ARCHIVE_KINDS
-from tests.attacks.councils import again, founded, membership
+from tests.attacks.councils import copy_council, found_with_members, membership
 from tests.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
@@ -28,7 +28,7 @@ def add_pages(
 
 
 def test_a_later_text_replaces_the_one_at_the_same_position() -> None:
-    world = founded("Ben")[0]
+    world = found_with_members("Ben")[0]
     archive = open_archive(world)
     first = add_pages(world, ADA, archive, [(0, 0, "1987-03-01"), (0, 1, "1987-03-01")])
     second = add_pages(world, ADA, archive, [(0, 1, "1987-03-02"), (1, 0, None)])
@@ -45,7 +45,7 @@ def test_a_later_text_replaces_the_one_at_the_same_position() -> None:
 
 
 def test_only_the_opener_adds_to_an_archive() -> None:
-    world = founded("Ben")[0]
+    world = found_with_members("Ben")[0]
     archive = open_archive(world)
     added = add_pages(world, ADA, archive, [(0, 0, None)])
     for wrong, rule in (
@@ -60,10 +60,10 @@ def test_only_the_opener_adds_to_an_archive() -> None:
 
 
 def test_a_program_without_archives_has_the_same_state(monkeypatch: pytest.MonkeyPatch) -> None:
-    world = founded("Ben")[0]
+    world = found_with_members("Ben")[0]
     add_pages(world, ADA, open_archive(world), [(0, 0, None)])
     for kind in ARCHIVE_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = again(world)
+    older = copy_council(world)
     assert older.digest() == world.council.digest()
     assert (list(older.items), older.archives.said) == (list(world.council.items), {})

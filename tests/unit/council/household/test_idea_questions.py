@@ -10,16 +10,16 @@ import pytest
 from protocol.council.household.idea_questions import IdeaQuestion
 from protocol.council.operations import kinds
 from protocol.council.operations.idea_questions import TOPIC_KINDS
-from tests.attacks.councils import again, founded, leave, membership
+from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.small_councils import Person, World
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd")[0]
+    return found_with_members("Ben", "Cyd")[0]
 
 
 def ask_question(world: World, who: Person = ADA, origin: bytes | None = None, **more: Any) -> bytes:
@@ -73,7 +73,7 @@ def test_each_members_last_mark_of_each_idea_counts_and_authors_like_their_own(w
     assert get_question(world).collect_marks([get_question(world).ideas[rugs]], {ada}) == {rugs: {}, ask: {}}
 
 
-@holds_for(
+@for_each_row(
     ("erased", "standing"),
     [("", "C"), ("A", "C"), ("B", "C"), ("C", "B"), ("AB", "C"), ("BC", "A"), ("AC", "B"), ("ABC", "")],
 )
@@ -83,7 +83,7 @@ def test_an_erased_idea_still_replaces_others_while_it_is_replaced_itself(erased
     erased: the ideas that are deleted.
     standing: the ideas that the question then shows.
     """
-    world = founded("Ben")[0]
+    world = found_with_members("Ben")[0]
     ask = ask_question(world)
     ideas = {"A": add_idea(world, ADA, ask)}
     ideas["B"] = add_idea(world, ADA, ask, ideas["A"])
@@ -200,6 +200,6 @@ def test_a_program_without_these_kinds_has_the_same_state(world: World, monkeypa
     world.say(ADA, "topic.end", {"ask": ask}, (ask,))
     for kind in TOPIC_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = again(world)
+    older = copy_council(world)
     assert older.digest() == world.council.digest()
     assert (list(older.items), older.ideas.said) == (list(world.council.items), {})

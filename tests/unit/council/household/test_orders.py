@@ -10,10 +10,10 @@ from protocol.council.household.order_shares import compute_order_shares, split_
 from protocol.council.household.orders import Order
 from protocol.council.operations import kinds
 from protocol.council.operations.orders import ORDER_KINDS, Article
-from tests.attacks.councils import again, founded, leave, membership
-from tests.operation_delivery import deliver, meet
+from tests.attacks.councils import copy_council, found_with_members, leave, membership
+from tests.operation_delivery import build_replica, deliver
 from tests.small_councils import Person, World
-from tests.vectors.orders import orders as story
+from tests.vectors.orders import orders_history as story
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 FLOUR, OIL = ["Flour", "kg", 2749, 25, 0], ["Oil", "l", 900, 1, 4]
@@ -21,7 +21,7 @@ FLOUR, OIL = ["Flour", "kg", 2749, 25, 0], ["Oil", "l", 900, 1, 4]
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd")[0]
+    return found_with_members("Ben", "Cyd")[0]
 
 
 def open_order(world: World, who: Person = ADA, until: int = 100) -> bytes:
@@ -29,7 +29,7 @@ def open_order(world: World, who: Person = ADA, until: int = 100) -> bytes:
     return world.say(who, "order.open", body, texts=("Flour and oil",))
 
 
-def say(world: World, who: Person, what: str, order: bytes, *needs: bytes, **body: Any) -> bytes:
+def write_order_op(world: World, who: Person, what: str, order: bytes, *needs: bytes, **body: Any) -> bytes:
     return world.say(who, f"order.{what}", {"order": order, **body}, (order, *needs))
 
 
@@ -40,12 +40,12 @@ def get_order(world: World) -> Order:
 
 def test_the_last_request_of_each_member_counts_until_the_order_is_placed(world: World) -> None:
     order = open_order(world)
-    say(world, BEN, "say", order, wants=[[0, 5, 8]])
-    ben = say(world, BEN, "say", order, wants=[[0, 6, 8]])
-    cyd = say(world, CYD, "say", order, wants=[[1, 1, 1]])
-    say(world, ADA, "longer", order, until=50)
-    say(world, ADA, "longer", order, until=300)
-    say(world, ADA, "longer", order, until=200)
+    write_order_op(world, BEN, "say", order, wants=[[0, 5, 8]])
+    ben = write_order_op(world, BEN, "say", order, wants=[[0, 6, 8]])
+    cyd = write_order_op(world, CYD, "say", order, wants=[[1, 1, 1]])
+    write_order_op(world, ADA, "longer", order, until=50)
+    write_order_op(world, ADA, "longer", order, until=300)
+    write_order_op(world, ADA, "longer", order, until=200)
     state = get_order(world)
     assert (state.until, state.sent) == (300, None), "it was left open until then"
     assert {who: request.id for who, request in state.wants.items()} == {
@@ -59,14 +59,14 @@ def test_changes_after_an_order_was_placed_have_no_effect(world: World) -> None:
     everyone.
     """
     order = open_order(world)
-    ben = say(world, BEN, "say", order, wants=[[0, 5, 8]])
+    ben = write_order_op(world, BEN, "say", order, wants=[[0, 5, 8]])
     before = tuple(world.council.heads())
-    cyd = say(world, CYD, "say", order, wants=[[1, 4, 4]])
+    cyd = write_order_op(world, CYD, "say", order, wants=[[1, 4, 4]])
     sent = [
         world.say(ADA, "order.sent", {"order": order, "says": [ben]}, deps=tuple(sorted({*before, order, ben}))),
-        say(world, ADA, "sent", order, ben, cyd, says=[ben, cyd]),
+        write_order_op(world, ADA, "sent", order, ben, cyd, says=[ben, cyd]),
     ]
-    say(world, BEN, "say", order, wants=[[0, 25, 25]])
+    write_order_op(world, BEN, "say", order, wants=[[0, 25, 25]])
     state = get_order(world)
     assert state.sent is not None
     assert state.sent.id == sent[0]
@@ -76,27 +76,27 @@ def test_changes_after_an_order_was_placed_have_no_effect(world: World) -> None:
 def test_a_request_that_does_not_count_is_listed_as_late(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("protocol.council.household.orders.MAX_ORDER_PEOPLE", 1)
     order = open_order(world)
-    first = say(world, ADA, "say", order, wants=[[0, 25, 25]])
-    late = say(world, BEN, "say", order, wants=[[0, 5, 8]])
+    first = write_order_op(world, ADA, "say", order, wants=[[0, 25, 25]])
+    late = write_order_op(world, BEN, "say", order, wants=[[0, 5, 8]])
     assert get_order(world).late == {membership(world, BEN): world.council.orders.said[late]}, "no more fit in"
     assert list(get_order(world).parts().gets) == [membership(world, ADA)]
-    say(world, ADA, "say", order, wants=[])
+    write_order_op(world, ADA, "say", order, wants=[])
     assert not get_order(world).late, "there is room again"
-    say(world, ADA, "sent", order, first, late, says=[first, late])
+    write_order_op(world, ADA, "sent", order, first, late, says=[first, late])
     assert set(get_order(world).late) == {membership(world, ADA)}, "she gave it up after it was counted"
 
 
 def test_a_different_delivery_changes_the_shares_and_the_last_report_counts(world: World) -> None:
     order = open_order(world)
     ben, cyd = (
-        say(world, who, "say", order, wants=wants)
+        write_order_op(world, who, "say", order, wants=wants)
         for who, wants in ((BEN, [[0, 13, 13], [1, 2, 2]]), (CYD, [[0, 12, 12], [1, 2, 2]]))
     )
-    say(world, ADA, "came", order, came=[[1, 1, 900]])
+    write_order_op(world, ADA, "came", order, came=[[1, 1, 900]])
     assert get_order(world).came is None, "nothing has come of what nobody has ordered"
-    say(world, ADA, "sent", order, ben, cyd, says=[ben, cyd], besides=500)
+    write_order_op(world, ADA, "sent", order, ben, cyd, says=[ben, cyd], besides=500)
     assert get_order(world).parts().whole == 2749 + 4 * 900 + 500, "what she said before counts for nothing"
-    say(world, ADA, "came", order, came=[[0, 23, 2600]], besides=490)
+    write_order_op(world, ADA, "came", order, came=[[0, 23, 2600]], besides=490)
     assert get_order(world).parts() is get_order(world).parts(), "it is shared out once"
     table, (first, second) = get_order(world).parts(), (membership(world, who) for who in (BEN, CYD))
     assert {first: table.gets[first], second: table.gets[second]} == {first: [12, 2], second: [11, 2]}
@@ -127,7 +127,7 @@ def test_departed_members_bear_a_short_delivery_first() -> None:
 def test_invalid_order_operations_name_the_broken_rule() -> None:
     """For each invalid operation about an order, the council names the rule that it breaks."""
     first, envelopes = story()
-    council = meet(first)
+    council = build_replica(first)
     deliver(council, envelopes)
     rules = [fault.rule for fault in council.without_effect.values()]
     assert sorted({rule for rule in rules if rule.startswith("order")}) == [
@@ -155,14 +155,14 @@ def test_dropped_operations_are_removed(world: World) -> None:
 
 def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     order = open_order(world)
-    ben = say(world, BEN, "say", order, wants=[[0, 5, 8]])
-    say(world, ADA, "longer", order, until=300)
-    say(world, ADA, "sent", order, ben, says=[ben])
-    say(world, ADA, "came", order, came=[])
+    ben = write_order_op(world, BEN, "say", order, wants=[[0, 5, 8]])
+    write_order_op(world, ADA, "longer", order, until=300)
+    write_order_op(world, ADA, "sent", order, ben, says=[ben])
+    write_order_op(world, ADA, "came", order, came=[])
     assert {type(one.body) for one in world.council.orders.said.values()} == set(ORDER_KINDS.values())
     for kind in ORDER_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = again(world)
+    older = copy_council(world)
     assert older.digest() == world.council.digest()
     assert (list(older.items), older.orders.said) == (list(world.council.items), {})
 

@@ -11,7 +11,7 @@ import pytest
 from protocol.council.household.quick_questions import QuickQuestion
 from protocol.council.operations import kinds
 from protocol.council.operations.quick_questions import QUICK_KINDS
-from tests.attacks.councils import again, founded, leave, membership
+from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.small_councils import Person, World, attachment
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
@@ -19,16 +19,16 @@ ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd")[0]
+    return found_with_members("Ben", "Cyd")[0]
 
 
-def asks(world: World, *answers: str, who: Person = ADA, **more: Any) -> bytes:
+def ask_question(world: World, *answers: str, who: Person = ADA, **more: Any) -> bytes:
     return world.say(
         who, "quick.ask", {"title": 0, "until": 10**13, "answers": list(answers), **more}, texts=("What?",)
     )
 
 
-def says(world: World, who: Person, ask: bytes, *choices: list[Any]) -> bytes:
+def answer_question(world: World, who: Person, ask: bytes, *choices: list[Any]) -> bytes:
     return world.say(who, "quick.say", {"ask": ask, "says": list(choices)}, (ask,))
 
 
@@ -43,11 +43,11 @@ def get_broken_rule(world: World, operation: bytes) -> str | None:
 
 
 def test_each_members_last_choice_for_each_answer_counts(world: World) -> None:
-    ask = asks(world, "Pizza", "Soup", several=True)
-    says(world, BEN, ask, [0, "yes"])
-    says(world, BEN, ask, [1, "yes"])
-    says(world, BEN, ask, [0, "no"])
-    says(world, CYD, ask, [0, "no"], [1, "if need be"])
+    ask = ask_question(world, "Pizza", "Soup", several=True)
+    answer_question(world, BEN, ask, [0, "yes"])
+    answer_question(world, BEN, ask, [1, "yes"])
+    answer_question(world, BEN, ask, [0, "no"])
+    answer_question(world, CYD, ask, [0, "no"], [1, "if need be"])
     assert world.council.quick.question(ask) == get_question(world)
     assert world.council.quick.question(world.council.id) is None
     assert get_question(world).says == {
@@ -57,18 +57,18 @@ def test_each_members_last_choice_for_each_answer_counts(world: World) -> None:
 
 
 def test_only_one_answer_is_accepted_unless_the_question_allows_more(world: World) -> None:
-    one, more = asks(world, "Pizza", "Soup"), asks(world, "Pizza", "Soup", several=True)
+    one, more = ask_question(world, "Pizza", "Soup"), ask_question(world, "Pizza", "Soup", several=True)
     for ask in (one, more):
-        says(world, BEN, ask, [0, "yes"])
-        says(world, BEN, ask, [1, "yes"])
+        answer_question(world, BEN, ask, [0, "yes"])
+        answer_question(world, BEN, ask, [1, "yes"])
     found = {question.id: question.says[membership(world, BEN)] for question in world.council.quick.all()}
     assert found == {one: {1: "yes"}, more: {0: "yes", 1: "yes"}}
-    assert get_broken_rule(world, says(world, CYD, one, [0, "yes"], [1, "yes"])) == "quick-one"
-    assert get_broken_rule(world, says(world, CYD, one, [0, "no"], [1, "no"])) is None
+    assert get_broken_rule(world, answer_question(world, CYD, one, [0, "yes"], [1, "yes"])) == "quick-one"
+    assert get_broken_rule(world, answer_question(world, CYD, one, [0, "no"], [1, "no"])) is None
 
 
 def test_a_question_can_be_withdrawn_by_its_author_even_after_its_end(world: World) -> None:
-    ask = asks(world, "Ben", "Cyd")
+    ask = ask_question(world, "Ben", "Cyd")
     assert get_broken_rule(world, world.say(BEN, "quick.end", {"ask": ask, "back": True}, (ask,))) == "quick-by"
     world.say(ADA, "quick.end", {"ask": ask}, (ask,))
     assert not get_question(world).back
@@ -77,12 +77,12 @@ def test_a_question_can_be_withdrawn_by_its_author_even_after_its_end(world: Wor
 
 
 def test_only_the_author_ends_a_question_and_offline_answers_still_count(world: World) -> None:
-    ask = asks(world)
+    ask = ask_question(world)
     assert get_broken_rule(world, world.say(BEN, "quick.end", {"ask": ask}, (ask,))) == "quick-by"
     assert get_question(world).ended is None
     world.say(ADA, "quick.end", {"ask": ask}, (ask,))
     assert get_question(world).until < 10**13
-    assert get_broken_rule(world, says(world, CYD, ask, [0, "yes"])) is None
+    assert get_broken_rule(world, answer_question(world, CYD, ask, [0, "yes"])) is None
     assert get_question(world).says == {membership(world, CYD): {0: "yes"}}
 
 
@@ -101,7 +101,7 @@ def test_only_the_author_ends_a_question_and_offline_answers_still_count(world: 
 def test_invalid_days_and_duplicate_answers_are_refused(
     world: World, answers: list[str], days: bool, rule: str | None
 ) -> None:
-    assert get_broken_rule(world, asks(world, *answers, days=days)) == rule
+    assert get_broken_rule(world, ask_question(world, *answers, days=days)) == rule
 
 
 @pytest.mark.parametrize(
@@ -114,18 +114,18 @@ def test_invalid_days_and_duplicate_answers_are_refused(
     ],
 )
 def test_a_response_can_only_name_existing_answers(world: World, said: list[Any], rule: str | None) -> None:
-    assert get_broken_rule(world, says(world, BEN, asks(world, "Pizza", "Soup"), *said)) == rule
+    assert get_broken_rule(world, answer_question(world, BEN, ask_question(world, "Pizza", "Soup"), *said)) == rule
 
 
 def test_a_response_needs_a_question_among_its_deps(world: World) -> None:
-    ask = asks(world)
+    ask = ask_question(world)
     other = world.say(BEN, "comment.write", {"on": ask, "text": 0}, (ask,), texts=("Why?",))
-    assert get_broken_rule(world, says(world, CYD, other, [0, "yes"])) == "quick"
+    assert get_broken_rule(world, answer_question(world, CYD, other, [0, "yes"])) == "quick"
 
 
 def test_a_departed_members_late_operations_are_dropped(world: World) -> None:
     """Cyd answers a quick question as if she had not left the council yet."""
-    ask = asks(world)
+    ask = ask_question(world)
     before = tuple(world.council.heads())
     leave(world, CYD)
     basis = tuple(world.council.heads())
@@ -145,11 +145,11 @@ def test_a_teller_cannot_ask_a_quick_question(world: World) -> None:
 
 
 def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    ask = asks(world, "Pizza", "Soup")
-    says(world, BEN, ask, [0, "yes"])
+    ask = ask_question(world, "Pizza", "Soup")
+    answer_question(world, BEN, ask, [0, "yes"])
     world.say(ADA, "quick.end", {"ask": ask}, (ask,))
     for kind in QUICK_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = again(world)
+    older = copy_council(world)
     assert older.digest() == world.council.digest()
     assert (list(older.items), older.quick.said) == (list(world.council.items), {})

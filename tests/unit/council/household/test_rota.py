@@ -9,23 +9,23 @@ from protocol.council.household.rota_lists import list_active_shift_lists, list_
 from protocol.council.operations import kinds
 from protocol.council.operations.rota import ROTA_KINDS
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.attacks.councils import again, founded, leave, membership
+from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
-def say(world: World, who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
+def write_rota_op(world: World, who: Person, what: str, *needs: bytes, **body: Any) -> bytes:
     return world.say(who, f"rota.{what}", body, needs)
 
 
-def plan(world: World, who: Person, on: bytes, *people: Person, first: str = "2027-03-01", **more: Any) -> bytes:
+def write_plan(world: World, who: Person, on: bytes, *people: Person, first: str = "2027-03-01", **more: Any) -> bytes:
     """Write a rota in which these people cook, one each day, and return its id.
 
     who: the author. on: the text to which the rota belongs. first: the first day. more: other fields.
@@ -52,7 +52,7 @@ def adopt(world: World, text: bytes, *by: Person) -> None:
     assert world.epoch() is not None
 
 
-def does(world: World) -> dict[str, str | None]:
+def cooks_by_day(world: World) -> dict[str, str | None]:
     """Return who cooks on each day of March, according to the adopted rotas."""
     names = {
         membership(world, one): one.name for one in (ADA, BEN, CYD, DOV) if one.key in world.council.head.persons()
@@ -66,25 +66,25 @@ def get_broken_rule(world: World, operation: bytes) -> str:
 
 def test_a_tasks_last_setting_and_its_most_common_rating_are_used(world: World) -> None:
     rota = world.council.rota
-    say(world, ADA, "task", task="Cooking", days=[0, 2], people=2)
-    say(world, BEN, "task", task="Cooking", days=[0, 4])
-    say(world, BEN, "task", task="Bins", days=[3], weeks=2, since="2027-03-01")
-    say(world, CYD, "task", task="Bins", days=[])
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 2], people=2)
+    write_rota_op(world, BEN, "task", task="Cooking", days=[0, 4])
+    write_rota_op(world, BEN, "task", task="Bins", days=[3], weeks=2, since="2027-03-01")
+    write_rota_op(world, CYD, "task", task="Bins", days=[])
     assert {name: task.days for name, task in rota.tasks().items()} == {"Cooking": [0, 4]}
     assert rota.sort_of("Cooking") == "plain"
     for who, was in ((ADA, "heavy"), (BEN, "plain"), (CYD, "plain"), (CYD, "heavy")):
-        say(world, who, "say", task="Cooking", was=was)
+        write_rota_op(world, who, "say", task="Cooking", was=was)
     assert rota.sort_of("Cooking") == "heavy"
-    say(world, ADA, "say", task="Cooking", was="pleasant", can="no")
+    write_rota_op(world, ADA, "say", task="Cooking", was="pleasant", can="no")
     assert rota.sort_of("Cooking") == "heavy", "of equals the heavier"
 
 
 def test_a_members_own_settings_are_kept_field_by_field(world: World) -> None:
-    say(world, ADA, "say", task="Cooking", can="no")
-    say(world, ADA, "part", quarters=2)
-    say(world, ADA, "part", away=[["2027-03-02", "2027-03-04"]])
-    say(world, ADA, "say", task="Cooking", can="rather not")
-    say(world, ADA, "say", task="Cooking", was="plain")
+    write_rota_op(world, ADA, "say", task="Cooking", can="no")
+    write_rota_op(world, ADA, "part", quarters=2)
+    write_rota_op(world, ADA, "part", away=[["2027-03-02", "2027-03-04"]])
+    write_rota_op(world, ADA, "say", task="Cooking", can="rather not")
+    write_rota_op(world, ADA, "say", task="Cooking", was="plain")
     (mine,) = world.council.rota.wishes().values()
     assert (mine.quarters, mine.can) == (2, {"Cooking": "rather not"})
     assert [day for day in range(1, 7) if mine.is_away(date(2027, 3, day))] == [2, 3, 4]
@@ -92,111 +92,113 @@ def test_a_members_own_settings_are_kept_field_by_field(world: World) -> None:
 
 def test_an_adoption_covers_only_the_rota_that_its_supporters_had_seen(world: World) -> None:
     text = world.proposal(ADA)
-    plan(world, ADA, text, ADA, BEN)
-    plan(world, ADA, text, BEN, ADA, CYD)
-    assert does(world) == {}
+    write_plan(world, ADA, text, ADA, BEN)
+    write_plan(world, ADA, text, BEN, ADA, CYD)
+    assert cooks_by_day(world) == {}
     adopt(world, text, ADA, BEN, CYD)
-    assert does(world) == {"1": "Ben", "2": "Ada", "3": "Cyd"}, "the last of several"
-    plan(world, ADA, text, ADA, ADA, ADA, ADA)
-    assert does(world) == {"1": "Ben", "2": "Ada", "3": "Cyd"}, "nobody decided what came later"
+    assert cooks_by_day(world) == {"1": "Ben", "2": "Ada", "3": "Cyd"}, "the last of several"
+    write_plan(world, ADA, text, ADA, ADA, ADA, ADA)
+    assert cooks_by_day(world) == {"1": "Ben", "2": "Ada", "3": "Cyd"}, "nobody decided what came later"
 
 
 def test_ballot_adopts_the_list_that_existed_when_it_opened(world: World) -> None:
     text = world.proposal(BEN)
-    plan(world, BEN, text, BEN, CYD)
-    hall = [TellerTasks(world.council, world.teller.seed, OnTime())]
+    write_plan(world, BEN, text, BEN, CYD)
+    hall = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     effect = {"kind": "adopt", "proposal": text, "version": text}
     ballot = open_ballot(world, hall, {"rule": "majority-simple/1"}, (text,), effect=effect, proposal=text, pins=[text])
-    plan(world, BEN, text, CYD, BEN)
+    write_plan(world, BEN, text, CYD, BEN)
     for who in (ADA, BEN, CYD):
-        cast_in(world, ballot, who, "yes")
-    tell(world, hall, 700)
-    assert does(world) == {"1": "Ben", "2": "Cyd"}
+        cast_in_ballot(world, ballot, who, "yes")
+    run_tellers(world, hall, 700)
+    assert cooks_by_day(world) == {"1": "Ben", "2": "Cyd"}
 
 
 def test_the_rota_that_was_adopted_last_applies_on_its_days(world: World) -> None:
     march, week = world.proposal(ADA), world.proposal(BEN)
-    plan(world, ADA, march, ADA, ADA, ADA, ADA)
-    plan(world, BEN, week, BEN, BEN, first="2027-03-02")
+    write_plan(world, ADA, march, ADA, ADA, ADA, ADA)
+    write_plan(world, BEN, week, BEN, BEN, first="2027-03-02")
     adopt(world, march, ADA, BEN, CYD)
     adopt(world, week, ADA, BEN, CYD)
-    assert does(world) == {"1": "Ada", "2": "Ben", "3": "Ben", "4": "Ada"}
+    assert cooks_by_day(world) == {"1": "Ada", "2": "Ben", "3": "Ben", "4": "Ada"}
     assert [one.holds(date(2027, 3, 5)) for one in list_active_shift_lists(world.council)] == [False, False]
     other = world.say(
         BEN, "proposal.amend", {"proposal": week, "replaces": week, "text": 0}, (week,), texts=("No list.",)
     )
     adopt(world, other, ADA, BEN, CYD)
-    assert does(world) == {"1": "Ada", "2": "Ada", "3": "Ada", "4": "Ada"}
+    assert cooks_by_day(world) == {"1": "Ada", "2": "Ada", "3": "Ada", "4": "Ada"}
 
 
 def test_the_first_to_take_a_shift_gets_it_and_the_other_is_informed(world: World) -> None:
     text = world.proposal(ADA)
-    march = plan(world, ADA, text, ADA, BEN)
+    march = write_plan(world, ADA, text, ADA, BEN)
     adopt(world, text, ADA, BEN, CYD)
-    nobody = say(world, CYD, "swap", march, list=march, shift=0)
-    say(world, CYD, "take", nobody, swap=nobody)
-    assert does(world)["1"] == "Ada", "a shift is offered by whoever has it"
-    offer, twice = (say(world, ADA, "swap", march, list=march, shift=0) for _ in range(2))
+    nobody = write_rota_op(world, CYD, "swap", march, list=march, shift=0)
+    write_rota_op(world, CYD, "take", nobody, swap=nobody)
+    assert cooks_by_day(world)["1"] == "Ada", "a shift is offered by whoever has it"
+    offer, twice = (write_rota_op(world, ADA, "swap", march, list=march, shift=0) for _ in range(2))
     shift = list_shifts(world.council)[0]
     assert (shift.who, shift.offer and shift.offer.id) == (membership(world, ADA), offer)
-    say(world, CYD, "take", twice, swap=twice)
-    late = say(world, DOV, "take", offer, swap=offer)
-    say(world, CYD, "take", offer, swap=offer)
+    write_rota_op(world, CYD, "take", twice, swap=twice)
+    late = write_rota_op(world, DOV, "take", offer, swap=offer)
+    write_rota_op(world, CYD, "take", offer, swap=offer)
     shift = list_shifts(world.council)[0]
-    assert (does(world)["1"], shift.offer, [one.id for one in shift.late]) == ("Cyd", None, [late])
-    back = say(world, CYD, "swap", march, list=march, shift=0)
-    say(world, CYD, "take", back, swap=back)
-    assert (does(world)["1"], list_shifts(world.council)[0].offer) == ("Cyd", None), "she does it herself after all"
+    assert (cooks_by_day(world)["1"], shift.offer, [one.id for one in shift.late]) == ("Cyd", None, [late])
+    back = write_rota_op(world, CYD, "swap", march, list=march, shift=0)
+    write_rota_op(world, CYD, "take", back, swap=back)
+    assert (cooks_by_day(world)["1"], list_shifts(world.council)[0].offer) == ("Cyd", None), (
+        "she does it herself after all"
+    )
 
 
 def test_shifts_without_a_member_can_be_taken_by_anyone(world: World) -> None:
     text = world.proposal(ADA)
-    march = plan(world, ADA, text, BEN, CYD, shifts=[[0, 0, 0], [0, 0, 1], [1, 0]])
+    march = write_plan(world, ADA, text, BEN, CYD, shifts=[[0, 0, 0], [0, 0, 1], [1, 0]])
     adopt(world, text, ADA, BEN, CYD)
     leave(world, BEN)
     world.epoch()
     free = [shift.number for shift in list_shifts(world.council) if shift.who not in world.council.head.members]
     assert len(free) == 2
     for number in free:
-        offer = say(world, DOV, "swap", march, list=march, shift=number)
-        say(world, DOV, "take", offer, swap=offer)
+        offer = write_rota_op(world, DOV, "swap", march, list=march, shift=number)
+        write_rota_op(world, DOV, "take", offer, swap=offer)
     assert {shift.who for shift in list_shifts(world.council)} == {membership(world, CYD), membership(world, DOV)}
 
 
 def test_invalid_rota_operations_name_the_broken_rule(world: World) -> None:
     """For each invalid operation about the rota, the council names the rule that it breaks."""
     text, other = world.proposal(ADA), world.proposal(BEN)
-    march = plan(world, ADA, text, ADA, BEN)
-    offer = say(world, ADA, "swap", march, list=march, shift=1)
+    march = write_plan(world, ADA, text, ADA, BEN)
+    offer = write_rota_op(world, ADA, "swap", march, list=march, shift=1)
     teller = world.draft(world.teller.seed, "rota.say", {"task": "Cooking", "can": "yes"})
     world.insert(teller)
     ada = membership(world, ADA)
     for operation, rule in (
         (teller.operation.id, "voice"),
-        (say(world, ADA, "say", task="Cooking"), "rota-empty"),
-        (say(world, ADA, "part"), "rota-empty"),
-        (say(world, ADA, "part", away=[["2027-02-01", "2027-02-29"]]), "rota-day"),
-        (say(world, ADA, "task", task="Cooking", days=[0], since="2027-02-29"), "rota-day"),
-        (plan(world, ADA, text, ADA, first="2027-02-29"), "rota-day"),
-        (plan(world, ADA, text, ADA, BEN, first="9999-12-31"), "rota-day"),
-        (plan(world, ADA, other, ADA), "rota-on"),
-        (plan(world, ADA, march, ADA), "rota-on"),
+        (write_rota_op(world, ADA, "say", task="Cooking"), "rota-empty"),
+        (write_rota_op(world, ADA, "part"), "rota-empty"),
+        (write_rota_op(world, ADA, "part", away=[["2027-02-01", "2027-02-29"]]), "rota-day"),
+        (write_rota_op(world, ADA, "task", task="Cooking", days=[0], since="2027-02-29"), "rota-day"),
+        (write_plan(world, ADA, text, ADA, first="2027-02-29"), "rota-day"),
+        (write_plan(world, ADA, text, ADA, BEN, first="9999-12-31"), "rota-day"),
+        (write_plan(world, ADA, other, ADA), "rota-on"),
+        (write_plan(world, ADA, march, ADA), "rota-on"),
         (
             world.say(ADA, "rota.list", {**world.said[-1].operation.body, "on": text}, deps=(world.council.id,)),
             "rota-on",
         ),
-        (plan(world, ADA, text, ADA, people=[[ada, 1], [ada, 2]]), "rota-twice"),
-        (plan(world, ADA, text, ADA, tasks=[["Bins", "plain"], ["Bins", "heavy"]]), "rota-twice"),
-        (plan(world, ADA, text, ADA, shifts=[[1, 0, 0]]), "rota-shift"),
-        (plan(world, ADA, text, ADA, shifts=[[0, 0, 1]]), "rota-shift"),
-        (say(world, ADA, "swap", march, list=march, shift=2), "rota-swap"),
-        (say(world, ADA, "swap", offer, list=offer, shift=0), "rota-swap"),
+        (write_plan(world, ADA, text, ADA, people=[[ada, 1], [ada, 2]]), "rota-twice"),
+        (write_plan(world, ADA, text, ADA, tasks=[["Bins", "plain"], ["Bins", "heavy"]]), "rota-twice"),
+        (write_plan(world, ADA, text, ADA, shifts=[[1, 0, 0]]), "rota-shift"),
+        (write_plan(world, ADA, text, ADA, shifts=[[0, 0, 1]]), "rota-shift"),
+        (write_rota_op(world, ADA, "swap", march, list=march, shift=2), "rota-swap"),
+        (write_rota_op(world, ADA, "swap", offer, list=offer, shift=0), "rota-swap"),
         (world.say(ADA, "rota.swap", {"list": march, "shift": 0}, deps=(text,)), "rota-swap"),
-        (say(world, ADA, "take", march, swap=march), "rota-take"),
+        (write_rota_op(world, ADA, "take", march, swap=march), "rota-take"),
         (world.say(ADA, "rota.take", {"swap": offer}, deps=(text,)), "rota-take"),
     ):
         assert get_broken_rule(world, operation) == rule
-    assert plan(world, ADA, text, ADA, first="9999-12-31") not in world.council.without_effect
+    assert write_plan(world, ADA, text, ADA, first="9999-12-31") not in world.council.without_effect
 
 
 def test_dropped_entries_return_when_an_operation_refers_to_them(world: World) -> None:
@@ -214,18 +216,18 @@ def test_dropped_entries_return_when_an_operation_refers_to_them(world: World) -
 
 
 def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0])
-    say(world, ADA, "say", task="Cooking", can="yes")
-    say(world, ADA, "part", quarters=2)
-    say(world, ADA, "week", never=[1])
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0])
+    write_rota_op(world, ADA, "say", task="Cooking", can="yes")
+    write_rota_op(world, ADA, "part", quarters=2)
+    write_rota_op(world, ADA, "week", never=[1])
     text = world.proposal(ADA)
-    march = plan(world, ADA, text, ADA, BEN)
-    offer = say(world, ADA, "swap", march, list=march, shift=0)
-    say(world, BEN, "take", offer, swap=offer)
+    march = write_plan(world, ADA, text, ADA, BEN)
+    offer = write_rota_op(world, ADA, "swap", march, list=march, shift=0)
+    write_rota_op(world, BEN, "take", offer, swap=offer)
     adopt(world, text, ADA, BEN, CYD)
     assert {type(one.body) for one in world.council.rota.said.values()} == set(ROTA_KINDS.values())
     for kind in ROTA_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = again(world)
+    older = copy_council(world)
     assert older.digest() == world.council.digest()
     assert (list(older.items), older.rota.said) == (list(world.council.items), {})

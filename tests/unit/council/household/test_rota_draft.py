@@ -19,7 +19,7 @@ from protocol.council.household.rota_fairness import RotaWorker, ShiftDivision, 
 from protocol.council.household.rota_lists import list_shifts
 from protocol.council.household.rota_schedule import OpenShift, assign_shifts
 from protocol.council.operations.rota import ShiftList, Task
-from tests.attacks.councils import founded, leave, membership
+from tests.attacks.councils import found_with_members, leave, membership
 from tests.small_councils import Person, World
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
@@ -30,10 +30,10 @@ NO_ISSUES = ShiftListIssues([], [], [], [], False)
 
 @pytest.fixture
 def world() -> World:
-    return founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
+    return found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})[0]
 
 
-def say(world: World, who: Person, what: str, **body: Any) -> None:
+def write_rota_op(world: World, who: Person, what: str, **body: Any) -> None:
     world.say(who, f"rota.{what}", body)
 
 
@@ -64,12 +64,12 @@ def adopt_draft(world: World, first: date, days: int, promised: PromisedWork | N
 
 
 def test_members_keep_their_share_without_shifts_on_days_they_never_can(world: World) -> None:
-    say(world, BEN, "task", task="Cooking", days=[0, 1, 2, 3])
+    write_rota_op(world, BEN, "task", task="Cooking", days=[0, 1, 2, 3])
     before = adopt_draft(world, MARCH, 28)
     for who in (ADA, BEN, CYD, DOV):
-        say(world, who, "week", never=[1])
+        write_rota_op(world, who, "week", never=[1])
     assert len(find_issues(world, before).cannot) == 4
-    say(world, DOV, "week", never=[])
+    write_rota_op(world, DOV, "week", never=[])
     draft = draft_rota(world.council, MARCH, 28)
     names = list_assignees(world, draft)["Cooking"]
     assert Counter(names) == dict.fromkeys(("Ada", "Ben", "Cyd", "Dov"), 4)
@@ -87,11 +87,11 @@ def test_task_days_follow_the_weekdays_and_the_interval() -> None:
 
 
 def test_tasks_are_shared_evenly_among_those_who_can_do_them(world: World) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
-    say(world, ADA, "task", task="Bins", days=[3])
-    say(world, ADA, "say", task="Cooking", was="heavy")
-    say(world, ADA, "say", task="Bins", can="no")
-    say(world, BEN, "say", task="Bins", can="rather not")
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
+    write_rota_op(world, ADA, "task", task="Bins", days=[3])
+    write_rota_op(world, ADA, "say", task="Cooking", was="heavy")
+    write_rota_op(world, ADA, "say", task="Bins", can="no")
+    write_rota_op(world, BEN, "say", task="Bins", can="rather not")
     assigned = list_assignees(world, draft_rota(world.council, MARCH, 28))
     assert Counter(assigned["Cooking"]) == {"Ada": 7, "Ben": 7, "Cyd": 7, "Dov": 7}
     assert {who: assigned["Bins"].count(who) for who in ("Ada", "Ben")} == {"Ada": 0, "Ben": 1}, (
@@ -102,10 +102,10 @@ def test_tasks_are_shared_evenly_among_those_who_can_do_them(world: World) -> No
 
 
 def test_absent_members_get_no_shifts_and_half_timers_get_half(world: World) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
-    say(world, BEN, "part", away=[["2027-03-01", "2027-03-14"]])
-    say(world, CYD, "part", quarters=2)
-    say(world, DOV, "part", quarters=0)
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
+    write_rota_op(world, BEN, "part", away=[["2027-03-01", "2027-03-14"]])
+    write_rota_op(world, CYD, "part", quarters=2)
+    write_rota_op(world, DOV, "part", quarters=0)
     cooks = list_assignees(world, draft_rota(world.council, MARCH, 28))["Cooking"]
     assert "Ben" not in cooks[:14]
     assert Counter(cooks) == {"Ada": 14, "Ben": 7, "Cyd": 7}
@@ -116,19 +116,19 @@ def test_absent_members_get_no_shifts_and_half_timers_get_half(world: World) -> 
 
 def test_a_task_that_no_one_can_do_stays_open(world: World) -> None:
     assert draft_rota(world.council, MARCH, 7).shifts == []
-    say(world, ADA, "task", task="Cooking", days=[0], people=2)
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0], people=2)
     for who in (ADA, BEN, CYD):
-        say(world, who, "say", task="Cooking", can="no")
+        write_rota_op(world, who, "say", task="Cooking", can="no")
     assert list_assignees(world, draft_rota(world.council, MARCH, 7)) == {"Cooking": ["Dov", "nobody"]}
     assert find_issues(world, adopt_draft(world, MARCH, 7)) == NO_ISSUES
     assert [shift.who for shift in list_shifts(world.council)] == [membership(world, DOV), None]
     for who in (ADA, BEN, CYD, DOV):
-        say(world, who, "part", quarters=0)
+        write_rota_op(world, who, "part", quarters=0)
     assert list_assignees(world, draft_rota(world.council, MARCH, 7)) == {"Cooking": ["nobody", "nobody"]}
 
 
 def test_earlier_shortfalls_are_made_up_and_newcomers_start_even(world: World) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
     march = adopt_draft(world, MARCH, 28)
     mine = [shift for shift in list_shifts(world.council) if shift.who == membership(world, ADA)]
     for shift in mine[:2]:
@@ -149,7 +149,7 @@ def test_earlier_shortfalls_are_made_up_and_newcomers_start_even(world: World) -
 
 
 def test_any_member_can_check_a_rota(world: World) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3], people=1)
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3], people=1)
     good = adopt_draft(world, MARCH, 7)
     assert find_issues(world, good) == NO_ISSUES
     plan = draft_rota(world.council, MARCH, 7)
@@ -163,20 +163,20 @@ def test_any_member_can_check_a_rota(world: World) -> None:
     assert find_issues(world, twice) == NO_ISSUES._replace(twice=[1])
     body = next(body for said, body in world.council.rota.lists() if said.id == good)
     his = [number for number, shift in enumerate(body.shifts) if shift[2] == ben]
-    say(world, BEN, "say", task="Cooking", can="no")
+    write_rota_op(world, BEN, "say", task="Cooking", can="no")
     assert find_issues(world, good) == NO_ISSUES._replace(cannot=his)
-    say(world, BEN, "say", task="Cooking", can="yes")
-    say(world, BEN, "part", away=[["2027-03-01", "2027-03-05"]])
+    write_rota_op(world, BEN, "say", task="Cooking", can="yes")
+    write_rota_op(world, BEN, "part", away=[["2027-03-01", "2027-03-05"]])
     assert find_issues(world, good) == NO_ISSUES._replace(away=his, parts=[membership(world, BEN)])
-    say(world, BEN, "part", quarters=0, away=[])
+    write_rota_op(world, BEN, "part", quarters=0, away=[])
     assert find_issues(world, good) == NO_ISSUES._replace(parts=[membership(world, BEN)])
     assert isinstance(body, ShiftList)
 
 
 def test_members_get_the_hours_they_promised_and_the_rest_stays_open(world: World) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
-    say(world, BEN, "part", quarters=1)
-    say(world, ADA, "say", task="Cooking", was="heavy")
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 1, 2, 3, 4, 5, 6])
+    write_rota_op(world, BEN, "part", quarters=1)
+    write_rota_op(world, ADA, "say", task="Cooking", was="heavy")
     adopt_draft(world, date(2027, 2, 1), 28, people=[[membership(world, ADA), 1]], shifts=[[0, 0, 0]])
     hours = {membership(world, who): number for who, number in ((ADA, 8), (BEN, 16), (CYD, 24), (DOV, 0))}
     whole = list_assignees(world, draft_rota(world.council, MARCH, 24, PromisedWork(hours)))["Cooking"]
@@ -205,9 +205,9 @@ def test_members_get_the_hours_they_promised_and_the_rest_stays_open(world: Worl
 
 
 def test_equal_promises_give_equal_hours_for_tasks_of_any_length(world: World) -> None:
-    say(world, ADA, "task", task="Cooking", days=[0, 2, 4])
-    say(world, ADA, "task", task="Bins", days=[0, 1, 2, 3, 4, 5])
-    say(world, DOV, "say", task="Cooking", can="no")
+    write_rota_op(world, ADA, "task", task="Cooking", days=[0, 2, 4])
+    write_rota_op(world, ADA, "task", task="Bins", days=[0, 1, 2, 3, 4, 5])
+    write_rota_op(world, DOV, "say", task="Cooking", can="no")
     hours = {membership(world, who): number for who, number in ((ADA, 6), (BEN, 6), (CYD, 6), (DOV, 3))}
     long = {"Cooking": 180, "Bins": 30}
     month = PromisedWork(hours, long=long)

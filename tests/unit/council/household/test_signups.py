@@ -8,22 +8,22 @@ import pytest
 from protocol.council.council import Council
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.signups_seen import find_signup_confirmation
-from tests.attacks.councils import founded, leave, membership, new_tellers
+from tests.attacks.councils import found_with_members, leave, membership, new_tellers
 from tests.council_replicas import Computers
-from tests.operation_delivery import meet
+from tests.operation_delivery import build_replica
 from tests.small_councils import Person, Teller, World
-from tests.vectors.council_histories import OnTime, replace_tellers, tell
-from tests.vectors.signups import signed_up
+from tests.vectors.council_histories import PunctualWitness, replace_tellers, run_tellers
+from tests.vectors.signups import signups_history
 
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
 
 
-class Trip:
+class SignupScenario:
     """A council of four, in which Ada offers places. on: the offer."""
 
     def __init__(self, *places: int, tellers: int = 1) -> None:
         halls = tuple(Teller(f"hall {number}") for number in range(tellers))
-        self.world: World = founded("Ben", "Cyd", "Dov", rules=["folkmoot/5"], halls=halls)[0]
+        self.world: World = found_with_members("Ben", "Cyd", "Dov", rules=["folkmoot/5"], halls=halls)[0]
         self.names = {membership(self.world, who): who.name for who in PEOPLE}
         body = {"title": 0, "day": "2027-03-01", "places": list(places)}
         self.on = self.world.say(ADA, "signup.offer", body, texts=("The lake",))
@@ -41,7 +41,9 @@ class Trip:
         self.confirm()
 
     def confirm(self, teller: Teller | None = None) -> None:
-        tell(self.world, [TellerTasks(self.world.council, (teller or self.world.teller).seed, OnTime())], 0)
+        run_tellers(
+            self.world, [TellerTasks(self.world.council, (teller or self.world.teller).seed, PunctualWitness())], 0
+        )
 
     def read(self, council: Council, slot: int = 0) -> str:
         """Return who has a place, who waits and who was late; `?` follows those who are not confirmed."""
@@ -55,12 +57,12 @@ class Trip:
         founding, *envelopes = self.world.said
         Random(len(envelopes)).shuffle(envelopes)
         shown = self.read(self.world.council, slot)
-        assert self.read(meet(founding, envelopes), slot) == shown
+        assert self.read(build_replica(founding, envelopes), slot) == shown
         return shown
 
 
 def test_next_member_moves_up_after_a_cancellation_or_a_departure() -> None:
-    trip = Trip(1, 1)
+    trip = SignupScenario(1, 1)
     trip.join(BEN, CYD, DOV, BEN)
     trip.answer(DOV, slot=1)
     assert (trip.show(), trip.show(1)) == ("Ben | Cyd Dov", "Dov?")
@@ -73,7 +75,7 @@ def test_next_member_moves_up_after_a_cancellation_or_a_departure() -> None:
 
 
 def test_backdated_signup_does_not_push_out_a_confirmed_one() -> None:
-    trip = Trip(1)
+    trip = SignupScenario(1)
     trip.world.proposal(ADA)
     trip.join(BEN)
     trip.world.clock = 0
@@ -84,7 +86,7 @@ def test_backdated_signup_does_not_push_out_a_confirmed_one() -> None:
 
 
 def test_signups_that_are_not_confirmed_can_be_overtaken() -> None:
-    trip = Trip(1)
+    trip = SignupScenario(1)
     trip.world.proposal(ADA)
     trip.answer(BEN)
     assert trip.show() == "Ben?"
@@ -94,7 +96,7 @@ def test_signups_that_are_not_confirmed_can_be_overtaken() -> None:
 
 
 def test_organiser_changes_closes_reopens_and_cancels() -> None:
-    trip = Trip(2)
+    trip = SignupScenario(2)
     trip.join(BEN, CYD)
     trip.change(places=[1], state="closed")
     trip.answer(DOV, deps=(trip.on,))
@@ -110,7 +112,7 @@ def test_organiser_changes_closes_reopens_and_cancels() -> None:
 
 
 def test_confirmations_outlast_their_teller_but_its_key_cannot_add_any() -> None:
-    trip, new = Trip(1), Teller("new")
+    trip, new = SignupScenario(1), Teller("new")
     world = trip.world
     world.proposal(ADA)
     trip.join(BEN)
@@ -127,7 +129,7 @@ def test_confirmations_outlast_their_teller_but_its_key_cannot_add_any() -> None
 
 
 def test_teller_confirms_waiting_signups_before_it_hands_over() -> None:
-    trip = Trip(1)
+    trip = SignupScenario(1)
     world = trip.world
     trip.answer(BEN)
     motion = world.move(ADA, new_tellers(world.council, Teller("new")).data())
@@ -140,7 +142,7 @@ def test_teller_confirms_waiting_signups_before_it_hands_over() -> None:
 
 @pytest.mark.parametrize("tellers", [3, 4])
 def test_teller_that_was_cut_off_cannot_let_a_later_signup_in_first(tellers: int) -> None:
-    trip = Trip(1, tellers=tellers)
+    trip = SignupScenario(1, tellers=tellers)
     net, body = Computers(trip.world), {"on": trip.on, "slot": 0, "says": "place"}
     net["t0"].side = 1
     net.say("t1", ADA, "proposal.open", {"title": 0, "text": 0}, texts=("Something else",))
@@ -156,8 +158,8 @@ def test_teller_that_was_cut_off_cannot_let_a_later_signup_in_first(tellers: int
 
 
 def test_invalid_signup_operations_name_the_broken_rule() -> None:
-    founding, envelopes = signed_up()
-    refused = meet(founding, envelopes).without_effect
+    founding, envelopes = signups_history()
+    refused = build_replica(founding, envelopes).without_effect
     assert [refused[one.operation.id].rule for one in envelopes if one.operation.id in refused] == [
         "signup-day", "signup-day", "signup-slot", "signup", "signup", "voice", "signup-seen", "teller-only",
         "signup-slot", "signup-by",

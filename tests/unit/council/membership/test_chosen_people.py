@@ -6,10 +6,10 @@ from protocol.council.charter import LASTING_RULES, SECRET_RULES
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from tests.attacks.councils import again, leave
-from tests.operation_delivery import portrait
-from tests.small_councils import Person, World, refused, small_charter
-from tests.vectors.chosen_people import ELSEWHERE, accept, answer, choose, found_group
+from tests.attacks.councils import copy_council, leave
+from tests.operation_delivery import comparable_state
+from tests.small_councils import Person, World, broken_rule, small_charter
+from tests.vectors.chosen_people import ELSEWHERE, choose, choose_and_accept, found_group, sign_acceptance
 
 ADA, BEN, CYD, DOV = map(Person, ("Ada", "Ben", "Cyd", "Dov"))
 
@@ -26,16 +26,16 @@ def get_member_keys(world: World) -> set[bytes]:
 def test_people_chosen_at_the_founding_join_by_accepting(group: World) -> None:
     ben, cyd = choose(group, ADA, BEN), choose(group, ADA, CYD)
     assert group.epoch() is None  # no one joins without an answer
-    assert isinstance(group.insert(answer(group, ben, BEN)), InsertedOperation)
+    assert isinstance(group.insert(sign_acceptance(group, ben, BEN)), InsertedOperation)
     record = group.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["admit"]
     assert get_member_keys(group) == {ADA.key, BEN.key}
-    group.insert(answer(group, cyd, CYD))
+    group.insert(sign_acceptance(group, cyd, CYD))
     group.epoch()
     assert get_member_keys(group) == {ADA.key, BEN.key, CYD.key}
     group.proposal(CYD)
-    assert portrait(again(group)) == portrait(group.council)
+    assert comparable_state(copy_council(group)) == comparable_state(group.council)
 
 
 def test_people_chosen_at_the_founding_join_regardless_of_earlier_answers() -> None:
@@ -43,23 +43,23 @@ def test_people_chosen_at_the_founding_join_regardless_of_earlier_answers() -> N
     group, neighbours = found_group(most=20), [Person(f"neighbour {number}") for number in range(12)]
     choices = [choose(group, ADA, who, (group.council.id,)) for who in neighbours]
     for choice, who in zip(choices, neighbours, strict=True):
-        group.insert(answer(group, choice, who))
+        group.insert(sign_acceptance(group, choice, who))
         group.epoch()
     assert len(get_member_keys(group)) == 13
 
 
 def test_choices_and_answers_that_arrive_together_have_the_same_result(group: World) -> None:
     for who in (BEN, CYD):
-        accept(group, ADA, who)
+        choose_and_accept(group, ADA, who)
     group.epoch()
     # Ben had answered before Cyd was chosen, so her admission needs his assent.
     assert get_member_keys(group) == {ADA.key, BEN.key}
 
 
 def test_people_chosen_later_need_the_members_assents(group: World) -> None:
-    accept(group, ADA, BEN)
+    choose_and_accept(group, ADA, BEN)
     group.epoch()
-    accept(group, BEN, CYD)
+    choose_and_accept(group, BEN, CYD)
     assert group.epoch() is None
     (request,) = group.council.pending().requests
     group.assent(ADA, group.move(BEN, {"kind": "admit", "request": request}, (request,)))
@@ -69,12 +69,12 @@ def test_people_chosen_later_need_the_members_assents(group: World) -> None:
 
 def test_person_who_left_cannot_return_by_the_same_choice(group: World) -> None:
     choice = choose(group, ADA, BEN)
-    group.insert(answer(group, choice, BEN))
+    group.insert(sign_acceptance(group, choice, BEN))
     group.epoch()
     leave(group, BEN)
     group.epoch()
     assert get_member_keys(group) == {ADA.key}
-    group.insert(answer(group, choice, BEN))
+    group.insert(sign_acceptance(group, choice, BEN))
     assert group.epoch() is None
 
 
@@ -82,11 +82,11 @@ def test_withdrawn_choice_and_full_group_admit_no_one(group: World) -> None:
     choice = choose(group, ADA, BEN)
     group.say(ADA, "council.uninvite", {"invitation": choice}, (choice,))
     group.epoch()
-    group.insert(answer(group, choice, BEN))
+    group.insert(sign_acceptance(group, choice, BEN))
     group.epoch()
     assert get_member_keys(group) == {ADA.key}
     full = found_group(most=1)
-    accept(full, ADA, BEN)
+    choose_and_accept(full, ADA, BEN)
     assert full.epoch() is None
     assert len(full.council.pending().requests) == 1
 
@@ -98,24 +98,26 @@ def test_only_the_chosen_person_can_answer(group: World) -> None:
     held = sign(DOV.device_seed(), POSSESSION_DOMAIN, enrolment_message(choice, BEN.key, DOV.device()))
     forged = {"person": BEN.key, "grant": sign(DOV.seed, ENROLMENT_DOMAIN, message), "possession": held}
     wrong = [
-        answer(group, choice, CYD),
-        answer(group, choice, BEN, author=CYD),
-        answer(group, choice, DOV, **forged),
-        answer(group, choice, BEN, possession=bytes(64)),
-        answer(group, choice, BEN, context=b"short"),
-        answer(group, choice, BEN, context=choice),
-        answer(group, letter.id, BEN),
+        sign_acceptance(group, choice, CYD),
+        sign_acceptance(group, choice, BEN, author=CYD),
+        sign_acceptance(group, choice, DOV, **forged),
+        sign_acceptance(group, choice, BEN, possession=bytes(64)),
+        sign_acceptance(group, choice, BEN, context=b"short"),
+        sign_acceptance(group, choice, BEN, context=choice),
+        sign_acceptance(group, letter.id, BEN),
         group.draft(BEN.device_seed(), "council.request", BEN.enrolment(choice), deps=(choice,)),
-        group.draft(letter.seed, "council.accept", answer(group, letter.id, BEN).operation.body, deps=(letter.id,)),
+        group.draft(
+            letter.seed, "council.accept", sign_acceptance(group, letter.id, BEN).operation.body, deps=(letter.id,)
+        ),
     ]
     for envelope in wrong:
-        assert refused(group.council.foresee(envelope)) == "standing"
-        assert refused(group.insert(envelope)) == "standing"
-    assert group.council.foresee(answer(group, choice, BEN)) is None
+        assert broken_rule(group.council.foresee(envelope)) == "standing"
+        assert broken_rule(group.insert(envelope)) == "standing"
+    assert group.council.foresee(sign_acceptance(group, choice, BEN)) is None
 
 
 def test_choosing_people_has_no_effect_under_other_rules() -> None:
     world = World(founder=ADA, charter=small_charter(rules=[LASTING_RULES, SECRET_RULES]))
     choice = choose(world, ADA, BEN)
     assert world.council.without_effect[choice].rule == "choose-rules"
-    assert refused(world.insert(answer(world, choice, BEN))) == "standing"
+    assert broken_rule(world.insert(sign_acceptance(world, choice, BEN))) == "standing"

@@ -6,14 +6,14 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Malformed
 from protocol.log.operation import Draft, Envelope
-from tests.attacks.councils import founded, membership
-from tests.small_councils import Person, Teller, World, refused, seed, small_charter
-from tests.table_tests import holds_for
+from tests.attacks.councils import found_with_members, membership
+from tests.small_councils import Person, Teller, World, broken_rule, seed, small_charter
+from tests.table_tests import for_each_row
 
 ADA = Person("Ada")
 
 
-def founding(**changes: Any) -> Envelope:
+def make_founding(**changes: Any) -> Envelope:
     """Return the operation that founds a council, with changed fields."""
     operation = World().said[0].operation
     fields = {
@@ -55,7 +55,7 @@ class AdasDevice(Teller):
         return ADA.device_seed()
 
 
-@holds_for(
+@for_each_row(
     ("changes", "rule"),
     [
         ({"kind": "merge"}, "founding"),
@@ -76,15 +76,15 @@ class AdasDevice(Teller):
     ],
 )
 def test_invalid_foundings_are_refused(changes: dict[str, Any], rule: str) -> None:
-    assert refused(Council.found(founding(**changes))) == rule
+    assert broken_rule(Council.found(make_founding(**changes))) == rule
 
 
 def test_unsigned_founding_operation_is_refused() -> None:
-    envelope = founding()
+    envelope = make_founding()
     council = Council.found(envelope)
     assert isinstance(council, Council)
     forged = Envelope(type(envelope.operation)(**{**_fields(envelope), "signature": bytes(64)}), ())
-    assert refused(Council.found(forged)) == "signature"
+    assert broken_rule(Council.found(forged)) == "signature"
     assert isinstance(Council.found(forged, verified=True), Council)
 
 
@@ -95,14 +95,14 @@ def _fields(envelope: Envelope) -> dict[str, Any]:
 
 def test_malformed_founding_operation_is_refused() -> None:
     with pytest.raises(Malformed, match="does not fit its kind"):
-        Council.found(founding(body={"more": 1}))
+        Council.found(make_founding(body={"more": 1}))
     with pytest.raises(Malformed, match="needs a name"):
-        Council.found(founding(body={"charter": {**small_charter().data(), "name": " "}}))
+        Council.found(make_founding(body={"charter": {**small_charter().data(), "name": " "}}))
 
 
 def test_a_council_is_founded_once() -> None:
-    world, _ = founded("Ben")
-    assert refused(world.insert(founding(time=7))) == "council"
+    world, _ = found_with_members("Ben")
+    assert broken_rule(world.insert(make_founding(time=7))) == "council"
     again_ = world.draft(ADA.device_seed(), "council.found", world.said[0].operation.body)
     assert isinstance(world.insert(again_), InsertedOperation)
     assert world.council.without_effect[again_.operation.id].rule == "founding"

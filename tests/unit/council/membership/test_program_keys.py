@@ -6,10 +6,10 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.members import are_program_kinds, program_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.log.operation import Envelope
-from tests.attacks.councils import again, founded, leave, membership, revoke
-from tests.operation_delivery import portrait
-from tests.small_councils import Person, World, attachment, public_key, refused, seed
-from tests.table_tests import holds_for
+from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
+from tests.operation_delivery import comparable_state
+from tests.small_councils import Person, World, attachment, broken_rule, public_key, seed
+from tests.table_tests import for_each_row
 
 BOT = seed("bot")
 COMMENTS = ["comment.write"]
@@ -37,20 +37,20 @@ def enrol(
     return world.say(by or owner, "program.enrol", body)
 
 
-def remark(world: World, bot: bytes = BOT) -> Envelope:
+def draft_comment(world: World, bot: bytes = BOT) -> Envelope:
     return world.draft(bot, "comment.write", {"on": world.council.id, "text": 0}, contents=(attachment("It rains."),))
 
 
 @pytest.fixture
 def street() -> tuple[World, list[Person]]:
-    return founded("Ben", "Cyd", rules=["folkmoot/5"], limits={"devices": 2})
+    return found_with_members("Ben", "Cyd", rules=["folkmoot/5"], limits={"devices": 2})
 
 
 def test_program_writes_what_it_may_in_its_owners_name(street: tuple[World, list[Person]]) -> None:
     world, (ada, ben, _) = street
     proposal = world.proposal(ada)
-    before = remark(world)
-    assert refused(world.insert(before)) == "standing"
+    before = draft_comment(world)
+    assert broken_rule(world.insert(before)) == "standing"
     enrol(world, ben, by=ada)
     record = world.epoch()
     assert record is not None
@@ -68,27 +68,27 @@ def test_program_writes_what_it_may_in_its_owners_name(street: tuple[World, list
     # It cannot do anything else, not even what every member can.
     for kind, other in (("merge", {}), ("member.absent", {}), ("proposal.open", {"title": 0, "text": 0})):
         contents = (attachment("A bench"),) if other else ()
-        assert refused(world.insert(world.draft(BOT, kind, other, contents=contents))) == "standing"
+        assert broken_rule(world.insert(world.draft(BOT, kind, other, contents=contents))) == "standing"
     assert world.council.data()["programs"] == [[public_key(BOT), membership(world, ben), COMMENTS]]
-    assert portrait(again(world)) == portrait(world.council)
+    assert comparable_state(copy_council(world)) == comparable_state(world.council)
 
 
 def test_revoked_program_cannot_write(street: tuple[World, list[Person]]) -> None:
     world, (ada, ben, _) = street
     enrol(world, ben)
     world.epoch()
-    old = remark(world)
+    old = draft_comment(world)
     who = Bot("Ben")
     revoke(world, who, carrier=ada)
     record = world.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["revoke-device"]
-    assert refused(world.insert(remark(world))) == "standing"
+    assert broken_rule(world.insert(draft_comment(world))) == "standing"
     assert isinstance(world.insert(old), InsertedOperation)  # it was signed before, but no one refers to it
     assert not world.council.dag.is_kept(world.council.dag.rows[old.operation.id])
     enrol(world, ben)  # A key cannot be enrolled twice.
     assert world.epoch() is None
-    assert portrait(again(world)) == portrait(world.council)
+    assert comparable_state(copy_council(world)) == comparable_state(world.council)
 
 
 class Bot(Person):
@@ -118,7 +118,7 @@ def test_someone_elses_program_is_not_revoked(street: tuple[World, list[Person]]
     world.epoch()
     revoke(world, Bot("Ada"), carrier=ada)
     assert world.epoch() is None
-    assert isinstance(world.insert(remark(world)), InsertedOperation)
+    assert isinstance(world.insert(draft_comment(world)), InsertedOperation)
 
 
 def test_program_ends_with_its_owners_membership_and_with_a_lost_key(street: tuple[World, list[Person]]) -> None:
@@ -131,12 +131,12 @@ def test_program_ends_with_its_owners_membership_and_with_a_lost_key(street: tup
     world.epoch()
     leave(world, ben)
     world.epoch()
-    assert refused(world.insert(remark(world))) == "standing"
+    assert broken_rule(world.insert(draft_comment(world))) == "standing"
     who, fresh = membership(world, cyd), Person("Cyd", 1)
     effect = {"kind": "rekey", "membership": who, **fresh.enrolment(who), "replaces": cyd.key}
     world.assent(dov, world.move(ada, effect))
     assert world.epoch() is not None
-    assert refused(world.insert(remark(world, other))) == "standing"
+    assert broken_rule(world.insert(draft_comment(world, other))) == "standing"
     assert not world.council.head.programs
     assert "programs" not in world.council.data()
 
@@ -177,13 +177,13 @@ def test_grant_for_a_program_cannot_enrol_a_device(street: tuple[World, list[Per
 def test_programs_need_the_newest_rules_and_kinds_that_decide_nothing(street: tuple[World, list[Person]]) -> None:
     world, (_, ben, _) = street
     assert world.council.without_effect[enrol(world, ben, ["ballot.cast"])].rule == "program-kinds"
-    older, (_, ben, _) = founded("Ben", "Cyd", rules=["folkmoot/4"])
+    older, (_, ben, _) = found_with_members("Ben", "Cyd", rules=["folkmoot/4"])
     assert older.council.without_effect[enrol(older, ben)].rule == "program-rules"
     assert older.epoch() is None
     assert older.council.data()["acts"] == []
 
 
-@holds_for(
+@for_each_row(
     ("kinds", "allowed"),
     [
         (["comment.write"], True),

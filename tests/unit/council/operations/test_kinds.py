@@ -18,7 +18,7 @@ from protocol.council.operations.kinds import (
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Draft
 from tests.small_councils import Person, Teller, World, attachment, seed, small_charter
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 from tests.vectors.operation_bodies import build_smallest_body
 
 ID = seed("an id")
@@ -184,7 +184,7 @@ def parse(kind: str, body: dict[str, Any]) -> Body | None:
     return parse_body(draft.signed(ADA.device_seed()).operation)
 
 
-@holds_for(("kind", "body"), BODIES)
+@for_each_row(("kind", "body"), BODIES)
 def test_bodies_are_restored_from_their_data(kind: str, body: dict[str, Any]) -> None:
     parsed = parse(kind, body)
     assert type(parsed) is OPERATION_KINDS[kind]
@@ -195,7 +195,7 @@ def test_an_unknown_kind_has_no_body() -> None:
     assert parse("garden.plan", {"beds": 3}) is None
 
 
-@holds_for(("kind", "body"), BODIES)
+@for_each_row(("kind", "body"), BODIES)
 def test_unknown_and_missing_fields_are_refused(kind: str, body: dict[str, Any]) -> None:
     with pytest.raises(Malformed, match="does not fit its kind") as caught:
         parse(kind, {**body, "more": 1})
@@ -212,7 +212,7 @@ def _is_required(kind: str, field: str) -> bool:
     return body_type.__struct_fields__.index(field) < len(body_type.__struct_fields__) - len(defaults)
 
 
-@holds_for(
+@for_each_row(
     ("kind", "body"),
     [
         ("council.invite", {"key": ID[:-1], "uses": 1}),
@@ -253,7 +253,7 @@ def test_bodies_that_do_not_fit_their_kind_are_refused(kind: str, body: dict[str
     assert caught.value.rule == "body"
 
 
-@holds_for(
+@for_each_row(
     ("kind", "body"),
     [
         ("comment.write", {"on": ID, "text": 1}),  # a part

@@ -12,11 +12,11 @@ from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.state import MAX_BALLOT_EPOCHS
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.council.teller_tasks.base import TellerAction
-from tests.attacks.councils import founded, membership, new_tellers
+from tests.attacks.councils import found_with_members, membership, new_tellers
 from tests.council_replicas import Computers
-from tests.councils_v3 import PLAIN, Street, cashier
+from tests.councils_v3 import PLAIN, V3World, cashier_effect
 from tests.small_councils import Person, Teller
-from tests.vectors.council_histories import charter_change, tell
+from tests.vectors.council_histories import charter_change, run_tellers
 
 HALLS = tuple(Teller(name) for name in ("hall", "barn", "mill", "weir"))
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
@@ -33,16 +33,18 @@ def start_network(rules: str, halls: int = 3, **durations: int) -> Computers:
     halls: the number of tellers.
     durations: the durations in the charter.
     """
-    world, _ = founded("Ben", "Cyd", "Dov", halls=HALLS[:halls], rules=[rules], durations={**AT_ONCE, **durations})
+    world, _ = found_with_members(
+        "Ben", "Cyd", "Dov", halls=HALLS[:halls], rules=[rules], durations={**AT_ONCE, **durations}
+    )
     world.request(world.invite(ADA), Person("Gil"))
     return Computers(world, "ada")
 
 
-def cook(net: Computers, who: Person = BEN) -> dict[str, Any]:
+def cook_effect(net: Computers, who: Person = BEN) -> dict[str, Any]:
     return {"kind": "office", "office": "Cook", "members": [membership(net.world, who)]}
 
 
-def tellers(net: Computers, *chosen: Teller) -> dict[str, Any]:
+def tellers_effect(net: Computers, *chosen: Teller) -> dict[str, Any]:
     """Return the decision that makes these the council's tellers."""
     keys = [one.keys(net.world.council.id) for one in chosen]
     profile = {1: "1", 3: "3-absence", 4: "4"}[len(chosen)]
@@ -93,7 +95,7 @@ def ask_both(net: Computers, *halls: str, **more: Any) -> bytes:
     return ballot
 
 
-def admission(net: Computers) -> tuple[dict[str, Any], bytes]:
+def admission_effect(net: Computers) -> tuple[dict[str, Any], bytes]:
     """Return the decision that admits Gil, which changes the list of voters, and the id of his request to join."""
     (request,) = net.world.council.pending().requests
     return {"kind": "admit", "request": request}, request
@@ -103,7 +105,7 @@ def admission(net: Computers) -> tuple[dict[str, Any], bytes]:
 def test_a_vote_is_accepted_if_one_teller_is_ahead_and_another_is_offline(rules: str) -> None:
     net = start_network(rules)
     net["t2"].on = False
-    after, before = run_until_epochs_differ(net, *admission(net))
+    after, before = run_until_epochs_differ(net, *admission_effect(net))
     ballot = ask_both(net, before, after)
     net.run(60)
     vote = net[after].council.box.ballots[ballot]
@@ -114,7 +116,7 @@ def test_a_vote_is_accepted_if_one_teller_is_ahead_and_another_is_offline(rules:
 @RULES
 def test_a_teller_that_declined_joins_a_running_vote(rules: str) -> None:
     net = start_network(rules)
-    after, before = run_until_epochs_differ(net, *admission(net))
+    after, before = run_until_epochs_differ(net, *admission_effect(net))
     ballot = ask_both(net, before, after)
     net.run(60)
     vote = net["ada"].council.box.ballots[ballot]
@@ -129,12 +131,12 @@ def test_a_teller_that_declined_joins_a_running_vote(rules: str) -> None:
 @RULES
 def test_an_epoch_that_keeps_the_voters_outdates_only_votes_on_its_subject(rules: str) -> None:
     net = start_network(rules)
-    after, before = run_until_epochs_differ(net, cook(net))
+    after, before = run_until_epochs_differ(net, cook_effect(net))
     ask_both(net, before, after)
     net.run(60)
     assert {one for name in ("t0", "t1", "t2") for one in list_answers(net, name)} == {"teller.accept"}
-    after, before = run_until_epochs_differ(net, cook(net, CYD))
-    ask_both(net, before, after, effect=cook(net, DOV))  # A vote on the same office needs the new epoch.
+    after, before = run_until_epochs_differ(net, cook_effect(net, CYD))
+    ask_both(net, before, after, effect=cook_effect(net, DOV))  # A vote on the same office needs the new epoch.
     net.run(60)
     assert "teller.decline epoch" in list_answers(net, after)
 
@@ -160,7 +162,7 @@ def test_a_vote_that_enough_declined_stays_declined(rules: str) -> None:
     assert [list_answers(net, name) for name in ("t0", "t1", "t2")] == [["teller.decline notice"]] * 3
 
 
-def open_and_poll(street: Street, link: BranchEpoch, *deps: bytes) -> TellerAction | None:
+def open_and_poll(street: V3World, link: BranchEpoch, *deps: bytes) -> TellerAction | None:
     """Let Ada open a vote, knowing only one signed state of the council and the operations `deps`.
 
     link: the state. Return the teller's answer, if it gives one.
@@ -178,7 +180,7 @@ def test_a_vote_opened_on_a_very_old_epoch_has_to_be_opened_again() -> None:
 
     If a teller agreed to count it now, nothing would bind it to do so after it is replaced.
     """
-    street = Street("Ben")
+    street = V3World("Ben")
     world, (_, ben), link = street.world, street.people, street.world.council.branch.links[-1]
     for turn in range(MAX_BALLOT_EPOCHS - 1):
         world.say(ben, "member.return" if turn % 2 else "member.absent", {})
@@ -186,7 +188,7 @@ def test_a_vote_opened_on_a_very_old_epoch_has_to_be_opened_again() -> None:
     action = open_and_poll(street, link)
     assert action is not None
     assert action.kind == "teller.accept"
-    tell(world, street.duty, 0)
+    run_tellers(world, street.duty, 0)
     world.say(ben, "member.return", {})
     assert world.epoch()
     action = open_and_poll(street, link)
@@ -195,7 +197,7 @@ def test_a_vote_opened_on_a_very_old_epoch_has_to_be_opened_again() -> None:
 
 
 def test_a_vote_under_rules_unknown_to_the_teller_has_to_be_opened_again() -> None:
-    street = Street()
+    street = V3World()
     world = street.world
     street.decide(5, charter_change(world, rules=["folkmoot/3", "folkmoot/9"]))
     action = open_and_poll(street, world.council.branch.links[-1], *world.council.heads())
@@ -204,10 +206,10 @@ def test_a_vote_under_rules_unknown_to_the_teller_has_to_be_opened_again() -> No
 
 
 def test_members_are_warned_before_they_open_a_vote_that_would_be_declined() -> None:
-    street = Street()
+    street = V3World()
     council = street.world.council
     assert is_roll_settled(council)
-    street.decide(5, cashier(street, "Ben"))
+    street.decide(5, cashier_effect(street, "Ben"))
     assert is_roll_settled(council)  # that changes no list of voters
     members = [street.ids["Ada"], street.ids["Ben"]]
     street.decide(5, {"kind": "form", "committee": "Roads", "remit": "Holes", "members": members})
@@ -231,7 +233,7 @@ def test_tellers_do_not_sign_a_replacement_that_only_members_can_make() -> None:
     net.tell(name, net[name].seed, "teller.propose", body, part=record.data)
     net.run(60)
     assert not council.box.epoch(council.head.number).agreement.decided
-    net.agree("ada", PEOPLE, cook(net))
+    net.agree("ada", PEOPLE, cook_effect(net))
     net.run(60)
     assert council.head.offices
 
@@ -272,7 +274,7 @@ def test_ballot_opened_while_tellers_are_replaced_is_counted_or_must_be_repeated
         fresh = [Teller(name) for name in ("a", "b", "c")][stay:]
         for number, teller in enumerate(fresh):
             net.add(f"new {number}", teller, "ada")
-        net.agree("ada", PEOPLE, tellers(net, *HALLS[:stay], *fresh))
+        net.agree("ada", PEOPLE, tellers_effect(net, *HALLS[:stay], *fresh))
         net.run(wait)
         ballot = net.ask("t0", ADA)
         net.run(30)
@@ -289,7 +291,7 @@ def test_ballot_opened_while_tellers_are_replaced_is_counted_or_must_be_repeated
 def test_a_vote_just_after_the_only_tellers_replacement_has_to_be_opened_again(rules: str) -> None:
     net = start_network(rules, 1)
     net.add("new", HALLS[1], "ada")
-    net.agree("t0", PEOPLE, tellers(net, HALLS[1]))
+    net.agree("t0", PEOPLE, tellers_effect(net, HALLS[1]))
     net.run(0.01)
     ballot = net.ask("ada", ADA)
     net.run(60)
@@ -305,7 +307,7 @@ def test_a_replaced_teller_cannot_stay_by_accepting_repeatedly(rules: str) -> No
     net.run(30)
     liar, net["t3"].duty = net["t3"], None
     number = net["ada"].council.head.number
-    net.agree("ada", PEOPLE, tellers(net, *HALLS[:3], Teller("new")))
+    net.agree("ada", PEOPLE, tellers_effect(net, *HALLS[:3], Teller("new")))
     for turn in range(500):
         body = {"ballot": ballot, "commitment": turn.to_bytes(32, "big")}
         net.tell("t3", liar.seed, "teller.accept", body, ballot)
@@ -338,7 +340,7 @@ def decide_then_open(rules: str, awake: bool, effect: Any, *by: Person, **more: 
 @RULES
 @NIGHTS
 def test_a_member_admitted_before_the_vote_can_vote_or_it_is_opened_again(rules: str, awake: bool) -> None:
-    net, vote = decide_then_open(rules, awake, admission, *PEOPLE)
+    net, vote = decide_then_open(rules, awake, admission_effect, *PEOPLE)
     (gil,) = net["ada"].council.head.members.keys() - net.world.council.head.members.keys()
     assert (gil in vote.roll, vote.refused()) == (awake, not awake)
 
@@ -357,7 +359,7 @@ def test_a_member_removed_before_the_vote_is_not_counted(rules: str, awake: bool
 @RULES
 @NIGHTS
 def test_unrelated_decisions_do_not_delay_a_vote(rules: str, awake: bool) -> None:
-    _, vote = decide_then_open(rules, awake, lambda net: (cook(net),), *PEOPLE)
+    _, vote = decide_then_open(rules, awake, lambda net: (cook_effect(net),), *PEOPLE)
     assert vote.accepted()
 
 
@@ -369,7 +371,7 @@ def test_a_vote_opened_before_an_admission_excludes_the_newcomer(rules: str) -> 
     net = start_network(rules, 1)
     net["t0"].on = False
     ballot = net.ask("ada", ADA, 3_600)
-    effect, request = admission(net)
+    effect, request = admission_effect(net)
     net.agree("ada", PEOPLE, effect, request)
     net.wake("t0")
     net.run(5)

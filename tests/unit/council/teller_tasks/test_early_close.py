@@ -8,23 +8,31 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations import kinds
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks
 from protocol.keys import REVOCATION_DOMAIN, sign
-from tests.attacks.councils import again
-from tests.federations import commune, parent_of, seat
+from tests.attacks.councils import copy_council
+from tests.federations import found_parent, found_test_commune, seat_council
 from tests.small_councils import Person
 from tests.unit.council.federation.test_founder_handover import leave
-from tests.unit.council.voting.test_ballot import ADA, BEN, CYD, HOUR, Hall, adoption, certified
-from tests.unit.council.voting.test_withdrawal import PROFILES, council, why
+from tests.unit.council.voting.test_ballot import (
+    ADA,
+    BEN,
+    CYD,
+    HOUR,
+    BallotCouncil,
+    get_certificate,
+    open_adoption_ballot,
+)
+from tests.unit.council.voting.test_withdrawal import PROFILES, ineffective_rule, make_council
 
 MINUTE = 60_000
 
 
-def request_early_close(hall: Hall, who: Person, ballot: bytes, **more: Any) -> bytes:
+def request_early_close(hall: BallotCouncil, who: Person, ballot: bytes, **more: Any) -> bytes:
     request = hall.world.say(who, "ballot.early", {"ballot": ballot}, (ballot,), **more)
     hall.note()
     return request
 
 
-def has_ended(hall: Hall, ballot: bytes) -> bool:
+def has_ended(hall: BallotCouncil, ballot: bytes) -> bool:
     return bool(hall.world.council.box.ballots[ballot].certified)
 
 
@@ -32,8 +40,8 @@ def has_ended(hall: Hall, ballot: bytes) -> bool:
 def test_a_ballot_ends_ten_minutes_after_the_last_vote(
     profile: str, tellers: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    hall = council(profile, tellers)
-    proposal, ballot = adoption(hall)
+    hall = make_council(profile, tellers)
+    proposal, ballot = open_adoption_ballot(hall)
     vote = hall.world.council.box.ballots[ballot]
     request_early_close(hall, ADA, ballot)
     hall.until(hall.now + 1000)
@@ -51,7 +59,7 @@ def test_a_ballot_ends_ten_minutes_after_the_last_vote(
     assert not has_ended(hall, ballot), "Cyd has thought better of it, and can do so again"
     hall.until(hall.now + 3 * MINUTE)
     assert hall.now < vote.body.deadline
-    fields = certified(hall, casts=True).fields()
+    fields = get_certificate(hall, casts=True).fields()
     assert (fields["outcome"], fields["voted"]) == ("decided", 3)
     assert fields["result"]["rounds"][0]["answers"] == [["yes", 2], ["no", 1], ["abstain", 0]]
     assert not vote.withdrawn()
@@ -60,12 +68,12 @@ def test_a_ballot_ends_ten_minutes_after_the_last_vote(
     # A node whose program knows neither kind of operation agrees.
     for kind in ("ballot.early", "teller.early"):
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    assert again(hall.world).digest() == hall.world.council.digest()
+    assert copy_council(hall.world).digest() == hall.world.council.digest()
 
 
 def test_ballot_without_a_request_to_close_early_stays_open_until_its_deadline() -> None:
-    hall = council()
-    _, ballot = adoption(hall)
+    hall = make_council()
+    _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 30 * MINUTE)
@@ -73,12 +81,12 @@ def test_ballot_without_a_request_to_close_early_stays_open_until_its_deadline()
 
 
 def test_only_the_opener_requests_an_early_close_before_others_vote() -> None:
-    hall = council()
-    _, ballot = adoption(hall)
-    assert why(hall, request_early_close(hall, BEN, ballot)) == "early-opener"
+    hall = make_council()
+    _, ballot = open_adoption_ballot(hall)
+    assert ineffective_rule(hall, request_early_close(hall, BEN, ballot)) == "early-opener"
     before = tuple(hall.world.council.heads())
     hall.cast(BEN, ballot, "yes")
-    assert why(hall, request_early_close(hall, ADA, ballot)) == "early-opener"
+    assert ineffective_rule(hall, request_early_close(hall, ADA, ballot)) == "early-opener"
     hall.now += 1000
     # Ada signs as if she had not seen Ben's vote, but the teller has it.
     request_early_close(hall, ADA, ballot, deps=tuple(sorted({*before, ballot})))
@@ -90,8 +98,8 @@ def test_only_the_opener_requests_an_early_close_before_others_vote() -> None:
 
 
 def test_an_offline_teller_learns_from_the_votes_whether_voters_knew() -> None:
-    hall = council()
-    _, ballot = adoption(hall)
+    hall = make_council()
+    _, ballot = open_adoption_ballot(hall)
     hall.world.say(ADA, "ballot.early", {"ballot": ballot}, (ballot,))
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")  # the teller receives all of it at once
@@ -101,14 +109,14 @@ def test_an_offline_teller_learns_from_the_votes_whether_voters_knew() -> None:
 
 @pytest.mark.parametrize("older", [1, 2])
 def test_tellers_without_early_close_support_lose_no_vote(older: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    hall = council("4", 4)
+    hall = make_council("4", 4)
     keys = {teller.key for teller, _ in hall.tellers[:older]}
     for name in ("wish", "at"):
         original = getattr(EarlyCloseTasks, name)
         monkeypatch.setattr(
             EarlyCloseTasks, name, lambda self, *more, _=original: None if self.key in keys else _(self, *more)
         )
-    _, ballot = adoption(hall)
+    _, ballot = open_adoption_ballot(hall)
     request_early_close(hall, ADA, ballot)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
@@ -116,14 +124,14 @@ def test_tellers_without_early_close_support_lose_no_vote(older: int, monkeypatc
     # Three of four can count without the fourth; two cannot, and so do not begin.
     assert has_ended(hall, ballot) == (older == 1)
     hall.until(hall.now + 2 * HOUR)
-    assert certified(hall, casts=False).fields()["voted"] == 3
-    assert again(hall.world).digest() == hall.world.council.digest()
+    assert get_certificate(hall, casts=False).fields()["voted"] == 3
+    assert copy_council(hall.world).digest() == hall.world.council.digest()
 
 
 @pytest.mark.parametrize("tellers", [1, 4])
 def test_a_teller_without_contact_waits_for_the_others(tellers: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    hall = council(str(tellers), tellers)
-    _, ballot = adoption(hall)
+    hall = make_council(str(tellers), tellers)
+    _, ballot = open_adoption_ballot(hall)
     request_early_close(hall, ADA, ballot)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
@@ -136,8 +144,8 @@ def test_a_teller_without_contact_waits_for_the_others(tellers: int, monkeypatch
 
 
 def test_a_member_with_a_lost_phone_is_waited_for() -> None:
-    hall = council()
-    _, ballot = adoption(hall)
+    hall = make_council()
+    _, ballot = open_adoption_ballot(hall)
     request_early_close(hall, ADA, ballot)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
@@ -150,7 +158,7 @@ def test_a_member_with_a_lost_phone_is_waited_for() -> None:
 
 @pytest.mark.parametrize("more", [{"hidden": True}, {"question": {"rule": "sortition/1", "options": ["a", "b"]}}])
 def test_hidden_ballots_and_lots_cannot_close_early(more: dict[str, Any]) -> None:
-    hall = council()
+    hall = make_council()
     world = hall.world
     body = {
         "epoch": world.council.head.digest,
@@ -159,15 +167,18 @@ def test_hidden_ballots_and_lots_cannot_close_early(more: dict[str, Any]) -> Non
         "deadline": hall.now + HOUR,
     }
     ballot = world.say(ADA, "ballot.open", {**body, **more}, texts=("Who?",))
-    assert why(hall, request_early_close(hall, ADA, ballot)) == "early-ballot"
-    assert why(hall, world.say(ADA, "ballot.early", {"ballot": ballot}, deps=(world.said[0].operation.id,))) == "ballot"
+    assert ineffective_rule(hall, request_early_close(hall, ADA, ballot)) == "early-ballot"
+    assert (
+        ineffective_rule(hall, world.say(ADA, "ballot.early", {"ballot": ballot}, deps=(world.said[0].operation.id,)))
+        == "ballot"
+    )
 
 
 def test_the_vote_stays_open_ten_minutes_after_a_non_voter_leaves() -> None:
-    hall = Hall("1", 1, rules=["folkmoot/4"])
+    hall = BallotCouncil("1", 1, rules=["folkmoot/4"])
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
-    _, ballot = adoption(hall)
+    _, ballot = open_adoption_ballot(hall)
     request_early_close(hall, ADA, ballot)
     hall.until(hall.now + 1000)
     for who in (ADA, BEN):
@@ -180,13 +191,13 @@ def test_the_vote_stays_open_ten_minutes_after_a_non_voter_leaves() -> None:
     assert not has_ended(hall, ballot)
     hall.until(left + VOTE_CHANGE_PERIOD + MINUTE)
     assert has_ended(hall, ballot)
-    assert certified(hall, casts=False).fields()["people"] == 2
+    assert get_certificate(hall, casts=False).fields()["people"] == 2
 
 
 def test_ballots_with_member_councils_stay_open_until_the_deadline() -> None:
-    valley = parent_of(least=2)
-    child, people = commune("mill")
-    seat(valley, child, people)
+    valley = found_parent(least=2)
+    child, people = found_test_commune("mill")
+    seat_council(valley, child, people)
     question = {"rule": "majority-simple/1"}
     body = {"epoch": valley.council.head.digest, "question": question, "title": 0, "deadline": valley.clock + HOUR}
     ballot = valley.say(valley.founder, "ballot.open", body, texts=("A ferry?",))
@@ -195,8 +206,8 @@ def test_ballots_with_member_councils_stay_open_until_the_deadline() -> None:
 
 
 def test_a_tellers_early_close_needs_the_openers_request() -> None:
-    hall = council()
-    _, ballot = adoption(hall)
+    hall = make_council()
+    _, ballot = open_adoption_ballot(hall)
     promise = hall.world.draft(hall.tellers[0][0].seed, "teller.early", {"ballot": ballot}, (ballot,))
     hall.world.insert(promise)
-    assert why(hall, promise.operation.id) == "early-opener"
+    assert ineffective_rule(hall, promise.operation.id) == "early-opener"

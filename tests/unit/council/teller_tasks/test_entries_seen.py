@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from protocol.council.teller_tasks import entries_seen
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.council_replicas import Computers
 from tests.small_councils import Person, Teller
 from tests.vectors.council_histories import charter_change
@@ -18,7 +18,9 @@ ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "D
 
 def start_network(rules: str = "folkmoot/5", tellers: int = 1) -> Computers:
     halls = tuple(Teller(f"hall {number}") for number in range(tellers))
-    world, _ = founded("Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, halls=halls)
+    world, _ = found_with_members(
+        "Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, halls=halls
+    )
     return Computers(world)
 
 

@@ -7,29 +7,29 @@ import pytest
 from protocol.council.epoch.state import MAX_BALLOT_EPOCHS
 from protocol.council.operation_outcomes import RefusedOperation
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Teller, World
-from tests.vectors.council_histories import OnTime, cast_in, decide, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers
 
 HALL, BARN = Teller("hall"), Teller("barn")
 
 
-class Barn:
+class ReplacedTellerCouncil:
     """A council of Ada and Ben with two computers. The hall agreed to count a ballot, and then the barn replaced it as
     the teller.
     """
 
     def __init__(self) -> None:
-        self.world, self.people = founded("Ben", durations={"discussion": 0, "notice": 0})
-        self.hall = [TellerTasks(self.world.council, HALL.seed, OnTime())]
+        self.world, self.people = found_with_members("Ben", durations={"discussion": 0, "notice": 0})
+        self.hall = [TellerTasks(self.world.council, HALL.seed, PunctualWitness())]
         self.ballot = open_ballot(self.world, self.hall, {"rule": "majority-simple/1"})
         self.opened = self.world.council.head.number
         for person in self.people:
-            cast_in(self.world, self.ballot, person, "yes")
+            cast_in_ballot(self.world, self.ballot, person, "yes")
         keys: dict[str, Any] = BARN.keys(self.world.council.id)
         replaces = self.world.council.head.tellers_digest()
         decide(self.world, self.people, {"kind": "tellers", "profile": "1", "tellers": [keys], "replaces": replaces})
-        tell(self.world, self.hall, 0, "council.epoch")
+        run_tellers(self.world, self.hall, 0, "council.epoch")
 
     @property
     def former(self) -> list[bytes]:
@@ -47,19 +47,19 @@ class Barn:
 
 
 @pytest.fixture
-def barn() -> Barn:
-    return Barn()
+def barn() -> ReplacedTellerCouncil:
+    return ReplacedTellerCouncil()
 
 
-def test_a_former_teller_finishes_the_ballot_and_is_released(barn: Barn) -> None:
+def test_a_former_teller_finishes_the_ballot_and_is_released(barn: ReplacedTellerCouncil) -> None:
     assert barn.former == [HALL.key]
-    tell(barn.world, barn.hall, 700, "teller.certify")
+    run_tellers(barn.world, barn.hall, 700, "teller.certify")
     barn.go_on(1)
     assert barn.former == []
     assert barn.ballot in barn.world.council.head.decided
 
 
-def test_an_unfinished_ballot_does_not_keep_a_former_teller_for_ever(barn: Barn) -> None:
+def test_an_unfinished_ballot_does_not_keep_a_former_teller_for_ever(barn: ReplacedTellerCouncil) -> None:
     council = barn.world.council
     barn.go_on(barn.opened + MAX_BALLOT_EPOCHS - council.head.number)
     assert barn.former == [HALL.key]

@@ -15,34 +15,40 @@ from protocol.council.teller_tasks.next_action import MAX_LOOSE_HEADS, TellerAct
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import MAX_PARTS
 from protocol.tellers.agreement import NIL_VALUE
-from tests.attacks.councils import again
+from tests.attacks.councils import copy_council
 from tests.small_councils import Person
-from tests.step_counter import effort
-from tests.unit.council.voting.test_ballot import ADA, BEN, CYD, HOUR, Hall
-from tests.unit.council.voting.test_ballot_refusals import ada, by_teller, closed, opened, opening
+from tests.step_counter import count_instructions
+from tests.unit.council.voting.test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil
+from tests.unit.council.voting.test_ballot_refusals import (
+    by_teller,
+    make_closed_ballot,
+    open_ballot,
+    opening_body,
+    try_as_ada,
+)
 
 SECOND = 1_000
 
 
-def found_with_four_tellers(**charter: Any) -> Hall:
+def found_with_four_tellers(**charter: Any) -> BallotCouncil:
     """Return a council of Ada, Ben and Cyd with four tellers. charter: terms of its charter."""
-    hall = Hall("4", 4, **charter)
+    hall = BallotCouncil("4", 4, **charter)
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
     return hall
 
 
 @pytest.fixture
-def hall() -> Hall:
+def hall() -> BallotCouncil:
     return found_with_four_tellers()
 
 
-def poll_teller(hall: Hall, number: int) -> TellerAction | None:
+def poll_teller(hall: BallotCouncil, number: int) -> TellerAction | None:
     """Return the next action of the teller with this number, if there is one."""
     return hall.tellers[number][1].poll(hall.now)
 
 
-def number_of(hall: Hall, key: bytes) -> int:
+def number_of(hall: BallotCouncil, key: bytes) -> int:
     """Return the number of the teller with this key."""
     return next(n for n, (teller, _) in enumerate(hall.tellers) if teller.key == key)
 
@@ -50,14 +56,14 @@ def number_of(hall: Hall, key: bytes) -> int:
 # --- accept or decline --------------------------------------------------------------------------
 
 
-def open_and_poll(hall: Hall, **more: Any) -> TellerAction:
+def open_and_poll(hall: BallotCouncil, **more: Any) -> TellerAction:
     """Open a ballot, and return the first teller's answer: it agrees or refuses to count the ballot.
 
     more: other fields of the ballot.
     """
     hall.now = max(hall.now, hall.world.clock)
     needs = (more["proposal"],) if "proposal" in more else ()
-    ballot = hall.world.say(ADA, "ballot.open", opening(hall, **more), needs, texts=("A stove?",))
+    ballot = hall.world.say(ADA, "ballot.open", opening_body(hall, **more), needs, texts=("A stove?",))
     assert ballot not in hall.world.council.without_effect
     hall.note()
     action = poll_teller(hall, 0)
@@ -66,7 +72,7 @@ def open_and_poll(hall: Hall, **more: Any) -> TellerAction:
     return action
 
 
-def test_each_teller_accepts_a_ballot_with_its_own_commitment(hall: Hall) -> None:
+def test_each_teller_accepts_a_ballot_with_its_own_commitment(hall: BallotCouncil) -> None:
     action = open_and_poll(hall)
     assert action.kind == "teller.accept"
     assert by_teller(hall, 0, action.kind, action.body, action.needs) is None
@@ -102,7 +108,7 @@ def test_a_ballot_about_a_deleted_text_is_declined() -> None:
 def test_a_ballot_whose_question_is_deleted_is_declined() -> None:
     hall = found_with_four_tellers(durations={"notice": 0, "discussion": 0})
     hall.now = max(hall.now, hall.world.clock)
-    ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
+    ballot = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
     hall.world.say(ADA, "talk.erase", {"operation": ballot, "attachments": [0]}, (ballot,))
     hall.note()
     declined = poll_teller(hall, 0)
@@ -123,10 +129,10 @@ def test_a_ballot_is_declined_if_its_proposal_was_not_discussed_long_enough() ->
     assert open_and_poll(hall, proposal=proposal, deadline=begun + 20 * HOUR).kind == "teller.accept"
 
 
-def test_a_ballot_opened_on_an_earlier_epoch_is_declined(hall: Hall) -> None:
+def test_a_ballot_opened_on_an_earlier_epoch_is_declined(hall: BallotCouncil) -> None:
     late = TellerTasks(hall.world.council, hall.tellers[3][0].seed, hall)
     tip = hall.world.council.branch.links[-1].operation
-    body = opening(hall)
+    body = opening_body(hall)
     hall.now += HOUR
     hall.world.move(ADA, {"kind": "remove", "membership": hall.world.council.head.persons()[CYD.key]})
     hall.world.assent(BEN, hall.world.council.heads()[0])
@@ -140,10 +146,10 @@ def test_a_ballot_opened_on_an_earlier_epoch_is_declined(hall: Hall) -> None:
     assert (action.kind, action.body) == ("teller.decline", {"ballot": ballot, "rule": "epoch"})
 
 
-def test_a_teller_with_a_wrong_clock_signs_nothing_that_depends_on_it(hall: Hall) -> None:
+def test_a_teller_with_a_wrong_clock_signs_nothing_that_depends_on_it(hall: BallotCouncil) -> None:
     tasks = hall.tellers[0][1]
     tasks.astray = True
-    ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
+    ballot = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
     assert tasks.poll(hall.now) is None
     tasks.astray = False
     hall.until(hall.now + SECOND)
@@ -160,8 +166,8 @@ def test_a_teller_with_a_wrong_clock_signs_nothing_that_depends_on_it(hall: Hall
     assert {close.teller for close in stored.instances[0].closes.values()} == {t.key for t, _ in hall.tellers[1:]}
 
 
-def test_a_node_that_is_no_teller_of_a_ballot_signs_nothing_about_it(hall: Hall) -> None:
-    opened(hall)
+def test_a_node_that_is_no_teller_of_a_ballot_signs_nothing_about_it(hall: BallotCouncil) -> None:
+    open_ballot(hall)
     stranger = TellerTasks(hall.world.council, BEN.device_seed(), hall)
     assert stranger.poll(hall.now + 2 * HOUR) is None
 
@@ -169,7 +175,7 @@ def test_a_node_that_is_no_teller_of_a_ballot_signs_nothing_about_it(hall: Hall)
 # --- which casts were on time -------------------------------------------------------------------
 
 
-def get_listed_casts(hall: Hall, ballot: bytes, number: int = 0) -> set[bytes]:
+def get_listed_casts(hall: BallotCouncil, ballot: bytes, number: int = 0) -> set[bytes]:
     """Return the votes that the teller with this number lists when it closes the ballot at the deadline."""
     hall.now = hall.world.council.box.ballots[ballot].body.deadline
     action = poll_teller(hall, number)
@@ -178,9 +184,9 @@ def get_listed_casts(hall: Hall, ballot: bytes, number: int = 0) -> set[bytes]:
     return set(decode(action.parts[0], MAX_PARTS))
 
 
-def test_casts_of_a_device_revoked_before_the_deadline_are_not_listed(hall: Hall) -> None:
+def test_casts_of_a_device_revoked_before_the_deadline_are_not_listed(hall: BallotCouncil) -> None:
     world, council = hall.world, hall.world.council.id
-    ballot = opened(hall)
+    ballot = open_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     casts = hall.world.council.box.ballots[ballot].casts
@@ -209,16 +215,16 @@ def test_casts_of_a_device_revoked_before_the_deadline_are_not_listed(hall: Hall
     assert get_listed_casts(hall, ballot, 1) == set(casts) - {by_device[BEN.device()]}
 
 
-def test_a_revocation_is_judged_by_the_roll_of_each_ballot(hall: Hall) -> None:
+def test_a_revocation_is_judged_by_the_roll_of_each_ballot(hall: BallotCouncil) -> None:
     """Dov votes in the second ballot, and then revokes the device with which he did so. His vote no longer counts.
 
     He cannot vote in the first ballot, since he was admitted later. This must not affect the second one.
     """
 
     dov = Person("Dov")
-    first = opened(hall, deadline=hall.now + 10 * HOUR)
+    first = open_ballot(hall, deadline=hall.now + 10 * HOUR)
     hall.admit(dov, ADA, BEN)
-    second = opened(hall, deadline=hall.now + 20 * HOUR)
+    second = open_ballot(hall, deadline=hall.now + 20 * HOUR)
     hall.cast(dov, second, "yes")
     who = hall.world.council.head.persons()[dov.key]
     message = revocation_message(hall.world.council.id, who, dov.device())
@@ -229,8 +235,8 @@ def test_a_revocation_is_judged_by_the_roll_of_each_ballot(hall: Hall) -> None:
     assert get_listed_casts(hall, second) == set()
 
 
-def test_a_close_lists_no_more_of_a_voters_casts_than_her_share(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_a_close_lists_no_more_of_a_voters_casts_than_her_share(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     stored = hall.world.council.box.ballots[ballot]
     casts = []
     for n in range(stored.share + 2):  # A dishonest voter signs the first revision repeatedly.
@@ -244,13 +250,13 @@ def test_a_close_lists_no_more_of_a_voters_casts_than_her_share(hall: Hall) -> N
     assert len(listed_casts) == stored.share + 1
 
 
-def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: Hall) -> None:
+def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: BallotCouncil) -> None:
     """When it closes a ballot, a teller lists the votes that it has received. Its database was restored from an old
     copy.
 
     It no longer knows when the vote arrived, but it had confirmed it.
     """
-    ballot = opened(hall)
+    ballot = open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "yes")
     first, second = hall.world.council.box.ballots[ballot].casts
@@ -266,8 +272,8 @@ def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: Hall) -> None:
 # --- closing and agreeing -----------------------------------------------------------------------
 
 
-def test_a_teller_that_missed_the_deadline_did_not_attend(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_a_teller_that_missed_the_deadline_did_not_attend(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     for late, attended in ((ATTENDANCE_PERIOD - 1, True), (ATTENDANCE_PERIOD, False)):
         hall.now = hall.world.council.box.ballots[ballot].body.deadline + late
         action = poll_teller(hall, 0)
@@ -275,8 +281,8 @@ def test_a_teller_that_missed_the_deadline_did_not_attend(hall: Hall) -> None:
         assert action.body["attended"] is attended
 
 
-def test_with_too_few_closes_nothing_is_proposed(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_with_too_few_closes_nothing_is_proposed(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     hall.now = hall.world.council.box.ballots[ballot].body.deadline
     for number in (0, 1):
         assert hall._act(*hall.tellers[number])
@@ -286,7 +292,7 @@ def test_with_too_few_closes_nothing_is_proposed(hall: Hall) -> None:
     assert hall.tellers[0][1].wake is None
 
 
-def propose_closes(hall: Hall, ballot: bytes, closes: list[bytes]) -> list[TellerAction]:
+def propose_closes(hall: BallotCouncil, ballot: bytes, closes: list[bytes]) -> list[TellerAction]:
     """Let a teller propose which closes of a ballot count, and return the other tellers' votes on the proposal.
 
     A close is a teller's signed list of the votes that it received in time.
@@ -299,8 +305,8 @@ def propose_closes(hall: Hall, ballot: bytes, closes: list[bytes]) -> list[Telle
     return [action for action in actions if action is not None and action.kind == "teller.prevote"]
 
 
-def test_a_proposal_that_omits_a_long_known_close_gets_no_vote(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_a_proposal_that_omits_a_long_known_close_gets_no_vote(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     grace = hall.world.council.charter.durations.grace * 1000
     hall.now += grace
     few = sorted(hall.world.council.box.ballots[ballot].instances[0].closes)[:3]
@@ -309,15 +315,15 @@ def test_a_proposal_that_omits_a_long_known_close_gets_no_vote(hall: Hall) -> No
     assert [action.body["value"] for action in prevotes] == [NIL_VALUE] * 3
 
 
-def test_a_proposal_that_omits_a_recent_close_is_voted_for(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_a_proposal_that_omits_a_recent_close_is_voted_for(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     few = sorted(hall.world.council.box.ballots[ballot].instances[0].closes)[:3]
     prevotes = propose_closes(hall, ballot, few)
     assert NIL_VALUE not in [action.body["value"] for action in prevotes]
     assert len(prevotes) == 3
 
 
-def second_close(hall: Hall, ballot: bytes, number: int) -> bytes:
+def second_close(hall: BallotCouncil, ballot: bytes, number: int) -> bytes:
     """Let a dishonest teller close the ballot a second time, and claim that it was offline at the end.
 
     number: the teller's index. Return the operation's id.
@@ -333,8 +339,8 @@ def second_close(hall: Hall, ballot: bytes, number: int) -> bytes:
     return close
 
 
-def test_an_extension_gets_no_vote_if_enough_tellers_attended(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_an_extension_gets_no_vote_if_enough_tellers_attended(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     instance = hall.world.council.box.ballots[ballot].instances[0]
     liar = number_of(hall, instance.agreement.proposer(0))
     mine = {id for id, close in instance.closes.items() if close.teller == hall.tellers[liar][0].key}
@@ -343,8 +349,8 @@ def test_an_extension_gets_no_vote_if_enough_tellers_attended(hall: Hall) -> Non
     assert [action.body["value"] for action in prevotes] == [NIL_VALUE] * 3
 
 
-def test_an_extension_waits_for_closes_that_may_still_come(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_an_extension_waits_for_closes_that_may_still_come(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     stored = hall.world.council.box.ballots[ballot]
     instance = stored.instances[0]
     liar = number_of(hall, instance.agreement.proposer(0))
@@ -365,8 +371,8 @@ def test_an_extension_waits_for_closes_that_may_still_come(hall: Hall) -> None:
     assert (action.kind, len(action.body["value"])) == ("teller.prevote", 32)
 
 
-def test_tellers_publish_the_certificate_one_after_the_other(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_tellers_publish_the_certificate_one_after_the_other(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     stored = hall.world.council.box.ballots[ballot]
     agreement = stored.instances[0].agreement
     while agreement.decided is None:
@@ -384,8 +390,8 @@ def test_tellers_publish_the_certificate_one_after_the_other(hall: Hall) -> None
         assert action.kind == "teller.certify"
 
 
-def test_precommits_of_different_rounds_extend_nothing(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_precommits_of_different_rounds_extend_nothing(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     instance = hall.world.council.box.ballots[ballot].instances[0]
     assert not instance.extended_in(frozenset(instance.closes))
     hall.until(hall.now + HOUR)
@@ -398,7 +404,7 @@ def test_precommits_of_different_rounds_extend_nothing(hall: Hall) -> None:
 def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None:
     def count_steps(lies: int) -> int:
         hall = found_with_four_tellers()
-        ballot = closed(hall)
+        ballot = make_closed_ballot(hall)
         instance = hall.world.council.box.ballots[ballot].instances[0]
         liar = number_of(hall, instance.agreement.proposer(0))
         for left_out in sorted(instance.closes)[:lies]:
@@ -408,8 +414,8 @@ def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None
         hall.until(hall.now + HOUR)
         assert len(instance.values) >= lies
         (index, *_) = [n for n, envelope in enumerate(hall.world.said) if envelope.operation.kind == "teller.certify"]
-        council = again(hall.world, hall.world.said[:index])
-        with effort() as taken:
+        council = copy_council(hall.world, hall.world.said[:index])
+        with count_instructions() as taken:
             assert isinstance(council.insert(hall.world.said[index], verified=True), InsertedOperation)
         assert council.box.ballots[ballot].certificates
         return taken.steps
@@ -420,8 +426,8 @@ def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None
 # --- tellership ---------------------------------------------------------------------------------
 
 
-def test_a_teller_does_not_repeat_an_operation_without_effect(hall: Hall) -> None:
-    ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
+def test_a_teller_does_not_repeat_an_operation_without_effect(hall: BallotCouncil) -> None:
+    ballot = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
     tasks = hall.tellers[0][1]
     action = tasks.poll(hall.now)
     assert action is not None
@@ -432,11 +438,11 @@ def test_a_teller_does_not_repeat_an_operation_without_effect(hall: Hall) -> Non
     assert action.place[1] == ballot
 
 
-def test_many_heads_are_merged_before_anything_is_published(hall: Hall) -> None:
+def test_many_heads_are_merged_before_anything_is_published(hall: BallotCouncil) -> None:
     link = hall.world.council.branch.links[-1].operation
     for n in range(MAX_LOOSE_HEADS + 1):
         hall.world.say(BEN, "proposal.open", {"title": 0, "text": 1}, deps=(link,), texts=(f"Idea {n}", "Why not?"))
-    hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",), deps=(link,))
+    hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",), deps=(link,))
     action = poll_teller(hall, 0)
     assert action is not None
     assert (action.kind, action.body) == ("merge", {})
@@ -449,7 +455,7 @@ def test_many_heads_are_merged_before_anything_is_published(hall: Hall) -> None:
 # --- epochs -------------------------------------------------------------------------------------
 
 
-def make_epoch_due(hall: Hall) -> dict[str, Any]:
+def make_epoch_due(hall: BallotCouncil) -> dict[str, Any]:
     """Let Ada and Ben remove Cyd, so that the tellers have to agree on the council's next state.
 
     Return the fields with which their operations about it begin.
@@ -460,7 +466,7 @@ def make_epoch_due(hall: Hall) -> dict[str, Any]:
     return {"of": hall.world.council.head.digest, "instance": 0, "round": 0}
 
 
-def test_malformed_epoch_messages_are_refused(hall: Hall) -> None:
+def test_malformed_epoch_messages_are_refused(hall: BallotCouncil) -> None:
     body = make_epoch_due(hall)
     agreement = hall.world.council.box.epoch(hall.world.council.head.number).agreement
     proposer = number_of(hall, agreement.proposer(0))
@@ -477,11 +483,11 @@ def test_malformed_epoch_messages_are_refused(hall: Hall) -> None:
     )
     assert send((proposer + 1) % 4, "teller.propose", record.data, valid_round=-1, record=0) == "V2"
     assert send(proposer, "teller.precommit", value=record.digest, signature=bytes(64)) == "V4"
-    assert ada(hall, "teller.prevote", {**body, "value": NIL_VALUE}) == "teller"
+    assert try_as_ada(hall, "teller.prevote", {**body, "value": NIL_VALUE}) == "teller"
     assert send(proposer, "teller.propose", record.data, valid_round=-1, record=0) is None
 
 
-def test_an_invalid_record_gets_no_vote(hall: Hall) -> None:
+def test_an_invalid_record_gets_no_vote(hall: BallotCouncil) -> None:
     body = make_epoch_due(hall)
     agreement = hall.world.council.box.epoch(hall.world.council.head.number).agreement
     proposer = number_of(hall, agreement.proposer(0))
@@ -492,7 +498,7 @@ def test_an_invalid_record_gets_no_vote(hall: Hall) -> None:
     assert (action.kind, action.body["value"]) == ("teller.prevote", NIL_VALUE)
 
 
-def test_a_record_that_omits_a_long_due_decision_gets_no_vote(hall: Hall) -> None:
+def test_a_record_that_omits_a_long_due_decision_gets_no_vote(hall: BallotCouncil) -> None:
     body, council = make_epoch_due(hall), hall.world.council
     proposer = number_of(hall, council.box.epoch(council.head.number).agreement.proposer(0))
     record = council.compose()
@@ -511,7 +517,7 @@ def test_a_record_that_omits_a_long_due_decision_gets_no_vote(hall: Hall) -> Non
     assert (action.kind, action.body["value"]) == ("teller.prevote", NIL_VALUE)
 
 
-def test_a_record_that_had_a_quorum_of_prevotes_is_proposed_again_and_entered(hall: Hall) -> None:
+def test_a_record_that_had_a_quorum_of_prevotes_is_proposed_again_and_entered(hall: BallotCouncil) -> None:
     body = make_epoch_due(hall)
     council = hall.world.council
     agreement = council.box.epoch(council.head.number).agreement

@@ -15,7 +15,7 @@ from protocol.secret_ballots.elliptic_curve_group import NEUTRAL_POINT, add_poin
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import revoke
 from tests.secret_ballots import SecretCouncil
-from tests.vectors.council_histories import OnTime
+from tests.vectors.council_histories import PunctualWitness
 
 PLAIN = {"rule": "majority-simple/1"}
 DAY = 86_400
@@ -33,7 +33,7 @@ def open_and_vote(council: SecretCouncil, question: dict[str, Any] = PLAIN, keys
     return ballot
 
 
-def turns(ballot: Ballot) -> list[tuple[int, int]]:
+def decryption_turns(ballot: Ballot) -> list[tuple[int, int]]:
     """Return which decryption steps of a secret ballot the tellers have done so far.
 
     Each is the number of the group of tellers that decrypts together, and the teller's place in that group.
@@ -96,7 +96,7 @@ def test_a_teller_that_lost_its_keys_declines_and_publishes_others(lane: SecretC
 
 
 def test_a_teller_without_a_key_store_declines_secret_ballots(lane: SecretCouncil) -> None:
-    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, OnTime())
+    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, PunctualWitness())
     ballot = open_and_vote(lane)
     assert ballot.declines == {lane.world.tellers[0].key: "key"}
     lane.run(900)
@@ -130,10 +130,10 @@ def test_a_teller_that_vanishes_after_a_turn_is_skipped(lane: SecretCouncil) -> 
     ballot = open_and_vote(lane)
     lane.run(900, until="teller.unseal")
     assert ballot.votes is not None
-    ((quorum, _),) = turns(ballot)
+    ((quorum, _),) = decryption_turns(ballot)
     _, second = ballot.votes.quorums[quorum]
     lane.run(300, *(number for number in range(3) if number != get_teller_index(lane, second)))
-    assert len(turns(ballot)) == 3
+    assert len(decryption_turns(ballot)) == 3
     assert lane.result(ballot)["voted"] == 3
 
 
@@ -144,7 +144,7 @@ def test_votes_stay_encrypted_while_a_required_teller_is_offline() -> None:
     assert ballot.votes is not None
     (first, second, third) = ballot.votes.quorums[0]
     lane.run(3600, get_teller_index(lane, first), get_teller_index(lane, second))
-    assert turns(ballot) == [(0, 0), (0, 1)]
+    assert decryption_turns(ballot) == [(0, 0), (0, 1)]
     assert not ballot.certified
     lane.run(60)  # The votes are decrypted once the third teller returns.
     assert ballot.certified
@@ -160,22 +160,22 @@ def test_a_teller_decrypts_only_one_list_of_votes_per_ballot(lane: SecretCouncil
     for keys in lane.keys:
         keys.pledged[ballot.id] = ELSEWHERE
     lane.run(900)
-    assert turns(ballot) == []
+    assert decryption_turns(ballot) == []
     lane.keys[0].pledged.clear()
     lane.run(900)
-    assert turns(ballot)
-    assert {place for _, place in turns(ballot)} == {0}  # No other teller takes the second turn.
+    assert decryption_turns(ballot)
+    assert {place for _, place in decryption_turns(ballot)} == {0}  # No other teller takes the second turn.
 
 
 def test_a_restored_teller_learns_from_the_log_what_it_has_decrypted(lane: SecretCouncil) -> None:
     ballot = open_and_vote(lane)
     first = run_until_first_turn(lane, ballot)
-    one = lie(lane, first, lambda body, parts: (body, parts))
+    one = falsify_next_operation(lane, first, lambda body, parts: (body, parts))
     assert ballot.votes is not None
     ballot.votes.turns[one] = replace(ballot.votes.turns[one], value=ELSEWHERE)
     lane.keys[first].pledged.clear()
     lane.run(900, first)
-    assert len(turns(ballot)) == 1
+    assert len(decryption_turns(ballot)) == 1
 
 
 def test_a_teller_in_contact_with_tellers_only_waits_for_another_node(lane: SecretCouncil) -> None:
@@ -183,10 +183,10 @@ def test_a_teller_in_contact_with_tellers_only_waits_for_another_node(lane: Secr
     for keys in lane.keys:
         keys.alone = True
     lane.run(900)
-    assert turns(ballot) == []
+    assert decryption_turns(ballot) == []
     lane.keys[0].alone = False
     lane.run(60)
-    assert turns(ballot)
+    assert decryption_turns(ballot)
     assert not ballot.certified
     lane.run(MAX_ISOLATED_WAIT // 1000)  # the others may be away for weeks
     assert ballot.certified
@@ -200,12 +200,12 @@ def test_decryption_waits_until_the_agreed_list_has_been_known_for_a_while(lane:
     lane.run(900, until="teller.precommit")
     lane.run(5)
     assert ballot.current.agreement.decided is not None
-    assert turns(ballot) == []
+    assert decryption_turns(ballot) == []
     lane.run(15)
-    assert len(turns(ballot)) == 2
+    assert len(decryption_turns(ballot)) == 2
 
 
-def lie(council: SecretCouncil, number: int, change: Any, *, until: str = "teller.unseal") -> bytes:
+def falsify_next_operation(council: SecretCouncil, number: int, change: Any, *, until: str = "teller.unseal") -> bytes:
     """Change the next operation of one kind that a teller writes, and return the operation's id.
 
     number: the teller's index.
@@ -247,7 +247,9 @@ def run_until_first_turn(council: SecretCouncil, ballot: Ballot) -> int:
 def test_a_teller_with_an_invalid_turn_is_skipped_and_named(lane: SecretCouncil) -> None:
     ballot = open_and_vote(lane)
     liar = run_until_first_turn(lane, ballot)
-    false_turn = lie(lane, liar, lambda body, parts: (body, (parts[0][32:64] + parts[0][32:], parts[1])))
+    false_turn = falsify_next_operation(
+        lane, liar, lambda body, parts: (body, (parts[0][32:64] + parts[0][32:], parts[1]))
+    )
     lane.run(120, *(number for number in range(3) if number != liar))
     assert ballot.votes is not None
     assert lane.result(ballot)["voted"] == 3
@@ -267,7 +269,7 @@ def test_points_outside_the_group_in_a_turn_do_not_stop_tellers(lane: SecretCoun
     bad = [NEUTRAL_POINT, half, add_points([multiply_base(5), half]), b"\xff" * 32, bytes(32)]
     # Corrupt a shuffled vote with each kind of bad point, then a layer and a commitment with one.
     places = [(0, 0, point) for point in bad] + [(0, -32, half), (1, 0, half)]
-    one = lie(lane, liar, lambda body, parts: (body, (_replace_point(parts[0], 0, half), parts[1])))
+    one = falsify_next_operation(lane, liar, lambda body, parts: (body, (_replace_point(parts[0], 0, half), parts[1])))
     votes, casts = (
         ballot.votes,
         [cast.id for cast in ballot.counted(ballot.current, ballot.current.agreement.decided[1])],
@@ -296,17 +298,19 @@ def test_a_teller_builds_on_nothing_that_it_has_not_checked(lane: SecretCouncil)
     """
     ballot = open_and_vote(lane)
     liar = run_until_first_turn(lane, ballot)
-    lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
+    falsify_next_operation(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
     assert ballot.votes is not None
     second = get_teller_index(lane, ballot.votes.quorums[0][1])
     lane.run(120, second)
-    assert (0, 1) not in turns(ballot)
+    assert (0, 1) not in decryption_turns(ballot)
 
 
 def test_a_turn_based_on_a_false_one_is_refused_too(lane: SecretCouncil) -> None:
     ballot = open_and_vote(lane)
     liar = run_until_first_turn(lane, ballot)
-    false_turn = lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
+    false_turn = falsify_next_operation(
+        lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:]))
+    )
     assert ballot.votes is not None
     turn = ballot.votes.turns[false_turn]
     second, third = (
@@ -315,19 +319,19 @@ def test_a_turn_based_on_a_false_one_is_refused_too(lane: SecretCouncil) -> None
     )
     body = {"ballot": ballot.id, "value": turn.value, "quorum": 0, "rows": 0, "proof": 1, "after": false_turn}
     lane.world.insert(_write(lane, lane.tellers[second], "teller.unseal", body, (false_turn,), turn.parts))
-    assert (0, 1) in turns(ballot)
+    assert (0, 1) in decryption_turns(ballot)
     lane.run(300, third)
     assert not ballot.certified
-    assert len(turns(ballot)) == 2  # Every remaining quorum includes one of the two liars.
+    assert len(decryption_turns(ballot)) == 2  # Every remaining quorum includes one of the two liars.
 
 
 def test_one_liar_ends_the_opening_if_all_tellers_are_required() -> None:
     lane = SecretCouncil("Ben", "Cyd", profile="3-liar")
     ballot = open_and_vote(lane)
     liar = run_until_first_turn(lane, ballot)
-    lie(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
+    falsify_next_operation(lane, liar, lambda body, parts: (body, (parts[0], parts[1][32:64] + parts[1][32:])))
     lane.run(300, *(number for number in range(3) if number != liar))
-    assert turns(ballot) == [(0, 0)]
+    assert decryption_turns(ballot) == [(0, 0)]
 
 
 def test_duplicate_turns_decrypt_the_same_votes(lane: SecretCouncil) -> None:
@@ -336,7 +340,7 @@ def test_duplicate_turns_decrypt_the_same_votes(lane: SecretCouncil) -> None:
     """
     ballot = open_and_vote(lane)
     liar = run_until_first_turn(lane, ballot)
-    one = lie(lane, liar, lambda body, parts: (body, parts))
+    one = falsify_next_operation(lane, liar, lambda body, parts: (body, parts))
     assert ballot.votes is not None
     turn = ballot.votes.turns[one]
     body = {"ballot": ballot.id, "value": turn.value, "quorum": 0, "rows": 0, "proof": 1}
@@ -355,7 +359,9 @@ def test_a_signature_for_another_result_is_not_counted(lane: SecretCouncil) -> N
     (value,) = ballot.votes.signed
     (signed,) = ballot.votes.signed[value]
     liar = next(number for number in range(3) if lane.world.tellers[number].key != signed)
-    lie(lane, liar, lambda body, parts: ({**body, "signature": bytes(64)}, parts), until="teller.count")
+    falsify_next_operation(
+        lane, liar, lambda body, parts: ({**body, "signature": bytes(64)}, parts), until="teller.count"
+    )
     honest = [number for number in range(3) if number != liar]
     lane.run(120, *honest)
     (certified, *_) = ballot.certified.values()
@@ -387,7 +393,7 @@ def test_a_restarted_teller_shuffles_in_a_new_order(lane: SecretCouncil) -> None
 # --- what counts ------------------------------------------------------------------------------
 
 
-class Clocked(OnTime):
+class TimedReceiver(PunctualWitness):
     """A stand-in for a teller's node that received some operations at given times in ms, and all others early."""
 
     def __init__(self, times: dict[bytes, int | None]) -> None:
@@ -397,7 +403,7 @@ class Clocked(OnTime):
         return self.times.get(operation, 1)
 
 
-def listed(council: SecretCouncil, number: int, ballot: Ballot) -> frozenset[bytes]:
+def listed_votes(council: SecretCouncil, number: int, ballot: Ballot) -> frozenset[bytes]:
     """Return the votes that the teller with this number listed when it closed the ballot."""
     key = council.world.tellers[number].key
     return next(close.casts for close in ballot.current.closes.values() if close.teller == key)
@@ -410,9 +416,9 @@ def test_a_late_vote_is_listed_if_it_was_signed_in_time(lane: SecretCouncil) -> 
     lane.world.clock = deadline + 1
     late = lane.vote(ballot, lane.people[0], "no", revision=1, replaces=votes[0])
     times: dict[bytes, int | None] = {votes[1]: deadline + 5, votes[2]: None, late: deadline + 6}
-    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, Clocked(times), keys=lane.keys[0])
+    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, TimedReceiver(times), keys=lane.keys[0])
     lane.run(60)
-    assert listed(lane, 0, ballot) == set(votes)
+    assert listed_votes(lane, 0, ballot) == set(votes)
 
 
 def test_a_revoked_devices_vote_is_dropped_though_a_teller_learns_of_it_late(lane: SecretCouncil) -> None:
@@ -422,9 +428,9 @@ def test_a_revoked_devices_vote_is_dropped_though_a_teller_learns_of_it_late(lan
     lane.world.clock = deadline = ballot.current.deadline
     late = revoke(lane.world, lane.people[2])
     times: dict[bytes, int | None] = {early: deadline + 5, late: deadline + 5}
-    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, Clocked(times), keys=lane.keys[0])
+    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, TimedReceiver(times), keys=lane.keys[0])
     lane.run(60)
-    assert listed(lane, 0, ballot) == {votes[0], votes[2]}
+    assert listed_votes(lane, 0, ballot) == {votes[0], votes[2]}
 
 
 def test_a_teller_that_missed_the_end_syncs_before_it_closes(lane: SecretCouncil) -> None:
@@ -445,7 +451,7 @@ def test_a_copied_vote_is_confirmed_by_no_teller(lane: SecretCouncil) -> None:
     mine = lane.vote(ballot, lane.people[0], "yes")
     assert ballot.votes is not None
     copied = lane.hand_in(ballot, lane.people[1], ballot.votes.sealed[mine][1])
-    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, Clocked({}), keys=lane.keys[0])
+    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, TimedReceiver({}), keys=lane.keys[0])
     lane.run(60, 0)
     assert mine in ballot.seen
     assert copied not in ballot.seen
@@ -460,7 +466,7 @@ def test_conflicting_lists_of_votes_are_not_decrypted(lane: SecretCouncil) -> No
     agreement = ballot.current.agreement
     assert agreement.decided is not None
     value = agreement.decided[1]
-    taken = turns(ballot)
+    taken = decryption_turns(ballot)
     closes = ballot.current.values[value]
     other = tuple(close for close in ballot.current.closes if close != closes[0])
     agreement.precommits.setdefault(4, {})[NIL_VALUE] = {teller.key: [bytes(32)] for teller in lane.world.tellers}
@@ -468,7 +474,7 @@ def test_conflicting_lists_of_votes_are_not_decrypted(lane: SecretCouncil) -> No
     ballot.current.values[ELSEWHERE] = other
     agreement.precommits.setdefault(5, {})[ELSEWHERE] = {teller.key: [bytes(32)] for teller in lane.world.tellers[:2]}
     lane.run(900)
-    assert turns(ballot) == taken
+    assert decryption_turns(ballot) == taken
     assert has_conflicting_values(ballot)
 
 

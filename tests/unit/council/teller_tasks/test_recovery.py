@@ -6,12 +6,12 @@ import pytest
 
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.teller_tasks.publishing_after_restore import is_recovered
-from tests.attacks.councils import founded
+from tests.attacks.councils import found_with_members
 from tests.small_councils import Person, Teller, World, small_charter
 
 
 def test_only_teller_must_hear_from_half_of_the_other_nodes() -> None:
-    world, people = founded("Ben", "Cyd", "Dov")
+    world, people = found_with_members("Ben", "Cyd", "Dov")
     head, (ada, ben, cyd, dov) = world.council.head, people
     hall = world.teller.node
     assert not is_recovered(head, hall, [ada.node])

@@ -6,7 +6,7 @@ import pytest
 
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.council_replicas import Computers
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Person
@@ -19,7 +19,7 @@ VERSIONS = pytest.mark.parametrize("rules", ["folkmoot/1", "folkmoot/4", "folkmo
 
 
 def create_computers(rules: str, **durations: int) -> Computers:
-    world, _ = founded("Ben", "Cyd", "Dov", rules=[rules], durations={**AT_ONCE, **durations})
+    world, _ = found_with_members("Ben", "Cyd", "Dov", rules=[rules], durations={**AT_ONCE, **durations})
     return Computers(world)
 
 

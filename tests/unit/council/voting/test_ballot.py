@@ -16,7 +16,7 @@ ADA, BEN, CYD = Person("Ada"), Person("Ben"), Person("Cyd")
 HOUR = 3_600_000
 
 
-class Hall:
+class BallotCouncil:
     """A council whose tellers all see one log, with a clock that jumps to the tellers' next task."""
 
     def __init__(self, profile: str, tellers: int, **charter_changes: Any) -> None:
@@ -88,15 +88,15 @@ class Hall:
     params=[("1", 1), ("3-absence", 3), ("3-liar", 3), ("4", 4), pytest.param(("7", 7), marks=pytest.mark.long)],
     ids=lambda pair: str(pair[0]),
 )
-def hall(request: pytest.FixtureRequest) -> Hall:
+def hall(request: pytest.FixtureRequest) -> BallotCouncil:
     profile, tellers = request.param
-    hall = Hall(profile, tellers)
+    hall = BallotCouncil(profile, tellers)
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
     return hall
 
 
-def adoption(hall: Hall) -> tuple[bytes, bytes]:
+def open_adoption_ballot(hall: BallotCouncil) -> tuple[bytes, bytes]:
     """Open a ballot of one hour on the adoption of a new proposal; return the ids of the proposal and the ballot."""
     world = hall.world
     proposal = world.proposal(BEN)
@@ -116,7 +116,7 @@ def adoption(hall: Hall) -> tuple[bytes, bytes]:
     return proposal, ballot
 
 
-def certified(hall: Hall, *, casts: bool) -> Certificate:
+def get_certificate(hall: BallotCouncil, *, casts: bool) -> Certificate:
     """Return the certificate (the signed proof of the result) of the only ballot.
 
     casts: whether the certificate contains the votes.
@@ -126,55 +126,55 @@ def certified(hall: Hall, *, casts: bool) -> Certificate:
     return build_certificate(ballot, ballot.certified[max(ballot.certified)], envelopes.__getitem__, casts=casts)
 
 
-def test_a_ballot_is_certified_and_takes_effect(hall: Hall) -> None:
-    proposal, ballot = adoption(hall)
+def test_a_ballot_is_certified_and_takes_effect(hall: BallotCouncil) -> None:
+    proposal, ballot = open_adoption_ballot(hall)
     for who, choice in ((ADA, "yes"), (BEN, "yes"), (CYD, "no")):
         hall.cast(who, ballot, choice)
     hall.until(hall.now + 3 * HOUR)
-    fields = certified(hall, casts=False).fields()
+    fields = get_certificate(hall, casts=False).fields()
     assert fields["outcome"] == "decided"
     assert fields["voted"] == 3
     assert fields["result"]["rounds"][0]["answers"] == [["yes", 2], ["no", 1], ["abstain", 0]]
     assert hall.world.council.head.adopted[proposal].version == proposal
 
 
-def test_a_late_cast_does_not_count(hall: Hall) -> None:
-    _, ballot = adoption(hall)
+def test_a_late_cast_does_not_count(hall: BallotCouncil) -> None:
+    _, ballot = open_adoption_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "yes")
     hall.now = hall.world.council.box.ballots[ballot].body.deadline + 30_000
     hall.cast(CYD, ballot, "no")
     hall.until(hall.now + HOUR)
-    assert certified(hall, casts=False).fields()["voted"] == 2
+    assert get_certificate(hall, casts=False).fields()["voted"] == 2
 
 
-def test_without_a_quorum_nothing_is_decided(hall: Hall) -> None:
-    proposal, ballot = adoption(hall)
+def test_without_a_quorum_nothing_is_decided(hall: BallotCouncil) -> None:
+    proposal, ballot = open_adoption_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     hall.until(hall.now + 3 * HOUR)
-    assert certified(hall, casts=False).fields()["outcome"] == "no quorum"
+    assert get_certificate(hall, casts=False).fields()["outcome"] == "no quorum"
     assert proposal not in hall.world.council.head.adopted
 
 
-def test_tellers_that_missed_the_close_extend_the_ballot(hall: Hall) -> None:
-    _, ballot = adoption(hall)
+def test_tellers_that_missed_the_close_extend_the_ballot(hall: BallotCouncil) -> None:
+    _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.now += 3 * HOUR
     hall.until(hall.now + HOUR)
     assert len(hall.world.council.box.ballots[ballot].instances) == 2
     hall.until(hall.now + 48 * HOUR)
-    assert certified(hall, casts=False).fields()["voted"] == 3
-    assert certified(hall, casts=False).fields()["instance"] == 1
+    assert get_certificate(hall, casts=False).fields()["voted"] == 3
+    assert get_certificate(hall, casts=False).fields()["instance"] == 1
 
 
 def test_a_cast_unseen_before_its_voters_removal_is_dropped() -> None:
-    hall = Hall("1", 1)
+    hall = BallotCouncil("1", 1)
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
     world = hall.world
     council = world.council
-    _, ballot = adoption(hall)
+    _, ballot = open_adoption_ballot(hall)
     (tip,) = council.heads()
     removed = next(m for m, member in council.head.members.items() if member.person == CYD.key)
     cast = world.say(
@@ -196,14 +196,14 @@ def test_a_link_names_the_nodes_of_its_roll_and_tellers() -> None:
     assert world.council.branch.links[0].nodes() == {ADA.node, world.teller.node}
 
 
-def test_certificate_is_verified_without_a_node(hall: Hall) -> None:
-    _, ballot = adoption(hall)
+def test_certificate_is_verified_without_a_node(hall: BallotCouncil) -> None:
+    _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 3 * HOUR)
     tellers = frozenset(teller.key for teller, _ in hall.tellers)
     for casts in (False, True):
-        certificate = certified(hall, casts=casts)
+        certificate = get_certificate(hall, casts=casts)
         assert read_certificate(certificate.encode()) == certificate
         findings = verify_certificate(certificate, tellers)
         assert findings.refusal is None
@@ -213,14 +213,14 @@ def test_certificate_is_verified_without_a_node(hall: Hall) -> None:
 
 
 def test_certificate_with_a_changed_byte_is_refused() -> None:
-    hall = Hall("1", 1)
+    hall = BallotCouncil("1", 1)
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
-    _, ballot = adoption(hall)
+    _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 3 * HOUR)
-    data = certified(hall, casts=True).encode()
+    data = get_certificate(hall, casts=True).encode()
     tellers = frozenset(teller.key for teller, _ in hall.tellers)
     for index in range(0, len(data), 7):
         changed = data[:index] + bytes([data[index] ^ 1]) + data[index + 1 :]
@@ -231,7 +231,7 @@ def test_certificate_with_a_changed_byte_is_refused() -> None:
         assert findings.refusal is not None, index
 
 
-def open_question(hall: Hall, duration_ms: int) -> bytes:
+def open_question(hall: BallotCouncil, duration_ms: int) -> bytes:
     """Open a ballot that the tellers have not yet agreed to count, and return its id."""
     world = hall.world
     question = {"rule": "majority-simple/1"}
@@ -241,7 +241,7 @@ def open_question(hall: Hall, duration_ms: int) -> bytes:
 
 @pytest.mark.parametrize(("profile", "tellers"), [("1", 1), ("3-absence", 3)])
 def test_operations_of_replaced_tellers_have_no_effect_in_any_order(profile: str, tellers: int) -> None:
-    hall = Hall(profile, tellers, durations={"notice": 0, "discussion": 0, "extension": 3600})
+    hall = BallotCouncil(profile, tellers, durations={"notice": 0, "discussion": 0, "extension": 3600})
     hall.admit(BEN, ADA)
     world = hall.world
     for time in (HOUR // 2, HOUR):

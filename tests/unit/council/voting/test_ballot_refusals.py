@@ -19,23 +19,23 @@ from protocol.tellers.ballot_close import CastVote, CountedCasts
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment, seal_boxes
 from tests.small_councils import Person, attachment
 
-from .test_ballot import ADA, BEN, CYD, HOUR, Hall, adoption
+from .test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil, open_adoption_ballot
 
 DOV = Person("Dov")
 SECRET = bytes(16)
 
 
 @pytest.fixture
-def hall() -> Hall:
+def hall() -> BallotCouncil:
     """A council of Ada, Ben and Cyd with four tellers."""
-    hall = Hall("4", 4)
+    hall = BallotCouncil("4", 4)
     hall.admit(BEN, ADA)
     hall.admit(CYD, ADA, BEN)
     return hall
 
 
-def rule(
-    hall: Hall,
+def try_operation(
+    hall: BallotCouncil,
     author: bytes,
     kind: str,
     body: dict[str, Any],
@@ -59,33 +59,35 @@ def rule(
     return None if refusal is None else refusal.rule
 
 
-def ada(hall: Hall, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), **more: Any) -> str | None:
+def try_as_ada(
+    hall: BallotCouncil, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), **more: Any
+) -> str | None:
     """Sign an operation as Ada; return the rule that it breaks, or None if it takes effect.
 
     needs: the operations to which it refers.
-    more: other arguments of `rule`.
+    more: other arguments of `try_operation`.
     """
-    return rule(hall, ADA.device_seed(), kind, body, needs, **more)
+    return try_operation(hall, ADA.device_seed(), kind, body, needs, **more)
 
 
-def opening(hall: Hall, **more: Any) -> dict[str, Any]:
+def opening_body(hall: BallotCouncil, **more: Any) -> dict[str, Any]:
     """Return the body of an operation that opens a valid ballot, with the extra fields in `more`."""
     body = {"epoch": hall.world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     return {**body, "deadline": hall.now + HOUR, **more}
 
 
-def opened(hall: Hall, **more: Any) -> bytes:
+def open_ballot(hall: BallotCouncil, **more: Any) -> bytes:
     """Open a ballot with the extra fields in `more`, let the tellers agree to count it, and return its id."""
-    ballot = hall.world.say(ADA, "ballot.open", opening(hall, **more), texts=("A stove?",))
+    ballot = hall.world.say(ADA, "ballot.open", opening_body(hall, **more), texts=("A stove?",))
     assert ballot not in hall.world.council.without_effect
     hall.now = max(hall.now, hall.world.clock)
     hall.until(hall.now + 1000)
     return ballot
 
 
-def closed(hall: Hall) -> bytes:
+def make_closed_ballot(hall: BallotCouncil) -> bytes:
     """Return a ballot that all tellers have closed, but whose result they have not agreed on."""
-    ballot = opened(hall)
+    ballot = open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     hall.now = hall.world.council.box.ballots[ballot].body.deadline
     for pair in hall.tellers:
@@ -97,37 +99,37 @@ def closed(hall: Hall) -> bytes:
 # --- opening ------------------------------------------------------------------------------------
 
 
-def test_ballot_opened_on_an_old_roll_is_refused(hall: Hall) -> None:
+def test_ballot_opened_on_an_old_roll_is_refused(hall: BallotCouncil) -> None:
     old = hall.world.council.branch.links[1].digest
-    assert ada(hall, "ballot.open", opening(hall, epoch=old), title="A stove?") == "ballot-epoch"
+    assert try_as_ada(hall, "ballot.open", opening_body(hall, epoch=old), title="A stove?") == "ballot-epoch"
 
 
-def test_ballot_with_an_impossible_quorum_is_refused(hall: Hall) -> None:
+def test_ballot_with_an_impossible_quorum_is_refused(hall: BallotCouncil) -> None:
     question = {"rule": "majority-simple/1", "settings": {"quorum": ["at_least", 5, 4]}}
-    assert ada(hall, "ballot.open", opening(hall, question=question), title="A stove?") is not None
+    assert try_as_ada(hall, "ballot.open", opening_body(hall, question=question), title="A stove?") is not None
 
 
 def test_ballot_is_refused_while_the_council_is_below_its_minimum_size() -> None:
     for least, expected_rule in ((2, "ballot-forming"), (1, None)):
-        hall = Hall("1", 1, size={"min": least, "max": 24, "reason": "a test"})
-        assert ada(hall, "ballot.open", opening(hall), title="A stove?") == expected_rule
+        hall = BallotCouncil("1", 1, size={"min": least, "max": 24, "reason": "a test"})
+        assert try_as_ada(hall, "ballot.open", opening_body(hall), title="A stove?") == expected_rule
 
 
-def test_ballot_can_only_pin_texts_among_its_deps(hall: Hall) -> None:
+def test_ballot_can_only_pin_texts_among_its_deps(hall: BallotCouncil) -> None:
     proposal = hall.world.proposal(BEN)
     (tip,) = hall.world.council.heads()
     comment = hall.world.say(BEN, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("Why?",))
-    body = opening(hall, pins=[comment])
-    assert ada(hall, "ballot.open", body, (comment,), title="A stove?") == "ballot-pins"
-    body = opening(hall, pins=[proposal])
+    body = opening_body(hall, pins=[comment])
+    assert try_as_ada(hall, "ballot.open", body, (comment,), title="A stove?") == "ballot-pins"
+    body = opening_body(hall, pins=[proposal])
     link = hall.world.council.branch.links[-1].operation
-    assert ada(hall, "ballot.open", body, title="A stove?", deps=(link,)) == "ballot-pins"
-    assert ada(hall, "ballot.open", body, (proposal,), title="A stove?") is None
+    assert try_as_ada(hall, "ballot.open", body, title="A stove?", deps=(link,)) == "ballot-pins"
+    assert try_as_ada(hall, "ballot.open", body, (proposal,), title="A stove?") is None
     assert tip == proposal
 
 
 def test_a_ballot_needs_the_supporters_that_the_charter_asks_for() -> None:
-    hall = Hall("1", 1, ballots={"supporters": 2})
+    hall = BallotCouncil("1", 1, ballots={"supporters": 2})
     hall.admit(BEN, ADA)
     world = hall.world
     proposal, other = world.proposal(BEN), world.proposal(BEN, "Another")
@@ -140,19 +142,19 @@ def test_a_ballot_needs_the_supporters_that_the_charter_asks_for() -> None:
         ([elsewhere], "ballot-supporters"),
         ([support], None),
     ):
-        body = opening(hall, proposal=proposal, supports=supports)
-        assert ada(hall, "ballot.open", body, (proposal, *supports), title="A stove?") == expected_rule
+        body = opening_body(hall, proposal=proposal, supports=supports)
+        assert try_as_ada(hall, "ballot.open", body, (proposal, *supports), title="A stove?") == expected_rule
 
 
-def test_a_support_of_something_other_than_a_proposal_has_no_effect(hall: Hall) -> None:
+def test_a_support_of_something_other_than_a_proposal_has_no_effect(hall: BallotCouncil) -> None:
     proposal = hall.world.proposal(BEN)
     link = hall.world.council.branch.links[-1].operation
-    assert ada(hall, "ballot.support", {"proposal": proposal}, deps=(link,)) == "support"
-    assert ada(hall, "ballot.support", {"proposal": link}, (link,)) == "support"
-    assert ada(hall, "ballot.support", {"proposal": proposal}, (proposal,)) is None
+    assert try_as_ada(hall, "ballot.support", {"proposal": proposal}, deps=(link,)) == "support"
+    assert try_as_ada(hall, "ballot.support", {"proposal": link}, (link,)) == "support"
+    assert try_as_ada(hall, "ballot.support", {"proposal": proposal}, (proposal,)) is None
 
 
-def test_invalid_ballot_terms_are_refused(hall: Hall) -> None:
+def test_invalid_ballot_terms_are_refused(hall: BallotCouncil) -> None:
     (who, *_) = hall.world.council.head.members
     stranger = Membership(bytes(32))
     low = {"rule": "majority-qualified/1", "settings": {"threshold": ["at_least", 1, 3]}}
@@ -168,14 +170,14 @@ def test_invalid_ballot_terms_are_refused(hall: Hall) -> None:
         ({"effect": {"kind": "adopt", "proposal": bytes(32), "version": bytes(32)}}, "motion-version"),
         ({"effect": effect}, None),
     ):
-        assert ada(hall, "ballot.open", opening(hall, **more), title="A stove?") == expected_rule, more
+        assert try_as_ada(hall, "ballot.open", opening_body(hall, **more), title="A stove?") == expected_rule, more
 
 
-def test_hidden_ballot_with_too_many_voters_is_refused(hall: Hall) -> None:
+def test_hidden_ballot_with_too_many_voters_is_refused(hall: BallotCouncil) -> None:
     head = hall.world.council.head
     (member, *_) = head.members.values()
     roll = {Membership(n.to_bytes(32, "big")): member for n in range(300)}
-    body = msgspec.convert(opening(hall, hidden=True), OpenBallot, builtin_types=(bytes,))
+    body = msgspec.convert(opening_body(hall, hidden=True), OpenBallot, builtin_types=(bytes,))
     refusal = check_opening(body, roll, head.charter)
     assert refusal is not None
     assert refusal.rule == "ballot-hidden"
@@ -185,7 +187,7 @@ def test_hidden_ballot_with_too_many_voters_is_refused(hall: Hall) -> None:
 # --- casts --------------------------------------------------------------------------------------
 
 
-def cast(hall: Hall, ballot: bytes, choice: object = "yes", **more: Any) -> str | None:
+def try_cast(hall: BallotCouncil, ballot: bytes, choice: object = "yes", **more: Any) -> str | None:
     """Cast Ada's vote; return the rule that it breaks, or None if it takes effect.
 
     more: other fields of the vote, and the `deps` and `parts` of its operation.
@@ -193,38 +195,38 @@ def cast(hall: Hall, ballot: bytes, choice: object = "yes", **more: Any) -> str 
     needs = tuple(dict.fromkeys((ballot, *([more["replaces"]] if "replaces" in more else []))))
     deps, parts = more.pop("deps", None), more.pop("parts", ())
     body = {"ballot": ballot, "revision": 0, "choice": choice, **more}
-    return ada(hall, "ballot.cast", body, needs, deps=deps, parts=parts)
+    return try_as_ada(hall, "ballot.cast", body, needs, deps=deps, parts=parts)
 
 
-def test_cast_must_build_on_an_existing_ballot(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_cast_must_build_on_an_existing_ballot(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     link = hall.world.council.branch.links[-1].operation
-    assert cast(hall, ballot, deps=(link,)) == "ballot"
-    assert ada(hall, "ballot.cast", {"ballot": link, "revision": 0, "choice": "yes"}, (link,)) == "ballot"
-    assert ada(hall, "teller.certify", certify(link), (link,), parts=(b"", b"")) == "ballot"
+    assert try_cast(hall, ballot, deps=(link,)) == "ballot"
+    assert try_as_ada(hall, "ballot.cast", {"ballot": link, "revision": 0, "choice": "yes"}, (link,)) == "ballot"
+    assert try_as_ada(hall, "teller.certify", certify_body(link), (link,), parts=(b"", b"")) == "ballot"
 
 
-def test_a_vote_by_a_non_voter_is_refused(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_a_vote_by_a_non_voter_is_refused(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     hall.admit(DOV, ADA, BEN)
     body = {"ballot": ballot, "revision": 0, "choice": "yes"}
-    assert rule(hall, DOV.device_seed(), "ballot.cast", body, (ballot,)) == "cast-roll"
+    assert try_operation(hall, DOV.device_seed(), "ballot.cast", body, (ballot,)) == "cast-roll"
 
 
-def test_cast_by_a_teller_is_refused(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_cast_by_a_teller_is_refused(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     body = {"ballot": ballot, "revision": 0, "choice": "yes"}
-    assert rule(hall, hall.tellers[0][0].seed, "ballot.cast", body, (ballot,)) == "voice"
+    assert try_operation(hall, hall.tellers[0][0].seed, "ballot.cast", body, (ballot,)) == "voice"
 
 
-def test_a_choice_unknown_to_the_rule_is_refused(hall: Hall) -> None:
-    ballot = opened(hall)
-    assert cast(hall, ballot, "perhaps") == "ballot.answer"
-    assert cast(hall, ballot, [0]) == "choice"
+def test_a_choice_unknown_to_the_rule_is_refused(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
+    assert try_cast(hall, ballot, "perhaps") == "ballot.answer"
+    assert try_cast(hall, ballot, [0]) == "choice"
 
 
-def test_revision_must_replace_the_voters_own_last_cast(hall: Hall) -> None:
-    world, ballot = hall.world, opened(hall)
+def test_revision_must_replace_the_voters_own_last_cast(hall: BallotCouncil) -> None:
+    world, ballot = hall.world, open_ballot(hall)
 
     def cast_revision(who: Person, revision: int, *replaces: bytes) -> bytes:
         body: dict[str, Any] = {"ballot": ballot, "revision": revision, "choice": "yes"}
@@ -233,20 +235,20 @@ def test_revision_must_replace_the_voters_own_last_cast(hall: Hall) -> None:
         return world.say(who, "ballot.cast", body, (ballot, *replaces))
 
     first, bens = cast_revision(ADA, 0), cast_revision(BEN, 0)
-    assert cast(hall, ballot, replaces=first) == "cast-revision"
-    assert cast(hall, ballot, revision=1) == "cast-revision"
-    assert cast(hall, ballot, revision=1, replaces=bens) == "cast-revision"
-    assert cast(hall, ballot, revision=2, replaces=first) == "cast-revision"
-    assert cast(hall, ballot, revision=1, replaces=first, deps=(ballot,)) == "cast-revision"
-    assert cast(hall, ballot) == "cast-revision"  # it builds on Ada's first cast
-    assert cast(hall, ballot, revision=64, replaces=first) == "cast-revision"
-    assert cast(hall, ballot, "no", revision=1, replaces=first) is None
+    assert try_cast(hall, ballot, replaces=first) == "cast-revision"
+    assert try_cast(hall, ballot, revision=1) == "cast-revision"
+    assert try_cast(hall, ballot, revision=1, replaces=bens) == "cast-revision"
+    assert try_cast(hall, ballot, revision=2, replaces=first) == "cast-revision"
+    assert try_cast(hall, ballot, revision=1, replaces=first, deps=(ballot,)) == "cast-revision"
+    assert try_cast(hall, ballot) == "cast-revision"  # it builds on Ada's first cast
+    assert try_cast(hall, ballot, revision=64, replaces=first) == "cast-revision"
+    assert try_cast(hall, ballot, "no", revision=1, replaces=first) is None
     state = world.council.box.ballots[ballot]
     assert [one.choice for one in state.latest(Membership(state.opener or b""))] == ["no"]
 
 
-def test_two_casts_with_the_same_device_and_revision_are_reported_as_equivocation(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_two_casts_with_the_same_device_and_revision_are_reported_as_equivocation(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     twice = []
     for choice in ("yes", "no"):
         body = {"ballot": ballot, "revision": 0, "choice": choice}
@@ -258,52 +260,52 @@ def test_two_casts_with_the_same_device_and_revision_are_reported_as_equivocatio
     assert len(state.latest(Membership(bytes(32)))) == 0
 
 
-def test_cast_must_be_hidden_exactly_if_its_ballot_is(hall: Hall) -> None:
-    plain, hidden = opened(hall), opened(hall, hidden=True)
+def test_cast_must_be_hidden_exactly_if_its_ballot_is(hall: BallotCouncil) -> None:
+    plain, hidden = open_ballot(hall), open_ballot(hall, hidden=True)
     keys = tuple(teller.key for teller, _ in hall.tellers)
     boxes = seal_boxes(keys, SECRET, "yes")
     sealed = {"commitment": compute_commitment(SECRET, "yes"), "boxes": 0}
-    assert cast(hall, plain, None, **sealed, parts=(boxes,)) == "cast-open"
-    assert cast(hall, hidden, "yes") == "cast-hidden"
-    assert cast(hall, hidden, "yes", **sealed, parts=(boxes,)) == "cast-hidden"
-    assert cast(hall, hidden, None, commitment=sealed["commitment"]) == "cast-hidden"
+    assert try_cast(hall, plain, None, **sealed, parts=(boxes,)) == "cast-open"
+    assert try_cast(hall, hidden, "yes") == "cast-hidden"
+    assert try_cast(hall, hidden, "yes", **sealed, parts=(boxes,)) == "cast-hidden"
+    assert try_cast(hall, hidden, None, commitment=sealed["commitment"]) == "cast-hidden"
     stranger = encode([[bytes(32), bytes(BOX_SIZE)]])
-    assert cast(hall, hidden, None, **sealed, parts=(stranger,)) == "cast-boxes"
-    assert cast(hall, hidden, None, **sealed, parts=(encode([[keys[0], b"short"]]),)) == "cast-boxes"
-    assert cast(hall, hidden, None, **sealed, parts=(b"\xff",)) is not None
-    assert cast(hall, hidden, None, **sealed, parts=(boxes,)) is None
+    assert try_cast(hall, hidden, None, **sealed, parts=(stranger,)) == "cast-boxes"
+    assert try_cast(hall, hidden, None, **sealed, parts=(encode([[keys[0], b"short"]]),)) == "cast-boxes"
+    assert try_cast(hall, hidden, None, **sealed, parts=(b"\xff",)) is not None
+    assert try_cast(hall, hidden, None, **sealed, parts=(boxes,)) is None
 
 
 # --- tellers ------------------------------------------------------------------------------------
 
 
-def certify(ballot: bytes, **more: Any) -> dict[str, Any]:
+def certify_body(ballot: bytes, **more: Any) -> dict[str, Any]:
     """Return the body of a `teller.certify` operation, which publishes a result, with the extra fields in `more`."""
     return {"ballot": ballot, "instance": 0, "round": 0, "record": 0, "signatures": 1, **more}
 
 
 def by_teller(
-    hall: Hall, number: int, kind: str, body: dict[str, Any], needs: tuple[bytes, ...], **more: Any
+    hall: BallotCouncil, number: int, kind: str, body: dict[str, Any], needs: tuple[bytes, ...], **more: Any
 ) -> str | None:
     """Sign an operation as the teller with this number; return the rule that it breaks, or None if it takes effect.
 
     needs: the operations to which it refers.
-    more: other arguments of `rule`.
+    more: other arguments of `try_operation`.
     """
-    return rule(hall, hall.tellers[number][0].seed, kind, body, needs, **more)
+    return try_operation(hall, hall.tellers[number][0].seed, kind, body, needs, **more)
 
 
-def test_only_tellers_of_the_ballot_count_it(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_only_tellers_of_the_ballot_count_it(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     body = {"ballot": ballot, "commitment": bytes(32)}
-    assert ada(hall, "teller.accept", body, (ballot,)) == "teller"
+    assert try_as_ada(hall, "teller.accept", body, (ballot,)) == "teller"
     vote = {"of": ballot, "instance": 0, "round": 0, "value": NIL_VALUE}
-    assert ada(hall, "teller.prevote", vote, (ballot,)) == "teller"
+    assert try_as_ada(hall, "teller.prevote", vote, (ballot,)) == "teller"
     assert by_teller(hall, 0, "teller.prevote", {**vote, "of": bytes(32)}, (ballot,)) == "ballot"
 
 
-def test_tellers_operations_on_a_ballot_have_to_name_it(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_tellers_operations_on_a_ballot_have_to_name_it(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     link = hall.world.council.branch.links[-1].operation
     body = {"ballot": ballot, "rule": "notice"}
     assert by_teller(hall, 0, "teller.decline", body, (), deps=(link,)) == "ballot"
@@ -313,8 +315,8 @@ def test_tellers_operations_on_a_ballot_have_to_name_it(hall: Hall) -> None:
     assert not state.refused()  # it had accepted before
 
 
-def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: Hall) -> None:
-    ballot = hall.world.say(ADA, "ballot.open", opening(hall), texts=("A stove?",))
+def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: BallotCouncil) -> None:
+    ballot = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
     state = hall.world.council.box.ballots[ballot]
     for number, refused in ((0, False), (1, True)):
         body = {"ballot": ballot, "rule": "notice"}
@@ -323,8 +325,8 @@ def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: Hall) -> None:
     assert not state.accepted()
 
 
-def test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on(hall: Hall) -> None:
-    ballot, other = opened(hall), opened(hall)
+def test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on(hall: BallotCouncil) -> None:
+    ballot, other = open_ballot(hall), open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     (mine,) = hall.world.council.box.ballots[ballot].casts
     for wrong, expected_rule in (
@@ -340,8 +342,8 @@ def test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on(hall: Hall)
     assert by_teller(hall, 1, "teller.seen", beside, (), parts=(encode([mine]),), deps=(ballot,)) == "seen-casts"
 
 
-def test_close_must_match_its_accept_its_instance_and_its_deps(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_close_must_match_its_accept_its_instance_and_its_deps(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     state = hall.world.council.box.ballots[ballot]
     (mine,) = state.casts
@@ -366,12 +368,12 @@ def test_close_must_match_its_accept_its_instance_and_its_deps(hall: Hall) -> No
     assert close((own,), [mine]) is None
 
 
-def test_invalid_openings_of_hidden_votes_are_ignored(hall: Hall) -> None:
-    ballot = opened(hall, hidden=True)
+def test_invalid_openings_of_hidden_votes_are_ignored(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall, hidden=True)
     state = hall.world.council.box.ballots[ballot]
     keys = tuple(teller.key for teller, _ in hall.tellers)
     sealed = {"commitment": compute_commitment(SECRET, "yes"), "boxes": 0}
-    assert cast(hall, ballot, None, **sealed, parts=(seal_boxes(keys, SECRET, "yes"),)) is None
+    assert try_cast(hall, ballot, None, **sealed, parts=(seal_boxes(keys, SECRET, "yes"),)) is None
     (mine,) = state.casts
     teller, tasks = hall.tellers[0]
     own = next(id for id, (who, _) in state.accepts.items() if who == teller.key)
@@ -408,8 +410,8 @@ def test_invalid_openings_of_hidden_votes_are_ignored(hall: Hall) -> None:
         assert state.instances[0].closes[close].casts == listed
 
 
-def test_teller_proposal_must_list_one_close_each_from_a_quorum(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_teller_proposal_must_list_one_close_each_from_a_quorum(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     state = hall.world.council.box.ballots[ballot]
     instance = state.instances[0]
     closes = sorted(instance.closes)
@@ -431,8 +433,8 @@ def test_teller_proposal_must_list_one_close_each_from_a_quorum(hall: Hall) -> N
     assert list(instance.values.values()) == [tuple(closes)]
 
 
-def test_two_closes_of_one_teller_do_not_count_twice_towards_the_quorum(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_two_closes_of_one_teller_do_not_count_twice_towards_the_quorum(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     state = hall.world.council.box.ballots[ballot]
     instance = state.instances[0]
     first = min(instance.closes)
@@ -449,16 +451,19 @@ def test_two_closes_of_one_teller_do_not_count_twice_towards_the_quorum(hall: Ha
     assert by_teller(hall, number, "teller.propose", proposal, tuple(named)) == "propose-closes"
 
 
-def test_teller_vote_must_build_on_a_close_of_its_instance(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_teller_vote_must_build_on_a_close_of_its_instance(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     vote = {"of": ballot, "instance": 0, "round": 0, "value": NIL_VALUE}
     assert by_teller(hall, 0, "teller.prevote", vote, (), deps=(ballot,)) == "vote-close"
     assert by_teller(hall, 0, "teller.prevote", {**vote, "instance": 1}, ()) == "vote-close"
-    assert by_teller(hall, 0, "teller.prevote", {**vote, "value": bytes(32)}, (min(closes(hall, ballot)),)) == "V3"
-    assert by_teller(hall, 0, "teller.prevote", vote, (min(closes(hall, ballot)),)) is None
+    assert (
+        by_teller(hall, 0, "teller.prevote", {**vote, "value": bytes(32)}, (min(first_close_ids(hall, ballot)),))
+        == "V3"
+    )
+    assert by_teller(hall, 0, "teller.prevote", vote, (min(first_close_ids(hall, ballot)),)) is None
 
 
-def closes(hall: Hall, ballot: bytes) -> set[bytes]:
+def first_close_ids(hall: BallotCouncil, ballot: bytes) -> set[bytes]:
     """Return the ids of the operations with which tellers closed a ballot the first time."""
     return set(hall.world.council.box.ballots[ballot].instances[0].closes)
 
@@ -466,8 +471,8 @@ def closes(hall: Hall, ballot: bytes) -> set[bytes]:
 # --- certificates -------------------------------------------------------------------------------
 
 
-def test_invalid_certificates_in_the_log_have_no_effect(hall: Hall) -> None:
-    _, ballot = adoption(hall)
+def test_invalid_certificates_in_the_log_have_no_effect(hall: BallotCouncil) -> None:
+    _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 2 * HOUR)
@@ -479,8 +484,8 @@ def test_invalid_certificates_in_the_log_have_no_effect(hall: Hall) -> None:
 
     def certificate(record: bytes, signatures: bytes, **more: Any) -> str | None:
         deps = more.pop("deps", None)
-        body = certify(ballot, **{"round": round, **more})
-        return ada(hall, "teller.certify", body, () if deps else needs, parts=(record, signatures), deps=deps)
+        body = certify_body(ballot, **{"round": round, **more})
+        return try_as_ada(hall, "teller.certify", body, () if deps else needs, parts=(record, signatures), deps=deps)
 
     signatures = pack_signatures(round, good)
     assert certificate(proof.record, signatures, round=round + 1) == "certify-round"
@@ -499,8 +504,8 @@ def test_invalid_certificates_in_the_log_have_no_effect(hall: Hall) -> None:
     assert state.certified[0].operation == min(state.certificates)
 
 
-def test_an_extension_is_not_certified(hall: Hall) -> None:
-    ballot = opened(hall)
+def test_an_extension_is_not_certified(hall: BallotCouncil) -> None:
+    ballot = open_ballot(hall)
     hall.now += 3 * HOUR
     hall.until(hall.now + 60_000)
     state = hall.world.council.box.ballots[ballot]
@@ -510,28 +515,32 @@ def test_an_extension_is_not_certified(hall: Hall) -> None:
     assert len(state.instances) == 2
     needs = instance.agreement.quorum(instance.agreement.precommits, round, value)
     parts = (state.record(instance, value), pack_signatures(round, instance.agreement.signatures(round, value)))
-    assert ada(hall, "teller.certify", certify(ballot, round=round), needs, parts=parts) == "certify-extended"
+    assert (
+        try_as_ada(hall, "teller.certify", certify_body(ballot, round=round), needs, parts=parts) == "certify-extended"
+    )
 
 
-def test_certificate_of_an_unknown_instance_is_refused(hall: Hall) -> None:
-    ballot = closed(hall)
+def test_certificate_of_an_unknown_instance_is_refused(hall: BallotCouncil) -> None:
+    ballot = make_closed_ballot(hall)
     parts = (b"\0", pack_signatures(0, []))
-    assert ada(hall, "teller.certify", certify(ballot, instance=5), (ballot,), parts=parts) == "certify-record"
+    assert (
+        try_as_ada(hall, "teller.certify", certify_body(ballot, instance=5), (ballot,), parts=parts) == "certify-record"
+    )
 
 
-def test_recount_reports_an_invalid_choice(hall: Hall) -> None:
+def test_recount_reports_an_invalid_choice(hall: BallotCouncil) -> None:
     """Tellers never count an answer that the question does not offer, but a forged certificate can contain one.
 
     The recount must then report that the answer is invalid.
     """
-    state = hall.world.council.box.ballots[opened(hall)]
+    state = hall.world.council.box.ballots[open_ballot(hall)]
     casts = [CastVote(bytes([n]), who, bytes(32), 0, 0, "perhaps") for n, who in enumerate(sorted(state.roll))]
     record = encode_decision_record(state, 0, bytes(32), [], CountedCasts(frozenset()), casts)
     assert read_decision(record)["result"] == {"elected": [], "refused": "ballot.answer"}
 
 
-def test_a_dropped_certificate_ends_no_other_ballot(hall: Hall) -> None:
-    certified, running = opened(hall), opened(hall, deadline=hall.now + 20 * HOUR)
+def test_a_dropped_certificate_ends_no_other_ballot(hall: BallotCouncil) -> None:
+    certified, running = open_ballot(hall), open_ballot(hall, deadline=hall.now + 20 * HOUR)
     for ballot in (certified, running):
         hall.cast(ADA, ballot, "yes")
     hall.until(hall.now + 2 * HOUR)

@@ -17,20 +17,20 @@ from protocol.ids import digest
 from protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.log.operation import MAX_PARTS, Content, Envelope, decode_envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.attacks.councils import again
+from tests.attacks.councils import copy_council
 from tests.small_councils import Person, Teller
 
-from .test_ballot import ADA, BEN, CYD, HOUR, Hall
-from .test_ballot_refusals import by_teller, opened
+from .test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil
+from .test_ballot_refusals import by_teller, open_ballot
 
 ROUNDS = (0, 1, 2)
 
 
-class Scene:
+class CertifiedBallot:
     """A ballot of Ada, Ben and Cyd whose result four tellers count and certify."""
 
     def __init__(self) -> None:
-        self.hall = Hall("4", 4)
+        self.hall = BallotCouncil("4", 4)
         self.hall.admit(BEN, ADA)
         self.hall.admit(CYD, ADA, BEN)
         self.ballot = b""
@@ -38,7 +38,7 @@ class Scene:
         """The id of a second enrolment of a device that is already enrolled."""
 
     def open(self, **more: Any) -> bytes:
-        self.ballot = opened(self.hall, **more)
+        self.ballot = open_ballot(self.hall, **more)
         return self.ballot
 
     def count(self) -> Certificate:
@@ -73,8 +73,8 @@ class Scene:
 
 
 @pytest.fixture(scope="module")
-def scene() -> Scene:
-    scene = Scene()
+def scene() -> CertifiedBallot:
+    scene = CertifiedBallot()
     ballot = scene.open()
     for who, choice in ((ADA, "yes"), (BEN, "yes"), (CYD, "no")):
         scene.hall.cast(who, ballot, choice)
@@ -83,7 +83,7 @@ def scene() -> Scene:
 
 
 @pytest.fixture
-def good(scene: Scene) -> Certificate:
+def good(scene: CertifiedBallot) -> Certificate:
     return scene.certificate()
 
 
@@ -98,7 +98,7 @@ def replace_fields(certificate: Certificate, **fields: Any) -> Certificate:
     return msgspec.structs.replace(certificate, **fields)
 
 
-def test_verification_lists_what_is_proved_and_what_is_not(scene: Scene, good: Certificate) -> None:
+def test_verification_lists_what_is_proved_and_what_is_not(scene: CertifiedBallot, good: Certificate) -> None:
     known = frozenset(good.tellers)
     full, bare = verify_certificate(good, known), verify_certificate(scene.certificate(casts=False))
     assert full.proved[0] == "3 of the 4 counting computers signed this result."
@@ -111,7 +111,7 @@ def test_verification_lists_what_is_proved_and_what_is_not(scene: Scene, good: C
     ]
 
 
-def test_changing_any_byte_invalidates_a_certificate(scene: Scene) -> None:
+def test_changing_any_byte_invalidates_a_certificate(scene: CertifiedBallot) -> None:
     bare = scene.certificate(casts=False)
     data, known = bare.encode(), frozenset(bare.tellers)
     for index in range(0, len(data), 3):
@@ -126,7 +126,7 @@ def test_changing_any_byte_invalidates_a_certificate(scene: Scene) -> None:
 # --- signatures ---------------------------------------------------------------------------------
 
 
-def test_signatures_of_different_rounds_are_refused(scene: Scene, good: Certificate) -> None:
+def test_signatures_of_different_rounds_are_refused(scene: CertifiedBallot, good: Certificate) -> None:
     for rounds in ((0, 0, 1), (0, 1, 2), (1, 1, 0, 0)):
         for round in ROUNDS:
             mixed = replace_fields(good, round=round, signatures=scene.seals(good.record, *rounds))
@@ -134,13 +134,13 @@ def test_signatures_of_different_rounds_are_refused(scene: Scene, good: Certific
     assert get_refusal_rule(replace_fields(good, round=2, signatures=scene.seals(good.record, 2, 2, 2))) is None
 
 
-def test_two_signatures_of_one_teller_are_refused(scene: Scene, good: Certificate) -> None:
+def test_two_signatures_of_one_teller_are_refused(scene: CertifiedBallot, good: Certificate) -> None:
     first, second, third = scene.seals(good.record, 0, 0, 0)
     assert get_refusal_rule(replace_fields(good, signatures=[first, second, second])) == "certificate-twice"
     assert get_refusal_rule(replace_fields(good, signatures=[second, first, third])) == "certificate-twice"
 
 
-def test_too_few_signatures_or_signatures_of_strangers_are_refused(scene: Scene, good: Certificate) -> None:
+def test_too_few_signatures_or_signatures_of_strangers_are_refused(scene: CertifiedBallot, good: Certificate) -> None:
     assert get_refusal_rule(replace_fields(good, signatures=scene.seals(good.record, 0, 0))) == "certificate-quorum"
     assert get_refusal_rule(replace_fields(good, signatures=[])) == "certificate-quorum"
     stranger = (ADA.device(), sign(ADA.device_seed(), DECISION_DOMAIN, decision_message(good.record, 0)))
@@ -148,7 +148,7 @@ def test_too_few_signatures_or_signatures_of_strangers_are_refused(scene: Scene,
     assert get_refusal_rule(replace_fields(good, signatures=signed)) == "certificate-stranger"
 
 
-def test_certificate_by_former_tellers_is_refused(scene: Scene, good: Certificate) -> None:
+def test_certificate_by_former_tellers_is_refused(scene: CertifiedBallot, good: Certificate) -> None:
     """A verifier that knows the current tellers must not mistake a decision of the former ones for theirs."""
     now = frozenset(Teller(f"new {n}").key for n in range(4))
     assert get_refusal_rule(good, now) == "certificate-tellers"
@@ -158,7 +158,7 @@ def test_certificate_by_former_tellers_is_refused(scene: Scene, good: Certificat
     assert get_refusal_rule(scene.forged(good, record, tellers=sorted(now)), now) == "certificate-stranger"
 
 
-def test_tellers_that_do_not_match_the_profile_are_refused(scene: Scene, good: Certificate) -> None:
+def test_tellers_that_do_not_match_the_profile_are_refused(scene: CertifiedBallot, good: Certificate) -> None:
     three = good.tellers[:3]
     forged = scene.forged(good, {"tellers": compute_keys_digest("4", tuple(three))}, tellers=three)
     assert get_refusal_rule(forged) == "certificate-tellers"
@@ -167,7 +167,7 @@ def test_tellers_that_do_not_match_the_profile_are_refused(scene: Scene, good: C
     assert get_refusal_rule(forged) == "certificate-tellers"
 
 
-def test_certificate_with_another_charter_or_opening_is_refused(scene: Scene, good: Certificate) -> None:
+def test_certificate_with_another_charter_or_opening_is_refused(scene: CertifiedBallot, good: Certificate) -> None:
     charter = {**good.charter, "name": "Another"}
     assert get_refusal_rule(replace_fields(good, charter=charter)) == "certificate-charter"
     envelopes = {envelope.operation.id: envelope for envelope in scene.hall.world.said}
@@ -175,7 +175,7 @@ def test_certificate_with_another_charter_or_opening_is_refused(scene: Scene, go
     assert get_refusal_rule(replace_fields(good, opening=other.encode())) == "certificate-opening"
 
 
-def test_signatures_are_checked_without_knowing_the_rules(scene: Scene, good: Certificate) -> None:
+def test_signatures_are_checked_without_knowing_the_rules(scene: CertifiedBallot, good: Certificate) -> None:
     charter = {**good.charter, "rules": ["folkmoot/99"]}
     signed = verify_certificate(scene.forged(good, {"charter": digest(encode(charter))}, charter=charter))
     assert signed.refusal is None
@@ -208,7 +208,7 @@ def test_file_that_is_not_a_certificate_is_refused(good: Certificate) -> None:
 # --- counting again -----------------------------------------------------------------------------
 
 
-def test_record_that_differs_from_the_recount_is_refused(scene: Scene, good: Certificate) -> None:
+def test_record_that_differs_from_the_recount_is_refused(scene: CertifiedBallot, good: Certificate) -> None:
     assert get_refusal_rule(scene.forged(good, {"voted": 4})) == "certificate-recount"
     assert get_refusal_rule(scene.forged(good, {"roll": bytes(32)})) == "certificate-roll"
     assert get_refusal_rule(scene.forged(good, {"instance": 4})) == "certificate-instance"
@@ -216,7 +216,7 @@ def test_record_that_differs_from_the_recount_is_refused(scene: Scene, good: Cer
     assert get_refusal_rule(scene.forged(good, {})) is None
 
 
-def test_missing_or_added_casts_are_refused(scene: Scene, good: Certificate) -> None:
+def test_missing_or_added_casts_are_refused(scene: CertifiedBallot, good: Certificate) -> None:
     assert good.casts is not None
     assert get_refusal_rule(replace_fields(good, casts=good.casts[1:])) == "certificate-missing"
     assert get_refusal_rule(replace_fields(good, casts=[])) == "certificate-missing"
@@ -245,8 +245,8 @@ def test_missing_or_changed_closes_are_refused(good: Certificate) -> None:
         verify_certificate(replace_fields(good, closes=[partless, *good.closes[1:]]))
 
 
-def test_certificate_of_an_extension_is_refused(scene: Scene) -> None:
-    fresh = Scene()
+def test_certificate_of_an_extension_is_refused(scene: CertifiedBallot) -> None:
+    fresh = CertifiedBallot()
     ballot = fresh.open()
     fresh.hall.cast(ADA, ballot, "yes")
     fresh.hall.cast(BEN, ballot, "yes")
@@ -272,9 +272,9 @@ def test_certificate_of_an_extension_is_refused(scene: Scene) -> None:
 
 
 @pytest.fixture(scope="module")
-def later() -> Scene:
+def later() -> CertifiedBallot:
     """A ballot in which Ada votes from a device enrolled after the opening, and Cyd with new keys from the council."""
-    scene = Scene()
+    scene = CertifiedBallot()
     ballot, hall, world = scene.open(deadline=scene.hall.now + 4 * HOUR), scene.hall, scene.hall.world
     ada, cyd = (world.council.head.persons()[person.key] for person in (ADA, CYD))
     message = enrolment_message(ada, ADA.key, ADA.device(1))
@@ -295,7 +295,7 @@ def later() -> Scene:
     return scene
 
 
-def test_later_devices_are_proved_and_replaced_keys_are_reported_as_unproved(later: Scene) -> None:
+def test_later_devices_are_proved_and_replaced_keys_are_reported_as_unproved(later: CertifiedBallot) -> None:
     certificate = later.certificate()
     findings = verify_certificate(certificate, frozenset(certificate.tellers))
     assert findings.refusal is None
@@ -306,12 +306,12 @@ def test_later_devices_are_proved_and_replaced_keys_are_reported_as_unproved(lat
     assert len(certificate.devices) == 2
 
 
-def test_certificate_does_not_depend_on_the_order_of_arrival(later: Scene) -> None:
+def test_certificate_does_not_depend_on_the_order_of_arrival(later: CertifiedBallot) -> None:
     envelopes = list(later.hall.world.said)
     moved = next(envelope for envelope in envelopes if envelope.operation.id == later.again)
     envelopes.remove(moved)
     envelopes.insert(1 + max(n for n, e in enumerate(envelopes) if e.operation.id in moved.operation.deps), moved)
-    other = again(later.hall.world, envelopes)
+    other = copy_council(later.hall.world, envelopes)
     assert other.digest() == later.hall.world.council.digest()
     state = other.box.ballots[later.ballot]
     by_id: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in envelopes}
@@ -319,7 +319,7 @@ def test_certificate_does_not_depend_on_the_order_of_arrival(later: Scene) -> No
     assert certificate.encode() == later.certificate().encode()
 
 
-def test_devices_that_their_voters_did_not_enrol_are_refused(later: Scene) -> None:
+def test_devices_that_their_voters_did_not_enrol_are_refused(later: CertifiedBallot) -> None:
     good = later.certificate()
     assert good.devices is not None
     rows = {device: (device, voter, grant) for device, voter, grant in good.devices}
@@ -358,7 +358,7 @@ def test_false_opening_of_a_late_cast_does_not_invalidate_the_certificate() -> N
 
     The vote does not count, and the rest of the certified result stays valid.
     """
-    scene = Scene()
+    scene = CertifiedBallot()
     hall, ballot = scene.hall, scene.open(hidden=True)
     state = hall.world.council.box.ballots[ballot]
     keys = tuple(teller.key for teller in scene.tellers)
@@ -422,7 +422,9 @@ def test_false_opening_of_a_late_cast_does_not_invalidate_the_certificate() -> N
         {"question": {"rule": "majority-qualified/1"}},
     ],
 )
-def test_certificate_of_an_invalid_ballot_is_refused(scene: Scene, good: Certificate, wrong: dict[str, Any]) -> None:
+def test_certificate_of_an_invalid_ballot_is_refused(
+    scene: CertifiedBallot, good: Certificate, wrong: dict[str, Any]
+) -> None:
     body = {**decode_envelope(good.opening).operation.body, **wrong}
     opening = scene.hall.world.draft(ADA.device_seed(), "ballot.open", body, contents=(Content(b"s" * 16, b"?"),))
     forged = scene.forged(good, {"ballot": opening.operation.id}, opening=opening.encode())

@@ -7,30 +7,30 @@ import pytest
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership, remove, revoke
 from tests.attacks.test_roll import enrol, rekey
-from tests.councils_v3 import PLAIN, Street
-from tests.councils_v4 import NIGHTS, RULES, alike, let_in_again, recounted
+from tests.councils_v3 import PLAIN, V3World
+from tests.councils_v4 import NIGHTS, RULES, assert_converges, assert_verifiable, readmit
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Person
-from tests.vectors.council_histories import cast_in, charter_change, decide, open_ballot
+from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot
 
 HALF = {"rule": "majority-absolute/1"}
 
 
-def create_street(*others: str, **charter: Any) -> Street:
-    return Street(*others, **{**RULES, **charter})
+def create_street(*others: str, **charter: Any) -> V3World:
+    return V3World(*others, **{**RULES, **charter})
 
 
-def count_ballot(street: Street, ballot: bytes) -> tuple[int, int, int]:
+def count_ballot(street: V3World, ballot: bytes) -> tuple[int, int, int]:
     """End a ballot, check that all copies of the council agree, and return the numbers of voters, yes and no votes."""
     street.end(ballot)
     record = street.record(ballot)
     answers = dict(record["result"]["rounds"][0]["answers"])
-    recounted(street.world.council, street.world.said, ballot)
-    alike(street.world)
+    assert_verifiable(street.world.council, street.world.said, ballot)
+    assert_converges(street.world)
     return record["people"], answers["yes"], answers["no"]
 
 
-def admit_person(street: Street, name: str) -> bytes:
+def admit_person(street: V3World, name: str) -> bytes:
     """Let all members assent to admitting a person, without a new epoch, and return the id of the request to join."""
     request = street.world.request(street.world.invite(street.people[0]), Person(name))
     decide(street.world, street.people, {"kind": "admit", "request": request}, (request,))
@@ -122,8 +122,8 @@ def test_a_candidate_who_left_is_not_elected() -> None:
     leave(street.world, street.people[4])
     street.sleep()
     assert street.end(ballot)["kind"] == "lapse"
-    recounted(street.world.council, street.world.said, ballot)
-    alike(street.world)
+    assert_verifiable(street.world.council, street.world.said, ballot)
+    assert_converges(street.world)
 
 
 def test_a_committees_vote_counts_only_its_remaining_members() -> None:
@@ -133,7 +133,7 @@ def test_a_committees_vote_counts_only_its_remaining_members() -> None:
     street.sleep()
     ballot = open_ballot(street.world, street.duty, PLAIN, committee="Roads")
     street.say(ballot, "yes", "no")
-    cast_in(street.world, ballot, street.people[4], "no")
+    cast_in_ballot(street.world, ballot, street.people[4], "no")
     assert cast_vote(street, ballot, street.people[2]) == "cast-roll"
     request = admit_person(street, "Gil")
     leave(street.world, street.people[4])
@@ -143,7 +143,7 @@ def test_a_committees_vote_counts_only_its_remaining_members() -> None:
     assert count_ballot(street, ballot) == (2, 1, 1)
 
 
-def cast_vote(street: Street, ballot: bytes, who: Person, device: int = 0, choice: str = "yes") -> str:
+def cast_vote(street: V3World, ballot: bytes, who: Person, device: int = 0, choice: str = "yes") -> str:
     """Vote in a ballot; return the rule that the vote breaks, or an empty string if it takes effect.
 
     device: the number of the voter's device.
@@ -228,7 +228,7 @@ def test_a_member_readmitted_before_the_end_can_vote(awake: bool, anew: bool) ->
         if awake:
             street.sleep()
     for who in people[4:]:
-        let_in_again(world, who, 1, *people[:4], invitation=invitation)
+        readmit(world, who, 1, *people[:4], invitation=invitation)
         if awake:
             street.sleep()
     street.sleep()
@@ -255,12 +255,12 @@ def test_the_last_vote_of_a_member_who_returned_twice_counts(again: bool) -> Non
     street.say(ballot, "yes", "yes", "yes", "no", "yes")
     leave(world, eve)
     street.sleep()
-    let_in_again(world, eve, 1, *others, invitation=invitation)
+    readmit(world, eve, 1, *others, invitation=invitation)
     street.sleep()
     assert cast_vote(street, ballot, eve, 1, "no") == ""
     leave(world, eve, device=1)
     street.sleep()
-    now = let_in_again(world, eve, 2, *others, invitation=invitation)
+    now = readmit(world, eve, 2, *others, invitation=invitation)
     street.sleep()
     state = world.council.box.ballots[ballot]
     assert [one.choice for one in state.own(now)] == ["no"]
@@ -280,7 +280,7 @@ def test_a_member_who_returns_keeps_her_class() -> None:
     street.say(ballot, "yes", "yes", "yes", "yes", "yes")
     leave(world, eve)
     street.sleep()
-    let_in_again(world, eve, 1, *others, invitation=invitation)
+    readmit(world, eve, 1, *others, invitation=invitation)
     street.sleep()
     assert cast_vote(street, ballot, eve, 1, "no") == ""
     assert count_ballot(street, ballot) == (5, 4, 1)
@@ -300,7 +300,7 @@ def test_a_thief_with_a_replaced_key_has_no_vote(awake: bool) -> None:
     decide(world, others, rekey(world, eve, fresh))
     if awake:
         street.sleep()
-    thief = let_in_again(world, eve, 1, *others, invitation=invitation)
+    thief = readmit(world, eve, 1, *others, invitation=invitation)
     street.sleep()
     assert thief in world.council.head.members
     assert cast_vote(street, ballot, eve, 1, "no") == ""
@@ -314,12 +314,12 @@ def test_a_person_who_joins_and_leaves_before_an_epoch_has_no_vote() -> None:
     street = create_street()
     world, people = street.world, street.people
     invitation, gil = world.invite(people[0], 2), Person("Gil")
-    first = let_in_again(world, gil, 0, *people, invitation=invitation)
+    first = readmit(world, gil, 0, *people, invitation=invitation)
     remove_effect = {"kind": "remove", "membership": first}
     decide(world, people, remove_effect)
     street.sleep()
     assert first not in world.council.head.members
-    second = let_in_again(world, gil, 1, *people, invitation=invitation)
+    second = readmit(world, gil, 1, *people, invitation=invitation)
     street.sleep()
     ballot = street.vote(None)
     assert second in world.council.box.ballots[ballot].roll
@@ -357,7 +357,7 @@ def test_three_members_cannot_remove_the_other_three_one_by_one(awake: bool) -> 
             street.sleep()
     street.sleep()
     assert sorted(street.names()) == ["Ada", "Ben", "Cyd", "Dov", "Eve"]
-    alike(street.world)
+    assert_converges(street.world)
 
 
 @pytest.mark.parametrize(
@@ -419,8 +419,8 @@ def test_a_departed_members_secret_vote_is_not_opened(profile: str) -> None:
     record = council.result(ballot)
     assert (record["people"], record["voted"], record["outcome"]) == (4, 4, "decided")
     assert dict(record["result"]["rounds"][0]["answers"]) == {"yes": 2, "no": 2, "abstain": 0}
-    recounted(council.council, council.world.said, ballot.id)
-    alike(council.world)
+    assert_verifiable(council.council, council.world.said, ballot.id)
+    assert_converges(council.world)
 
 
 def test_council_can_switch_to_version_4_of_the_rules_and_back() -> None:
@@ -446,4 +446,4 @@ def test_council_can_switch_to_version_4_of_the_rules_and_back() -> None:
     decide(world, people[:3], charter_change(world, rules=["folkmoot/3"]))
     street.sleep()
     assert not world.council.charter.prompt
-    alike(world)
+    assert_converges(world)

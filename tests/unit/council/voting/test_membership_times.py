@@ -11,10 +11,10 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.attacks.test_roll import rekey
 from tests.council_replicas import Computers
-from tests.councils_v4 import RULES, let_in_again, recounted
+from tests.councils_v4 import RULES, assert_verifiable, readmit
 from tests.small_councils import Invitation, Person, Teller, seed
 
 HALLS = tuple(Teller(name) for name in ("hall", "barn", "mill", "weir"))
@@ -22,12 +22,14 @@ HALF = {"question": {"rule": "majority-absolute/1"}}
 HOUR, DAY = 3_600, 86_400
 
 
-class House:
+class VotingCouncil:
     """A council of Ada, Ben, Cyd, Dov and Eve, unless others are named. Votes last ten minutes."""
 
     def __init__(self, *others: str, halls: int = 1, **charter: Any) -> None:
         terms = {**RULES, **charter}
-        self.world, self.people = founded(*(others or ("Ben", "Cyd", "Dov", "Eve")), halls=HALLS[:halls], **terms)
+        self.world, self.people = found_with_members(
+            *(others or ("Ben", "Cyd", "Dov", "Eve")), halls=HALLS[:halls], **terms
+        )
         self.invitation: Invitation = self.world.invite(self.people[0], 4)
         self.net = Computers(self.world, "ada")
 
@@ -43,7 +45,7 @@ class House:
         self.net.say("ada", who, "member.leave", {"grant": grant})
 
     def back(self, who: Person, *by: Person) -> bytes:
-        return let_in_again(self.net, who, 1, *by, invitation=self.invitation)
+        return readmit(self.net, who, 1, *by, invitation=self.invitation)
 
     def off(self, *names: str) -> None:
         for name in names:
@@ -61,7 +63,7 @@ class House:
         assert state.certified, "no result"
         record = read_decision(state.certified[max(state.certified)].record)
         envelopes = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
-        recounted(council, envelopes, ballot)
+        assert_verifiable(council, envelopes, ballot)
         return record["people"], record["voted"], record["result"]["elected"] == [0]
 
 
@@ -74,7 +76,7 @@ def test_a_member_who_leaves_after_the_promised_end_is_still_counted(halls: int,
     off: how many of them are offline at the end.
     when: whether Eve leaves before or after they return.
     """
-    house = House(halls=halls)
+    house = VotingCouncil(halls=halls)
     ballot = house.ask()
     house.net.run(60)
     house.say(ballot, "yes", "yes", "no", "no", "yes")
@@ -94,7 +96,7 @@ def test_a_member_who_leaves_after_the_promised_end_is_still_counted(halls: int,
 
 
 def test_teller_that_missed_the_end_excludes_only_members_who_left_before_it() -> None:
-    house = House()
+    house = VotingCouncil()
     ballot = house.ask()
     house.net.run(60)
     house.say(ballot, "yes", "yes", "no")
@@ -110,7 +112,7 @@ def test_teller_that_missed_the_end_excludes_only_members_who_left_before_it() -
 
 def test_a_late_close_by_one_teller_does_not_let_departures_change_the_result() -> None:
     """Three of seven vote yes, and two who did not vote leave seconds after the end. One teller closes late."""
-    house = House("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", halls=4)
+    house = VotingCouncil("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", halls=4)
     ballot = house.ask()
     house.net.run(60)
     house.say(ballot, "yes", "yes", "yes", "no", "no")
@@ -126,7 +128,7 @@ def test_a_late_close_by_one_teller_does_not_let_departures_change_the_result() 
 
 @pytest.mark.parametrize("leaves", ["never", "before the first end", "after it"])
 def test_a_member_who_returns_during_the_vote_is_counted(leaves: str) -> None:
-    house = House()
+    house = VotingCouncil()
     eve = house.people[4]
     ballot = house.ask()
     house.net.run(60)
@@ -151,7 +153,7 @@ def test_a_member_who_returns_during_the_vote_is_counted(leaves: str) -> None:
 
 @pytest.mark.parametrize("off", [False, True], ids=["hall on", "hall off"])
 def test_a_vote_counts_if_its_voter_left_and_returned_while_the_hall_was_offline(off: bool) -> None:
-    house = House()
+    house = VotingCouncil()
     if off:
         house.off("t0")
     ballot = house.ask(2 * HOUR)
@@ -169,7 +171,7 @@ def test_a_vote_counts_if_its_voter_left_and_returned_while_the_hall_was_offline
 @pytest.mark.parametrize("how", ["late", "again"])
 @pytest.mark.parametrize("anew", [False, True], ids=["old vote", "new vote"])
 def test_accepting_a_ballot_during_a_members_absence_keeps_her_vote(how: str, anew: bool) -> None:
-    house = House(halls=4)
+    house = VotingCouncil(halls=4)
     eve = house.people[4]
     if how == "late":
         house.off("t3")
@@ -193,7 +195,7 @@ def test_accepting_a_ballot_during_a_members_absence_keeps_her_vote(how: str, an
 
 @pytest.mark.parametrize("late", [False, True], ids=["all on time", "one late"])
 def test_a_member_with_new_keys_votes_though_a_teller_is_offline(late: bool) -> None:
-    house = House(halls=4)
+    house = VotingCouncil(halls=4)
     fresh = Person("Eve", 1)
     if late:
         house.off("t3")
@@ -210,13 +212,13 @@ def test_a_member_with_new_keys_votes_though_a_teller_is_offline(late: bool) -> 
 
 def test_a_member_admitted_while_the_hall_is_offline_joins_an_earlier_vote() -> None:
     """A vote begins when the only teller agrees to count it. Before that, Gil joins and Eve gets new keys."""
-    house = House()
+    house = VotingCouncil()
     fresh, gil = Person("Eve", 1), Person("Gil")
     house.off("t0")
     ballot = house.ask(2 * HOUR)
     house.net.run(600)
     house.net.agree("ada", house.people[:4], rekey(house.world, house.people[4], fresh))
-    request = let_in_again(house.net, gil, 0, *house.people[:4], invitation=house.invitation)
+    request = readmit(house.net, gil, 0, *house.people[:4], invitation=house.invitation)
     house.net.run(600)
     house.net.wake("t0")
     house.net.run(60)
@@ -231,9 +233,9 @@ def test_vote_begins_even_if_the_tellers_cannot_sign_an_epoch() -> None:
 
     The third waits for that only for a moment before it agrees to count a vote.
     """
-    house = House(halls=3)
+    house = VotingCouncil(halls=3)
     house.off("t1", "t2")
-    let_in_again(house.net, Person("Gil"), 0, *house.people, invitation=house.invitation)
+    readmit(house.net, Person("Gil"), 0, *house.people, invitation=house.invitation)
     ballot = house.ask(HOUR)
     house.net.run(5)
     held = house.net["ada"].council.box.ballots[ballot]
@@ -245,13 +247,13 @@ def test_vote_begins_even_if_the_tellers_cannot_sign_an_epoch() -> None:
 
 def test_one_lying_teller_cannot_remove_or_add_voters() -> None:
     """A teller falsely reports that Eve, who left and returned, is gone, and that Gil joined before the vote."""
-    house = House(halls=4)
+    house = VotingCouncil(halls=4)
     eve, gil = house.people[4], Person("Gil")
     ballot = house.ask(2 * HOUR)
     house.net.run(60)
     house.say(ballot, "yes", "yes", "no", "no", "yes")
     house.leave(eve)
-    gil_id = let_in_again(house.net, gil, 0, *house.people[:4], invitation=house.invitation)
+    gil_id = readmit(house.net, gil, 0, *house.people[:4], invitation=house.invitation)
     house.net.run(600)
     house.net.cast("ada", gil, ballot, "no")
     tasks = house.net["t3"].duty._ballots
@@ -283,11 +285,11 @@ def test_one_lying_teller_cannot_remove_or_add_voters() -> None:
 
 @pytest.mark.parametrize("told", ["who is here", "who came later", "nobody", "not a list"])
 def test_close_with_false_membership_changes_is_refused(told: str) -> None:
-    house = House()
+    house = VotingCouncil()
     gil = Person("Gil")
     ballot = house.ask()
     house.net.run(60)
-    gil_id = let_in_again(house.net, gil, 0, *house.people, invitation=house.invitation)
+    gil_id = readmit(house.net, gil, 0, *house.people, invitation=house.invitation)
     house.net.run(60)
     state, tasks = house.net["ada"].council.box.ballots[ballot], house.net["t0"].duty._ballots
     house.off("t0")
@@ -320,14 +322,14 @@ def test_superseded_votes_are_dropped_first_if_a_close_cannot_list_all() -> None
 
     Each changes her vote as often as allowed, which is more than a teller can list.
     """
-    house = House("Ben", "Cyd")
+    house = VotingCouncil("Ben", "Cyd")
     days = list(range(100))
     question = {"rule": "approval/1", "options": [f"Day {number}" for number in days]}
     house.off("t0")
     ballot = house.ask(2 * HOUR, question=question, hidden=True)
     newcomers = [Person(name) for name in ("Dov", "Eve", "Fay", "Gil")]
     for who in newcomers:
-        let_in_again(house.net, who, 0, *house.people, invitation=house.invitation)
+        readmit(house.net, who, 0, *house.people, invitation=house.invitation)
     house.net.run(60)
     house.net.wake("t0")
     house.net.run(60)

@@ -10,21 +10,28 @@ from protocol.council.voting.decision_record import is_decision_adopted, read_de
 from protocol.errors import Refusal
 from protocol.ids import Membership, format_operation_id
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, leave, membership
+from tests.attacks.councils import found_with_members, leave, membership
 from tests.small_councils import Person, World
-from tests.vectors.council_histories import OnTime, cast_in, charter_change, decide, open_ballot, tell
+from tests.vectors.council_histories import (
+    PunctualWitness,
+    cast_in_ballot,
+    charter_change,
+    decide,
+    open_ballot,
+    run_tellers,
+)
 
 PLAIN = {"rule": "majority-simple/1"}
 OFFICE = "Treasurer"
 
 
-class Mill:
+class CouncilWithClasses:
     """A council of Ada, Ben, Cyd and Dov with one teller. Ada and Ben are the workers."""
 
     def __init__(self) -> None:
-        self.world, self.people = founded("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
+        self.world, self.people = found_with_members("Ben", "Cyd", "Dov", durations={"discussion": 0, "notice": 0})
         self.ids = {person.name: membership(self.world, person) for person in self.people}
-        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+        self.duty = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness())]
         self.workers = sorted(format_operation_id(self.ids[name]) for name in ("Ada", "Ben"))
 
     @property
@@ -53,8 +60,8 @@ class Mill:
         ballot = open_ballot(self.world, self.duty, question, **more)
         assert ballot not in self.world.council.without_effect, self.world.council.without_effect[ballot]
         for name, choice in choices.items():
-            cast_in(self.world, ballot, Person(name), choice)
-        tell(self.world, self.duty, 700)
+            cast_in_ballot(self.world, ballot, Person(name), choice)
+        run_tellers(self.world, self.duty, 700)
         council = self.world.council
         state = council.box.ballots[ballot]
         certified = state.certified[0]
@@ -73,13 +80,13 @@ class Mill:
     def charter(self, **ballots: Any) -> None:
         current = self.world.council.charter.data()["ballots"]
         decide(self.world, self.people, charter_change(self.world, ballots={**current, **ballots}))
-        tell(self.world, self.duty, 1)
+        run_tellers(self.world, self.duty, 1)
         assert self.world.council.charter.data()["ballots"] == {**current, **ballots}
 
 
 @pytest.fixture
-def mill() -> Mill:
-    return Mill()
+def mill() -> CouncilWithClasses:
+    return CouncilWithClasses()
 
 
 def build_choices(**choices: Any) -> dict[str, Any]:
@@ -90,7 +97,7 @@ def build_choices(**choices: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("by_charter", [False, True])
-def test_decision_needs_a_majority_in_each_class(mill: Mill, by_charter: bool) -> None:
+def test_decision_needs_a_majority_in_each_class(mill: CouncilWithClasses, by_charter: bool) -> None:
     terms: dict[str, Any] = {"effect": mill.office}
     if by_charter:
         mill.charter(classes=mill.each)
@@ -107,7 +114,7 @@ def test_decision_needs_a_majority_in_each_class(mill: Mill, by_charter: bool) -
     assert effect == "office"
 
 
-def test_decision_fails_unless_both_the_classes_and_the_whole_council_agree(mill: Mill) -> None:
+def test_decision_fails_unless_both_the_classes_and_the_whole_council_agree(mill: CouncilWithClasses) -> None:
     qualified = {"rule": "majority-qualified/1", "settings": {"threshold": ["at_least", 3, 4], "base": "roll"}}
     record, effect = mill.ballot(
         qualified, build_choices(Ada="yes", Cyd="yes", Dov="yes", Ben="no"), classes=mill.each, effect=mill.office
@@ -119,7 +126,7 @@ def test_decision_fails_unless_both_the_classes_and_the_whole_council_agree(mill
     assert not is_decision_adopted(record)
 
 
-def test_election_ignores_the_charters_majority_in_each_class(mill: Mill) -> None:
+def test_election_ignores_the_charters_majority_in_each_class(mill: CouncilWithClasses) -> None:
     mill.charter(classes=mill.each)
     record, _ = mill.ballot({"rule": "approval/1", "options": ["A", "B"]}, build_choices(Ada=[1], Cyd=[1]))
     assert record["result"]["elected"] == [1]
@@ -129,7 +136,7 @@ def test_election_ignores_the_charters_majority_in_each_class(mill: Mill) -> Non
 # --- shares -----------------------------------------------------------------------------------
 
 
-def test_shares_set_only_by_the_opening_cannot_apply_an_effect(mill: Mill) -> None:
+def test_shares_set_only_by_the_opening_cannot_apply_an_effect(mill: CouncilWithClasses) -> None:
     record, effect = mill.ballot(
         PLAIN, build_choices(Dov="yes", Ada="no", Ben="no"), classes=mill.shares, effect=mill.office
     )
@@ -139,7 +146,7 @@ def test_shares_set_only_by_the_opening_cannot_apply_an_effect(mill: Mill) -> No
     assert effect == "decision"
 
 
-def test_shares_set_by_the_charter_apply_effects_except_removals(mill: Mill) -> None:
+def test_shares_set_by_the_charter_apply_effects_except_removals(mill: CouncilWithClasses) -> None:
     mill.charter(classes=mill.shares)
     record, effect = mill.ballot(PLAIN, build_choices(Dov="yes", Ada="no", Ben="no"), effect=mill.office)
     assert record["equal"]["elected"] == []
@@ -151,23 +158,23 @@ def test_shares_set_by_the_charter_apply_effects_except_removals(mill: Mill) -> 
     assert effect == "decision"
 
 
-def test_members_missing_in_the_charter_are_in_the_remaining_class(mill: Mill) -> None:
+def test_members_missing_in_the_charter_are_in_the_remaining_class(mill: CouncilWithClasses) -> None:
     mill.charter(classes=mill.shares)
     leave(mill.world, Person("Ben"))
-    tell(mill.world, mill.duty, 1)
+    run_tellers(mill.world, mill.duty, 1)
     ballot = mill.world.council.box.ballots[open_ballot(mill.world, mill.duty, PLAIN)]
     weights = {name: ballot.weight(Membership(mill.ids[name])) for name in ("Ada", "Cyd", "Dov")}
     assert {name: str(weight) for name, weight in weights.items()} == {"Ada": "3/4", "Cyd": "3/4", "Dov": "3/2"}
     assert not ballot.stated
     leave(mill.world, Person("Dov"))
-    tell(mill.world, mill.duty, 1)
+    run_tellers(mill.world, mill.duty, 1)
     assert mill.refused() == "ballot-classes"  # the class "authority" is empty
 
 
 # --- what is refused --------------------------------------------------------------------------
 
 
-def test_ballots_with_invalid_classes_or_weights_are_refused(mill: Mill) -> None:
+def test_ballots_with_invalid_classes_or_weights_are_refused(mill: CouncilWithClasses) -> None:
     weights = [[mill.ids["Ada"], 2, 1]]
     assert mill.refused(classes={**mill.each, "of": mill.each["of"][::-1]}) == "ballot-classes"
     assert mill.refused(classes=mill.shares, weights=weights) == "ballot-weights"
@@ -177,7 +184,7 @@ def test_ballots_with_invalid_classes_or_weights_are_refused(mill: Mill) -> None
     assert mill.refused(weights=weights) == "ballot-weights"
 
 
-def test_invalid_elections_to_an_office_are_refused(mill: Mill) -> None:
+def test_invalid_elections_to_an_office_are_refused(mill: CouncilWithClasses) -> None:
     ada, ben = mill.ids["Ada"], mill.ids["Ben"]
     irv = {"rule": "irv/1", "options": ["Ada", "Ben"]}
 
@@ -200,7 +207,7 @@ def get_office_holders(world: World) -> dict[str, list[bytes]]:
     return {name: list(members) for name, members in world.council.head.offices.items()}
 
 
-def test_the_elected_member_gets_the_office(mill: Mill) -> None:
+def test_the_elected_member_gets_the_office(mill: CouncilWithClasses) -> None:
     names = ["Ada", "Ben", "Nobody", "Dov"]
     candidates = [mill.ids.get(name) for name in names]
     board = {"kind": "elect", "office": "Board", "candidates": candidates}
@@ -212,14 +219,14 @@ def test_the_elected_member_gets_the_office(mill: Mill) -> None:
     _, effect = mill.ballot({**stv, "seats": 1}, build_choices(Ada=[[2]], Ben=[[2]]), effect=board)
     assert effect == "decision"  # no member was elected, so the holders stay
     leave(mill.world, Person("Dov"))
-    tell(mill.world, mill.duty, 1)
+    run_tellers(mill.world, mill.duty, 1)
     assert get_office_holders(mill.world) == {"Board": [mill.ids["Ada"]]}
     leave(mill.world, Person("Ada"))
-    tell(mill.world, mill.duty, 1)
+    run_tellers(mill.world, mill.duty, 1)
     assert get_office_holders(mill.world) == {}
 
 
-def test_weights_from_the_opening_alone_elect_no_one(mill: Mill) -> None:
+def test_weights_from_the_opening_alone_elect_no_one(mill: CouncilWithClasses) -> None:
     irv = {"rule": "irv/1", "options": ["Ada", "Ben"]}
     chair = {"kind": "elect", "office": "Chair", "candidates": [mill.ids["Ada"], mill.ids["Ben"]]}
     weights = [[mill.ids["Ada"], 5, 1]]
@@ -230,11 +237,11 @@ def test_weights_from_the_opening_alone_elect_no_one(mill: Mill) -> None:
     assert (record["result"]["elected"], effect) == ([0], "office")
 
 
-def test_motion_fills_and_empties_an_office(mill: Mill) -> None:
+def test_motion_fills_and_empties_an_office(mill: CouncilWithClasses) -> None:
     def move(*members: bytes, office: str = OFFICE) -> bytes:
         effect = {"kind": "office", "office": office, "members": list(members)}
         motion = decide(mill.world, mill.people[:3], effect)
-        tell(mill.world, mill.duty, 1)
+        run_tellers(mill.world, mill.duty, 1)
         return motion
 
     cyd, dov = mill.ids["Cyd"], mill.ids["Dov"]
@@ -245,7 +252,7 @@ def test_motion_fills_and_empties_an_office(mill: Mill) -> None:
             "motion-office", "the office has no name, or someone would hold it twice."
         )
     leave(mill.world, Person("Dov"))
-    tell(mill.world, mill.duty, 1)
+    run_tellers(mill.world, mill.duty, 1)
     gone = move(dov)
     assert mill.world.council.settled[gone][1]["why"] == "nobody of them is a member any more"
     assert get_office_holders(mill.world) == {OFFICE: [cyd]}
@@ -253,12 +260,12 @@ def test_motion_fills_and_empties_an_office(mill: Mill) -> None:
     assert get_office_holders(mill.world) == {}
 
 
-def test_charter_can_reserve_opening_ballots_for_an_office(mill: Mill) -> None:
+def test_charter_can_reserve_opening_ballots_for_an_office(mill: CouncilWithClasses) -> None:
     mill.charter(openers="Chair")
     assert mill.world.council.charter.data()["ballots"]["openers"] == "Chair"
     mill.ballot(PLAIN, build_choices(Ada="yes"))  # the office is still vacant
     decide(mill.world, mill.people, {"kind": "office", "office": "Chair", "members": [mill.ids["Ben"]]})
-    tell(mill.world, mill.duty, 1)
+    run_tellers(mill.world, mill.duty, 1)
     assert mill.refused() == "ballot-opener"
     terms = {"epoch": mill.world.council.head.digest, "question": PLAIN, "deadline": mill.world.clock + 600_000}
     opened = mill.world.say(Person("Ben"), "ballot.open", {"title": 0, **terms}, texts=("Shall we?",))
@@ -268,7 +275,7 @@ def test_charter_can_reserve_opening_ballots_for_an_office(mill: Mill) -> None:
 # --- lots -------------------------------------------------------------------------------------
 
 
-def test_jury_is_drawn_by_lot_from_each_class(mill: Mill) -> None:
+def test_jury_is_drawn_by_lot_from_each_class(mill: CouncilWithClasses) -> None:
     names = ["Ada", "Ben", "Cyd", "Dov"]
     lots = {"classes": ["workers", "workers", "users", "users"], "shares": [["users", 1, 2], ["workers", 1, 2]]}
     question = {"rule": "sortition/1", "options": names, "seats": 2, "settings": lots}
@@ -281,10 +288,10 @@ def test_jury_is_drawn_by_lot_from_each_class(mill: Mill) -> None:
     assert get_office_holders(mill.world)["Jury"] == [mill.ids[names[first]], mill.ids[names[second]]]
 
 
-def test_votes_are_refused_where_lots_are_drawn(mill: Mill) -> None:
+def test_votes_are_refused_where_lots_are_drawn(mill: CouncilWithClasses) -> None:
     question = {"rule": "sortition/1", "options": ["Ada", "Ben"]}
     ballot = open_ballot(mill.world, mill.duty, question)
-    cast = cast_in(mill.world, ballot, Person("Ada"), "yes")
+    cast = cast_in_ballot(mill.world, ballot, Person("Ada"), "yes")
     assert mill.world.council.without_effect[cast].rule == "choice"
     assert mill.refused(question, hidden=True) == "ballot-lot"
     assert mill.refused(question, weights=[[mill.ids["Ada"], 2, 1]]) == "ballot-lot"
@@ -309,6 +316,6 @@ def test_votes_are_refused_where_lots_are_drawn(mill: Mill) -> None:
         ({"classes": ["a", "b"], "shares": [["a", 3, 4], ["b", 1, 4]]}, "sortition.class"),
     ],
 )
-def test_invalid_pools_for_a_lot_are_refused(mill: Mill, settings: dict[str, Any], rule: str) -> None:
+def test_invalid_pools_for_a_lot_are_refused(mill: CouncilWithClasses, settings: dict[str, Any], rule: str) -> None:
     question = {"rule": "sortition/1", "options": ["Ada", "Ben"], "seats": 2, "settings": settings}
     assert mill.refused(question) == rule

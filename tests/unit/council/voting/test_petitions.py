@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.attacks.councils import again, membership
-from tests.federations import commune, decide, mandate, parent_of
-from tests.operation_delivery import portrait
+from tests.attacks.councils import copy_council, membership
+from tests.federations import build_mandate, decide, found_parent, found_test_commune
+from tests.operation_delivery import comparable_state
 from tests.small_councils import Person
-from tests.vectors.council_histories import OnTime, cast_in, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 NAMES = ("Ada", "Ben", "Cyd", "Dan", "Eva", "Fay")
 
@@ -24,14 +24,16 @@ class Petition:
     """
 
     def __init__(self, *, limits: bool = True, notice: int = 60) -> None:
-        self.parent = parent_of()
+        self.parent = found_parent()
         mandate_limits = {"term": 10**6, "terms": 9, "notice": notice, "petition": ["at_least", 1, 2]}
-        self.child, self.people = commune("mill", *NAMES)
+        self.child, self.people = found_test_commune("mill", *NAMES)
         self.ada, self.ben, *self.others = self.people
         decide(self.child, self.people, {"kind": "join", "parent": self.parent.council.id})
         since = self.child.clock
         decide(
-            self.child, self.people, mandate(self.child, self.parent, self.ben, since=since, until=since + 500_000_000)
+            self.child,
+            self.people,
+            build_mandate(self.child, self.parent, self.ben, since=since, until=since + 500_000_000),
         )
         office = {"kind": "office", "office": "Chair", "members": [membership(self.child, self.ben)]}
         decide(self.child, self.people, office)
@@ -72,14 +74,14 @@ def test_petition_opens_a_recall_ballot_with_short_notice() -> None:
     assert world.why(world.opened(dan, world.motion)) == "ballot-supporters"
     ballot = world.opened(dan, world.motion, *assents)
     assert world.why(ballot) is None
-    tellers = [TellerTasks(child.council, child.teller.seed, OnTime())]
-    tell(child, tellers, 0, "teller.accept")
+    tellers = [TellerTasks(child.council, child.teller.seed, PunctualWitness())]
+    run_tellers(child, tellers, 0, "teller.accept")
     assert child.council.box.ballots[ballot].accepted()
     for who in world.people:
-        cast_in(child, ballot, who, "no" if who == world.ben else "yes")
-    tell(child, tellers, 1000)
+        cast_in_ballot(child, ballot, who, "no" if who == world.ben else "yes")
+    run_tellers(child, tellers, 1000)
     assert not child.council.head.mandates
-    assert portrait(again(child)) == portrait(child.council)
+    assert comparable_state(copy_council(child)) == comparable_state(child.council)
 
 
 def test_notice_for_recalls_and_conditions_for_other_ballots_still_apply() -> None:
@@ -91,7 +93,7 @@ def test_notice_for_recalls_and_conditions_for_other_ballots_still_apply() -> No
         ballot = world.opened(world.ada if limits else world.ben, *supports, **({} if limits else {"effect": None}))
         assert world.why(ballot) == (None if limits else "ballot-supporters")
         if limits:
-            tell(child, [TellerTasks(child.council, child.teller.seed, OnTime())], 0, "teller.decline")
+            run_tellers(child, [TellerTasks(child.council, child.teller.seed, PunctualWitness())], 0, "teller.decline")
             assert set(child.council.box.ballots[ballot].declines.values()) == {"notice"}
 
 

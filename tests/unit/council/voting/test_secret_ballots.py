@@ -19,9 +19,9 @@ from protocol.log.operation import Content
 from protocol.secret_ballots.elliptic_curve_group import GROUP_ORDER, NEUTRAL_POINT
 from protocol.secret_ballots.threshold_encryption import create_ballot_key, seal_points
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
-from tests.attacks.councils import again, compare_orders, membership, sign_new_teller
-from tests.operation_delivery import portrait
-from tests.secret_ballots import CHANCE, SecretCouncil, sealed
+from tests.attacks.councils import compare_orders, copy_council, membership, sign_new_teller
+from tests.operation_delivery import comparable_state
+from tests.secret_ballots import CHANCE, SecretCouncil, encrypt_vote
 from tests.small_councils import seed
 
 PLAIN = {"rule": "majority-simple/1"}
@@ -34,7 +34,7 @@ def lane() -> SecretCouncil:
     return SecretCouncil(*FOUR)
 
 
-def said(council: SecretCouncil, seed: bytes, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), parts: Any = ()) -> str | None:  # fmt: skip
+def try_operation(council: SecretCouncil, seed: bytes, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), parts: Any = ()) -> str | None:  # fmt: skip
     """Sign an operation with `seed`; return the rule that it breaks, or None if it takes effect.
 
     needs: the operations to which it refers.
@@ -62,7 +62,7 @@ def test_secret_ballot_is_opened_and_takes_effect(profile: str) -> None:
     assert record["outcome"] == "decided"
     assert dict(record["result"]["rounds"][0]["answers"]) == {"yes": 4, "no": 1, "abstain": 0}
     assert eve not in council.council.head.members
-    assert portrait(again(council.world)) == portrait(council.council)
+    assert comparable_state(copy_council(council.world)) == comparable_state(council.council)
 
 
 def test_turns_of_replaced_tellers_have_no_effect_in_any_order() -> None:
@@ -174,7 +174,7 @@ def test_secret_operations_have_no_effect_unless_the_charter_enables_them() -> N
     assert not council.keys[0].kept
     published = create_ballot_key(council.council.id + teller.key, CHANCE)[1]
     key = {"key": published[:32], "proof": published[32:]}
-    assert said(council, teller.seed, "teller.key", key) == "secret-rules"
+    assert try_operation(council, teller.seed, "teller.key", key) == "secret-rules"
     terms = {"epoch": council.council.head.digest, "question": PLAIN, "deadline": council.world.clock + 600_000}
     tip = tuple(council.council.heads())
     for secret, rule in (([tip[0]], "secret-rules"), ([], "body"), (None, "body")):
@@ -184,20 +184,23 @@ def test_secret_operations_have_no_effect_unless_the_charter_enables_them() -> N
         assert council.council.without_effect[envelope.operation.id].rule == rule
     ballot = council.world.say(council.people[0], "ballot.open", {"title": 0, **terms}, texts=("Shall we?",))
     cast = {"ballot": ballot, "revision": 0, "choice": "yes"}
-    assert said(council, ada, "ballot.cast", {**cast, "sealed": None}, (ballot,)) == "body"
-    assert said(council, ada, "ballot.cast", {**cast, "sealed": 0}, (ballot,), [b"?"]) == "cast-open"
-    assert said(council, ada, "ballot.cast", cast, (ballot,)) is None
+    assert try_operation(council, ada, "ballot.cast", {**cast, "sealed": None}, (ballot,)) == "body"
+    assert try_operation(council, ada, "ballot.cast", {**cast, "sealed": 0}, (ballot,), [b"?"]) == "cast-open"
+    assert try_operation(council, ada, "ballot.cast", cast, (ballot,)) is None
 
 
 def test_invalid_ballot_keys_are_refused(lane: SecretCouncil) -> None:
     teller, other = lane.world.tellers[:2]
     published = create_ballot_key(lane.council.id + teller.key, CHANCE)[1]
     key = {"key": published[:32], "proof": published[32:]}
-    assert said(lane, other.seed, "teller.key", key) == "secret-key"  # the key of another teller
-    assert said(lane, teller.seed, "teller.key", {**key, "key": seed("no point")}) in ("secret-point", "secret-key")
+    assert try_operation(lane, other.seed, "teller.key", key) == "secret-key"  # the key of another teller
+    assert try_operation(lane, teller.seed, "teller.key", {**key, "key": seed("no point")}) in (
+        "secret-point",
+        "secret-key",
+    )
     mine = create_ballot_key(lane.council.id + lane.people[0].device(), CHANCE)[1]
     key = {"key": mine[:32], "proof": mine[32:]}
-    assert said(lane, lane.people[0].device_seed(), "teller.key", key) == "teller"
+    assert try_operation(lane, lane.people[0].device_seed(), "teller.key", key) == "teller"
 
 
 def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
@@ -264,7 +267,7 @@ def test_delegates_and_oversized_groups_cannot_vote_secretly(lane: SecretCouncil
 def test_incorrectly_sealed_votes_are_refused(lane: SecretCouncil) -> None:
     ada = lane.people[0]
     ballot = lane.open(PLAIN)
-    good = sealed(ballot, membership(lane.world, ada), "yes")
+    good = encrypt_vote(ballot, membership(lane.world, ada), "yes")
     cast = {"ballot": ballot.id, "revision": 0}
     for more, parts, rule in (
         ({"choice": "yes"}, [], "cast-secret"),
@@ -273,7 +276,9 @@ def test_incorrectly_sealed_votes_are_refused(lane: SecretCouncil) -> None:
         ({"choice": None, "sealed": 1}, [good], "body"),
         ({"choice": None, "sealed": 0}, [good], None),
     ):
-        assert said(lane, ada.device_seed(), "ballot.cast", {**cast, **more}, (ballot.id,), parts) == rule, more
+        assert try_operation(lane, ada.device_seed(), "ballot.cast", {**cast, **more}, (ballot.id,), parts) == rule, (
+            more
+        )
     with_reason = {**cast, "choice": None, "sealed": 0, "reason": 1}  # a reason would reveal the choice
     contents = (Content(b"", good), Content(bytes(16), b"It is larger."))
     reasoned = lane.world.draft(
@@ -288,7 +293,7 @@ def test_incorrectly_sealed_votes_are_refused(lane: SecretCouncil) -> None:
         texts=("Hidden?",),
     )  # fmt: skip
     body = {"ballot": hidden, "revision": 0, "choice": None, "commitment": bytes(32), "boxes": 0, "sealed": 0}
-    assert said(lane, ada.device_seed(), "ballot.cast", body, (hidden,), [encode([])]) == "cast-hidden"
+    assert try_operation(lane, ada.device_seed(), "ballot.cast", body, (hidden,), [encode([])]) == "cast-hidden"
 
 
 # --- turns and results ------------------------------------------------------------------------
@@ -358,7 +363,7 @@ def test_decryption_of_too_few_votes_has_no_effect(lane: SecretCouncil) -> None:
     body = {"ballot": ballot.id, "value": value, "quorum": 0, "rows": 0, "proof": 1}
     parts = (bytes(2 * 96), bytes(2 * 128 + 7 * 32))
     needs = ballot.current.agreement.quorum_for(value)
-    assert said(lane, first.seed, "teller.unseal", body, needs, parts) == "unseal-value"
+    assert try_operation(lane, first.seed, "teller.unseal", body, needs, parts) == "unseal-value"
 
 
 def test_quorum_of_dishonest_tellers_cannot_certify_a_false_result(opened: tuple[SecretCouncil, Any, bytes]) -> None:
@@ -381,14 +386,17 @@ def test_quorum_of_dishonest_tellers_cannot_certify_a_false_result(opened: tuple
         body = {"ballot": ballot.id, "instance": 0, "round": round, "record": 0, "signatures": 1}
         parts = (record, pack_signatures(round, sorted(signatures)))
         turn = {"turn": turn_id} if turn_id else {}
-        return said(council, honest[0].seed, "teller.certify", {**body, **turn}, needs, parts)
+        return try_operation(council, honest[0].seed, "teller.certify", {**body, **turn}, needs, parts)
 
     def change_record(**fields: Any) -> bytes:
         return encode({**decode(sealed_record, len(sealed_record)), **fields})
 
     forged = change_record(outcome="decided", votes=bytes(32), result={"elected": []})
     body = {"ballot": ballot.id, "instance": 0, "round": 0, "record": 0, "signatures": 1}
-    assert said(council, honest[0].seed, "teller.certify", {**body, "turn": None}, (turn.id,), (forged, b"")) == "body"
+    assert (
+        try_operation(council, honest[0].seed, "teller.certify", {**body, "turn": None}, (turn.id,), (forged, b""))
+        == "body"
+    )
     assert certify(forged, b"", precommits) == "certify-record"
     assert certify(sealed_record, b"", precommits) == "certify-extended"  # votes that are still sealed decide nothing
     assert certify(forged, turn.id, (turn.id,)) == "certify-record"  # the other teller has not decrypted yet
@@ -402,7 +410,10 @@ def test_quorum_of_dishonest_tellers_cannot_certify_a_false_result(opened: tuple
     assert certify(good, last, (last,)) is None
     signatures = pack_signatures(0, [(honest[0].key, bytes(64))])
     body = {"ballot": ballot.id, "instance": 0, "round": 0, "record": 0, "signatures": 1, "turn": last}
-    assert said(council, honest[0].seed, "teller.certify", body, (last,), (good, signatures)) == "certify-signatures"
+    assert (
+        try_operation(council, honest[0].seed, "teller.certify", body, (last,), (good, signatures))
+        == "certify-signatures"
+    )
 
 
 def test_a_turn_by_a_teller_whose_key_the_ballot_does_not_name_has_no_effect() -> None:
@@ -412,7 +423,7 @@ def test_a_turn_by_a_teller_whose_key_the_ballot_does_not_name_has_no_effect() -
     assert ballot.votes is not None
     assert len(ballot.votes.sums) == 1
     accept = {"ballot": ballot.id, "commitment": bytes(32)}
-    assert said(council, tellers[2].seed, "teller.accept", accept, (ballot.id,)) == "teller"
+    assert try_operation(council, tellers[2].seed, "teller.accept", accept, (ballot.id,)) == "teller"
     for who in council.people:
         council.vote(ballot, who, "no")
     council.run(900)
@@ -445,7 +456,7 @@ def test_ballot_whose_keys_cancel_out_is_refused() -> None:
     against = create_ballot_key(council.council.id + second.key, Against())[1]
     named = []
     for teller, key in ((first, published), (second, against)):
-        assert said(council, teller.seed, "teller.key", {"key": key[:32], "proof": key[32:]}) is None
+        assert try_operation(council, teller.seed, "teller.key", {"key": key[:32], "proof": key[32:]}) is None
         named.append(next(reversed(council.council.box.keys.all)))
     terms = {"epoch": council.council.head.digest, "question": PLAIN, "deadline": council.world.clock + 600_000}
     envelope = council.world.draft(

@@ -17,15 +17,15 @@ from protocol.council.teller_tasks.opening_secret_votes import (
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.withdrawal import Withdrawal, is_left_sealed, is_withdrawn_in_time
 from protocol.ids import Membership
-from tests.attacks.test_rival_epochs import replacement
+from tests.attacks.test_rival_epochs import make_replacement
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import seed
-from tests.unit.council.teller_tasks.test_opening_secret_votes import PLAIN, Clocked, lie
+from tests.unit.council.teller_tasks.test_opening_secret_votes import PLAIN, TimedReceiver, falsify_next_operation
 
 PROFILES = ["1", "3-absence", "3-liar", "4"]
 
 
-def withdrawn(lane: SecretCouncil) -> tuple[Ballot, list[bytes], list[bytes]]:
+def hold_withdrawn_ballot(lane: SecretCouncil) -> tuple[Ballot, list[bytes], list[bytes]]:
     """Hold a secret ballot that three of five voters withdraw; return it with the ids of the votes and withdrawals."""
     ballot = lane.open(PLAIN)
     casts = [lane.vote(ballot, who, "yes") for who in lane.people]
@@ -45,14 +45,14 @@ def get_remaining_keys(lane: SecretCouncil, ballot: Ballot) -> set[bytes]:
 @pytest.mark.parametrize("profile", PROFILES)
 def test_a_teller_that_learns_of_a_withdrawal_after_the_end_opens_nothing(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dan", "Eve", profile=profile)
-    ballot, _, withdrawals = withdrawn(lane)
+    ballot, _, withdrawals = hold_withdrawn_ballot(lane)
     end = ballot.current.deadline
     assert ballot.withdrawn()  # this is known before there is a certificate
     if len(lane.tellers) > 1:
         lane.run(30, *range(1, len(lane.tellers)))
     lane.world.clock = end + 30_000
     times: dict[bytes, int | None] = dict.fromkeys(withdrawals, end + 20000)
-    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, Clocked(times), keys=lane.keys[0])
+    lane.tellers[0] = TellerTasks(lane.council, lane.world.tellers[0].seed, TimedReceiver(times), keys=lane.keys[0])
     lane.run(3000)
     assert lane.result(ballot)["outcome"] == "no quorum"
     assert ballot.withdrawn()
@@ -63,11 +63,11 @@ def test_a_teller_that_learns_of_a_withdrawal_after_the_end_opens_nothing(profil
 @pytest.mark.parametrize("profile", PROFILES[1:])
 def test_dishonest_teller_cannot_choose_whose_vote_is_decrypted(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dan", "Eve", profile=profile)
-    ballot, casts, _ = withdrawn(lane)
+    ballot, casts, _ = hold_withdrawn_ballot(lane)
     for keys in lane.keys:
         keys.forget = lambda key, ballots: None  # even with their keys, the tellers must decrypt nothing
     lane.world.clock += 1000
-    lie(lane, 0, lambda body, parts: (body, (encode(sorted(casts[:3])),)), until="teller.close")
+    falsify_next_operation(lane, 0, lambda body, parts: (body, (encode(sorted(casts[:3])),)), until="teller.close")
     lane.run(3000)
     assert ballot.votes is not None
     assert ballot.sealed(ballot.current, ballot.current.agreement.decided[1])  # the others can only refuse to open them
@@ -93,7 +93,7 @@ def test_ballot_stays_sealed_if_one_required_teller_knew_of_the_withdrawal() -> 
     for number in (1, 2):
         times: dict[bytes, int | None] = {withdrawal: None}
         lane.tellers[number] = TellerTasks(
-            lane.council, lane.world.tellers[number].seed, Clocked(times), keys=lane.keys[number]
+            lane.council, lane.world.tellers[number].seed, TimedReceiver(times), keys=lane.keys[number]
         )
     lane.run(3000)
     assert len(ballot.current.closes) == 3
@@ -160,7 +160,7 @@ def test_replaced_tellers_sign_nothing_more_and_delete_their_keys() -> None:
     for who in lane.people:
         lane.vote(ballot, who, "yes")
     assert len(get_remaining_keys(lane, ballot)) == 3
-    assert isinstance(lane.world.insert(replacement(lane.world, lane.people)), InsertedOperation)
+    assert isinstance(lane.world.insert(make_replacement(lane.world, lane.people)), InsertedOperation)
     for later in (0, 60_000, 120_000):
         assert [teller.poll(ballot.current.deadline + later) for teller in lane.tellers] == [None] * 3
     assert not get_remaining_keys(lane, ballot)
@@ -171,6 +171,8 @@ def test_remaining_teller_opens_no_votes_of_an_abandoned_ballot() -> None:
     ballot = lane.open(PLAIN)
     for who in lane.people:
         lane.vote(ballot, who, "yes")
-    assert isinstance(lane.world.insert(replacement(lane.world, lane.people, lane.world.tellers[0])), InsertedOperation)
+    assert isinstance(
+        lane.world.insert(make_replacement(lane.world, lane.people, lane.world.tellers[0])), InsertedOperation
+    )
     lane.run(3000, 0)
     assert not ballot.current.closes

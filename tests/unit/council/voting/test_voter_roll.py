@@ -13,20 +13,20 @@ from protocol.council.voting.certificate import Certificate, build_certificate, 
 from protocol.council.voting.decision_record import compute_voters_digest, read_decision
 from protocol.ids import Membership, format_operation_id
 from protocol.log.operation import Envelope
-from tests.attacks.councils import founded, membership
+from tests.attacks.councils import found_with_members, membership
 from tests.small_councils import Person
-from tests.vectors.council_histories import OnTime, cast_in, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 ADA, BEN, CYD, DOV, EVE = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eve"))
 
 
-class Part:
+class RestrictedBallot:
     """A council of five people with one teller, and a ballot in which only Ben, Cyd and Dov can vote."""
 
     def __init__(self, **more: Any) -> None:
-        self.world, _ = founded("Ben", "Cyd", "Dov", "Eve", durations={"discussion": 0, "notice": 0}, **more)
+        self.world, _ = found_with_members("Ben", "Cyd", "Dov", "Eve", durations={"discussion": 0, "notice": 0}, **more)
         self.asked = frozenset(membership(self.world, who) for who in (BEN, CYD, DOV))
-        tellers = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
+        tellers = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness())]
         council, deadline = self.world.council, self.world.clock + 600_000
         body = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": deadline}
         ballot = self.world.say(ADA, "ballot.open", {"title": 0, **body}, texts=("A pump?",))
@@ -41,11 +41,11 @@ class Part:
         )
         self.ballot = Ballot(ballot, council.id, original.opener, *terms)
         council.box.ballots[ballot] = council.box.running[ballot] = self.ballot
-        tell(self.world, tellers, 0, "teller.accept")
+        run_tellers(self.world, tellers, 0, "teller.accept")
         for who, choice in ((BEN, "yes"), (CYD, "yes"), (DOV, "no")):
-            cast_in(self.world, ballot, who, choice)
-        self.outsider = cast_in(self.world, ballot, EVE, "no")
-        tell(self.world, tellers, 700)
+            cast_in_ballot(self.world, ballot, who, choice)
+        self.outsider = cast_in_ballot(self.world, ballot, EVE, "no")
+        run_tellers(self.world, tellers, 700)
 
     def certificate(self) -> Certificate:
         envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in self.world.said}
@@ -53,11 +53,11 @@ class Part:
 
 
 @pytest.fixture(scope="module")
-def part() -> Part:
-    return Part()
+def part() -> RestrictedBallot:
+    return RestrictedBallot()
 
 
-def test_quorum_and_thresholds_are_computed_from_the_voters(part: Part) -> None:
+def test_quorum_and_thresholds_are_computed_from_the_voters(part: RestrictedBallot) -> None:
     record = read_decision(part.ballot.certified[0].record)
     assert part.world.council.without_effect[part.outsider].rule == "cast-roll"
     assert (record["people"], record["voted"], record["outcome"]) == (3, 3, "decided")
@@ -66,7 +66,7 @@ def test_quorum_and_thresholds_are_computed_from_the_voters(part: Part) -> None:
     assert record["voters"] == compute_voters_digest(part.asked)
 
 
-def test_charters_classes_apply_only_if_the_whole_council_votes(part: Part) -> None:
+def test_charters_classes_apply_only_if_the_whole_council_votes(part: RestrictedBallot) -> None:
     ballot = part.ballot
     ben = [format_operation_id(membership(part.world, BEN))]
     halves = {"by": "shares", "of": [{"name": "a", "members": ben, "share": [1, 2]}, {"name": "b", "share": [1, 2]}]}
@@ -88,14 +88,14 @@ def test_charters_classes_apply_only_if_the_whole_council_votes(part: Part) -> N
     assert not Ballot(*terms, cyd).weights
 
 
-def test_a_ballot_without_voters_is_refused(part: Part) -> None:
+def test_a_ballot_without_voters_is_refused(part: RestrictedBallot) -> None:
     members, charter = part.ballot.whole, part.ballot.charter
     refusal = check_opening(part.ballot.body, members, charter, frozenset({Membership(bytes(32))}))
     assert refusal is not None
     assert refusal.rule == "ballot-voters"
 
 
-def test_a_certificate_names_the_voters_and_can_be_recounted(part: Part) -> None:
+def test_a_certificate_names_the_voters_and_can_be_recounted(part: RestrictedBallot) -> None:
     good = part.certificate()
     findings = verify_certificate(read_certificate(good.encode()), frozenset(good.tellers))
     assert findings.refusal is None

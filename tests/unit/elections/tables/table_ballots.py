@@ -7,11 +7,11 @@ from node.spreadsheets.text_tables import parse_rows
 from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 
 
-def read(text: str, *, question: str | None = None, ballots: BallotKind | None = None) -> ElectionFile:
+def read_text_table(text: str, *, question: str | None = None, ballots: BallotKind | None = None) -> ElectionFile:
     return read_table(parse_rows(text.split("\n")), question=question, ballots=ballots)
 
 
-def told(file: ElectionFile, *, gaps: bool = False) -> list[str]:
+def describe_ballots(file: ElectionFile, *, gaps: bool = False) -> list[str]:
     """Return the ballots of a file in words, as `Ann > Bo = Cy`, `Ann + Bo` or `Ann 3, Bo 1`.
 
     `2x` precedes a ballot that two voters cast.

@@ -3,9 +3,9 @@
 import pytest
 
 from protocol.errors import Malformed
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
-from .table_ballots import read, told
+from .table_ballots import describe_ballots, read_text_table
 
 VOTES = ["Ann > Bo > Cy", "Bo > Ann > Cy", "Cy > Ann"]
 MARKDOWN = """\
@@ -40,7 +40,7 @@ BOXED = """\
 
 @pytest.mark.parametrize("text", [MARKDOWN, PSQL, BOXED], ids=["markdown", "psql", "boxed"])
 def test_drawn_tables_are_read(text: str) -> None:
-    assert told(read(text)) == VOTES
+    assert describe_ballots(read_text_table(text)) == VOTES
 
 
 ASKED = "Respondent ID,Start Date,End Date,{},Anything else?\n,,,{},Open-Ended Response\n"
@@ -48,25 +48,24 @@ ASKED = "Respondent ID,Start Date,End Date,{},Anything else?\n,,,{},Open-Ended R
 
 def test_question_above_its_first_candidate_covers_all() -> None:
     head = ASKED.format("Who?,,", "Ann,Bo,Cy")
-    assert told(read(head + "1,a,b,1,2,3,no\n2,a,b,2,1,3,\n3,a,b,2,,1,thanks\n")) == VOTES
+    assert describe_ballots(read_text_table(head + "1,a,b,1,2,3,no\n2,a,b,2,1,3,\n3,a,b,2,,1,thanks\n")) == VOTES
 
 
 def test_candidates_name_in_her_own_column_counts_as_a_tick() -> None:
     head = ASKED.format("Who?,,", "Ann,Bo,Cy")
-    votes = read(head + "1,a,b,Ann,Bo,,no\n2,a,b,,Bo,,\n3,a,b,,,Cy,\n").elections[0]
+    votes = read_text_table(head + "1,a,b,Ann,Bo,,no\n2,a,b,,Bo,,\n3,a,b,,,Cy,\n").elections[0]
     assert [sorted(ticked) for _, ticked in votes.ballots] == [[0, 1], [1], [2]]
 
 
 def test_a_question_with_one_column_has_no_candidate_called_response() -> None:
-    assert told(read(ASKED.format("Who?", "Response") + "1,a,b,Ann,no\n2,a,b,Bo,\n3,a,b,Ann,\n4,a,b,Ann,\n"))[:2] == [
-        "Ann",
-        "Bo",
-    ]
+    assert describe_ballots(
+        read_text_table(ASKED.format("Who?", "Response") + "1,a,b,Ann,no\n2,a,b,Bo,\n3,a,b,Ann,\n4,a,b,Ann,\n")
+    )[:2] == ["Ann", "Bo"]
 
 
 def test_row_without_a_voters_name_is_not_a_heading() -> None:
     votes = "Voter,First choice,Second choice,\n,Ann,Bo,Cy\nEli,Bo,Ann,Cy\nDora,Cy,Ann,\n"
-    assert len(told(read(votes))) == 3
+    assert len(describe_ballots(read_text_table(votes))) == 3
 
 
 @pytest.mark.parametrize(
@@ -85,40 +84,43 @@ def test_row_without_a_voters_name_is_not_a_heading() -> None:
 )
 def test_a_table_that_could_be_misread_is_refused(text: str, rule: str, said: str) -> None:
     with pytest.raises(Malformed, match=said) as refused:
-        read(text)
+        read_text_table(text)
     assert refused.value.rule == rule
 
 
 def test_grades_that_happen_to_be_places_in_each_column_are_counted_on_demand() -> None:
     votes = "Name,Dora,Eli,Finn,Gus\nAnn,1,2,1,3\nBo,2,1,3,1\nCy,3,3,2,2\n"
-    assert read(votes, ballots="grades").elections[0].candidates == ("Dora", "Eli", "Finn", "Gus")
+    assert read_text_table(votes, ballots="grades").elections[0].candidates == ("Dora", "Eli", "Finn", "Gus")
 
 
 def test_house_number_is_not_a_candidate_in_a_table_with_totals() -> None:
     votes = "Name,House no.,Ann,Bo\nDora,12,5,3\nEli,14,4,5\nFinn,16,5,2\nTotal,,14,10\n"
-    file = read(votes)
+    file = read_text_table(votes)
     assert file.elections[0].candidates == ("Ann", "Bo")
     assert file.notes[-1] == "Line 5, 'Total', is below the votes, so it was not counted."
 
 
 def test_full_stops_and_full_width_letters_do_not_change_a_name() -> None:
-    assert told(read("1st,2nd\nAnn,Bo\nAnn.,Bo\nＡｎｎ,Bo\nBo,Ann\n")) == [*["Ann > Bo"] * 3, "Bo > Ann"]
+    assert describe_ballots(read_text_table("1st,2nd\nAnn,Bo\nAnn.,Bo\nＡｎｎ,Bo\nBo,Ann\n")) == [
+        *["Ann > Bo"] * 3,
+        "Bo > Ann",
+    ]
 
 
-@holds_for("filler", ["/", "?", "0", "xxx", "ditto", "not marked", "rest egal", "\u200b"])
+@for_each_row("filler", ["/", "?", "0", "xxx", "ditto", "not marked", "rest egal", "\u200b"])
 def test_fillers_of_empty_places_are_not_candidates(filler: str) -> None:
     votes = (
         f"Voter,1st,2nd,3rd\nDora,Ann,Cy,{filler}\nEli,Bo,{filler},{filler}\nFinn,Ann,Bo,{filler}\nGus,Cy,{filler},\n"
     )
-    file = read(votes)
-    assert told(file) == ["Ann > Cy", "Bo", "Ann > Bo", "Cy"]
+    file = read_text_table(votes)
+    assert describe_ballots(file) == ["Ann > Cy", "Bo", "Ann > Bo", "Cy"]
     assert file.elections[0].candidates == ("Ann", "Bo", "Cy")
 
 
 def test_a_candidate_named_twice_keeps_the_higher_place() -> None:
-    assert told(read("1st,2nd,3rd\nAnn,Bo,Bo\nCy,Bo,Ann\nAnn,Cy,\n"))[0] == "Ann > Bo"
+    assert describe_ballots(read_text_table("1st,2nd,3rd\nAnn,Bo,Bo\nCy,Bo,Ann\nAnn,Cy,\n"))[0] == "Ann > Bo"
 
 
 def test_share_column_beside_tick_columns_is_not_a_candidate() -> None:
-    votes = read("Flat,Shares,Roof,Boiler\n1,30.5,yes,no\n2,20,no,yes\n3,49.5,no,yes\n")
+    votes = read_text_table("Flat,Shares,Roof,Boiler\n1,30.5,yes,no\n2,20,no,yes\n3,49.5,no,yes\n")
     assert votes.elections[0].candidates == ("Roof", "Boiler")

@@ -16,7 +16,7 @@ from node.i18n.languages import load_language
 from node.storage.store import Store
 from node.tellers.clock import Clock, read_wall_clock
 from node.web.admin.doctor_messages import build_doctor_messages
-from tests.homes import PATIENCE, Home, Running, running
+from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
 from tests.local_browser import STRANGER, Browser
 from tests.small_councils import Person
 
@@ -26,16 +26,18 @@ needs_root = pytest.mark.skipif(bool(os.geteuid()), reason="only root gives a co
 
 
 @pytest.fixture(scope="module")
-def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Browser]]:
+def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[RunningNode, Browser]]:
     """A running node with one council, and a browser on the same computer."""
-    with running(tmp_path_factory.mktemp("hall") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("hall") / "home") as node:
         browser = Browser.at(node.home.config)
         assert browser.begins(ANA).status == 200
         yield node, browser
 
 
 @pytest.mark.long
-def test_the_page_shows_the_computers_state_and_offers_a_backup(hall: tuple[Running, Browser], tmp_path: Path) -> None:
+def test_the_page_shows_the_computers_state_and_offers_a_backup(
+    hall: tuple[RunningNode, Browser], tmp_path: Path
+) -> None:
     node, browser = hall
     warning = "What you write here is stored only on this computer."
     assert warning in browser.sees(ANA)
@@ -59,7 +61,7 @@ def test_the_page_shows_the_computers_state_and_offers_a_backup(hall: tuple[Runn
     assert restored.moot("restore", str(tmp_path / "copy"), "--json").json["councils"] == 1
 
 
-def test_an_invitation_line_without_a_name_is_refused(hall: tuple[Running, Browser]) -> None:
+def test_an_invitation_line_without_a_name_is_refused(hall: tuple[RunningNode, Browser]) -> None:
     _, browser = hall
     assert "The line they sent you" in browser.ask("GET", "/keeper").said
     response = browser.ask("POST", "/keeper/gate", {"text": "moot gate use gate1qrm"})
@@ -72,7 +74,7 @@ def test_confirming_the_clock_lets_the_teller_count_again(tmp_path: Path, monkey
     home = Home(tmp_path / "home")
     with closing(Store(home.config.database_path)) as store:
         store.save_fact("clock", b"%d" % (read_wall_clock() + 5 * HOUR))  # The clock was ahead for a while.
-    with running(home.path) as node:
+    with run_in_thread(home.path) as node:
         node.home.person("ana")
         node.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
         node.home.sign("propose", "A bench", "--text", "Of larch.", "--move")
@@ -96,7 +98,7 @@ def test_confirming_the_clock_lets_the_teller_count_again(tmp_path: Path, monkey
 
 
 @needs_root
-def test_other_users_cannot_open_the_administrators_page(hall: tuple[Running, Browser]) -> None:
+def test_other_users_cannot_open_the_administrators_page(hall: tuple[RunningNode, Browser]) -> None:
     node, browser = hall
     for other in (browser._replace(user=STRANGER), browser._replace(user=STRANGER, host="::1")):
         shown = other.ask("GET", "/keeper")
@@ -110,7 +112,7 @@ def test_other_users_cannot_open_the_administrators_page(hall: tuple[Running, Br
 
 
 def test_only_a_backup_with_a_council_is_restored(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         config, browser = node.home.config, Browser.at(node.home.config)
         assert node.home.moot("backup", str(tmp_path / "empty")).code == 0
         data = (tmp_path / "empty").read_bytes()

@@ -19,8 +19,8 @@ from protocol.council.operations.kinds import Found, parse_body
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import MAX_ENVELOPE, Draft, decode_envelope
-from tests.homes import Running, running
-from tests.local_browser import STRANGER, Browser, Came, founding
+from tests.homes import RunningNode, run_in_thread
+from tests.local_browser import STRANGER, Browser, HttpResponse, sign_founding
 from tests.small_councils import Person, World, attachment, wire
 
 ANA, BEN = Person("Ana"), Person("Ben")
@@ -29,19 +29,19 @@ needs_root = pytest.mark.skipif(bool(os.geteuid()), reason="only root gives a co
 
 
 @pytest.fixture(scope="module")
-def empty(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Browser]]:
+def empty(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[RunningNode, Browser]]:
     """A running node without a council, and a browser on the same computer."""
-    with running(tmp_path_factory.mktemp("empty") / "home") as node:
+    with run_in_thread(tmp_path_factory.mktemp("empty") / "home") as node:
         yield node, Browser.at(node.home.config)
 
 
 def test_a_person_at_the_computer_founds_its_only_council(tmp_path: Path) -> None:
-    with running(tmp_path / "home") as node:
+    with run_in_thread(tmp_path / "home") as node:
         browser = Browser.at(node.home.config)
         status, page = browser.ask("GET", "/")
         assert (status, "Start a council." in page) == (200, True)
-        signed = [founding(who, browser.ask("POST", "/begin/draft", ASKED).said) for who in (ANA, BEN)]
-        results: list[tuple[int, int, Came]] = []
+        signed = [sign_founding(who, browser.ask("POST", "/begin/draft", ASKED).said) for who in (ANA, BEN)]
+        results: list[tuple[int, int, HttpResponse]] = []
 
         def press(who: int) -> None:
             answer = browser.ask("POST", "/begin", signed[who])
@@ -66,17 +66,17 @@ def test_a_person_at_the_computer_founds_its_only_council(tmp_path: Path) -> Non
 
 @pytest.mark.parametrize(("people", "least"), [(3, 3), (6, 3), (12, 6), (50, 7)])
 def test_minimum_size_is_half_the_group_between_3_and_7(
-    empty: tuple[Running, Browser], people: int, least: int
+    empty: tuple[RunningNode, Browser], people: int, least: int
 ) -> None:
     drafted = empty[1].ask("POST", "/begin/draft", {"name": " Mill \n Street ", "people": people}, accept_language="de")
-    body = parse_body(decode_envelope(founding(ANA, drafted.said)).operation)
+    body = parse_body(decode_envelope(sign_founding(ANA, drafted.said)).operation)
     assert isinstance(body, Found)
     charter = parse_charter(body.charter)
     assert (charter.name, charter.size.min, charter.size.max) == ("Mill Street", least, 50)
     assert charter.size.reason == f"{people} Leute haben gesagt, dass sie mitmachen"
 
 
-def test_a_council_that_could_never_decide_is_refused(empty: tuple[Running, Browser]) -> None:
+def test_a_council_that_could_never_decide_is_refused(empty: tuple[RunningNode, Browser]) -> None:
     for people in (-1, 0, 2, 51):
         status, reply = empty[1].ask("POST", "/begin/draft", {"name": "Mill Street", "people": people})
         assert (status, reply["rule"]) == (400, "people")
@@ -86,7 +86,7 @@ def test_a_council_that_could_never_decide_is_refused(empty: tuple[Running, Brow
         assert (status, reply["message"]) == (400, "Enter your group’s name, in up to 80 characters.")
 
 
-def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[Running, Browser]) -> None:
+def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[RunningNode, Browser]) -> None:
     _, browser = empty
     for origin in ("https://mill.test", "http://localhost:1", f"http://127.0.0.1:{browser.port}", "null"):
         assert browser.ask("POST", "/begin/draft", ASKED, origin=origin).status == 403
@@ -99,7 +99,9 @@ def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[
 
 @needs_root
 @pytest.mark.parametrize("host", ["127.0.0.1", "::1"])
-def test_a_proxy_without_forwarding_headers_cannot_found_a_council(empty: tuple[Running, Browser], host: str) -> None:
+def test_a_proxy_without_forwarding_headers_cannot_found_a_council(
+    empty: tuple[RunningNode, Browser], host: str
+) -> None:
     _, browser = empty
     if host == "::1":
         with closing(socket.socket(socket.AF_INET6)) as probe:
@@ -108,11 +110,11 @@ def test_a_proxy_without_forwarding_headers_cannot_found_a_council(empty: tuple[
     server = browser._replace(host=host, user=STRANGER)
     drafted = browser.ask("POST", "/begin/draft", ASKED).said
     assert server.ask("POST", "/begin/draft", ASKED).status == 403
-    assert server.ask("POST", "/begin", founding(ANA, drafted)).status == 403
+    assert server.ask("POST", "/begin", sign_founding(ANA, drafted)).status == 403
     assert "There is no council here yet." in server.ask("GET", "/").said
 
 
-def test_founding_that_does_not_name_this_node_is_refused(empty: tuple[Running, Browser]) -> None:
+def test_founding_that_does_not_name_this_node_is_refused(empty: tuple[RunningNode, Browser]) -> None:
     elsewhere = wire(World().said[0])
     assert decode_envelope(elsewhere).operation.kind == "council.found"
     assert empty[1].ask("POST", "/begin", elsewhere).status == 403
@@ -131,7 +133,7 @@ def request_to_join(who: Person, invited: dict[str, Any]) -> bytes:
     return wire(draft.signed(seed))
 
 
-def test_an_applicant_cannot_found_a_second_council(empty: tuple[Running, Browser]) -> None:
+def test_an_applicant_cannot_found_a_second_council(empty: tuple[RunningNode, Browser]) -> None:
     _, browser = empty
     world = World()
     invitation = world.invite(world.founder)
@@ -158,7 +160,7 @@ def test_an_applicant_cannot_found_a_second_council(empty: tuple[Running, Browse
 
 
 @needs_root
-def test_another_unix_user_cannot_use_the_join_routes(empty: tuple[Running, Browser]) -> None:
+def test_another_unix_user_cannot_use_the_join_routes(empty: tuple[RunningNode, Browser]) -> None:
     server = empty[1]._replace(user=STRANGER)
     for path in ("invited", "join", "asked", "taken-back"):
         assert server.ask("POST", f"/begin/{path}", {"text": "", "envelope": ""}).status == 403

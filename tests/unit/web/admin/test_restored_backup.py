@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.home.start_record import RESTORE_FACT
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Person
 
@@ -24,7 +24,7 @@ async def test_secret_votes_that_cannot_be_opened_have_to_be_held_again(
     street = SecretCouncil("Ben", "Cleo", profile=profile)
     street.open({"rule": "majority-simple/1"})
     ben = Person("Ben")
-    async with opened(tmp_path / "home", street.world) as hall:
+    async with open_pages(tmp_path / "home", street.world) as hall:
         hall.node.service.teller = street.world.tellers[0].key
         assert "was restored from a backup" not in await hall.page(ben)
         hall.node.store.save_fact(RESTORE_FACT, b"%d %d" % (street.world.clock, street.world.clock))

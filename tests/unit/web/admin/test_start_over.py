@@ -10,7 +10,7 @@ from node.home.config import load_config
 from node.home.start_record import read_node_key
 from node.storage.store import Store
 from tests.homes import CHEAP, Keystore
-from tests.local_browser import STRANGER, computer
+from tests.local_browser import STRANGER, run_empty_node
 from tests.small_councils import Person
 
 ANA, BEN = Person("Ana"), Person("Ben")
@@ -19,7 +19,7 @@ ANA, BEN = Person("Ana"), Person("Ben")
 @pytest.mark.long
 def test_starting_over_keeps_the_old_home_and_creates_new_node_keys(tmp_path: Path) -> None:
     """Only the administrator can start over. The old data folder is kept under another name."""
-    with computer(tmp_path / "home") as (node, browser):
+    with run_empty_node(tmp_path / "home") as (node, browser):
         config = load_config(node.home)
         first = read_node_key(config.node_key_path)
         Keystore(config.keys_dir, cost=CHEAP).create("ana", b"what ana knows", ANA.seed)

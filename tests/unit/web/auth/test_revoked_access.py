@@ -15,7 +15,7 @@ from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import membership
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -23,24 +23,24 @@ ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 
 
 @asynccontextmanager
-async def open_hall(folder: Path, *, is_restored: bool = True) -> AsyncIterator[Opened]:
+async def open_hall(folder: Path, *, is_restored: bool = True) -> AsyncIterator[PageClient]:
     world = World(founder=ADA)
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    async with opened(folder / "home", world) as house:
+    async with open_pages(folder / "home", world) as house:
         await house.hears()
         if is_restored:
             house.node.store.save_fact(RESTORE_FACT, b"%d %d" % (world.clock - 1000, world.clock))
         yield house
 
 
-def make_visit(house: Opened, who: Person) -> Visit:
+def make_visit(house: PageClient, who: Person) -> Visit:
     browser = SimpleNamespace(cookies={}, headers={})
     me = Membership(membership(house.world, who))
     return Visit(house.hall, browser, house.node.service.councils[house.world.council.id], me, who.device())
 
 
-def sign_revocation(house: Opened, who: Person, signer: Person) -> Revocation:
+def sign_revocation(house: PageClient, who: Person, signer: Person) -> Revocation:
     """Return the signed report that a device of `who` was revoked, as a phone sends it."""
     member = membership(house.world, who)
     grant = sign(signer.seed, REVOCATION_DOMAIN, revocation_message(house.world.council.id, member, who.device()))

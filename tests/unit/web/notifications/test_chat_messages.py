@@ -12,12 +12,12 @@ from node.home.hosted_room import HostedRoom, HostNotice
 from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse
 from node.web.notifications.chat_messages import find_next_chat_time, list_unreachable_chats, post_news
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.chat_server import GROUP, HOOK, TOKEN, ChatServer, chat_server
-from tests.page_client import Opened, opened
-from tests.pages.counted_ballots import counted
-from tests.pages.halls import admitted
+from tests.chat_server import GROUP, HOOK, TOKEN, ChatServer, run_chat_server
+from tests.page_client import PageClient, open_pages
+from tests.pages.counted_ballots import hold_vote
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
-from tests.vectors.council_histories import OnTime, tell
+from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -28,7 +28,7 @@ NOON = 1_790_164_800_000  # 23 September 2026, 12:00 UTC
 
 @pytest.fixture
 def server() -> Iterator[ChatServer]:
-    with chat_server() as made:
+    with run_chat_server() as made:
         yield made
 
 
@@ -41,13 +41,13 @@ class LocalConnector(ChatConnector):
 
 
 @asynccontextmanager
-async def open_hall(tmp_path: Path, server: ChatServer) -> AsyncIterator[Opened]:
+async def open_hall(tmp_path: Path, server: ChatServer) -> AsyncIterator[PageClient]:
     charter = small_charter(durations={"notice": 3600})
     world = World(charter=charter, named=True, clock=NOON - 24 * HOUR)
-    admitted(world, BEN, [ADA])
-    admitted(world, CYD, [ADA, BEN])
+    admit_member(world, BEN, [ADA])
+    admit_member(world, CYD, [ADA, BEN])
     world.clock = NOON
-    async with opened(tmp_path / "home", world) as made:
+    async with open_pages(tmp_path / "home", world) as made:
         made.hall.storage.zone = "UTC"
         made.hall.chat_connector = LocalConnector([server.origin])  # type: ignore[misc]  # final outside of tests
         yield made
@@ -60,19 +60,19 @@ FORMS: dict[str, dict[str, Any]] = {
 }
 
 
-async def connect_chat(house: Opened, server: ChatServer, service: str = "webhook", **more: str) -> tuple[int, Any]:
+async def connect_chat(house: PageClient, server: ChatServer, service: str = "webhook", **more: str) -> tuple[int, Any]:
     filled = {name: text.replace("SERVER", server.origin) for name, text in FORMS[service].items()}
     return await house.press(ADA, "/chat", {"service": service, "language": "en", **filled, **more})
 
 
-async def wait_until(house: Opened, time: int) -> None:
+async def wait_until(house: PageClient, time: int) -> None:
     """Advance the clock to `time`, and post the news every ten minutes as the hall does."""
     while house.world.clock < time:
         house.world.clock = min(time, house.world.clock + HOUR // 6)
         await post_due_news(house)
 
 
-async def post_due_news(house: Opened) -> None:
+async def post_due_news(house: PageClient) -> None:
     await house.hears()
     for id, room in house.hall.storage.chat_rooms.list_all():
         await post_news(house.hall, id, room)
@@ -84,11 +84,11 @@ def read_text(body: dict[str, Any]) -> str:
 
 def open_vote(world: World, title: str, hours: int) -> bytes:
     """Let Ada open a vote that ends after `hours`, and return its id."""
-    teller = TellerTasks(world.council, world.teller.seed, OnTime())
+    teller = TellerTasks(world.council, world.teller.seed, PunctualWitness())
     question = {"rule": "majority-simple/1"}
     terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + hours * HOUR}
     ballot = world.say(ADA, "ballot.open", {"title": 0, **terms}, texts=(title,))
-    tell(world, [teller], 0, "teller.accept")
+    run_tellers(world, [teller], 0, "teller.accept")
     return ballot
 
 
@@ -121,7 +121,7 @@ async def test_the_evening_before_its_end_a_vote_is_mentioned_once_more(tmp_path
         await wait_until(house, NOON + 96 * HOUR)
         evenings = [read_text(body) for body in server.posted[1:]]
         assert ["boat" in text for text in evenings] == [True, True]
-        counted(house.world, "A bench?", "majority-simple/1", (), [(ADA, "yes"), (BEN, "yes")])
+        hold_vote(house.world, "A bench?", "majority-simple/1", (), [(ADA, "yes"), (BEN, "yes")])
         await wait_until(house, house.world.clock + 24 * HOUR)
         assert "Decided" in read_text(server.posted[-1])
         assert "Approved, 2 to 0" in read_text(server.posted[-1])

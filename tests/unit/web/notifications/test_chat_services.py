@@ -35,7 +35,7 @@ SPECIAL_TEXTS = [
 ]
 
 
-class Links(HTMLParser):
+class LinkCollector(HTMLParser):
     """A parser that collects the tags, link addresses and text of an HTML message."""
 
     def __init__(self, text: str) -> None:
@@ -64,7 +64,7 @@ def test_titles_never_become_links_mentions_or_formatting() -> None:
     for _ in range(2000):
         title = "".join(rng.choices(SPECIAL_TEXTS, k=rng.randint(1, 12)))
         for service in ("matrix", "telegram"):
-            shown = Links(render_message(service, title))
+            shown = LinkCollector(render_message(service, title))
             assert shown.tags <= {"a", "b", "br"}
             assert shown.links == [VOTE_URL]
             assert re.search("@(?!\u200b)", shown.text) is None

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from node.web.notifications.email_digests import build_digest
-from tests.page_client import opened
-from tests.pages.halls import admitted
+from tests.page_client import open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
 
 ADA, BEN, STRANGER = Person("Ada"), Person("Ben"), Person("Somebody else")
@@ -16,9 +16,9 @@ ADA, BEN, STRANGER = Person("Ada"), Person("Ben"), Person("Somebody else")
 @pytest.mark.trio
 async def test_the_unsubscribe_address_works_without_signing_in(tmp_path: Path) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     world.proposal(ADA)
-    async with opened(tmp_path / "hall", world) as house:
+    async with open_pages(tmp_path / "hall", world) as house:
         boxes = house.hall.mailboxes
         (me,) = (
             one

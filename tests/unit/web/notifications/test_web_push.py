@@ -35,11 +35,11 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
 from tests.unit.council.federation.test_founder_handover import leave
 from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD
-from tests.vectors.council_histories import OnTime, open_ballot
+from tests.vectors.council_histories import PunctualWitness, open_ballot
 
 HOUR = 3_600_000
 ADDRESS = "https://fcm.googleapis.com/fcm/send/ben"
@@ -177,7 +177,7 @@ def test_an_invalid_browser_key_is_refused_at_once(tmp_path: Path, key: str, sec
         PushSubscriptions(tmp_path / "bells.json").subscribe(b"ben", ADDRESS, key, secret, "en")
 
 
-class Service(ThreadingHTTPServer):
+class FakePushService(ThreadingHTTPServer):
     """A simulated local push service, which records requests in `came` and answers each with `status`."""
 
     def __init__(self) -> None:
@@ -192,7 +192,7 @@ class Service(ThreadingHTTPServer):
 
 
 class _Post(BaseHTTPRequestHandler):
-    server: Service
+    server: FakePushService
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"]))
@@ -210,8 +210,8 @@ class _Post(BaseHTTPRequestHandler):
 
 
 @pytest.fixture
-def service() -> Iterator[Service]:
-    with Service() as made:
+def service() -> Iterator[FakePushService]:
+    with FakePushService() as made:
         threading.Thread(target=made.serve_forever, daemon=True).start()
         yield made
         made.shutdown()
@@ -237,7 +237,12 @@ class Subscriber:
     """A member's subscribed phone, by default Ben's, which receives and decrypts notifications."""
 
     def __init__(
-        self, hall: Opened, service: Service, language: str = "en", who: Person = BEN, address: str = ADDRESS
+        self,
+        hall: PageClient,
+        service: FakePushService,
+        language: str = "en",
+        who: Person = BEN,
+        address: str = ADDRESS,
     ) -> None:
         self.hall, self.service, self.phone, self.who = hall, service, Phone(), who
         hall.hall.push_subscriptions._now = lambda: hall.world.clock / 1000
@@ -259,9 +264,11 @@ class Subscriber:
 
 
 @pytest.mark.trio
-async def test_a_question_for_today_is_notified_at_once_without_its_subject(tmp_path: Path, service: Service) -> None:
+async def test_a_question_for_today_is_notified_at_once_without_its_subject(
+    tmp_path: Path, service: FakePushService
+) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service)
         assert await ben.hears() == []
         body = {"title": 0, "until": world.clock + 3 * HOUR, "answers": ["Pizza", "Soup"]}
@@ -285,9 +292,9 @@ async def test_a_question_for_today_is_notified_at_once_without_its_subject(tmp_
 
 
 @pytest.mark.trio
-async def test_other_news_is_sent_once_a_day_in_the_phones_language(tmp_path: Path, service: Service) -> None:
+async def test_other_news_is_sent_once_a_day_in_the_phones_language(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service, "de")
         for number, title in enumerate(("A bench", "A stove", "A well")):
             proposal = world.say(ADA, "proposal.open", {"title": 0, "text": 1}, texts=(title, "Of larch."))
@@ -303,13 +310,13 @@ async def test_other_news_is_sent_once_a_day_in_the_phones_language(tmp_path: Pa
 
 
 @pytest.mark.trio
-async def test_next_message_time_lets_a_sleeping_hall_wake_in_time(tmp_path: Path, service: Service) -> None:
+async def test_next_message_time_lets_a_sleeping_hall_wake_in_time(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()
     world.clock = round(datetime(2027, 3, 1, 20, tzinfo=UTC).timestamp() * 1000)
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert find_next_message_time(hall.hall) is None
         ben, times = Subscriber(hall, service), []
-        tellers = [TellerTasks(world.council, world.teller.seed, OnTime())]
+        tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
         end = world.clock + 75 * HOUR
         open_ballot(world, tellers, {"rule": "majority-simple/1"}, deadline=end)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 30 * HOUR}, texts=("Soup?",))
@@ -326,9 +333,11 @@ async def test_next_message_time_lets_a_sleeping_hall_wake_in_time(tmp_path: Pat
 
 
 @pytest.mark.trio
-async def test_members_learn_twice_that_a_host_will_delete_their_pages(tmp_path: Path, service: Service) -> None:
+async def test_members_learn_twice_that_a_host_will_delete_their_pages(
+    tmp_path: Path, service: FakePushService
+) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben, removal, received = Subscriber(hall, service), world.clock + 100 * 24 * HOUR, []
         hall.hall.find_removal_time = lambda: removal
         while (due := find_next_message_time(hall.hall)) is not None and due < removal:
@@ -343,9 +352,9 @@ async def test_members_learn_twice_that_a_host_will_delete_their_pages(tmp_path:
 
 
 @pytest.mark.trio
-async def test_a_message_expires_with_the_matter_that_it_announces(tmp_path: Path, service: Service) -> None:
+async def test_a_message_expires_with_the_matter_that_it_announces(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service)
 
         def headers() -> tuple[int, str, str]:
@@ -365,9 +374,9 @@ async def test_a_message_expires_with_the_matter_that_it_announces(tmp_path: Pat
 
 
 @pytest.mark.trio
-async def test_notifications_give_a_date_instead_of_tomorrow(tmp_path: Path, service: Service) -> None:
+async def test_notifications_give_a_date_instead_of_tomorrow(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         hall.hall.load_language = lambda code: load_language(code, UTC)
         world.clock = round(datetime(2027, 3, 1, 22, tzinfo=UTC).timestamp() * 1000)
         ben = Subscriber(hall, service)
@@ -379,9 +388,11 @@ async def test_notifications_give_a_date_instead_of_tomorrow(tmp_path: Path, ser
 
 @pytest.mark.trio
 @pytest.mark.parametrize("status", [404, 410])
-async def test_an_ended_push_subscription_gets_no_more_messages(tmp_path: Path, service: Service, status: int) -> None:
+async def test_an_ended_push_subscription_gets_no_more_messages(
+    tmp_path: Path, service: FakePushService, status: int
+) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         service.status = status
@@ -408,10 +419,10 @@ async def test_an_ended_push_subscription_gets_no_more_messages(tmp_path: Path, 
     ],
 )
 async def test_notifications_refused_by_a_service_are_sent_again_when_it_asks(
-    tmp_path: Path, service: Service, status: int, pause: str, quarters: int
+    tmp_path: Path, service: FakePushService, status: int, pause: str, quarters: int
 ) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 48 * HOUR}, texts=("Soup?",))
         at = datetime.fromtimestamp(world.clock / 1000, UTC) + timedelta(hours=2, minutes=15)
@@ -428,10 +439,10 @@ async def test_notifications_refused_by_a_service_are_sent_again_when_it_asks(
 @pytest.mark.trio
 @pytest.mark.parametrize("ends", [leave, revoke_phone])
 async def test_subscription_ends_when_the_member_leaves_or_the_phone_is_revoked(
-    tmp_path: Path, service: Service, ends: Callable[[World, Person], None]
+    tmp_path: Path, service: FakePushService, ends: Callable[[World, Person], None]
 ) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service)
         ends(world, BEN)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
@@ -440,9 +451,9 @@ async def test_subscription_ends_when_the_member_leaves_or_the_phone_is_revoked(
 
 
 @pytest.mark.trio
-async def test_an_unreachable_push_service_does_not_delay_others(tmp_path: Path, service: Service) -> None:
+async def test_an_unreachable_push_service_does_not_delay_others(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         cyd = Subscriber(hall, service, who=CYD, address="https://wns2-par02p.notify.windows.com/w/cyd")
         ben = Subscriber(hall, service)
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
@@ -461,9 +472,9 @@ async def test_an_unreachable_push_service_does_not_delay_others(tmp_path: Path,
 
 
 @pytest.mark.trio
-async def test_a_running_hall_notifies_new_subscribers(tmp_path: Path, service: Service) -> None:
+async def test_a_running_hall_notifies_new_subscribers(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()
-    async with opened(tmp_path, world) as hall, trio.open_nursery() as nursery:
+    async with open_pages(tmp_path, world) as hall, trio.open_nursery() as nursery:
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         await hall.hears()
         nursery.start_soon(keep_sending_push_messages, hall.hall, service.connect)
@@ -481,7 +492,7 @@ async def test_apple_subscriptions_require_a_contact_address(tmp_path: Path) -> 
         "point": encode_base64(encode_point(phone.key)),
         "secret": encode_base64(phone.secret),
     }
-    async with opened(tmp_path, create_council()) as hall:
+    async with open_pages(tmp_path, create_council()) as hall:
         assert hall.hall.public_address.origin.startswith("http://")
         status, error = await hall.press(BEN, "/bell", subscription)
         assert (status, error["rule"]) == (400, "bell-contact")
@@ -500,7 +511,7 @@ async def test_a_phone_is_notified_between_subscribing_and_unsubscribing(tmp_pat
         "point": encode_base64(encode_point(phone.key)),
         "secret": encode_base64(phone.secret),
     }
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         router = {**subscription, "address": "https://192.168.1.1/fcm/send/a"}
         status, error = await hall.press(BEN, "/bell", router)
         assert (status, error["rule"]) == (400, "bell")

@@ -2,10 +2,10 @@
 
 from node.i18n.languages import load_language
 from node.web.pages.budget_options import BudgetInput, ParsedBudget, parse_budget
-from tests.table_tests import holds_for
+from tests.table_tests import for_each_row
 
 
-@holds_for(
+@for_each_row(
     ("line", "name", "cost"),
     [
         ("A bench = 300", "A bench", 300),
@@ -27,7 +27,7 @@ def test_the_amount_after_an_answer_is_parsed_as_its_cost(line: str, name: str, 
     )
 
 
-@holds_for(
+@for_each_row(
     ("line", "says"),
     [
         ("A bench", "Write the cost after each answer, such as “A bench = 300”."),

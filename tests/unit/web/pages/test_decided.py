@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -38,7 +38,7 @@ def adopt_text(world: World, title: str, rule: bool | None = None) -> bytes:
     return proposal
 
 
-async def read_texts(hall: Opened, path: str = "/decided", who: Person = BEN) -> list[str]:
+async def read_texts(hall: PageClient, path: str = "/decided", who: Person = BEN) -> list[str]:
     """Return the headings, links, paragraphs and buttons that `who` sees in a page's main part, in order."""
     main = (await hall.page(who, path)).partition('<main id="main"')[2].partition("</main>")[0]
     elements = re.findall(r"<(?:h[12]|a|p|button|summary)\b[^>]*>(.*?)</(?:h[12]|a|p|button|summary)>", main, re.DOTALL)
@@ -54,7 +54,7 @@ async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, 
     office = {"kind": "office", "office": "treasurer", "members": [world.council.head.persons()[ADA.key]]}
     world.assent(BEN, world.move(ADA, office))
     assert world.epoch(world.clock) is not None
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         assert await read_texts(hall) == [
             "Decided",
             *("Our rules", "Guests stay for a week", "Quiet from 10 pm"),
@@ -76,7 +76,7 @@ async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World
         adopt_text(world, "A light", rule=False),
         adopt_text(world, "Trees"),
     )
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
 
         async def section(proposal: bytes, who: Person) -> tuple[str, set[str]]:
             """Return the heading of the part about carrying out a decision, and its buttons."""
@@ -97,7 +97,7 @@ async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World
 
 
 async def test_an_empty_page_suggests_a_first_rule(tmp_path: Path, world: World) -> None:
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         first = ["Quiet at night", "Guests", "Something else"]
         assert await read_texts(hall) == ["Decided", "No rules yet. What should the first one be about?", *first]
         assert ">Guests</textarea>" in await hall.page(BEN, "/new?what=proposal&rule=guests")
@@ -116,7 +116,7 @@ async def test_adopted_rota_links_to_the_page_on_which_it_applies(tmp_path: Path
     world.assent(BEN, world.move(ADA, {"kind": "adopt", "proposal": text, "version": text, "replaces": None}, (text,)))
     assert world.epoch(world.clock) is not None
     assert list(world.council.without_effect) == []
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         texts = await read_texts(hall, f"/p/{format_operation_id(text)}")
         assert texts[texts.index("Rota") + 1] == "A rule, or something to do?"
         assert "To do" not in await read_texts(hall)

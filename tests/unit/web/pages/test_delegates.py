@@ -7,24 +7,24 @@ import pytest
 from node.api.queries.delegate_votes import list_delegate_votes
 from protocol.council.charter import NEWEST_RULES, TURN_RULES
 from protocol.ids import format_operation_id
-from tests.delegate_federations import Delegations, read_part
-from tests.federations import VALLEY, carry_up, mandate, shown
-from tests.page_client import Opened
+from tests.delegate_federations import DelegateFederation, read_part
+from tests.federations import VALLEY, build_mandate, deliver_epochs, epochs_from
+from tests.page_client import PageClient
 from tests.small_councils import seed
-from tests.step_counter import effort
-from tests.vectors.council_histories import tell
+from tests.step_counter import count_instructions
+from tests.vectors.council_histories import run_tellers
 
 pytestmark = pytest.mark.trio
 ADA = VALLEY[0]
 DAY = 86_400_000
 
 
-async def read_communes(hall: Opened, path: str = "") -> str:
+async def read_communes(hall: PageClient, path: str = "") -> str:
     await hall.hears()
     return read_part(await hall.page(ADA, path), "communes")
 
 
-def count_as_shown(valley: Delegations, ballot: bytes) -> None:
+def count_as_shown(valley: DelegateFederation, ballot: bytes) -> None:
     """Count a ballot, and check that the votes shown as counting beforehand are exactly those counted."""
     council = valley.world.council
 
@@ -38,7 +38,7 @@ def count_as_shown(valley: Delegations, ballot: bytes) -> None:
 
 
 async def test_first_page_shows_each_instruction_and_vote(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock", "Hill", "Mill", "Quay", "Weir")
+    valley = DelegateFederation("Barn", "Dock", "Hill", "Mill", "Quay", "Weir")
     ferry = valley.open_vote()
     for index, choice in ((0, "yes"), (1, "yes"), (3, "yes"), (4, "no")):
         valley.vote(index, ferry, choice)
@@ -80,7 +80,7 @@ async def test_first_page_shows_each_instruction_and_vote(tmp_path: Path) -> Non
     ],
 )
 async def test_recalled_delegates_and_communes_that_left_are_shown(rules: str, left: str, tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock", "Hill", "Mill", "Quay", rules=rules)
+    valley = DelegateFederation("Barn", "Dock", "Hill", "Mill", "Quay", rules=rules)
     ferry = valley.open_vote()
     for index in range(4):
         valley.vote(index, ferry, "yes")
@@ -88,7 +88,7 @@ async def test_recalled_delegates_and_communes_that_left_are_shown(rules: str, l
     valley.recall(1)
     valley.recall(1, who=1)
     hill = valley.below[2]
-    hill.decide(mandate(hill.world, valley.world, hill.people[0], device=6))
+    hill.decide(build_mandate(hill.world, valley.world, hill.people[0], device=6))
     for index in range(3):
         valley.deliver(index, ferry)
     valley.vote(0, ferry, "no", who=1)
@@ -113,7 +113,7 @@ async def test_recalled_delegates_and_communes_that_left_are_shown(rules: str, l
 
 
 async def test_hidden_votes_are_shown_only_after_the_count(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock", "Hill")
+    valley = DelegateFederation("Barn", "Dock", "Hill")
     ferry = valley.open_vote(hidden=True)
     details = f"/delegates/{format_operation_id(ferry)}"
     valley.vote(0, ferry, "no")
@@ -130,7 +130,7 @@ async def test_hidden_votes_are_shown_only_after_the_count(tmp_path: Path) -> No
         }
         for last_step in ("", "teller.close"):
             if last_step:
-                tell(valley.world, valley.tellers, 1200, last_step)
+                run_tellers(valley.world, valley.tellers, 1200, last_step)
                 assert council.box.ballots[ferry].opened, "the choices are in the log, but there is no result yet"
             for page in (await read_communes(hall), await read_communes(hall, details)):
                 assert not {"Yes", "No"} & set(page.translate(dict.fromkeys(map(ord, ".“”"), " ")).split()), page
@@ -142,14 +142,14 @@ async def test_hidden_votes_are_shown_only_after_the_count(tmp_path: Path) -> No
 
 
 async def test_first_page_says_what_waits_for_a_sleeping_teller(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock")
+    valley = DelegateFederation("Barn", "Dock")
     world, ferry = valley.world, valley.open_vote()
     valley.vote(1, ferry, "yes")
     valley.instruct(0, ferry, split=[[1, 1, "no"]])
     valley.recall(1)
     for child, seat in zip(valley.below, valley.seats, strict=True):
-        news = shown(child.world, world.council.head.seats[seat].number + 1)
-        carry_up(world, seed("node", child.world.teller.name), seat, news)
+        news = epochs_from(child.world, world.council.head.seats[seat].number + 1)
+        deliver_epochs(world, seed("node", child.world.teller.name), seat, news)
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
     world.say(ADA, "ballot.open", {"title": 0, **terms, "deadline": world.clock + DAY}, texts=("A bridge?",))
     async with valley.pages(tmp_path) as hall:
@@ -167,7 +167,7 @@ async def test_first_page_says_what_waits_for_a_sleeping_teller(tmp_path: Path) 
 
 
 async def test_first_page_lists_three_questions_of_all_kinds_by_their_end(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock")
+    valley = DelegateFederation("Barn", "Dock")
     world = valley.world
     valley.hand_up(0, "heat")
     stove = valley.ask(valley.adopt(matter="heat")[1])
@@ -187,19 +187,19 @@ async def test_first_page_lists_three_questions_of_all_kinds_by_their_end(tmp_pa
 
 
 async def test_long_lists_of_communes_and_old_votes_are_on_separate_pages(tmp_path: Path) -> None:
-    valley = Delegations(*(f"Farm {letter}" for letter in "ABCDEFG"))
+    valley = DelegateFederation(*(f"Farm {letter}" for letter in "ABCDEFG"))
     async with valley.pages(tmp_path) as hall:
         steps = []
         for old in (1, 11):
             for number in range(old):
                 valley.open_vote(f"Old {old}.{number}")
-            tell(valley.world, valley.tellers, 1200)
+            run_tellers(valley.world, valley.tellers, 1200)
             valley.world.clock += 60 * DAY  # they are no longer news
             ferry = valley.open_vote()
             for place in range(7):
                 valley.vote(place, ferry, "yes")
             page = await read_communes(hall)
-            with effort() as taken:
+            with count_instructions() as taken:
                 await hall.page(ADA)
             steps.append(taken.steps)
         assert steps[1] < 1.2 * steps[0], "earlier votes add little work"
@@ -213,7 +213,7 @@ async def test_long_lists_of_communes_and_old_votes_are_on_separate_pages(tmp_pa
 
 
 async def test_only_members_of_the_common_council_see_its_delegates(tmp_path: Path) -> None:
-    valley = Delegations("Barn")
+    valley = DelegateFederation("Barn")
     details = f"/delegates/{format_operation_id(valley.open_vote())}"
     async with valley.pages(tmp_path) as hall:
         delegate, neighbour = valley.below[0].people

@@ -7,41 +7,41 @@ import pytest
 
 from node.i18n.languages import Language
 from protocol.ids import format_operation_id
-from tests.page_client import opened
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plain
-from tests.vectors.council_histories import cast_in, open_ballot, tell
+from tests.page_client import open_pages
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 EARLIER = "If all of us vote before then, it ends ten minutes after the last vote."
 
 
 async def test_the_page_announces_an_early_end_from_the_start_until_the_count(tmp_path: Path) -> None:
-    world, teller = council()
+    world, teller = make_council()
     ballot = open_ballot(world, teller, {"rule": "majority-simple/1"}, deadline=world.clock + 86_400_000)
     path = f"/b/{format_operation_id(ballot)}"
-    async with opened(tmp_path, world) as hall:
-        assert EARLIER not in plain(await hall.page(BEN, path))
+    async with open_pages(tmp_path, world) as hall:
+        assert EARLIER not in plain_page_text(await hall.page(BEN, path))
         world.say(ADA, "ballot.early", {"ballot": ballot}, (ballot,))
         await hall.hears()
-        assert EARLIER not in plain(await hall.page(BEN, path)), "nobody has promised it yet"
-        tell(world, teller, 0, "teller.early")
+        assert EARLIER not in plain_page_text(await hall.page(BEN, path)), "nobody has promised it yet"
+        run_tellers(world, teller, 0, "teller.early")
         await hall.hears()
-        assert EARLIER in plain(await hall.page(BEN, path))
+        assert EARLIER in plain_page_text(await hall.page(BEN, path))
         for who in (ADA, BEN):
-            cast_in(world, ballot, who, "yes")
+            cast_in_ballot(world, ballot, who, "yes")
         await hall.hears()
-        assert EARLIER in plain(await hall.page(BEN, path))
-        assert re.search(rf"Until [\w ,:]+\. {re.escape(EARLIER)}", plain(await hall.page(BEN, path)))
-        cast_in(world, ballot, CYD, "no")
+        assert EARLIER in plain_page_text(await hall.page(BEN, path))
+        assert re.search(rf"Until [\w ,:]+\. {re.escape(EARLIER)}", plain_page_text(await hall.page(BEN, path)))
+        cast_in_ballot(world, ballot, CYD, "no")
         await hall.hears()
         page = await hall.page(BEN, path)
-        assert "All of us have voted." in plain(page)
-        assert "Change my vote" in plain(page)
-        tell(world, teller, 0, "teller.certify")
+        assert "All of us have voted." in plain_page_text(page)
+        assert "Change my vote" in plain_page_text(page)
+        run_tellers(world, teller, 0, "teller.certify")
         await hall.hears()
-        page = plain(await hall.page(BEN, path))
+        page = plain_page_text(await hall.page(BEN, path))
         assert "All of us have voted." not in page
         assert "Approved, 2 to 1." in page
         assert f"Counted on {Language().date(world.clock, 0)} by" in page, "a day before its deadline"
         form = await hall.page(BEN, "/new?what=vote")
-        assert "Or once all of us have voted" in plain(form)
+        assert "Or once all of us have voted" in plain_page_text(form)

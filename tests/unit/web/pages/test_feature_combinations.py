@@ -16,13 +16,13 @@ from node.web.search_index import SearchIndex
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
 from tests.attacks.test_roll import enrol, rekey
-from tests.page_client import opened
+from tests.page_client import open_pages
 from tests.small_councils import Person
-from tests.unit.api.queries.test_assignments import DAY, day, say, waits
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
-from tests.unit.api.queries.test_proposals import adopt, hall, join, membership, shown
+from tests.unit.api.queries.test_assignments import DAY, date_in_days, pending_assignments, write_assignment
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
+from tests.unit.api.queries.test_proposals import admit, hall, membership, move_adoption, proposal_answer
 from tests.unit.web.pages import test_pledge_rounds
-from tests.unit.web.pages.test_pledge_rounds import council
+from tests.unit.web.pages.test_pledge_rounds import make_council
 
 __all__ = ["hall"]
 
@@ -32,19 +32,19 @@ DAN = Person("Dan")
 FARMERS = test_pledge_rounds.ADA, test_pledge_rounds.BEN, test_pledge_rounds.CYD
 
 
-async def pass_motion(hall: Stage, effect: dict[str, Any], *who: Person, needs: tuple[bytes, ...] = ()) -> None:
+async def pass_motion(hall: CouncilOnNode, effect: dict[str, Any], *who: Person, needs: tuple[bytes, ...] = ()) -> None:
     motion = hall.world.move(who[0], effect, needs)
     for person in who[1:]:
         hall.world.assent(person, motion)
     await hall.settle()
 
 
-def list_inbox_kinds(hall: Stage, who: Person) -> list[str]:
+def list_inbox_kinds(hall: CouncilOnNode, who: Person) -> list[str]:
     return [turn.kind for turn in list_inbox_items(hall.service, hall.council, membership(hall, who))]
 
 
 async def test_commenters_see_the_later_changes_to_the_text(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     first = world.proposal(FARMERS[0], "Quiet hours", "No music after ten.")
     page = f"/p/{format_operation_id(first)}"
     world.say(FARMERS[1], "comment.write", {"on": first, "text": 0}, (first,), texts=("I come home late.",))
@@ -54,7 +54,7 @@ async def test_commenters_see_the_later_changes_to_the_text(tmp_path: Path) -> N
         return world.say(FARMERS[0], "proposal.amend", body, before, texts=(text,))
 
     second = amend(first, text="No music after eleven.")
-    async with opened(tmp_path, world) as pages:
+    async with open_pages(tmp_path, world) as pages:
         changes = ["<del>" in await pages.page(who, page) for who in FARMERS]
         assert changes == [False, True, False], "the author, who commented, and who said nothing"
         third = amend(first, second, text="No music after midnight.")
@@ -67,7 +67,7 @@ async def test_commenters_see_the_later_changes_to_the_text(tmp_path: Path) -> N
 
 
 async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
-    hall: Stage, monkeypatch: pytest.MonkeyPatch
+    hall: CouncilOnNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Ben voted on paper through Cleo's phone, since revoked. Ada's page must not show that he has voted."""
     enrol(hall.world, BEN, BEN.device_seed(1))  # on Cleo's phone
@@ -87,22 +87,22 @@ async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
     assert not paper.voted
 
 
-async def test_a_decision_keeps_its_title_after_the_author_erases_the_text(hall: Stage) -> None:
+async def test_a_decision_keeps_its_title_after_the_author_erases_the_text(hall: CouncilOnNode) -> None:
     """The council adopts Ada's proposal in Ben's wording. Its title is that of her first text, which she can erase."""
     bench = hall.world.proposal(ADA, "A bench")
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(BEN, "proposal.amend", body, (bench,), texts=("Two benches.",))
-    hall.world.assent(CLEO, adopt(hall, BEN, bench, version))
+    hall.world.assent(CLEO, move_adoption(hall, BEN, bench, version))
     await hall.settle()
     assert hall.council.head.adopted[bench].version == version
     hall.world.say(ADA, "talk.erase", {"operation": bench, "attachments": [0, 1]}, (bench,))
     await hall.settle()
-    assert shown(hall, bench).title == "A bench"
+    assert proposal_answer(hall, bench).title == "A bench"
 
 
-async def test_a_new_version_of_an_adopted_text_is_put_to_all_members(hall: Stage) -> None:
+async def test_a_new_version_of_an_adopted_text_is_put_to_all_members(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
-    hall.world.assent(BEN, adopt(hall, ADA, bench))
+    hall.world.assent(BEN, move_adoption(hall, ADA, bench))
     await hall.settle()
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(BEN, "proposal.amend", body, (bench,), texts=("Two benches.",))
@@ -111,15 +111,15 @@ async def test_a_new_version_of_an_adopted_text_is_put_to_all_members(hall: Stag
     assert list_inbox_kinds(hall, CLEO) != []
 
 
-async def test_members_are_not_asked_to_vote_on_an_impossible_effect(hall: Stage) -> None:
-    await join(hall, DAN, ADA, BEN, CLEO)
+async def test_members_are_not_asked_to_vote_on_an_impossible_effect(hall: CouncilOnNode) -> None:
+    await admit(hall, DAN, ADA, BEN, CLEO)
     await hall.open(effect={"kind": "remove", "membership": membership(hall, DAN)})
     leave(hall.world, DAN)
     await hall.settle()
     assert list_inbox_kinds(hall, CLEO) == []
 
 
-async def test_members_are_not_reminded_of_decisions_that_were_set_aside(hall: Stage) -> None:
+async def test_members_are_not_reminded_of_decisions_that_were_set_aside(hall: CouncilOnNode) -> None:
     members = [membership(hall, ADA), membership(hall, BEN)]
     await pass_motion(
         hall, {"kind": "form", "committee": "Roads", "remit": "Repairs", "members": members}, ADA, BEN, CLEO
@@ -129,52 +129,52 @@ async def test_members_are_not_reminded_of_decisions_that_were_set_aside(hall: S
     hall.cast(BEN, ballot, "yes")
     await hall.settle()
     await hall.end(ballot)
-    say(hall, BEN, ballot, does=True, by=day(hall, 1))
+    write_assignment(hall, BEN, ballot, does=True, by=date_in_days(hall, 1))
     await pass_motion(hall, {"kind": "overrule", "ballot": ballot}, ADA, BEN, CLEO, needs=(ballot,))
     hall.clock[0] += 2 * DAY
-    assert waits(hall, BEN) == []
+    assert pending_assignments(hall, BEN) == []
 
 
-async def test_members_are_not_reminded_of_rejected_proposals(hall: Stage) -> None:
+async def test_members_are_not_reminded_of_rejected_proposals(hall: CouncilOnNode) -> None:
     ballot = await hall.open()
-    say(hall, BEN, ballot, does=True, by=day(hall, 1))  # "if you want it, I do it"
+    write_assignment(hall, BEN, ballot, does=True, by=date_in_days(hall, 1))  # "if you want it, I do it"
     for who in (ADA, BEN, CLEO):
         hall.cast(who, ballot, "no")
     await hall.settle()
     await hall.end(ballot)
     hall.clock[0] += 2 * DAY
-    assert waits(hall, BEN) == []
+    assert pending_assignments(hall, BEN) == []
 
 
-async def test_a_corrected_text_keeps_its_assigned_member(hall: Stage) -> None:
+async def test_a_corrected_text_keeps_its_assigned_member(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
-    hall.world.assent(BEN, adopt(hall, ADA, bench))
+    hall.world.assent(BEN, move_adoption(hall, ADA, bench))
     await hall.settle()
-    say(hall, BEN, bench, does=True, by=day(hall, 1))
+    write_assignment(hall, BEN, bench, does=True, by=date_in_days(hall, 1))
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(ADA, "proposal.amend", body, (bench,), texts=("A bench, painted.",))
     effect = {"kind": "adopt", "proposal": bench, "version": version, "replaces": bench}
     await pass_motion(hall, effect, ADA, BEN, needs=(version,))
     assert hall.council.head.adopted[bench].version == version
     hall.clock[0] += 2 * DAY
-    assert waits(hall, BEN) == [("deed", "A bench")]
+    assert pending_assignments(hall, BEN) == [("deed", "A bench")]
 
 
-async def test_others_can_complete_the_task_of_a_departed_member(hall: Stage) -> None:
+async def test_others_can_complete_the_task_of_a_departed_member(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
-    hall.world.assent(BEN, adopt(hall, ADA, bench))
+    hall.world.assent(BEN, move_adoption(hall, ADA, bench))
     await hall.settle()
-    say(hall, BEN, bench, does=True, by=day(hall, 30))
+    write_assignment(hall, BEN, bench, does=True, by=date_in_days(hall, 30))
     leave(hall.world, BEN)
     await hall.settle()
-    say(hall, CLEO, bench, stands="done")
+    write_assignment(hall, CLEO, bench, stands="done")
     await hall.settle()
-    deed = shown(hall, bench).deed
+    deed = proposal_answer(hall, bench).deed
     assert deed is not None
     assert deed.stands == "done"
 
 
-async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: Stage) -> None:
+async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: CouncilOnNode) -> None:
     """Ben's vote from the lost phone does not count, as the old keys were revoked with it."""
     ballot = await hall.open()
     first = hall.cast(BEN, ballot, "no")
@@ -190,7 +190,7 @@ async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: Stage) -> Non
     assert [cast.choice for cast in held.counted(held.current, held.current.agreement.decided[1])] == ["yes"]
 
 
-async def test_hidden_comments_are_shown_only_on_request(hall: Stage) -> None:
+async def test_hidden_comments_are_shown_only_on_request(hall: CouncilOnNode) -> None:
     """Ben insults Ada, and the others hide his comment. The news on Ada's page and the search must not show its text."""
     bench = hall.world.proposal(ADA, "A bench")
     insult = hall.world.say(BEN, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("You old fool.",))
@@ -205,7 +205,7 @@ async def test_hidden_comments_are_shown_only_on_request(hall: Stage) -> None:
     assert (news, matches) in (([], []), ([None], []))
 
 
-async def test_a_member_whose_scheduled_return_was_lost_is_asked_whether_they_are_back(hall: Stage) -> None:
+async def test_a_member_whose_scheduled_return_was_lost_is_asked_whether_they_are_back(hall: CouncilOnNode) -> None:
     """The lost phone had signed the return in advance. That signature is now void, and no one else can sign it."""
     world, ben = hall.world, membership(hall, BEN)
     enrol(world, BEN, BEN.device_seed(1))
@@ -221,23 +221,23 @@ async def test_a_member_whose_scheduled_return_was_lost_is_asked_whether_they_ar
     assert find_return_time(hall.service, hall.council, ben) is None
 
 
-async def test_a_new_version_is_not_assigned_to_the_previous_member(hall: Stage) -> None:
+async def test_a_new_version_is_not_assigned_to_the_previous_member(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
-    hall.world.assent(BEN, adopt(hall, ADA, bench))
+    hall.world.assent(BEN, move_adoption(hall, ADA, bench))
     await hall.settle()
-    say(hall, BEN, bench, does=True, stands="done")
+    write_assignment(hall, BEN, bench, does=True, stands="done")
     await hall.settle()
     body = {"proposal": bench, "replaces": bench, "text": 0}
     version = hall.world.say(ADA, "proposal.amend", body, (bench,), texts=("Another bench.",))
     await pass_motion(
         hall, {"kind": "adopt", "proposal": bench, "version": version, "replaces": bench}, ADA, BEN, needs=(version,)
     )
-    assert shown(hall, bench).deed is None
+    assert proposal_answer(hall, bench).deed is None
 
 
-async def test_supporters_of_the_text_in_force_are_informed_of_a_change(hall: Stage) -> None:
+async def test_supporters_of_the_text_in_force_are_informed_of_a_change(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
-    hall.world.assent(BEN, adopt(hall, ADA, bench))
+    hall.world.assent(BEN, move_adoption(hall, ADA, bench))
     await hall.settle()
     assert list_inbox_kinds(hall, BEN) == list_inbox_kinds(hall, CLEO) == []
     body = {"proposal": bench, "replaces": bench, "text": 0}
@@ -253,8 +253,8 @@ async def test_supporters_of_the_text_in_force_are_informed_of_a_change(hall: St
     assert list_inbox_kinds(hall, BEN) == []
 
 
-async def test_members_are_not_asked_to_remove_a_departed_member(hall: Stage) -> None:
-    await join(hall, DAN, ADA, BEN, CLEO)
+async def test_members_are_not_asked_to_remove_a_departed_member(hall: CouncilOnNode) -> None:
+    await admit(hall, DAN, ADA, BEN, CLEO)
     hall.world.move(ADA, {"kind": "remove", "membership": membership(hall, DAN)})
     await hall.settle()
     assert list_inbox_kinds(hall, CLEO) == ["motion"]
@@ -263,7 +263,7 @@ async def test_members_are_not_asked_to_remove_a_departed_member(hall: Stage) ->
     assert list_inbox_kinds(hall, CLEO) == []
 
 
-async def test_a_vote_on_a_text_continues_after_its_author_withdraws_it(hall: Stage) -> None:
+async def test_a_vote_on_a_text_continues_after_its_author_withdraws_it(hall: CouncilOnNode) -> None:
     bench = hall.world.proposal(ADA, "A bench")
     await hall.open(effect={"kind": "adopt", "proposal": bench, "version": bench}, pins=[bench])
     assert list_inbox_kinds(hall, CLEO) == ["vote"]
@@ -272,8 +272,8 @@ async def test_a_vote_on_a_text_continues_after_its_author_withdraws_it(hall: St
     assert list_inbox_kinds(hall, CLEO) == ["vote"]  # Once it is put to a vote, the author cannot stop it alone.
 
 
-async def test_hidden_comments_and_departed_members_do_not_prompt_voters_to_reconsider(hall: Stage) -> None:
-    await join(hall, DAN, ADA, BEN, CLEO)
+async def test_hidden_comments_and_departed_members_do_not_prompt_voters_to_reconsider(hall: CouncilOnNode) -> None:
+    await admit(hall, DAN, ADA, BEN, CLEO)
     ballot = await hall.open()
     hall.cast(CLEO, ballot, "yes")
     await hall.settle()

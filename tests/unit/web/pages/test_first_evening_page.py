@@ -7,8 +7,8 @@ import pytest
 
 from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from tests.page_client import opened
-from tests.pages.halls import asked
+from tests.page_client import open_pages
+from tests.pages.halls import request_to_join
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -35,12 +35,12 @@ async def test_a_group_is_asked_about_newcomers_until_it_has_the_usual_rules(tmp
     home = tmp_path / "home"
     home.mkdir(mode=0o700)
     save_hosted_room(home, HostedRoom("https://k7fqm2xw9d.valley.test", HostNotice("Valley Federation")))
-    async with opened(home, world) as hall:
+    async with open_pages(home, world) as hall:
         first = await hall.page(ADA)
         assert re.search(r'data-begins="beginEvening" data-effect="\w+" data-hours="25"', first)
         assert "Did something go wrong?" in first
         for who in (BEN, CLEO):
-            asked(world, who)
+            request_to_join(world, who)
         await hall.hears()
         assert "Ben and Cleo want to join." in (page := await hall.page(ADA))
         assert "One yes is enough." in page
@@ -79,7 +79,7 @@ async def test_a_group_is_asked_about_newcomers_until_it_has_the_usual_rules(tmp
 
 async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: Path) -> None:
     world = World(named=True)
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         assert "24 recovery words" not in await hall.page(ADA)
         world.clock += 20 * _HOUR
         assert "Write down your 24 recovery words." in await hall.page(ADA)

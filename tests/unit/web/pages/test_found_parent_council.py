@@ -12,9 +12,20 @@ from node.federation.seat_applications import build_application, verify_applicat
 from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import MORE_THAN_HALF, assembly, hamlet
-from tests.federations import VALLEY, apply, carry_up, commune, decide, delegate, mandate, parent_of, seat, shown
-from tests.page_client import opened
+from tests.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    make_delegate,
+    seat_council,
+    submit_application,
+)
+from tests.page_client import open_pages
 from tests.small_councils import Person, World, small_charter, wire
 
 pytestmark = pytest.mark.trio
@@ -23,10 +34,10 @@ ADA, BEN, *_ = VALLEY
 
 
 async def test_a_council_of_communes_invites_communes(tmp_path: Path) -> None:
-    parent, (child, people) = parent_of(endorsement=MORE_THAN_HALF), commune("Hill")
+    parent, (child, people) = found_parent(endorsement=MORE_THAN_HALF), found_test_commune("Hill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    decide(child, people, mandate(child, parent, people[0]))
-    async with opened(tmp_path / "hall", parent) as hall:
+    decide(child, people, build_mandate(child, parent, people[0]))
+    async with open_pages(tmp_path / "hall", parent) as hall:
         us = await hall.page(ADA, "/us")
         assert "Invite a commune" in us
         assert "/letters" not in us
@@ -51,9 +62,9 @@ async def test_a_council_of_communes_invites_communes(tmp_path: Path) -> None:
 
 
 async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: Path) -> None:
-    parent = parent_of()
+    parent = found_parent()
     letter = parent.invite(ADA)
-    async with opened(tmp_path / "hall", parent) as hall:
+    async with open_pages(tmp_path / "hall", parent) as hall:
         digits = hall.hall.invitation_codes.add_invitation(parent.council.id, letter.id, letter.seed)
         cookie = hall.hall.build_invitation_cookie(digits, 60)
         hello = await hall.page(None, "//hello", **{cookie.key: digits})
@@ -65,10 +76,10 @@ async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: P
 
 
 async def test_one_question_covers_joining_a_parent_council_and_the_delegate(tmp_path: Path) -> None:
-    world, people = commune("Hill", "Otto", "Nia", "Tom")
-    above = parent_of(name="Long Valley")
+    world, people = found_test_commune("Hill", "Otto", "Nia", "Tom")
+    above = found_parent(name="Long Valley")
     invitation = CouncilAddress(above.council.id, "Long Valley", ((bytes(32), ()),)).text()
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         assert "Someone has invited us" in await hall.page(people[0], "/together")
         assert "That is not an invitation" in await hall.page(people[0], "/together?text=Hello")
         ours = CouncilAddress(world.council.id, "Hill", ((bytes(32), ()),)).text()
@@ -83,7 +94,7 @@ async def test_one_question_covers_joining_a_parent_council_and_the_delegate(tmp
         await hall.hears()
         assert "No one has offered to represent us there yet." in await hall.page(people[1], path)
         assert "1 of us agrees. It is decided once 2 agree." in await hall.page(people[1], path)
-        mandate_motion = world.move(people[0], mandate(world, above, people[0], people[1], since=world.clock))
+        mandate_motion = world.move(people[0], build_mandate(world, above, people[0], people[1], since=world.clock))
         await hall.hears()
         home = await hall.page(people[2])
         assert home.count("data-item=") == 1, "it is one question"
@@ -104,9 +115,9 @@ async def test_one_question_covers_joining_a_parent_council_and_the_delegate(tmp
 
 
 async def test_one_press_asks_the_communes_if_the_rules_set_no_period(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), hamlet("barn"))
+    valley = found_federation(found_commune("mill"), found_commune("barn"))
     _, version = valley.adopt()
-    async with opened(tmp_path / "hall", valley.world) as hall:
+    async with open_pages(tmp_path / "hall", valley.world) as hall:
         assert "no one has asked the councils that have to agree" in await hall.page(ADA)
         page = await hall.page(ADA, f"/below/{format_operation_id(version)}")
         assert "Ask the communes" in page
@@ -116,20 +127,20 @@ async def test_one_press_asks_the_communes_if_the_rules_set_no_period(tmp_path: 
 
 
 async def test_a_commune_without_a_delegate_is_told_that_it_needs_one(tmp_path: Path) -> None:
-    (world, people), above = commune("Hill"), parent_of(name="Long Valley")
+    (world, people), above = found_test_commune("Hill"), found_parent(name="Long Valley")
     decide(world, people, {"kind": "join", "parent": above.council.id})
     path = f"/together/{format_operation_id(above.council.id)}"
-    async with opened(tmp_path / "hall", world) as hall:
+    async with open_pages(tmp_path / "hall", world) as hall:
         home = await hall.page(people[2])
         assert "No one represents us in" in home
         assert f'{path}"' in home, "there somebody offers to"
         question_page = await hall.page(people[2], path)
         assert "will let us in once we have a delegate there." in question_page
         assert "hand in our application" not in question_page
-        world.move(people[0], mandate(world, above, people[0]))
+        world.move(people[0], build_mandate(world, above, people[0]))
         await hall.hears()
         assert "No one represents us in" not in await hall.page(people[2]), "somebody has offered"
-        mandate_motion = world.move(people[1], mandate(world, above, people[0], people[1]))
+        mandate_motion = world.move(people[1], build_mandate(world, above, people[0], people[1]))
         await hall.hears()
         home = await hall.page(people[2])
         assert home.count("data-item=") == 1, "who steps in is part of the question"
@@ -148,9 +159,9 @@ async def test_a_commune_without_a_delegate_is_told_that_it_needs_one(tmp_path: 
 
 
 async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_over(tmp_path: Path) -> None:
-    parent, (child, people) = parent_of(name="Long Valley"), commune("Hill", "Ada", "Nia", "Tom")
+    parent, (child, people) = found_parent(name="Long Valley"), found_test_commune("Hill", "Ada", "Nia", "Tom")
     parent.proposal(BEN)
-    async with opened(tmp_path / "hall", parent) as hall:
+    async with open_pages(tmp_path / "hall", parent) as hall:
         await hall.node.service.submit([wire(one) for one in child.said])
         parent_home = await hall.page(ADA)
         assert "Hand over to the communes now?" not in parent_home
@@ -161,8 +172,8 @@ async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_
         )
         assert "Long Valley</strong>" not in await hall.page(people[1], f"//c/{format_operation_id(child.council.id)}")
         decide(child, people, {"kind": "join", "parent": parent.council.id})
-        decide(child, people, mandate(child, parent, people[1]))
-        application = apply(parent, ADA, child)
+        decide(child, people, build_mandate(child, parent, people[1]))
+        application = submit_application(parent, ADA, child)
         decide(parent, VALLEY, {"kind": "seat", "application": application}, application)
         await hall.hears()
         assert "Hand over to the communes now?" in await hall.page(ADA)
@@ -171,16 +182,16 @@ async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_
 @pytest.mark.parametrize("limited", [False, True])
 async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, limited: bool) -> None:
     terms = {"term": 31_536_000, "terms": 2, "notice": 0, "petition": ["at_least", 1, 5]}
-    parent, people = parent_of(name="Long Valley"), [Person("Otto"), Person("Nia"), Person("Tom")]
+    parent, people = found_parent(name="Long Valley"), [Person("Otto"), Person("Nia"), Person("Tom")]
     otto, nia, tom = people
     child = World(otto, small_charter("Hill", **({"mandates": terms} if limited else {})), named=True)
     child.admit(nia, otto)
     child.admit(tom, otto, nia)
-    at, since = seat(parent, child, people), child.clock
-    decide(child, people, mandate(child, parent, otto, since=since, until=since + 10**10))
+    at, since = seat_council(parent, child, people), child.clock
+    decide(child, people, build_mandate(child, parent, otto, since=since, until=since + 10**10))
     before = _sync_mandate(parent, child, at)
     place = f"/above/{format_operation_id(parent.council.id)}"
-    async with opened(tmp_path / "hall", child) as hall:
+    async with open_pages(tmp_path / "hall", child) as hall:
         await hall.node.service.submit([wire(one) for one in parent.said])
         page = await hall.page(nia, place)
         assert ("I’d stand in if Otto cannot" in page) is not limited
@@ -190,11 +201,11 @@ async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, l
         form = unescape(re.search(r"<form[^>]* data-after [^>]*>", page)[0])
         assert f'data-since="{since}" data-until="{since + 10**10}"' in form
         (first,) = json.loads(re.search(r"data-others=\"(\[.*?\])\"", form)[1])
-        signed = delegate(otto, child.council.id, parent.council.id)
+        signed = make_delegate(otto, child.council.id, parent.council.id)
         assert first == {name: getattr(signed, name).hex() for name in signed.__struct_fields__}
         # These motions match what the page sends: the same term, and Otto's own consent.
-        moved = child.move(nia, mandate(child, parent, otto, nia, since=since, until=since + 10**10))
-        other = child.move(tom, mandate(child, parent, otto, tom, since=since, until=since + 10**10))
+        moved = child.move(nia, build_mandate(child, parent, otto, nia, since=since, until=since + 10**10))
+        other = child.move(tom, build_mandate(child, parent, otto, tom, since=since, until=since + 10**10))
         await hall.hears()
         question_page = await hall.page(tom, f"/m/{format_operation_id(moved)}")
         assert re.search("Should .+ stand in if Otto cannot represent us in Long Valley", question_page)
@@ -210,26 +221,28 @@ async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, l
 
 def _sync_mandate(parent: World, child: World, seat_id: bytes) -> tuple[object, ...]:
     """Deliver the latest epoch of `child` to `parent`; return its seat's delegate, term start and end, and devices."""
-    carry_up(parent, ADA.device_seed(), seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
+    deliver_epochs(
+        parent, ADA.device_seed(), seat_id, epochs_from(child, parent.council.head.seats[seat_id].number + 1)
+    )
     assert parent.epoch() is not None
     current = parent.council.head.seats[seat_id].mandates[parent.council.id]
     return current.delegates[0], current.since, current.until, parent.council.head.members[seat_id].devices
 
 
 async def test_the_parent_council_is_told_that_a_commune_has_left(tmp_path: Path) -> None:
-    parent, (child, people) = parent_of(name="Long Valley"), commune("Hill")
-    at = seat(parent, child, people)
+    parent, (child, people) = found_parent(name="Long Valley"), found_test_commune("Hill")
+    at = seat_council(parent, child, people)
     decide(child, people, {"kind": "part", "parent": parent.council.id})
-    carry_up(parent, ADA.device_seed(), at, shown(child, parent.council.head.seats[at].number + 1))
+    deliver_epochs(parent, ADA.device_seed(), at, epochs_from(child, parent.council.head.seats[at].number + 1))
     record = parent.council.compose()
     assert record is not None
     parent.insert(parent.teller.seal(parent.council, record, time=parent.clock))
-    async with opened(tmp_path / "hall", parent) as hall:
+    async with open_pages(tmp_path / "hall", parent) as hall:
         assert "Mill Lane left." in await hall.page(BEN)
 
 
 async def test_ballot_form_says_that_member_councils_are_asked_afterwards(tmp_path: Path) -> None:
-    valley = assembly(hamlet("mill"), hamlet("barn"))
+    valley = found_federation(found_commune("mill"), found_commune("barn"))
     assert "The communes are then asked" in await _read_proposal_form(tmp_path / "above", valley.world, ADA)
     assert "The communes are then asked" not in await _read_proposal_form(
         tmp_path / "below", valley.below[0].world, valley.below[0].people[0]
@@ -237,5 +250,5 @@ async def test_ballot_form_says_that_member_councils_are_asked_afterwards(tmp_pa
 
 
 async def _read_proposal_form(home: Path, world: World, who: Person) -> str:
-    async with opened(home, world) as hall:
+    async with open_pages(home, world) as hall:
         return await hall.page(who, "/new?what=proposal")

@@ -7,9 +7,9 @@ import pytest
 
 from protocol.council.voting.certificate import read_certificate, verify_certificate
 from protocol.ids import format_operation_id
-from tests.page_client import Opened, opened
-from tests.pages.counted_ballots import counted
-from tests.pages.halls import admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.counted_ballots import hold_vote
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
 
 pytestmark = pytest.mark.trio
@@ -22,11 +22,11 @@ CLOSED = "This page is for members."
 def create_council(visibility: str = "public") -> tuple[World, dict[str, str]]:
     """Return a council with a proposal, two votes and a meeting, and the paths of their pages."""
     world = World(charter=small_charter(visibility=visibility), named=True)
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     text = world.proposal(BEN, "A bench", "It stands by the pond.")
     world.say(ADA, "comment.write", {"on": text, "text": 0}, (text,), texts=("Bernadette is wrong.",))
-    lamp = counted(world, "A lamp for the yard?", "majority-simple/1", (), [(ADA, "yes"), (BEN, "yes")])
-    chair = counted(world, "Who takes the chair?", "approval/1", ("Ada", "Nobody"), [(ADA, [0]), (BEN, [0])])
+    lamp = hold_vote(world, "A lamp for the yard?", "majority-simple/1", (), [(ADA, "yes"), (BEN, "yes")])
+    chair = hold_vote(world, "Who takes the chair?", "approval/1", ("Ada", "Nobody"), [(ADA, [0]), (BEN, [0])])
     meeting = world.say(ADA, "meet.call", {"title": 0, "at": world.clock + 5000}, texts=("At Bernadette’s, flat 2",))
     world.clock += 5000
     world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
@@ -38,14 +38,14 @@ def create_council(visibility: str = "public") -> tuple[World, dict[str, str]]:
     return world, {name: f"/{'b' if name == 'chair' else name}/{format_operation_id(id)}" for name, id in pages.items()}
 
 
-async def read_as_guest(hall: Opened, path: str) -> tuple[int, str]:
+async def read_as_guest(hall: PageClient, path: str) -> tuple[int, str]:
     status, html = await hall.asks(None, path)
     return status, " ".join(re.sub(r"<[^>]+>", " ", html.partition("<main")[2].partition("</main>")[0]).split())
 
 
 async def test_guests_read_texts_results_and_minutes_without_names(tmp_path: Path) -> None:
     world, pages = create_council()
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         for path, expected in {
             "": ("to test", "A bench", "A lamp for the yard?", "Approved, 2 to 0.", "Minutes of our meeting"),
             "/decided": ("A lamp for the yard?", "Minutes of our meeting"),
@@ -65,7 +65,7 @@ async def test_guests_read_texts_results_and_minutes_without_names(tmp_path: Pat
 
 async def test_other_pages_and_votes_about_people_stay_closed(tmp_path: Path) -> None:
     world, pages = create_council()
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         closed = ["/us", "/me", "/rules", "/hours", "/guests", "/decided/none", "/p/none", f"{pages['p']}/change"]
         for path in (*closed, pages["chair"], f"{pages['chair']}/proof", pages["b"].replace("/b/", "/p/")):
             status, text = await read_as_guest(hall, path)
@@ -78,7 +78,7 @@ async def test_other_pages_and_votes_about_people_stay_closed(tmp_path: Path) ->
 @pytest.mark.parametrize("visibility", ["members", "seats"])
 async def test_guests_read_nothing_of_a_council_that_is_not_public(tmp_path: Path, visibility: str) -> None:
     world, pages = create_council(visibility)
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         for path in ("", "/decided", "//", *pages.values(), f"{pages['b']}/proof"):
             status, text = await read_as_guest(hall, path)
             assert (status, CLOSED in text, "bench" in text) == (403, True, False), path
@@ -87,7 +87,7 @@ async def test_guests_read_nothing_of_a_council_that_is_not_public(tmp_path: Pat
 
 async def test_guests_get_a_proof_without_the_votes(tmp_path: Path) -> None:
     world, pages = create_council()
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         assert (await hall.asks(None, f"{pages['b']}/proof"))[0] == 200
         certificate = read_certificate(hall.data)
         found = verify_certificate(certificate, frozenset([world.teller.key]))
@@ -98,7 +98,7 @@ async def test_guests_get_a_proof_without_the_votes(tmp_path: Path) -> None:
 
 async def test_search_engines_list_the_pages_only_if_a_member_allows_it(tmp_path: Path) -> None:
     world, _ = create_council()
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         assert "We ask search engines not to list these pages." in await hall.page(BEN, "/guests")
         await hall.page(None)
         assert hall.headers["x-robots-tag"] == "noindex"

@@ -8,10 +8,10 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.life.commune import Commune
-from tests.life.page_links import the_hall
-from tests.life.stories import after
-from tests.page_client import opened
-from tests.reviewed_federations import Checked
+from tests.life.page_links import serve_pages
+from tests.life.stories import commune_after
+from tests.page_client import open_pages
+from tests.reviewed_federations import ReviewedFederation
 
 pytestmark = pytest.mark.trio
 
@@ -23,7 +23,7 @@ async def read_cards(home: Path, commune: Commune, name: str) -> list[str]:
 
     home: a data folder for the node.
     """
-    async with the_hall(home, commune) as hall:
+    async with serve_pages(home, commune) as hall:
         html = await hall.page(commune.people[name].person, device=commune.people[name].device)
     cards = re.findall(r'<details class="lamp turn"[^>]* data-item=.*?</details>', html, re.DOTALL)
     ids = [re.search(r' id="(\S+)"', card)[1] for card in cards]
@@ -42,13 +42,13 @@ async def read_cards(home: Path, commune: Commune, name: str) -> list[str]:
     ids=["a task that is due", "a decision to look at again", "a refused text", "a rota for someone who left"],
 )
 async def test_a_card_asks_for_agreement_only_to_open_proposals(tmp_path: Path, steps: str, address: str) -> None:
-    (card,) = await read_cards(tmp_path, after(steps), "Ada")
+    (card,) = await read_cards(tmp_path, commune_after(steps), "Ada")
     assert "<form" not in card
     assert f"/{address}" in card
 
 
 async def test_a_decision_with_two_requests_has_two_cards(tmp_path: Path) -> None:
-    c = after(ADOPTED)
+    c = commune_after(ADOPTED)
     day = (c.day + timedelta(days=3)).isoformat()
     c.say("Ada", "talk.deed", {"on": c.made[1], "does": True, "by": day, "again": day}, c.made[1])
     c.pass_by(4 * 86_400_000)
@@ -56,10 +56,10 @@ async def test_a_decision_with_two_requests_has_two_cards(tmp_path: Path) -> Non
 
 
 async def test_questions_of_a_reviewing_council_have_a_card(tmp_path: Path) -> None:
-    c = Checked()
+    c = ReviewedFederation()
     _, version = c.top.adopt()
     c.says("ask", version, "Who pays for the ferry?")
-    async with opened(tmp_path, c.top.world) as hall:
+    async with open_pages(tmp_path, c.top.world) as hall:
         html = await hall.page(c.top.people[0])
     assert "We have been asked: Who pays for the ferry?" in html
     assert "/reviews#" in html

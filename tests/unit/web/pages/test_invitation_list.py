@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
 
 pytestmark = pytest.mark.trio
@@ -15,7 +15,7 @@ ADA = Person("Ada")
 DAY = 86_400_000
 
 
-async def invite_person(hall: Opened, name: str, days: int = 14) -> bytes:
+async def invite_person(hall: PageClient, name: str, days: int = 14) -> bytes:
     """Create an invitation for `name` that is valid for `days`, as the page's script does, and return its id."""
     invitation = hall.world.invite(ADA, expires=hall.world.clock + days * DAY)
     await hall.hears()
@@ -32,7 +32,7 @@ def list_missing_names(page: str) -> list[str]:
 
 async def test_the_list_shows_who_has_not_joined_yet(tmp_path: Path) -> None:
     world = World(named=True)
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         _, plan = await hall.press(
             ADA, "/letters/list", {"text": "ada\nUma Lind\n\n- Vic <vic@example.org>\nUma  Lind"}
         )
@@ -54,7 +54,7 @@ async def test_the_list_shows_who_has_not_joined_yet(tmp_path: Path) -> None:
 
 async def test_empty_overlong_and_unreadable_lists_are_refused(tmp_path: Path) -> None:
     world = World(named=True)
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         for text, rule in (
             ("", "invite-none"),
             ("12", "invite-none"),

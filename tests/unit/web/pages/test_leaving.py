@@ -11,13 +11,13 @@ from node.api.queries.ballots import list_ballots
 from node.api.queries.news import list_news
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
-from tests.life.stories import after
-from tests.page_client import opened
-from tests.unit.api.queries.test_ballots import Stage
-from tests.unit.api.queries.test_lost_assents import newer
+from tests.life.stories import commune_after
+from tests.page_client import open_pages
+from tests.unit.api.queries.test_ballots import CouncilOnNode
+from tests.unit.api.queries.test_lost_assents import upgrade_rules
 from tests.unit.api.queries.test_proposals import hall
 from tests.unit.api.queries.test_proposals import membership as member
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, council, plain
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 __all__ = ["hall"]
 
@@ -25,7 +25,7 @@ pytestmark = pytest.mark.trio
 
 
 async def test_a_leaving_member_sees_open_matters_with_the_others(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     ada, ben = (membership(world, who) for who in (ADA, BEN))
     body = {"title": 0, "until": world.clock + 86_400_000, "money": "EUR", "articles": [["Rice", "kg", 300, 1, 0]]}
     order = world.say(BEN, "order.open", body, texts=("Rice",))
@@ -35,8 +35,8 @@ async def test_a_leaving_member_sees_open_matters_with_the_others(tmp_path: Path
     world.say(BEN, "book.sign", {"entries": [entry]}, (entry,))
     text = world.proposal(CYD, "A bench")
     world.move(BEN, {"kind": "adopt", "proposal": text, "version": text}, (text,))
-    async with opened(tmp_path, world) as hall:
-        page = plain(await hall.page(BEN, "/leaving"))
+    async with open_pages(tmp_path, world) as hall:
+        page = plain_page_text(await hall.page(BEN, "/leaving"))
         assert "You are ordering this for everyone: Rice" in page
         assert "You owe" in page
         assert "€10.00" in page
@@ -46,26 +46,26 @@ async def test_a_leaving_member_sees_open_matters_with_the_others(tmp_path: Path
         recovery_part = page.partition("<div data-unkept>")[2].partition("</div>")[0]
         assert "Your 24 recovery words" in recovery_part, "a phone that keeps them asks for none"
         assert "You have left {council}." in await hall.page(None, "//left")
-        ada_page = plain(await hall.page(ADA, "/leaving"))
+        ada_page = plain_page_text(await hall.page(ADA, "/leaving"))
         assert "owes you €10.00." in ada_page
         assert "You asked for something from this order: Rice" in ada_page
 
         leave(world, BEN)
         world.epoch()
         await hall.hears()
-        home = plain(await hall.page(ADA))
+        home = plain_page_text(await hall.page(ADA))
         assert "has left, and no one else can place this order. If you still want it, open a new one." in home
-        assert "You owe" not in plain(await hall.page(ADA, "/leaving"))
+        assert "You owe" not in plain_page_text(await hall.page(ADA, "/leaving"))
 
 
 async def test_a_leaving_member_sees_each_matter_once_with_its_day(tmp_path: Path) -> None:
-    c = after(
+    c = commune_after(
         "Ada office Ben; Cyd agree 1; Dov agree 1; Ben call_us - 3; Ben help_ Cyd; Ben buy; "
         "Ada offer; Ben join 7; Ada send 7; Ada help_ Ben; Ada task; Ada list_; Cyd help_ Ben; Ben no 13; "
         "Ada some_decide Ben; Cyd agree 15; Dov agree 15; Cyd ask"
     )
-    async with opened(tmp_path, c.world) as hall:
-        page = plain(await hall.page(c.people["Ben"].person, "/leaving"))
+    async with open_pages(tmp_path, c.world) as hall:
+        page = plain_page_text(await hall.page(c.people["Ben"].person, "/leaving"))
     assert page.count("treasurer") == 1
     assert page.count("25 September") == 1
     assert "it still has to be confirmed: 1 hour (Cyd)" in page
@@ -78,7 +78,7 @@ async def test_a_leaving_member_sees_each_matter_once_with_its_day(tmp_path: Pat
     assert "will lose your agreement or your vote A pump?" in page, "nobody has voted yet"
 
 
-async def test_the_others_read_a_departed_members_farewell(hall: Stage) -> None:
+async def test_the_others_read_a_departed_members_farewell(hall: CouncilOnNode) -> None:
     ben, since = member(hall, BEN), hall.world.clock
     hall.world.say(BEN, "comment.write", {"on": ben, "text": 0}, (ben,), texts=("👋 I move to Hamburg.",))
     leave(hall.world, BEN)
@@ -88,8 +88,8 @@ async def test_the_others_read_a_departed_members_farewell(hall: Stage) -> None:
     assert status.describe_news(news, Reader(hall.clock[0])).endswith(" left.")
 
 
-async def test_a_departed_members_vote_is_not_shown_as_counting(hall: Stage) -> None:
-    await newer(hall)
+async def test_a_departed_members_vote_is_not_shown_as_counting(hall: CouncilOnNode) -> None:
+    await upgrade_rules(hall)
     ballot, ben = await hall.open(), format_operation_id(member(hall, BEN))
     for who in (BEN, ADA):
         hall.cast(who, ballot, "yes")

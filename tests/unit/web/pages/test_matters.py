@@ -11,11 +11,11 @@ import pytest
 from node.api.queries.matters import list_matter_periods
 from node.api.queries.proposals import build_proposal_answer
 from protocol.ids import format_operation_id
-from tests.delegate_federations import Delegations, read_part
+from tests.delegate_federations import DelegateFederation, read_part
 from tests.federations import VALLEY
-from tests.page_client import Opened, opened
+from tests.page_client import PageClient, open_pages
 from tests.small_councils import wire
-from tests.step_counter import effort
+from tests.step_counter import count_instructions
 
 pytestmark = pytest.mark.trio
 ADA, BEN = VALLEY[:2]
@@ -23,23 +23,23 @@ DAY = 86_400_000
 
 
 @asynccontextmanager
-async def open_commune_pages(home: Path, valley: Delegations) -> AsyncIterator[Opened]:
+async def open_commune_pages(home: Path, valley: DelegateFederation) -> AsyncIterator[PageClient]:
     """Serve the pages of the federation's first commune, from a node that has both logs."""
-    async with opened(home, valley.below[0].world) as hall:
+    async with open_pages(home, valley.below[0].world) as hall:
         await sync_logs(hall, valley)
         yield hall
 
 
-async def sync_logs(hall: Opened, valley: Delegations) -> None:
+async def sync_logs(hall: PageClient, valley: DelegateFederation) -> None:
     await hall.hears()
     await hall.node.service.submit([wire(one) for one in valley.world.said])
 
 
-def hand_up(valley: Delegations, matter: str, *, handed: bool = True) -> dict[str, Any]:
+def hand_up(valley: DelegateFederation, matter: str, *, handed: bool = True) -> dict[str, Any]:
     return {"kind": "hand-up", "parent": valley.id, "matter": matter, "handed": handed}
 
 
-def enact_text(valley: Delegations, matter: str) -> bytes:
+def enact_text(valley: DelegateFederation, matter: str) -> bytes:
     """Adopt a text on `matter`, let the first commune endorse it, and return the id of the endorsement ballot."""
     ballot = valley.ask(valley.adopt(matter=matter)[1])
     valley.answer(0, ballot, "yes")
@@ -48,7 +48,7 @@ def enact_text(valley: Delegations, matter: str) -> bytes:
 
 
 async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock")
+    valley = DelegateFederation("Barn", "Dock")
     barn = valley.below[0]
     valley.hand_up(0, "heat")
     valley.hand_up(1, "ferries")
@@ -83,7 +83,7 @@ async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> N
 
 
 async def test_leaving_ends_the_subjects_of_that_parent_only() -> None:
-    valley, other = Delegations("Barn"), bytes(32)
+    valley, other = DelegateFederation("Barn"), bytes(32)
     barn = valley.below[0]
     barn.decide({"kind": "join", "parent": other})
     barn.decide({**hand_up(valley, "roads"), "parent": other})
@@ -96,7 +96,7 @@ async def test_leaving_ends_the_subjects_of_that_parent_only() -> None:
 
 
 async def test_requests_are_asked_as_questions_with_their_consequences(tmp_path: Path) -> None:
-    valley = Delegations("Barn")
+    valley = DelegateFederation("Barn")
     barn = valley.below[0]
     valley.hand_up(0, "heat")
     enact_text(valley, "heat")
@@ -118,7 +118,7 @@ async def test_requests_are_asked_as_questions_with_their_consequences(tmp_path:
 
 
 async def test_request_uses_known_spellings_and_refuses_what_changes_nothing(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock")
+    valley = DelegateFederation("Barn", "Dock")
     barn = valley.below[0]
     valley.hand_up(0, "heat")
     valley.hand_up(1, "Country roads")
@@ -141,7 +141,7 @@ async def test_request_uses_known_spellings_and_refuses_what_changes_nothing(tmp
 
 
 async def test_common_council_sees_which_communes_handed_up_what(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock", "Hill")
+    valley = DelegateFederation("Barn", "Dock", "Hill")
     async with valley.pages(tmp_path) as hall:
         assert 'name="matter"' not in await hall.page(ADA, "/new?what=proposal")
         for place, matter in ((0, "heat"), (0, "roads"), (1, "roads"), (2, "roads")):
@@ -158,7 +158,7 @@ async def test_common_council_sees_which_communes_handed_up_what(tmp_path: Path)
 
 
 async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_path: Path) -> None:
-    valley = Delegations("Barn", "Dock")
+    valley = DelegateFederation("Barn", "Dock")
     valley.hand_up(0, "roads")
     world, scope = valley.world, "Subject: “roads”. This is only for the communes that have handed it over: Barn."
     text = world.proposal(ADA, "Gravel", "Ten tonnes.")
@@ -188,14 +188,14 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
         await hall.hears()
         assert scope in read_part(await hall.page(BEN, f"/b/{format_operation_id(ballot)}"))
     dock = valley.below[1]
-    async with opened(tmp_path / "dock", dock.world) as hall:
+    async with open_pages(tmp_path / "dock", dock.world) as hall:
         await sync_logs(hall, valley)
         page = await hall.page(dock.people[1], f"/asked/{format_operation_id(ballot)}")
         assert "We decide on it ourselves, so this text does not apply to us." in page
 
 
 async def test_other_motions_cost_no_more_for_a_text_with_many_versions(tmp_path: Path) -> None:
-    valley = Delegations("Barn")
+    valley = DelegateFederation("Barn")
     world = valley.world
     short, long, other = (world.proposal(ADA, title) for title in ("Short", "Long", "Other"))
     version = long
@@ -210,7 +210,7 @@ async def test_other_motions_cost_no_more_for_a_text_with_many_versions(tmp_path
             council = hall.node.service.councils[valley.id]
             build = partial(build_proposal_answer, hall.node.service, council, council.talk.proposals[text])
             assert [one.matter for one in build().versions] == matters
-            with effort() as taken:
+            with count_instructions() as taken:
                 build()
             return taken.steps
 

@@ -8,10 +8,10 @@ import pytest
 from node.api.messages.contact_details import find_contact_details
 from node.api.queries.member_activity import list_contributions
 from protocol.ids import format_operation_id
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted, asked
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member, request_to_join
 from tests.small_councils import Person, World, small_charter
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall as founded
 from tests.unit.api.queries.test_proposals import membership
 
@@ -24,7 +24,7 @@ def write_comment(world: World, who: Person, on: bytes, words: str) -> bytes:
     return world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
 
 
-async def test_a_members_contributions_are_listed_latest_first_without_erased_ones(founded: Stage) -> None:
+async def test_a_members_contributions_are_listed_latest_first_without_erased_ones(founded: CouncilOnNode) -> None:
     world, ben = founded.world, membership(founded, BEN)
     bench = world.proposal(BEN, "A bench")
     lamp = world.proposal(BEN, "A lamp")
@@ -45,7 +45,7 @@ async def test_a_members_contributions_are_listed_latest_first_without_erased_on
     assert list_contributions(founded.service, founded.council, ben, 1) == entries[:1]
 
 
-async def test_only_the_member_can_set_and_erase_their_contact_details(founded: Stage) -> None:
+async def test_only_the_member_can_set_and_erase_their_contact_details(founded: CouncilOnNode) -> None:
     world = founded.world
     # The founder has no request to join: she became a member by founding the council.
     for who in (ADA, BEN):
@@ -67,13 +67,13 @@ async def test_only_the_member_can_set_and_erase_their_contact_details(founded: 
 
 async def test_member_and_role_pages_show_their_parts_in_order(tmp_path: Path) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     own = world.council.head.persons()[BEN.key]
     world.assent(ADA, world.move(BEN, {"kind": "office", "office": "Keys & bells", "members": [own]}))
     assert world.epoch() is not None
     world.proposal(BEN, "A bench")
     write_comment(world, BEN, own, "☎ The second bell")
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(ADA, f"/us/{format_operation_id(own)}")
         order = ["Keys &amp; bells", "The second bell", "A bench", "Is something wrong?", "Ben has lost their phone", "Ben should leave"]  # fmt: skip
         assert [page.find(words) for words in order] == sorted(page.find(words) for words in order)
@@ -94,12 +94,12 @@ async def test_member_and_role_pages_show_their_parts_in_order(tmp_path: Path) -
 
 async def test_invitations_show_their_recipient_author_and_outcome(tmp_path: Path) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     own = world.council.head.persons()[BEN.key]
     day = 86_400_000
     lost, old, kept = (world.invite(BEN, expires=world.clock + days * day) for days in (14, 1, 14))
     world.say(ADA, "council.uninvite", {"invitation": lost.id}, (lost.id,))
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         write = hall.hall.invitation_codes.add_invitation
         digits = [write(world.council.id, one.id, one.seed, "Yusuf & Leyla", own) for one in (lost, old, kept)]
         assert [hall.hall.find_invitation(one) is None for one in digits] == [True, False, False]
@@ -129,24 +129,24 @@ async def test_invitations_show_their_recipient_author_and_outcome(tmp_path: Pat
 
 async def test_a_council_that_cannot_vote_yet_says_why(tmp_path: Path) -> None:
     size = {"min": 5, "max": 24, "reason": "a test"}
-    async with opened(tmp_path / "home", World(charter=small_charter(size=size))) as hall:
+    async with open_pages(tmp_path / "home", World(charter=small_charter(size=size))) as hall:
         assert "We can vote once we have 5 members. So far we have 1." in await hall.page(ADA, "/new?what=vote")
         assert "We can vote once" not in await hall.page(ADA, "/new?what=proposal")
 
 
 async def test_a_founder_is_asked_to_invite_and_newcomers_are_welcomed_once(tmp_path: Path) -> None:
     world = World(named=True)
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         alone = await hall.page(ADA)
         assert "Mill Lane begins with you, Ada." in alone
         assert "Invite your neighbours" in alone
         assert "Nothing is waiting for you" not in alone
-        asked(world, BEN)
+        request_to_join(world, BEN)
         await hall.hears()
         page = await hall.page(ADA)
         assert "Invite your neighbours" not in page
         assert "Expecting more people? Wait" in page
-        asked(world, CLEO)
+        request_to_join(world, CLEO)
         await hall.hears()
         assert "Expecting more people? Wait" not in await hall.page(ADA)  # Now the two can join together.
         requests = list(world.council.pending().requests)
@@ -166,7 +166,7 @@ async def test_a_founder_is_asked_to_invite_and_newcomers_are_welcomed_once(tmp_
         assert "Welcome" not in await hall.page(CLEO)  # Not even on a new phone, eight days later.
 
 
-async def adopt_proposal(hall: Opened, world: World, proposal: bytes) -> None:
+async def adopt_proposal(hall: PageClient, world: World, proposal: bytes) -> None:
     """Let Ben and Cleo adopt a proposal."""
     motion = world.move(BEN, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
     world.assent(CLEO, motion)
@@ -176,10 +176,10 @@ async def adopt_proposal(hall: Opened, world: World, proposal: bytes) -> None:
 
 async def test_a_decided_motion_is_no_longer_a_question(tmp_path: Path) -> None:
     world = World(named=True)
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     own = world.council.head.persons()[BEN.key]
     motion = world.move(ADA, {"kind": "office", "office": "keys to the hall", "members": [own]})
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(ADA, f"/m/{format_operation_id(motion)}")
         assert "Ada is asking us to agree" in page
         assert '<h1 class="long" dir="auto">Should Ben take on the role “keys to the hall”?</h1>' in page
@@ -198,7 +198,7 @@ async def test_decisions_are_grouped_and_searchable_by_month(tmp_path: Path) -> 
         world.move(ADA, {"kind": "office", "office": task, "members": [world.council.head.persons()[ADA.key]]})
         assert world.epoch(world.clock) is not None
         world.clock += 20 * 86_400_000
-    async with opened(tmp_path / "home", world) as hall:
+    async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(ADA, "/decided/all")
         found = re.findall(r'<h2 class="above">([^<]+)</h2>|role “([^”]+)”', page.partition('id="rows"')[2])
         assert [month or task for month, task in found] == [

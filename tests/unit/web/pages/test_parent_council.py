@@ -6,22 +6,22 @@ import pytest
 
 from node.serialization.key_offers import CouncilAddress
 from protocol.ids import format_did_key, format_operation_id
-from tests.endorsing_federations import Assembly, hamlet
-from tests.federations import VALLEY, decide, mandate, parent_of
-from tests.page_client import opened
+from tests.endorsing_federations import TieredWorld, found_commune
+from tests.federations import VALLEY, build_mandate, decide, found_parent
+from tests.page_client import open_pages
 from tests.small_councils import wire
 
 pytestmark = pytest.mark.trio
 
 
 async def test_a_delegate_shares_bills_with_communes_and_reads_texts_for_delegates(tmp_path: Path) -> None:
-    mill, dock = hamlet("Mill"), hamlet("Dock")
-    valley = Assembly(parent_of(name="The valley"), VALLEY, [mill, dock])
+    mill, dock = found_commune("Mill"), found_commune("Dock")
+    valley = TieredWorld(found_parent(name="The valley"), VALLEY, [mill, dock])
     for index, child in enumerate(valley.below):
-        decide(child.world, child.people, mandate(child.world, valley.world, child.people[0]))
+        decide(child.world, child.people, build_mandate(child.world, valley.world, child.people[0]))
         valley.bring(index)
     delegate, parent_path = mill.people[0], f"//c/{format_operation_id(valley.id)}"
-    async with opened(tmp_path, mill.world) as hall:
+    async with open_pages(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in valley.world.said])
         # Her commune's members read that no one would replace her as their delegate.
         me = mill.world.council.head.persons()[delegate.key]

@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.page_client import Opened, opened
-from tests.pages.halls import admitted
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
 from tests.unit.api.queries.test_ballots import ADA, BEN
-from tests.vectors.council_histories import OnTime, cast_in, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -18,7 +18,7 @@ DAY = 86_400_000
 _DOTS = {' class="on"': "●", ' class="you"': "?", "": "○", ' class="spare"': "·"}
 
 
-async def read_rows(hall: Opened, who: Person) -> list[tuple[str, str, str]]:
+async def read_rows(hall: PageClient, who: Person) -> list[tuple[str, str, str]]:
     """Return the title, the dots and the status text of each row in the list of open items."""
     page = await hall.page(who, "/proposals")
     rows = re.findall(r'<li><a [^>]*>([^<]+)</a><p>(.*?)<span dir="auto">([^<]*)</span></p></li>', page, re.DOTALL)
@@ -29,25 +29,25 @@ async def read_rows(hall: Opened, who: Person) -> list[tuple[str, str, str]]:
 
 def build_street() -> World:
     world = World(named=True, charter=small_charter(durations={"notice": 0, "discussion": 0}))
-    admitted(world, BEN, [ADA])
+    admit_member(world, BEN, [ADA])
     return world
 
 
 async def test_open_items_are_sorted_by_deadline_and_then_by_age(tmp_path: Path) -> None:
     world = build_street()
-    teller, votes = TellerTasks(world.council, world.teller.seed, OnTime()), []
+    teller, votes = TellerTasks(world.council, world.teller.seed, PunctualWitness()), []
     for number in (3, 1):
         terms = {"epoch": world.council.head.digest, "deadline": world.clock + number * DAY}
         body = {"title": 0, "question": {"rule": "majority-simple/1"}, **terms}
         votes.append(world.say(ADA, "ballot.open", body, texts=(f"Vote {number}",)))
-        tell(world, [teller], 0, "teller.accept")
-    cast_in(world, votes[0], BEN, "yes")
+        run_tellers(world, [teller], 0, "teller.accept")
+    cast_in_ballot(world, votes[0], BEN, "yes")
     world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 2 * DAY}, texts=("Pizza?",))
     bench, lamp = (world.proposal(ADA, name) for name in ("A bench", "A lamp"))
     for text in (lamp, bench):
         world.move(BEN, {"kind": "adopt", "proposal": text, "version": text}, (text,))
     world.say(ADA, "proposal.amend", {"proposal": bench, "replaces": bench, "text": 0}, (bench,), texts=("Of oak",))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert [row[:2] for row in await read_rows(hall, BEN)] == [
             ("Vote 1", "?○"),
             ("Pizza?", "?○"),
@@ -68,7 +68,7 @@ async def test_items_inactive_for_a_month_are_collapsed_at_the_end(tmp_path: Pat
     comment = world.say(BEN, "comment.write", {"on": discussed, "text": 0}, (discussed,), texts=("Why?",))
     world.say(ADA, "comment.write", {"on": comment, "text": 0}, (comment,), texts=("So.",))
     world.move(BEN, {"kind": "adopt", "proposal": agreed, "version": agreed}, (agreed,))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         shown, _, folded = (await hall.page(BEN, "/proposals")).partition("1 without news for a month")
         assert [name in folded for name in ("Old", "Discussed", "Agreed")] == [True, False, False]
         assert "A" in shown
@@ -86,6 +86,6 @@ async def test_with_many_people_a_number_replaces_the_dots(tmp_path: Path) -> No
     for number in range(24):
         world.admit(Person(f"Neighbour {number}"), ADA)
     world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + DAY}, texts=("Pizza?",))
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert (await read_rows(hall, ADA))[0][:2] == ("Pizza?", "?"), "the reader is a dot all the same"
         assert "0 of 25 have answered." in await hall.page(ADA, "/proposals")

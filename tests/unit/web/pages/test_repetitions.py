@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.life.page_links import the_hall
-from tests.life.stories import after
-from tests.page_client import opened
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, council, over, plain
+from tests.life.page_links import serve_pages
+from tests.life.stories import commune_after
+from tests.page_client import open_pages
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, hold_pledge_round, make_council, plain_page_text
 
 pytestmark = pytest.mark.trio
 
@@ -18,16 +18,16 @@ pytestmark = pytest.mark.trio
 def find_form(page: str, link: str) -> str:
     """Return the target of the link whose text is `link`, relative to the council's address."""
     match = re.search(rf'<a(?: class="do quiet")? href="/c/[^/]+(/[^"]+)">{link}</a>', page)
-    assert match is not None, plain(page)
+    assert match is not None, plain_page_text(page)
     return html.unescape(match[1])
 
 
 async def test_repeating_a_vote_prefills_the_form(tmp_path: Path) -> None:
-    world, teller = council()
+    world, teller = make_council()
     question = {"rule": "schulze-winning/1", "options": ["Lake", "Hills"]}
-    camp = over(world, teller, [[[0], [1]], [[0], [1]], [[1], [0]]], question, hidden=True)
-    lots = over(world, teller, [], {"rule": "sortition/1", "options": ["Ada", "Ben"]})
-    async with opened(tmp_path, world) as hall:
+    camp = hold_pledge_round(world, teller, [[[0], [1]], [[0], [1]], [[1], [0]]], question, hidden=True)
+    lots = hold_pledge_round(world, teller, [], {"rule": "sortition/1", "options": ["Ada", "Ben"]})
+    async with open_pages(tmp_path, world) as hall:
         form = await hall.page(BEN, find_form(await hall.page(BEN, camp), "Ask the same again"))
         assert "Ask the same again" not in await hall.page(BEN, lots), "the form does not offer this way to vote"
     assert ">Lake\nHills</textarea>" in form
@@ -37,11 +37,11 @@ async def test_repeating_a_vote_prefills_the_form(tmp_path: Path) -> None:
 
 
 async def test_repeating_a_proposal_prefills_the_form(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     body = {"title": 0, "text": 1, "files": [2]}
     camp = world.say(ADA, "proposal.open", body, texts=("A camp", "By the lake.", "a map"))
     path = f"/p/{format_operation_id(camp)}"
-    async with opened(tmp_path, world) as hall:
+    async with open_pages(tmp_path, world) as hall:
         assert "Propose the same again" not in await hall.page(BEN, path), "it is still open"
         world.say(ADA, "proposal.withdraw", {"proposal": camp}, (camp,))
         await hall.hears()
@@ -52,9 +52,9 @@ async def test_repeating_a_proposal_prefills_the_form(tmp_path: Path) -> None:
 
 
 async def test_a_rule_in_force_is_not_proposed_again(tmp_path: Path) -> None:
-    c = after("Ada propose; Ben agree 1; Cyd agree 1")
+    c = commune_after("Ada propose; Ben agree 1; Cyd agree 1")
     path = f"/p/{format_operation_id(c.made[1])}"
-    async with the_hall(tmp_path, c) as hall:
+    async with serve_pages(tmp_path, c) as hall:
         ada = c.people["Ada"]
         assert "Propose the same again" in await hall.page(ada.person, path, device=ada.device)
         c.say("Ada", "talk.rule", {"on": c.made[1], "rule": True}, c.made[1])
@@ -63,18 +63,18 @@ async def test_a_rule_in_force_is_not_proposed_again(tmp_path: Path) -> None:
 
 
 async def test_an_adopted_rota_links_to_making_the_next_one(tmp_path: Path) -> None:
-    c = after("Ada task; Ada list_; Ben agree 2; Cyd agree 2")
+    c = commune_after("Ada task; Ada list_; Ben agree 2; Cyd agree 2")
     texts = [plan.on for _, plan in c.council.rota.lists()]
-    async with the_hall(tmp_path, c) as hall:
+    async with serve_pages(tmp_path, c) as hall:
         ada = c.people["Ada"]
         page = await hall.page(ada.person, f"/p/{format_operation_id(texts[0])}", device=ada.device)
         assert find_form(page, "Make the next rota").startswith("/rota/next?weeks=")
 
 
 async def test_a_card_first_says_how_many_agree(tmp_path: Path) -> None:
-    world, _ = council()
+    world, _ = make_council()
     text = "“Felt” was an idea for “The noise?”: 5 yes · 1 OK · 0 no"
     world.say(ADA, "proposal.open", {"title": 0, "text": 1}, texts=("Felt under all chairs", text))
-    async with opened(tmp_path, world) as hall:
-        card = plain(await hall.page(BEN))
+    async with open_pages(tmp_path, world) as hall:
+        card = plain_page_text(await hall.page(BEN))
     assert re.search(r"Members who agree so far: 0 of 3\. It takes 2\. “Felt” was an idea", card), card

@@ -9,11 +9,11 @@ import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.page_client import opened
-from tests.pages.counted_ballots import counted
-from tests.pages.halls import ADA, BEN, CLEO, admitted
+from tests.page_client import open_pages
+from tests.pages.counted_ballots import hold_vote
+from tests.pages.halls import ADA, BEN, CLEO, admit_member
 from tests.small_councils import World, small_charter
-from tests.vectors.council_histories import OnTime, cast_in, open_ballot, tell
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -55,9 +55,9 @@ CASES: Sequence[tuple[str, str, Sequence[str], Any, Mapping[str, Any], Sequence[
 async def test_each_result_page_explains_its_outcome(tmp_path: Path) -> None:
     world = World(named=True)
     for who in (BEN, CLEO):
-        admitted(world, who, [ADA, BEN][: len(world.council.head.members)])
-    votes = [counted(world, *case[:4], **case[4]) for case in CASES]
-    async with opened(tmp_path / "home", world) as hall:
+        admit_member(world, who, [ADA, BEN][: len(world.council.head.members)])
+    votes = [hold_vote(world, *case[:4], **case[4]) for case in CASES]
+    async with open_pages(tmp_path / "home", world) as hall:
 
         async def read(path: str) -> str:
             main = (await hall.page(BEN, path)).partition('<main id="main"')[2].partition("</main>")[0]
@@ -78,12 +78,12 @@ async def test_each_result_page_explains_its_outcome(tmp_path: Path) -> None:
 async def test_a_vote_on_a_text_without_a_quorum_can_be_repeated(tmp_path: Path) -> None:
     world = World(charter=small_charter(durations={"discussion": 0, "notice": 0}))
     for who in (BEN, CLEO):
-        admitted(world, who, [ADA, BEN][: len(world.council.head.members)])
-    text, teller = world.proposal(ADA, "A fence"), [TellerTasks(world.council, world.teller.seed, OnTime())]
+        admit_member(world, who, [ADA, BEN][: len(world.council.head.members)])
+    text, teller = world.proposal(ADA, "A fence"), [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     effect = {"kind": "adopt", "proposal": text, "version": text}
     vote = open_ballot(world, teller, {"rule": "majority-simple/1"}, (text,), proposal=text, pins=[text], effect=effect)
-    cast_in(world, vote, ADA, "yes")
-    tell(world, teller, 700)
-    async with opened(tmp_path / "home", world) as hall:
+    cast_in_ballot(world, vote, ADA, "yes")
+    run_tellers(world, teller, 700)
+    async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(BEN, f"/b/{format_operation_id(vote)}")
         assert f'/new?about={format_operation_id(text)}">Ask once more</a>' in page

@@ -8,19 +8,19 @@ from node.p2p.peer_connections import KnownPeer
 from protocol.council.charter import KNOWN_RULES as KNOWN
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
-from tests.councils_v3 import Street
+from tests.councils_v3 import V3World
 from tests.councils_v4 import RULES
-from tests.page_client import opened
+from tests.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 
 
 async def test_a_result_says_how_many_have_left_since(tmp_path: Path) -> None:
-    street = Street("Ben", "Cyd", **RULES)
+    street = V3World("Ben", "Cyd", **RULES)
     ada, ben, cyd = street.people
     ballot = street.vote(None, rule="majority-absolute/1")
     street.say(ballot, "yes", "yes", "no")
-    async with opened(tmp_path / "home", street.world) as hall:
+    async with open_pages(tmp_path / "home", street.world) as hall:
         warning = "These will lose your agreement or your vote"
         assert warning in await hall.page(cyd, "/leaving")
         leave(street.world, cyd)
@@ -39,8 +39,8 @@ async def test_a_council_is_offered_the_newest_rules_once_all_its_computers_know
     )
     older = "People who have left are no longer counted, either for or against."
     for number, (rules, ready) in enumerate((("folkmoot/3", True), ("folkmoot/4", True), ("folkmoot/5", False))):
-        street = Street("Ben", "Cyd", rules=[rules])
-        async with opened(tmp_path / str(number), street.world) as hall:
+        street = V3World("Ben", "Cyd", rules=[rules])
+        async with open_pages(tmp_path / str(number), street.world) as hall:
             assert notice not in await hall.page(street.people[0], "/rules")
             nodes = [key for one in street.world.council.head.members.values() for key in one.nodes]
             met = [KnownPeer(key, (), "heard", True, None, None, known_rules) for key in nodes]
@@ -55,7 +55,7 @@ async def test_a_council_is_offered_the_newest_rules_once_all_its_computers_know
 async def test_the_member_to_be_removed_counts_as_not_agreeing(tmp_path: Path) -> None:
     notice = "All the others together are always enough."
     for number, (charter, is_shown) in enumerate(((RULES, True), ({}, False))):
-        street = Street("Ben", "Cyd", **charter)
+        street = V3World("Ben", "Cyd", **charter)
         moved = street.decide(1, {"kind": "remove", "membership": street.ids["Cyd"]})
-        async with opened(tmp_path / str(number), street.world) as hall:
+        async with open_pages(tmp_path / str(number), street.world) as hall:
             assert (notice in await hall.page(street.people[1], f"/m/{format_operation_id(moved)}")) == is_shown

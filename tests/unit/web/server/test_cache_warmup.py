@@ -8,7 +8,7 @@ from trio.testing import MockClock
 
 from node.web.search_index import SearchIndex
 from node.web.server.cache_warmup import keep_caches_warm
-from tests.unit.api.queries.test_ballots import ADA, BEN, Stage
+from tests.unit.api.queries.test_ballots import ADA, BEN, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall
 
 __all__ = ["hall"]
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.trio
 
 
 async def test_searches_read_no_texts_from_disk_once_the_cache_is_warm(
-    hall: Stage, autojump_clock: MockClock, monkeypatch: pytest.MonkeyPatch, nursery: Any
+    hall: CouncilOnNode, autojump_clock: MockClock, monkeypatch: pytest.MonkeyPatch, nursery: Any
 ) -> None:
     index, service = SearchIndex(), hall.service
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
