@@ -14,12 +14,11 @@ from html import escape
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-import click
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-import cli
 from scripts import api
+from scripts.command_tree import walk_commands
 
 __all__ = [
     "REFERENCE",
@@ -72,24 +71,11 @@ def command_reference() -> str:
         "stderr), 2 wrong usage.\nWith `--json`, a command prints one JSON object on stdout. Its keys are at the end of the command's help, and "
         "[explained here](json.md).\n"
     ]
-    for path, context in _walk_commands("moot", cli.moot, None):
+    for context in walk_commands(_WIDTH):
+        path = context.command_path
         mark = "#" * min(1 + len(path.split()), 4)
         parts.append(f"{mark} {path}\n\n```text\n{context.get_help()}\n```\n")
     return "\n".join(parts)
-
-
-def _walk_commands(
-    path: str, command: click.Command, parent: click.Context | None
-) -> Iterator[tuple[str, click.Context]]:
-    # The file must not depend on a terminal's width, and click only passes its groups' settings to contexts that parse.
-    settings = {**command.context_settings, "terminal_width": _WIDTH, "max_content_width": _WIDTH}
-    context = command.context_class(command, info_name=path.split()[-1], parent=parent, **settings)
-    yield path, context
-    if isinstance(command, click.Group):
-        for name in command.list_commands(context):
-            inner = command.get_command(context, name)
-            if inner is not None and not inner.hidden:
-                yield from _walk_commands(f"{path} {name}", inner, context)
 
 
 def list_linked_files(path: Path) -> set[Path]:

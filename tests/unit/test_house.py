@@ -19,7 +19,6 @@ import msgspec
 import pytest
 
 import bench
-import cli
 from bench.__main__ import list_benchmarks as benchmarks
 from bench.__main__ import main as bench_main
 from bench.__main__ import merge_runs
@@ -27,6 +26,7 @@ from node.gc_pause import paused_gc
 from node.home.config import Settings
 from node.isolated_tasks import PART_DESCRIPTIONS
 from scripts import docs
+from scripts.command_tree import walk_commands
 
 # These tests share one worker, so that each file is parsed only once.
 pytestmark = pytest.mark.xdist_group("house")
@@ -379,7 +379,8 @@ def test_the_command_reference_is_up_to_date() -> None:
 
 def test_the_reference_has_every_command_and_option() -> None:
     text = docs.REFERENCE.read_text()
-    for path, command in walk_commands("moot", cli.moot):
+    for context in walk_commands():
+        path, command = context.command_path, context.command
         assert re.search(rf"(?m)^#+ {path}$", text), path
         section = re.split(rf"(?m)^#+ {path}$", text)[1].split("\n#")[0]
         for parameter in command.params:
@@ -388,24 +389,14 @@ def test_the_reference_has_every_command_and_option() -> None:
                 assert parameter.help, f"{path} {parameter.opts[0]} has no help"
 
 
-def walk_commands(path: str, command: click.Command) -> Iterator[tuple[str, click.Command]]:
-    yield path, command
-    if isinstance(command, click.Group):
-        context = click.Context(command)
-        for name in command.list_commands(context):
-            inner = command.get_command(context, name)
-            assert inner is not None
-            if not inner.hidden:
-                yield from walk_commands(f"{path} {name}", inner)
-
-
 def test_every_command_receives_its_parameters() -> None:
     """The options `--council`, `--json` and the passphrase are in the object that every command gets as `caller`.
 
     So a command lists only its own parameters.
     """
     wrong = []
-    for path, command in walk_commands("moot", cli.moot):
+    for context in walk_commands():
+        path, command = context.command_path, context.command
         if command.callback is not None:
             given = {parameter.name for parameter in command.params if parameter.expose_value} | {"caller", "ctx"}
             named = inspect.signature(command.callback).parameters.values()

@@ -1,31 +1,19 @@
 """Tests: the help page of a command explains its arguments, its terms and its JSON output."""
 
 import re
-from collections.abc import Iterator
 
 import click
 
-import cli
 from node.cli.terminal.help_pages import JsonPart, describe_json_output
-
-
-def list_contexts(command: click.Command, name: str, parent: click.Context | None = None) -> Iterator[click.Context]:
-    # Click builds a command's help option once, so later tests would lack `-h` without these settings.
-    ctx = command.context_class(command, info_name=name, parent=parent, terminal_width=200, **command.context_settings)
-    yield ctx
-    if isinstance(command, click.Group):
-        for child in command.list_commands(ctx):
-            inner = command.get_command(ctx, child)
-            assert inner is not None
-            yield from list_contexts(inner, child, ctx)
+from scripts.command_tree import walk_commands
 
 
 def get_page(path: str) -> str:
-    return next(ctx for ctx in list_contexts(cli.moot, "moot") if ctx.command_path == path).get_help()
+    return next(ctx for ctx in walk_commands(200) if ctx.command_path == path).get_help()
 
 
 def test_every_argument_is_explained() -> None:
-    for ctx in list_contexts(cli.moot, "moot"):
+    for ctx in walk_commands(200):
         below_usage = ctx.get_help().partition("\n\n")[2]
         for parameter in ctx.command.params:
             if isinstance(parameter, click.Argument) and not isinstance(parameter.type, click.Choice):
