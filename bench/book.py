@@ -76,14 +76,14 @@ async def _time_pages(village: BenchCouncil, home: Path) -> dict[str, Any]:
 
     async def time_page(hall: PageClient, name: str) -> float:
         start = process_time()
-        await hall.render_page(founder, f"/{name}")
+        await hall.page(founder, f"/{name}")
         return process_time() - start
 
     timings = {}
     for name in _PAGES:
         async with open_pages(home, world) as hall:
             gc.freeze()  # like a node after its start
-            await hall.render_page(founder, "/new")  # the first request loads the hall, which is not measured
+            await hall.page(founder, "/new")  # the first request loads the hall, which is not measured
             first = await time_page(hall, name)
             timings[name] = {"first_seconds": first, "seconds": min([await time_page(hall, name) for _ in range(3)])}
     return timings

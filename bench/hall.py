@@ -146,10 +146,10 @@ def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text, with one line for each page."""
     lines = [
         f"{result['proposals']} proposals, {result['comments']} comments",
-        f"{'page':<22} {'ms':>7} {'CPU ms':>7} {'kB':>6} {'door/page':>10}",
+        f"{'page':<22} {'ms':>7} {'CPU ms':>7} {'kB':>6} {'sign-in/page':>12}",
     ]
     lines += [
-        f"{row['page']:<22} {row['seconds'] * 1000:>7.1f} {row['cpu_seconds'] * 1000:>7.1f} {row['bytes'] / 1000:>6.1f} {row['ratio']:>10.2f}"
+        f"{row['page']:<22} {row['seconds'] * 1000:>7.1f} {row['cpu_seconds'] * 1000:>7.1f} {row['bytes'] / 1000:>6.1f} {row['ratio']:>12.2f}"
         for row in result["pages"]
     ]
     return "\n".join(lines)
