@@ -117,7 +117,6 @@ class _DocumentText:
         self._hidden_depth = 0
         self._text_depth = 0  # The number of open elements that contain text.
         self._cells = [0]  # For each open table, the number of cells begun in its current row.
-        self._depth = 0  # The nesting depth of lists.
 
     def read(self, content: bytes) -> str:
         """Return the text of a document.

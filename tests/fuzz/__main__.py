@@ -16,8 +16,6 @@ import traceback
 
 from .run import TARGETS, FuzzResult, run, try_one
 
-_SHARES = sum(target.share for target in TARGETS)
-
 
 def main() -> int:
     """Run the fuzzer; return the exit code."""

@@ -87,7 +87,7 @@ async def test_interrupted_attachment_resumes_where_it_stopped(tmp_path: Path, f
 
         async def ask() -> SyncReport:
             async with await ada.open(ben.peer, SYNC_PROTOCOL) as stream:
-                session = ObservedInitiator(hers, stream, begun=begun)
+                session = ObservedInitiator(hers, stream, partial=begun)
                 session.came = came
                 report = await session.run(id)
                 await stream.finish()

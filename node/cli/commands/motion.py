@@ -267,7 +267,7 @@ def rekey(caller: CommandContext, /, offer: str, **params: Any) -> None:
 
     \b
     1. The member creates a new key, and types `moot device offer` on their new
-       computer. That command prints an OFFER, which the member sends to you.
+       computer. That command prints the OFFER, which the member sends to you.
     2. Make sure that the offer really comes from this member.
     3. Type `moot motion rekey OFFER`, and wait until enough members have agreed.
     4. Type `moot device pass OFFER`, and send its output to the member.

@@ -2,7 +2,10 @@
 
 from pathlib import Path
 
-from tests.homes import PATIENCE, Home, two_members
+from node.api.schemas import CouncilLine, MemberAnswer
+from node.cli.actions.signing import Signer
+from node.home.keystore import Keystore
+from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, two_members
 from tests.unit.cli.test_ballots import found_mill
 
 
@@ -59,6 +62,16 @@ def test_a_bill_is_shared_to_the_last_cent(tmp_path: Path) -> None:
         assert run_money(ben, "even") == "No one owes anyone anything.\n"
         assert "Name someone else" in run_refused(ben, "gave", "1", "ben")
         assert "No one else shares this cost" in run_refused(ben, "paid", "1", "tea", "ben")
+
+        # No command records a bill in hours, but another program can.
+        (line,) = ben.client().get("/v1/councils", list[CouncilLine])
+        roll = ben.client().get(f"/v1/councils/{line.council}/roll", list[MemberAnswer])
+        secrets = Keystore(ben.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
+        signer = Signer(
+            ben.client(), line, next(member for member in roll if member.name == "ben"), "ben", lambda: secrets
+        )
+        in_hours = signer.sign("book.bill", day="2027-01-12", unit="min", paid=60, by=signer.membership)
+        assert "not one of this council's bills for money" in run_refused(ben, "no", in_hours)
 
 
 def test_an_entry_that_counts_is_withdrawn_once_and_written_again(tmp_path: Path) -> None:

@@ -58,7 +58,6 @@ BODIES: list[tuple[str, dict[str, Any]]] = [
     ("device.enrol", {"membership": ID, "device": ID, "grant": SEAL, "possession": SEAL}),
     ("program.enrol", {"membership": ID, "device": ID, "kinds": ["comment.write"], "grant": SEAL, "possession": SEAL}),
     ("device.revoke", {"membership": ID, "device": ID, "grant": SEAL}),
-    ("program.enrol", {"membership": ID, "device": ID, "kinds": ["comment.write"], "grant": SEAL, "possession": SEAL}),
     ("app.say", {"on": ID, "version": ID, "word": "note", "title": 0}),
     ("node.enrol", {"node": ID, "possession": SEAL, "addresses": []}),
     ("node.revoke", {"node": ID}),
