@@ -89,6 +89,7 @@ def _describe_next_steps(words: dict[str, str], created: list[str]) -> Iterator[
     if words["kind"]:
         yield f"- Give {words['kind']} the fields that it needs, and describe it in {_SPECIFICATION}."
         yield f"- A field that names an attachment is only checked if its name is in _ATTACHMENT_FIELDS of {_KINDS}."
+        yield "- Add any field that is not an id, an index, a time, a day or a boolean to tests/interop/client/shapes.mjs."
         yield "- Once the fields are final, record them: .venv/bin/python -m tests.vectors.make shapes"
     yield f"- Let the simulated communes use it as members would: tests/life/{words['name']}.py"
     yield '- Test it: make test ARGS="tests/life tests/unit/features tests/unit/council/operations --no-cov"'
