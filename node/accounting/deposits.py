@@ -1,4 +1,4 @@
-"""Money that is kept for others and must not be spent: deposits, or money of another group."""
+"""Recognize accounts with money that the council keeps for others and must not spend, such as a tenant's deposit."""
 
 from typing import Final
 

@@ -78,7 +78,7 @@ def list_project_lines(counted: CountedElection) -> list[ProjectLine]:
 
 
 def draw_budget(counted: CountedElection) -> Drawing:
-    """Draw how a budget was divided among projects.
+    """Draw the result of a budget vote: one bar for the whole budget, then a row for each project, funded ones first.
 
     counted: the result of a count with the method of equal shares.
     """

@@ -1,4 +1,4 @@
-"""The demonstration's councils: three communes, a coalition of associations, and their parent council."""
+"""Found the sample councils of the federation demo: three communes, a coalition of associations, and their parent."""
 
 import time
 from collections.abc import Callable, Iterable

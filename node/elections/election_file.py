@@ -1,4 +1,7 @@
-"""The content of an election file: its ballots, in every form that a rule can count."""
+"""`ElectionFile`: the ballots and the number of seats that were parsed from another voting program's file.
+
+Two helpers handle rankings in which a voter skipped a rank: one closes the gap, the other cuts the ranking there.
+"""
 
 from __future__ import annotations
 

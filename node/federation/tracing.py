@@ -66,9 +66,10 @@ def trace_decision(service: CouncilService, council: Council, ballot: Ballot, pe
 
 
 def extend_trace(service: CouncilService, trace: Trace, person: bytes | None) -> Trace:
-    """Extend a trace (the chain of decisions from a result towards a vote) with the logs on this node.
+    """Continue a trace downwards, through the member councils whose logs are on this node, towards a person's vote.
 
-    Raises `Refused` if the trace is not valid.
+    A trace proves how a ballot's result followed from the decisions of member councils. Raises `Refused` if it is not
+    valid.
 
     person: the key of the person whose vote it should reach, or None.
     """
@@ -146,9 +147,9 @@ def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -
 def list_counted_operations(service: CouncilService, council: Council, step: TraceStep) -> list[Envelope]:
     """Return the votes, or signatures under a motion, that counted in one decision of a council.
 
-    Those of member councils are left out.
+    Votes of member councils are left out, as are operations that are not on this node.
 
-    step: the decision, as a verified step of a trace (the chain of decisions down to a person's vote).
+    step: the verified decision, with the ids of these operations.
     """
     envelopes = (service.find_envelope(council.id, id) for id in sorted(step.voices))
     return [envelope for envelope in envelopes if envelope is not None]

@@ -176,7 +176,7 @@ def format_caa_record(folder: Path, name: str) -> str:
 
 
 def hash_public_key(certificate: bytes) -> str:
-    """Return the hash of the public key in a certificate, given in DER or PEM. Raises `ValueError` if it is invalid."""
+    """Return the hex SHA-256 of the public key in a DER or PEM certificate. Raises `ValueError` if it is invalid."""
     load = x509.load_pem_x509_certificate if certificate.startswith(b"-----") else x509.load_der_x509_certificate
     key = load(certificate).public_key()
     return sha256(

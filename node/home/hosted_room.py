@@ -1,6 +1,7 @@
-"""The data folder of a council that a server hosts, for a group without a computer of its own.
+"""Read and write `room.json`, which marks a data folder as that of a council that a server hosts.
 
-The code calls such a folder a *room*.
+The file has the council's web address, who runs the server, and whether the council was closed. Hosting is for groups
+without a computer of their own. The code calls such a folder a *room*.
 """
 
 from pathlib import Path

@@ -38,7 +38,10 @@ _WORD_OR_NUMBER: Final = re.compile(r"[\u4e00-\u9fff]|[^\W\d_\u4e00-\u9fff]+|\d+
 
 
 def seed_to_words(seed: bytes, language: str = "english") -> str:
-    """Return the 24 words for `seed` (32 bytes), in one of `LANGUAGES`. Raises `Refused` for another language."""
+    """Encode the 32-byte seed of a person's key as 24 recovery words (BIP 39), in one string.
+
+    language: one of `LANGUAGES`. Raises `Refused` for any other.
+    """
     return _compose_letters(Mnemonic(_select_languages(language)[0]).to_mnemonic(seed))
 
 
@@ -181,7 +184,10 @@ def _decode_seed(indexes: Sequence[int]) -> bytes | None:
 
 
 def _list_possible_seeds(typed_words: Sequence[str], word_list: _WordList) -> list[bytes]:
-    """Return the seeds that the typed words can mean. If they are not shortened, that is at most one."""
+    """Return the key seeds with a valid checksum that the typed recovery words can encode.
+
+    There can only be several if words were shortened, so that they match more than one word in the list.
+    """
     candidates = [_find_positions(word, word_list) for word in typed_words]
     if not all(candidates):
         return []
@@ -198,7 +204,7 @@ class _Guess(NamedTuple):
 
 
 def _build_typing_error(typed_words: Sequence[str], word_list: _WordList) -> Refused:
-    """Return an error that names the wrong words, and what they may have been."""
+    """Return the error for mistyped recovery words, which names the wrong words and suggests corrections."""
     indexes = [next(iter(_find_positions(word, word_list)), None) for word in typed_words]
     wrong = [position for position, index in enumerate(indexes) if index is None]
     if not wrong:

@@ -1,4 +1,4 @@
-"""Serve the pages at the server's own name, where people start a council."""
+"""Serve the page on which visitors start a new council, at the main domain of a server that hosts councils."""
 
 import os
 import socket

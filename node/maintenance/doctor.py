@@ -368,7 +368,7 @@ def _has_member_nodes(client: Client, line: CouncilLine, own_key: str) -> bool:
 
 
 def _examine_peers(client: Client, councils: list[CouncilLine], own_key: str, gates: set[str]) -> Iterator[Finding]:
-    """Yield findings about the connections to other nodes that have the councils' data.
+    """Yield findings on other nodes with the councils' data: how many are connected or blocked, and connection errors.
 
     gates: the keys of gateway servers, which are left out because they do not have the data.
     """

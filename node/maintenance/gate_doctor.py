@@ -104,7 +104,10 @@ def _examine_indoor_phones(status: LookAnswer, ip: str) -> Iterator[Finding]:
 
 
 def examine_gate(answer: GateAnswer) -> Iterator[Finding]:
-    """Yield findings about this node's gateway, which relays phones to groups' web servers. Nothing if it runs none."""
+    """Yield findings about this node's gateway, which relays phones to groups' web servers. Nothing if it runs none.
+
+    They report its errors, how many web servers are connected, and how many councils it hosts.
+    """
     if not answer.gate:
         return
     if answer.trouble:

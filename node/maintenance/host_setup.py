@@ -34,7 +34,7 @@ class HostSetup:
     mail: str
 
     def check(self) -> None:
-        """Raise `Refused` if something that hosting needs is missing.
+        """Raise `Refused` if the DNS token, the program `lego`, or the operators' name or email address is missing.
 
         The token for the DNS service is checked first, since getting one takes longest.
         """

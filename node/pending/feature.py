@@ -43,7 +43,7 @@ class CouncilSnapshot:
         self.valid_until = next_day_start(self.now, zone)
 
     def has_passed(self, time: int) -> bool:
-        """Return whether a moment (ms) has passed. If not, this snapshot is valid only until then."""
+        """Return whether `time` (ms) has passed. If not, lower `valid_until` so that the snapshot expires by then."""
         if time <= self.now:
             return True
         self.valid_until = min(self.valid_until, time)
@@ -68,7 +68,7 @@ class CouncilSnapshot:
 
 
 class ItemKind(NamedTuple):
-    """A kind of pending item, such as a vote, and how it is presented in a member's inbox.
+    """How one kind of pending item, such as a vote, appears in a member's inbox: its rank, sentence, buttons and page.
 
     The inbox is the page "Now", and is also shown in terminals.
     """

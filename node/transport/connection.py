@@ -59,11 +59,11 @@ class Connection:
         self.muxer.abandon()
 
     def add_stream(self) -> None:
-        """Count a stream that the peer has opened on this connection."""
+        """Increment the number of open streams that the peer started, for which `wait_until_idle` waits."""
         self.streams += 1
 
     def remove_stream(self) -> None:
-        """Stop counting a stream that the peer opened, because it has ended."""
+        """Decrement the number of open streams that the peer started. At zero, `wait_until_idle` returns."""
         self.streams -= 1
         if not self.streams:
             self._idle.set()

@@ -167,7 +167,10 @@ class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """An operation before it is signed, as its author builds it."""
+    """An unsigned operation (log entry): its council, author, place in the log, time, kind, body and contents.
+
+    `signed` turns it into an `Envelope` that can be inserted into the log.
+    """
 
     council: bytes
     author: bytes

@@ -225,7 +225,10 @@ class SortedItems:
         return self.keys(lo, hi if most is None else min(hi, lo + most))
 
     def iter_from(self, bound: bytes) -> Iterator[bytes]:
-        """Yield all keys from `bound` on, in order, as they were when the first was requested."""
+        """Yield the 40-byte item keys that are at least `bound`, in ascending order.
+
+        Changes to the set after the first key was requested do not affect the result.
+        """
         lo = self.lower_bound(bound)
         for piece in self._list_pieces(lo, self._count):
             yield from _unpack_keys(piece)

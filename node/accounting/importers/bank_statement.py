@@ -1,4 +1,7 @@
-"""The content of a bank statement, whatever its format."""
+"""The types into which every format of bank statement is parsed: a `Statement` with its payments and balances.
+
+Helpers convert amounts to cents, and compute the closing balance and how much of it the payments do not explain.
+"""
 
 from collections.abc import Sequence
 from fractions import Fraction

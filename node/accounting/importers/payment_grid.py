@@ -113,7 +113,7 @@ class PaymentGrid:
         return kind in ("who", "payer", "payee") and find_side(split_joined_words(self.header[column])) == kind
 
     def take_first_rows(self) -> "PaymentGrid":
-        """Return the grid with its first `_SAMPLE_ROWS` rows only."""
+        """Return a copy with only the first `_SAMPLE_ROWS` payments, enough to rule out most readings of the table."""
         return replace(
             self,
             rows=self.rows[:_SAMPLE_ROWS],
@@ -124,7 +124,7 @@ class PaymentGrid:
 
 
 def check_amount_columns(grid: PaymentGrid) -> None:
-    """Raise `Malformed` for the first cell that prevents a column from being read as amounts."""
+    """Raise `Malformed` for the first cell below a heading such as `Amount` that is not an amount of money."""
     parser = _CellParser()
     for column in range(len(grid.header)):
         if any(grid.has_heading(column, kind) for kind in ("amount", "in", "out")):
@@ -219,7 +219,10 @@ def list_grids(rows: Sequence[Row]) -> Iterator[PaymentGrid]:
 
 
 class _CellParser:
-    """Parses the cells of a table. Results are cached, since the table is read in several ways."""
+    """Parses the cells of a bank's table as dates or as amounts of money.
+
+    Results are cached, since the table is read with each date order and decimal separator.
+    """
 
     def __init__(self) -> None:
         self._date_readers = {order: DateReader(["1/13/2026" if order else "13/1/2026"]) for order in (False, True)}
@@ -432,9 +435,11 @@ class _GridReader:
         return [(line, row if len(row) == width else self._align_row(row, first, width - first)) for line, row in body]
 
     def _align_row(self, row: list[str], first: int, tail: int) -> list[str]:
-        """Return a row with its amounts in the same columns as in most rows, or unchanged if that is not possible.
+        """Repair a row with too many or too few cells, so that its amounts are in the same columns as in most rows.
 
-        first: the column where the amounts begin.
+        The text cells before the amounts are joined or padded. The row is returned unchanged if that does not help.
+
+        first: the column where the amounts begin in most rows.
         tail: the number of cells from there on.
         """
         if len(row) <= tail or (first < len(row) and self._parse_amounts([row[first]])):

@@ -1,4 +1,7 @@
-"""The status of ballots, in whole sentences."""
+"""Build the translated sentences that tell a member a ballot's status, such as until when it is open or how it ended.
+
+They also say whether the tellers have received the member's own vote.
+"""
 
 from collections.abc import Collection
 from typing import Final

@@ -45,7 +45,10 @@ _THRESHOLD_TEXTS: Final = {
 
 
 def describe_count(question: QuestionAnswer, result: Data | None, language: Language) -> list[str]:
-    """Describe how a ballot was counted, in whole sentences. Empty if nothing was counted."""
+    """Return sentences that explain a ballot's count: the rule, what happened in each round, and any ties drawn by lot.
+
+    result: the result that the tellers signed. If it is None, the list is empty.
+    """
     if result is None:
         return []
     if "refused" in result:
@@ -80,7 +83,7 @@ def describe_threshold(question: QuestionAnswer, result: Data | None, language: 
 
 
 def describe_class_results(classes: Sequence[ClassResult], language: Language) -> list[str]:
-    """Describe the answer of each class of voters, for ballots in which all classes have to agree."""
+    """Return sentences on whether each class of voters approved, such as `Workers: yes.`, if all classes must agree."""
     sentences = [language.gettext("This is approved only if each of these groups agrees:")] if classes else []
     for result in classes:
         sentence = (
@@ -105,7 +108,7 @@ def _format_votes(question: QuestionAnswer, votes: Sequence[Any], language: Lang
     """Format votes as `Ali 3, Mei 1`, the most first. Options without votes are left out.
 
     votes: the number of votes for each option, in order.
-    unit: the number by which they are divided.
+    unit: the value in `votes` that stands for one whole vote, for counts in fixed-point numbers.
     """
     ranked = sorted((-Fraction(value) / unit, index) for index, value in enumerate(votes) if Fraction(value))
     return language.join_parts(f"{question.options[index]} {language.number(-value)}" for value, index in ranked)

@@ -353,9 +353,11 @@ class PeopleNames:
         )
 
     def _find_sibling_council(self, seat: bytes) -> PersonAnswer | None:
-        """Return the council whose membership in a parent council of this one is `seat`.
+        """Return the name and id of another council that belongs to one of this council's parents.
 
         None if no parent council whose log is on this node has such a member.
+
+        seat: the id of that council's membership in the parent.
         """
         for id in sorted(self._council.head.parents & self._service.councils.keys()):
             parent_names = PeopleNames(self._service, self._service.councils[id])
@@ -364,11 +366,10 @@ class PeopleNames:
         return None
 
     def _format_with_join_date(self, member: Member) -> str | None:
-        """On pages, distinguish members with the same name by the day on which they joined.
+        """Return a name such as `Ana (joined 24 December)`, to distinguish members with the same name on pages.
 
-        None if that does not distinguish them.
-
-        The day is by the teller's clock, so a later member cannot choose it.
+        None if the name needs no such addition, or if a namesake joined on the same day. The day is by the teller's
+        clock, so a later member cannot choose it.
         """
         head = self._council.head
         if self.language.is_precise or member.membership not in head.members or member.person in self._petnames:

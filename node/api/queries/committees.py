@@ -18,7 +18,7 @@ from protocol.ids import format_operation_id
 
 
 def list_committees(service: CouncilService, council: Council) -> list[CommitteeAnswer]:
-    """List all committees by name, with dissolved ones last."""
+    """List each committee with its members, powers and decisions. They are sorted by name, dissolved ones last."""
     names = PeopleNames(service, council)
     decisions = _group_decisions(service, council)
     current = council.head.committees

@@ -18,9 +18,9 @@ from protocol.council.council import Council
 
 
 class Contribution(NamedTuple):
-    """A proposal, a question or a comment by a member.
+    """A proposal, ballot or comment that a member wrote, as one entry in the list of their recent activity.
 
-    id: the proposal, ballot or comment.
+    id: the id of the proposal, ballot or comment.
     title: the title of the proposal or ballot, also for a comment on it.
     """
 

@@ -7,7 +7,7 @@ from node.api.schemas.base import Answer
 
 
 class DelegateAnswer(Answer, frozen=True):
-    """A person who represents their council in another one, or is a substitute."""
+    """A council's delegate or substitute in a parent council: their name, their keys, and their terms in a row."""
 
     name: str
     person: str
@@ -18,7 +18,7 @@ class DelegateAnswer(Answer, frozen=True):
 
 
 class MandateAnswer(Answer, frozen=True):
-    """The delegates who represent a council in one of its parents."""
+    """A council's delegates in one parent council, with the dates of their term and the limits on re-election."""
 
     council: str
     council_name: str
@@ -57,7 +57,7 @@ class MandateAnswer(Answer, frozen=True):
 
 
 class VoiceAnswer(Answer, frozen=True):
-    """A current or former delegate of a member council, or a substitute."""
+    """A member council's current or former delegate or substitute: their name, keys, and the end of their term."""
 
     seat: str
     council: str
@@ -75,7 +75,7 @@ class VoiceAnswer(Answer, frozen=True):
 
 
 class StandAnswer(Answer, frozen=True):
-    """How a council votes in one ballot of its parent council."""
+    """A council's vote in a ballot of its parent council: what it decided, how its delegate voted, and what counts."""
 
     council: str
     council_name: str

@@ -1,4 +1,4 @@
-"""`moot council tellers`: show the tellers, and replace them without their help."""
+"""`moot council tellers`: show the computers that count votes, and replace lost ones with the members' signatures."""
 
 import click
 

@@ -1,4 +1,4 @@
-"""The pages of groups: start one among members, ask more people, and join."""
+"""The pages on which members start a group (a small council, such as a garden group), invite people to it, and join."""
 
 from collections.abc import Iterator
 from typing import Final, NamedTuple
@@ -59,7 +59,7 @@ class GroupDraft(msgspec.Struct, frozen=True):
 
 
 class FoundedGroup(msgspec.Struct, frozen=True):
-    """The id of a new group."""
+    """The response to a member who has founded a group: `council` is the id of the group, which is a council itself."""
 
     council: str
 
@@ -176,7 +176,7 @@ def _build_choice_card(visit: Visit, choice: queries.Invitee) -> AnswerForm:
 
 
 def _list_groups(visit: Visit) -> list[_GroupLine]:
-    """List the groups of which the reader is a member, sorted by name."""
+    """List the reader's groups (small councils, such as a garden group) by name, each with its URL path and members."""
     return [
         _GroupLine(
             " ".join(group.charter.name.split()),
@@ -237,7 +237,7 @@ def show_groups(visit: VisitDependency) -> Response[str]:
 
 @get("/c/{council:str}/choose", sync_to_thread=False)
 def show_candidates(visit: VisitDependency) -> Response[str]:
-    """Show the people whom members of a group can ask to join."""
+    """Show the page for inviting people to this group, with the members of the reader's councils who can be invited."""
     if not visit.council.charter.chooses:
         raise AccessDenied
     return render_page(visit, "group_choose.html", "us", others=_list_candidates(visit))

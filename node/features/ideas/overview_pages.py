@@ -100,7 +100,7 @@ def _describe_state(question: IdeaQuestionAnswer, reader: Reader) -> str:
 
 
 def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
-    """Yield the result of each finished idea question, a question to which every member could add ideas.
+    """Yield a news item, with title, outcome and link, for each ended question to which members could add ideas.
 
     since: questions that ended before this time are left out (ms).
     """

@@ -131,9 +131,9 @@ async def _send_updates(stream: Stream, service: CouncilService, rooms: RoomRegi
 def _encode_updates(
     rooms: RoomRegistry, council: bytes, sent_counts: dict[tuple[bytes, bytes], int]
 ) -> Iterator[bytes]:
-    """Yield frames with the gestures in a council's meeting rooms that a peer has not received yet.
+    """Yield CBOR frames with the gestures, such as raised hands, in a council's live meetings that a peer still lacks.
 
-    sent_counts: for each room, how many gestures the peer has received. This function updates it.
+    sent_counts: (council, meeting) -> how many gestures the peer has received. This function updates it.
     """
     gestures: list[Any] = []
     leads = []

@@ -1,4 +1,4 @@
-"""API routes for money that members paid for each other."""
+"""API routes for shared expenses: a member's bills and debts, debts between households, and a plan to settle them."""
 
 from litestar import get
 from litestar.params import FromPath, FromQuery

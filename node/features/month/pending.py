@@ -1,4 +1,4 @@
-"""Remind members to create the list of shifts for a month, once they have said how many hours they give."""
+"""Remind a member to create a month's list of shifts, once a ballot has shown how many hours each member can work."""
 
 from collections.abc import Iterator
 from typing import Final

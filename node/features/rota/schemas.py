@@ -33,7 +33,7 @@ class TaskAnswer(Answer, frozen=True):
 
 
 class ShiftAnswer(Answer, frozen=True):
-    """A shift: one person's part of a task on a day."""
+    """One person's turn at a task on the rota: the day, the task, who has it, and whether they seek a replacement."""
 
     of: str
     """The id of the operation `rota.list` that contains the shift."""
@@ -117,7 +117,7 @@ class NextShiftsAnswer(Answer, frozen=True):
 
 
 class DidAnswer(Answer, frozen=True):
-    """A task that a member did according to the rota, on one day."""
+    """A task on the rota that a member has done: its name, the day, and how many minutes it usually takes."""
 
     day: str
     task: str

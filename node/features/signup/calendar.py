@@ -1,4 +1,4 @@
-"""The places that a member has in sign-up lists, for their calendar."""
+"""Provide a calendar event for each upcoming activity in which a member has a place on the sign-up list."""
 
 from collections.abc import Iterator
 

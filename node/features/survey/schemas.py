@@ -11,7 +11,8 @@ SurveyVoteState = Literal["unasked", "open", "few", "ready", "sent"]
 class StatementAnswer(Answer, frozen=True):
     """One statement of a survey (`words` is its text), and how much support it has in the member councils (communes).
 
-    Shares are given as `(numerator, denominator)`.
+    `lowest` is the smallest fraction of members who said yes in any commune, and `apart` is the gap between the largest
+    and the smallest. Both are given as `(numerator, denominator)`.
     """
 
     words: str
@@ -63,7 +64,10 @@ class SurveyAnswer(Answer, frozen=True):
 
 
 class LocalSurveyVote(Answer, frozen=True):
-    """The progress of a member council (commune) in answering a survey, according to its log on this node."""
+    """The progress of a member council (commune) in answering a survey, according to its log on this node.
+
+    Its vote is not opened yet, still open, or counted. The totals are then ready to send, sent, or not publishable.
+    """
 
     seat: str
     council: str

@@ -1,4 +1,7 @@
-"""Sentences about a surplus that is shared out by hours and by how hard the work was."""
+"""Build the translated texts for sharing out a council's surplus money by hours worked and by how hard the work was.
+
+These are the proposal's title and text, notes on who or what is left out, and the status of each person's payment.
+"""
 
 from collections.abc import Sequence
 from datetime import date

@@ -108,7 +108,7 @@ def _sum_pledges_by_household(
 
 
 def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
-    """Return the monthly contributions to request from households next, which repeat the latest request.
+    """Return the amount to ask each household to pay the council next: the same as in the latest request.
 
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
     """

@@ -1,6 +1,7 @@
-"""Add a phone whose owner has a key on a computer.
+"""Routes for adding a phone to the devices of a member whose key is on a computer.
 
-The phone and the computer find each other through the web server, by a code that the phone shows.
+The phone shows a pairing code, and its owner enters it on the computer. The web server then passes the phone's public
+key, and the proofs that the phone holds it, to the computer.
 """
 
 from collections.abc import Mapping

@@ -71,7 +71,9 @@ class ChatInvitation(NamedTuple):
 
 
 class NewCouncilOverview(NamedTuple):
-    """The content of a newly founded council's home page, for one of its members.
+    """What a newly founded council's home page shows a member: who has joined, who wants to, and an invitation link.
+
+    It also has the vote on replacing the provisional founding rules.
 
     names: the members so far as one phrase, such as "Ana, Ben and you".
     """
@@ -97,7 +99,7 @@ class NewCouncilOverview(NamedTuple):
 
 
 def build_first_evening(visit: Visit) -> NewCouncilOverview | None:
-    """Return the content of the home page of a newly founded council. None for all other councils."""
+    """Return the members, applicants and invitation link for a newly founded council's home page. None for others."""
     council, now = visit.council, visit.hall.local.clock()
     if is_common_council(council) or council.charter.chooses or council.head.members[visit.me].seat is not None:
         return None
@@ -126,7 +128,10 @@ def build_first_evening(visit: Visit) -> NewCouncilOverview | None:
 
 
 def find_rules_vote(council: Council, charter: Charter) -> Ballot | None:
-    """Return the open ballot that would replace the founding rules in `charter` with the usual ones, or None."""
+    """Return the open ballot that would replace a new council's relaxed founding charter with the usual one, or None.
+
+    Under the usual charter, more than half of the members must agree to admit a newcomer.
+    """
     usual = _build_usual_rules(charter)
     return next(
         (

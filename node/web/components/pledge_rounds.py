@@ -1,6 +1,7 @@
-"""Follow up on a pledge round, a ballot in which members say how much money or time they can give.
+"""Prefill the forms that follow a pledge round, a ballot in which members say how much money or time they can give.
 
-The next step is to propose a text, to ask again, or to answer a parent council.
+The forms propose the pledged amounts as a decision, or open another round. This module also links a parent council's
+round to those that its member councils hold in order to answer it.
 """
 
 from typing import NamedTuple
@@ -26,10 +27,11 @@ class FollowUpDraft(NamedTuple):
 
     The form is either for a proposal or for another round.
 
-    needs: the needed amounts, as people type them.
+    needs: the amounts to raise, as people type them, such as `Euros a month = 3500`.
     text: the text to propose.
     about: the description of the new round.
-    parts: the number of shares, if some members take more than one.
+    parts: into how many portions the cost is divided, if some members take two or more (of a farm's vegetable boxes,
+        for example); otherwise None.
     """
 
     title: str
@@ -104,8 +106,8 @@ def build_follow_up(visit: Visit, ballot_id: str, chosen: int = 0) -> FollowUpDr
 def build_own_share(visit: Visit, parent_ballot: str) -> FollowUpDraft | None:
     """Return a draft of a pledge round among our own members, to answer a pledge round of a parent council.
 
-    The draft asks for an equal share of the parent council's needs. None if the ballot with the id `parent_ballot` does
-    not ask for pledges.
+    In such a round, members say how much money or time they can give. The draft asks for the amounts that the parent
+    needs, divided by the number of its voters. None if the ballot with the id `parent_ballot` does not ask for pledges.
     """
     parent, ballot = get_parent_ballot(visit, parent_ballot)
     question = find_pledge_question(ballot)

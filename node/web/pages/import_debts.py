@@ -69,7 +69,7 @@ class ImportPreview(msgspec.Struct, frozen=True):
 
 @get("/c/{council:str}/before/{sort:str}", sync_to_thread=False)
 def show_import(visit: VisitDependency, sort: FromPath[Sort]) -> Response[str]:
-    """Show the import page for the time bank, or for shared expenses."""
+    """Show the form for uploading existing balances: hours for the time bank, or money for shared expenses."""
     return render_page(
         visit,
         "import_debts.html",

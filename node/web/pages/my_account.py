@@ -41,7 +41,10 @@ class _SignedOperation(NamedTuple):
 
 @get("/c/{council:str}/me", sync_to_thread=False)
 def show_account(visit: VisitDependency) -> Response[str]:
-    """Show the reader's own page. Delegates see what was signed in the name of their council."""
+    """Show the reader's account page: their devices, what was signed in their name, and their notification settings.
+
+    Delegates see what was signed in the name of their council instead.
+    """
     if visit.council.head.members[visit.me].seat is not None:
         return _render_delegate_account(visit)
     signed = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS)

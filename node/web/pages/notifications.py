@@ -1,6 +1,6 @@
-"""Settings for notifications.
+"""Routes with which members turn email, push messages and a secret calendar address on or off.
 
-Members can use secret addresses of calendars and feeds, email, push messages, and notices from an open page.
+They also serve the calendar, the Atom feeds of decisions, and the data for notifications from an open page.
 """
 
 from collections.abc import Iterable, Iterator

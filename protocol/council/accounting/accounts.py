@@ -1,5 +1,6 @@
-"""The accounts in a council's book, which records hours and money: to whom they belong, and which entries this program
-can read.
+"""Identify the accounts in a council's ledger of hours and money, such as a member's or a bank account (`Account`).
+
+This module also checks whether an entry moves amounts between accounts in a way that this program supports.
 """
 
 import unicodedata
@@ -86,9 +87,10 @@ def is_between_members(body: Entry) -> bool:
 
 
 def is_supported_entry(body: Entry) -> bool:
-    """Return whether this program understands an accounting entry.
+    """Return whether an accounting entry has a unit and a combination of accounts that this program supports.
 
-    It only supports entries that it can state completely in one sentence, which people read before they confirm them.
+    Examples are hours or money from one member to another. It only supports entries that it can state completely in one
+    sentence, which people read before they confirm them.
     """
     if is_between_members(body):
         return body.unit == MINUTES or is_money(body.unit)

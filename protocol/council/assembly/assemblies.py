@@ -169,9 +169,9 @@ class Assemblies:
     def judge_cancellation(
         self, paper: BallotOperation, body: WithdrawBallot, member: Membership
     ) -> Refusal | ApplyOperation:
-        """Validate the cancellation of an assembly. Return a refusal, or a function that applies it.
+        """Return a function that cancels an assembly, or a refusal unless `member` called it and needed no supporters.
 
-        The assembly's call has to be among the operation's deps.
+        paper: the cancelling operation. It has to build directly on the invitation to the assembly.
         """
         assembly = self.all[body.ballot]
         if assembly.needed > 1 or not self._is_same_person(assembly.caller, member):
@@ -237,9 +237,9 @@ class Assemblies:
         return partial(assembly.proxies.add, build_proxy(operation, body, author))
 
     def judge_vote(self, paper: BallotOperation, body: CastProxy, ballot: Ballot | None) -> Refusal | ApplyOperation:
-        """Validate a proxy vote. Return a refusal, or a function that applies it.
+        """Validate a vote that a member casts as another's proxy. Return a refusal, or a function that records it.
 
-        ballot: the ballot that the vote names.
+        ballot: the ballot that the vote names. It has to belong to an assembly.
         """
         author = self.find_member(paper)
         if self._ask.charter(paper.epoch).assembly is None:
@@ -316,7 +316,9 @@ class Assemblies:
     def _check_notice(
         self, operation: BallotOperation, body: OpenItem, assembly: Assembly, notice: int
     ) -> Refusal | None:
-        """Return a refusal unless a vote's opening proves that enough tellers received the invitation in time.
+        """Return a refusal unless an assembly was announced early enough for a vote to be opened at it.
+
+        As proof, the opening `operation` must cite confirmations that a quorum of tellers had the invitation in time.
 
         notice: how long before the assembly they must have received it, in seconds.
         """
@@ -345,9 +347,10 @@ class Assemblies:
         return None
 
     def list_results(self, assembly: Assembly, item: Item, epoch: int) -> list[bytes]:
-        """Return the ids of the certificates that decided an agenda item, as of an epoch.
+        """Return the ids of the tellers' signed results (certificates) that decided an item on an assembly's agenda.
 
-        Votes that were still open when the members replaced the tellers decided nothing, and are left out.
+        epoch: the number of the council's signed state up to which changes of tellers are considered. Votes that were
+            still open when the members replaced the tellers decided nothing, and are left out.
         """
         return [
             certificate

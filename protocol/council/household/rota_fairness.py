@@ -280,7 +280,9 @@ def _find_cycles(predecessors: list[int]) -> list[list[int]]:
 
 
 def divide_shifts(doers: Sequence[RotaWorker], works: Sequence[ShiftGroup]) -> ShiftDivision:
-    """Return the best division of shifts among people. Shifts that no one can do are left over.
+    """Assign shifts so that each person's workload is as close as possible to their share. Wishes break ties.
+
+    Shifts that no one can do are left over. If shifts differ in length, the result may not be optimal.
 
     doers: the people.
     works: the shifts, in groups.

@@ -228,7 +228,7 @@ class BallotBox:
                 self.running[ballot.id] = ballot
 
     def data(self) -> list[Any]:
-        """Return the ballots as plain data, from which the digest of the council's state is computed."""
+        """Return each ballot's id, votes and hashes of signed results as lists, for the council's state digest."""
         return [
             [id, sorted(ballot.list_votes()), [[k, digest(c.record)] for k, c in sorted(ballot.certified.items())]]
             for id, ballot in sorted(self.ballots.items())
@@ -309,7 +309,9 @@ class BallotBox:
     def _may_ask_new_member(self, ballot: Ballot, member: Member, link: BranchEpoch) -> bool:
         """Return whether a member who was admitted after `ballot` was opened may be added to its voters.
 
-        link: the epoch (a numbered, signed state of the council) that admitted her.
+        For example, that is not allowed if the ballot only asks selected members.
+
+        link: the epoch (a numbered, signed state of the council) that admitted the member.
         """
         if ballot.endorsing:
             seats = judge_endorsement(ballot.body, self._council, link, ballot.charter)

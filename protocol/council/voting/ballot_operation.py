@@ -1,4 +1,7 @@
-"""Operations about ballots, and what has to be known of a council to judge them."""
+"""The two inputs with which a `BallotBox` validates a vote or another operation about a ballot.
+
+`BallotOperation` is the parsed operation. `CouncilLookup` has callbacks for the council's members, charter and log.
+"""
 
 from collections.abc import Callable, Collection, Container, Mapping, Sequence, Set
 from dataclasses import dataclass

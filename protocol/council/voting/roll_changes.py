@@ -29,9 +29,7 @@ class RollChanges(Electorate):
         self._cached_voters: tuple[object, Mapping[Membership, Member]] = (None, self.roll)
 
     def row(self, who: Membership) -> Member:
-        """Return a member's entry in the list of members, as of the epoch (a numbered, signed state of the council)
-        that admitted her.
-        """
+        """Return a member's `Member` record, with her keys, from the signed state of the council that admitted her."""
         return self._link(self._persons.since[who]).members[who]
 
     def key(self, who: Membership) -> bytes | None:
