@@ -1,4 +1,4 @@
-"""Summarize a period: income and expenses by heading, a sample for auditors, and monthly contributions."""
+"""Sum accounting entries into income and expenses by category, and draw a random sample of them for auditors."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -40,11 +40,12 @@ def get_month_bounds(month: str | None, today: date) -> tuple[str, str]:
 
 
 def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, NamedEntry], unit: str) -> CashFlow:
-    """Return the cash flow of some accounting entries in one unit.
+    """Sum the money that came in and went out in the accounting entries `items`, by category (heading).
 
     A correction counts under the heading of the entry that it corrects.
 
-    entries_by_id: all entries by id.
+    entries_by_id: all entries by id, for looking up corrected ones.
+    unit: the currency. Entries in other units are ignored.
     """
     changes = defaultdict[str, int](int)
     headings = dict[str, str]()

@@ -14,7 +14,12 @@ LASTING_RULES_TEXT: Final = "if the tellers were off when a vote ended, it is ex
 
 
 def describe_absentee_rule(rules: Sequence[str]) -> str:
-    """Describe what a charter's `rules` say about members who are away, as a sentence without its full stop."""
+    """Say whether members who are away count towards the majority for decisions on members, keys, charter and tellers.
+
+    The result is a sentence without its full stop.
+
+    rules: the versions of the protocol's rules that the charter names, which determine this.
+    """
     if (VERSIONS - {FIRST_RULES}) & set(rules):
         return (
             "For decisions about members, keys, the charter and the tellers, more than half of all members also have to agree, including those who are away, "

@@ -40,9 +40,9 @@ class _Trace(NamedTuple):
 
 
 class DecisionCarrier(TellerTask[_Trace]):
-    """Writes traces into the logs of councils in which this node is a teller.
+    """A background task that copies proofs of higher councils' decisions (traces) into their member councils' logs.
 
-    A trace proves how a parent council, or one above it, made a decision.
+    It does so for each council in which this node is a teller (counts votes), so that members can verify those results.
     """
 
     triggers = frozenset({EpochEntered, "teller.certify", "trace.bring"})  # An epoch can make this node a teller.

@@ -1,4 +1,4 @@
-"""The side of a sync that opened the stream. It sends requests until both sides have the same operations."""
+"""Sync a council's log with a peer, as the side that opened the stream, until both have the same operations."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -48,7 +48,9 @@ _MAX_NEW_OPERATIONS: Final = 10_000  # A peer may receive this many more while i
 
 
 class SyncInitiator(SyncSession):
-    """The side that starts a sync. It compares, fetches and sends operations, and then fetches attachments.
+    """Starts and drives a sync of one council's log with a peer, so that both end up with the same operations.
+
+    It compares the two logs, fetches and sends the missing operations, and then fetches their attachments.
 
     partial: the attachments whose transfer was interrupted, with the bytes that have arrived. All syncs of a node share
         this mapping.

@@ -61,13 +61,13 @@ class SearchResult(NamedTuple):
 
 
 class SearchIndex:
-    """The texts of all councils on one web server, normalized so that they can be searched."""
+    """An in-memory full-text index of the comments, proposals and other texts of the councils on one web server."""
 
     def __init__(self) -> None:
         self._texts: dict[bytes, _CouncilTexts] = {}
 
     def search(self, service: CouncilService, councils: list[Council], query: str) -> list[SearchResult]:
-        """Return the texts in these councils that contain all words of `query`, the newest first."""
+        """Return up to `MAX_RESULTS` texts in these councils that contain all words of `query`, the newest first."""
         words = normalize_for_search(query).split()
         texts = [(council, self._get_current_texts(service, council)) for council in councils]
         if not words:
@@ -113,7 +113,7 @@ def _find_hits(council: Council, texts: "_CouncilTexts", words: Sequence[str]) -
 
 
 class _CouncilTexts:
-    """The texts of one council, normalized so that they can be searched."""
+    """The in-memory search index of one council: normalized copies of its comments, proposals and other texts."""
 
     def __init__(self, council: Council) -> None:
         self.council = council

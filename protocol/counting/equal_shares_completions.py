@@ -72,7 +72,7 @@ CompletedRound: TypeAlias = RaisedShares | Purchase | AddedProject | Shortfall
 
 
 class CompletedRule(Protocol):
-    """A counting rule that also spends the money that the Method of Equal Shares leaves over."""
+    """The type of a function that chooses projects by the Method of Equal Shares, then spends the leftover money."""
 
     def __call__(
         self, election: BudgetElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False

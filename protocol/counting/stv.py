@@ -112,7 +112,10 @@ def _list_preferences(ranking: Ranking, withdrawn: frozenset[int]) -> tuple[int,
 
 
 class _Count:
-    """The state of one count by the single transferable vote."""
+    """Runs one count by the single transferable vote, stage by stage, until all seats are filled.
+
+    It tracks each candidate's ballot papers and votes, and who is elected or excluded so far.
+    """
 
     __slots__ = (
         "_continuing",
@@ -227,7 +230,10 @@ class _Count:
         self._end_stage("surplus", candidate, self._distribute(pile, surplus))
 
     def _exclude(self) -> None:
-        """Exclude the candidate with the fewest votes (rules 50 and 51)."""
+        """Exclude the candidate with the fewest votes, and transfer her ballot papers to their next preferences.
+
+        These are rules 50 and 51 of the Scottish Local Government Elections Order 2007.
+        """
         fewest = min(self._votes[c] for c in self._continuing)
         tied = [c for c in self._continuing if self._votes[c] == fewest]
         candidate = self._choose_candidate(tied, "exclude", highest=False)

@@ -18,8 +18,9 @@ __all__ = ["read_founding_link"]
 
 
 class _Founding(msgspec.Struct, frozen=True):
-    """The fields of a founding operation's body that others need to follow the council's epochs, which are its
-    numbered, signed states.
+    """The fields of a council's founding operation that outsiders read, such as its charter, founder and first tellers.
+
+    With them, they can verify the council's later signed states (epochs).
     """
 
     nonce: Bytes32

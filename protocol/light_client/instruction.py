@@ -23,8 +23,9 @@ Split = list[tuple[_Part, _Part, Any]]
 
 
 class _InstructionEffect(msgspec.Struct, frozen=True):
-    """The fields of a decision on how the council votes in a parent's ballot, as they appear in its signed record of
-    changes.
+    """A council's decision on how it votes in a parent council's ballot, as decoded from its signed state (epoch).
+
+    parent, ballot: the ids of that council and its ballot. `Instruction` describes the other fields.
     """
 
     parent: Bytes32

@@ -80,10 +80,10 @@ def build_survey_question(survey: SurveyStatements) -> dict[str, Any]:
 
 
 def read_certified_sums(survey: SurveyStatements, council: bytes, proof: SumProof) -> CertifiedSums | Refusal:
-    """Return the answers that the attachments of a `survey.sum` prove, or why they are refused.
+    """Verify another council's signed result for a survey, and return its totals for each statement, or a refusal.
 
     council: the id of the council that has to have given these answers.
-    proof: these attachments.
+    proof: the attachments of the `survey.sum` operation that publishes the result.
     """
     try:
         epochs = msgspec.convert(

@@ -228,12 +228,12 @@ class Agreement:
         return proofs
 
     def quorum(self, table: dict[int, Votes], round: int, value: bytes | None = None) -> tuple[bytes, ...]:
-        """Return the ids of votes in one consensus round from as many tellers as have to agree, one vote for each.
+        """Return the ids of a quorum of votes in one consensus round, one for each teller, or fewer if too few voted.
 
-        A later message builds on them to prove that it is justified. There are fewer if too few tellers have voted.
+        A later message lists these ids as its dependencies, to prove that it is justified.
 
         table: `prevotes` or `precommits`.
-        value: the one for which they voted, or None for any.
+        value: include only votes for this value, or None for all votes.
         """
         chosen: dict[bytes, bytes] = {}
         for voted_value, voters in sorted(table.get(round, {}).items()):

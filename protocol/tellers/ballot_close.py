@@ -126,9 +126,11 @@ def compute_proxy_limits(people: int) -> tuple[int, int]:
 
 
 def compute_close_value(closes: Iterable[bytes]) -> bytes:
-    """Return the 32 bytes that stand for a set of closes (tellers' lists of votes) when the tellers agree on one.
+    """Return the hash that identifies a set of closes (tellers' lists of timely votes), regardless of their order.
 
-    closes: their ids.
+    The tellers vote on this hash when they agree which lists determine a ballot's result.
+
+    closes: the ids of the lists.
     """
     return digest(encode(sorted(closes)))
 

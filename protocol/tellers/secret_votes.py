@@ -100,7 +100,10 @@ def get_choice_format(question: BallotQuestion) -> tuple[ChoiceType, tuple[str, 
 
 
 def decode_secret_choice(question: BallotQuestion, vote: bytes | None) -> Any:
-    """Return the choice in an opened vote. A vote that no correct program would write counts as an empty choice."""
+    """Decode a decrypted secret vote into the voter's choice, such as `"yes"` or a ranking of the options.
+
+    A vote that is None, malformed or not allowed for `question` counts as an empty choice.
+    """
     form = get_choice_format(question)
     best = question.settings["best"] if form[0] == "grades" else 0
     choice = decode_choice(*form, best, vote)

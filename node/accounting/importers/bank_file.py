@@ -113,13 +113,13 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
 
 
 def _read_markup(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
-    """Return the bank statement in an XML or HTML file.
+    """Parse a bank statement from an XML or HTML file.
 
     The file is CAMT.053, or a table that the bank saved as an HTML page with the extension of a spreadsheet.
 
     unit: the currency, if the file names none.
-    layout_text: identifies the reading that the user chose, if any.
-    now: no payment can be later.
+    layout_text: for an ambiguous table, identifies the interpretation that the user chose, if any.
+    now: the latest date that a payment can have.
     """
     from node.accounting.importers.camt import read_camt
     from node.spreadsheets.html_tables import read_html_rows

@@ -64,7 +64,9 @@ def describe_effect(service: CouncilService, council: Council, names: PeopleName
 
 
 def _describe_decision(service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> str:
-    """Describe a decision by a vote or a motion, or that it lapsed, as a sentence without its full stop.
+    """Describe what a vote or a motion decided, such as `our rules were changed`, or that the decision lapsed.
+
+    The result is a sentence without its full stop.
 
     effect: the change that it made or would have made, as plain data.
     """
@@ -96,9 +98,11 @@ def _describe_decision(service: CouncilService, council: Council, names: PeopleN
 
 
 def _describe_text(service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> str:
-    """Describe a decision that changed a text or the charter, the council's rules.
+    """Say that a proposed text or a new charter was approved, came into force, or was rejected by member councils.
 
-    effect: the change that it made, as plain data.
+    The result is a sentence without its full stop, such as `our rules were changed`.
+
+    effect: that change, as plain data.
     """
     language, kind, version = names.language, effect["kind"], effect.get("version", b"")
     is_referred = "referred" in effect
@@ -198,7 +202,10 @@ def find_unendorsed_subject(council: Council, effect: Mapping[str, Any]) -> str 
 def build_effects(
     service: CouncilService, council: Council, names: PeopleNames, effects: tuple[dict[str, Any], ...]
 ) -> list[EffectAnswer]:
-    """Build the API's answers about the changes by which a council went from one signed state to the next."""
+    """Convert changes to a council (`effects`), such as a new member, into API responses.
+
+    Each has the kind of change, a sentence that describes it, and the id of the operation that caused it, if any.
+    """
     return [
         EffectAnswer(
             kind=str(effect["kind"]),

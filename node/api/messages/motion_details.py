@@ -40,7 +40,7 @@ _MAX_NAMED_RULES: Final = 2
 
 
 def preview_assent_count(council: Council, effect: Any) -> MotionCount:
-    """Count how many members would have to agree to a change (`effect`) that no one has proposed yet."""
+    """Count how many members, out of how many, would have to agree to a change (`effect`) if it were proposed now."""
     return council.count(Motion(b"", council.head.number, effect, {}))
 
 
@@ -181,9 +181,9 @@ def _join_member_names(names: PeopleNames, members: Sequence[bytes], language: L
 
 
 def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, language: Language) -> list[str]:
-    """List what happens once enough members agree to a motion.
+    """Return sentences that tell members what happens if a motion passes, such as that a removed member cannot vote.
 
-    effect: the change that it proposes.
+    effect: the change that the motion proposes.
     """
     match effect:
         case Remove(membership):

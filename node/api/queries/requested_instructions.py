@@ -28,10 +28,10 @@ _ANSWERS: Final = {"agree": "yes", "disagree": "no", "block": "no"}
 def list_requested_instructions(
     service: CouncilService, council: Council, ballot: bytes, me: bytes | None
 ) -> list[WordAnswer]:
-    """List the votes that members wanted their council to cast in a parent council's ballot.
+    """List the proposals in this council on how it should vote in a parent's `ballot`, each with its support.
 
-    They are read from this council's motions and ballots. The council's decision comes first, then those with the most
-    support.
+    They are read from this council's motions and ballots. The one that was adopted comes first, then those with the
+    most support.
 
     me: the membership whose own answers are included.
     """

@@ -13,11 +13,11 @@ from protocol.ids import Membership
 
 
 def find_subject(council: Council, decision: bytes) -> bytes:
-    """Return the id to which members refer when they say whether a decision is a rule, in the operation `talk.rule`.
+    """Return the id of the proposal whose text a decision adopted, or the id of the ballot if it adopted no text.
 
-    That is the proposal if a text was adopted, and otherwise the ballot.
+    Members refer to this id when they mark the decision as a lasting rule or as a task (the operation `talk.rule`).
 
-    decision: the adopted version, or the ballot.
+    decision: the id of the adopted version, or of the ballot.
     """
     ballot = council.box.ballots.get(decision)
     version = decision if ballot is None else ballot.adopts

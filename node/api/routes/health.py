@@ -1,4 +1,4 @@
-"""The node's health, for monitoring programs."""
+"""The routes for monitoring programs: `/health` says whether the node works, and `/metrics` serves Prometheus."""
 
 from litestar import Response, get
 

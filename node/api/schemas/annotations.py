@@ -1,4 +1,8 @@
-"""The API's answers about annotations: strongly affected members, assignments and hidden comments."""
+"""API response types for the notes that members add to proposals, decisions and comments.
+
+They say that a proposal strongly affects a member, summarize its pros and cons, name who carries out a decision, or ask
+to hide a comment.
+"""
 
 from typing import Literal
 
@@ -7,7 +11,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class HideAnswer(Answer, frozen=True):
-    """A member's latest statement about hiding a comment."""
+    """A member's latest request to hide a comment or to show it, with their reason and the time."""
 
     member: PersonAnswer
     hidden: bool
@@ -27,7 +31,7 @@ class FoldingAnswer(Answer, frozen=True):
 
 
 class SummaryAnswer(Answer, frozen=True):
-    """A summary of the reasons for and against a proposal."""
+    """A member's written summary of the reasons for and against a proposal, with its id, author and time."""
 
     summary: str
     author: PersonAnswer

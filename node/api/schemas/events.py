@@ -15,7 +15,7 @@ from node.api.schemas.joining import JoinAnswer
 
 
 class MomentEvent(Answer, frozen=True, omit_defaults=True):
-    """Events `ready`, `alive` and `changed`: the stream has started, nothing has happened, or something has changed."""
+    """Events `ready` (the stream has started), `alive` (a keep-alive) and `changed` (the node's data has changed)."""
 
     moment: str = ""
     """An identifier of the node's present state. A client that has seen this state need not read it again.

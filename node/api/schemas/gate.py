@@ -7,7 +7,7 @@ from node.api.schemas.hosting import HostAnswer
 
 
 class NameLine(Answer, frozen=True):
-    """A host name that this gateway lends to a group's web server."""
+    """A host name that this gateway lends to a group's web server, whether it is connected, and its traffic."""
 
     name: str
     state: str
@@ -54,7 +54,7 @@ class GateInvitation(Answer, frozen=True):
 
 
 class EndAsked(Answer, frozen=True):
-    """The host name of a group's web server that this gateway is to withdraw, or has withdrawn."""
+    """A request that this gateway stop lending the host name `name` to a group's web server. Also the response."""
 
     name: str
 
@@ -94,7 +94,9 @@ class LeaveAsked(Answer, frozen=True):
 
 
 class LookAnswer(Answer, frozen=True):
-    """The status of this node's web pages at a gateway, which lends them a host name and forwards phones' connections.
+    """Whether phones can reach this node's web pages under the host name that a gateway (a public relay) lends it.
+
+    It says whether the gateway is connected, to which computer the name leads, and what is wrong, if anything.
 
     name: the host name; empty if its files are damaged.
     """

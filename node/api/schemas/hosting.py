@@ -6,7 +6,10 @@ from node.api.schemas.base import Answer
 
 
 class HostedCouncil(Answer, frozen=True):
-    """A hosted council as the server's administrator sees it, which excludes its name and all of its content."""
+    """What a server's administrator sees of a hosted council: its address, last use, and whether it is open or blocked.
+
+    Its name and all of its content are excluded.
+    """
 
     address: str
     since: int
@@ -60,7 +63,7 @@ class MoveRequest(Answer, frozen=True):
 
 
 class ShutRequest(Answer, frozen=True):
-    """A request to close or block a council that this server hosts.
+    """A request to close a hosted council (members can then only download its data) or to block all access to it.
 
     name: the council's address, or only the part before the host's domain.
     reason: the explanation for its members.

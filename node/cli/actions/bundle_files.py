@@ -150,7 +150,7 @@ def open_bundle(file: str) -> BinaryIO:
 def submit_bundle(client: Client, stream: BinaryIO) -> BundleOutcome:
     """Check a whole bundle (a file with operations), then submit it to the node on this computer.
 
-    stream: the bundle.
+    Return how many of its operations were accepted, already known or waiting for others, and which were refused.
     """
     from node.serialization.bundles import MAX_BATCH_BYTES
     from protocol.ids import format_operation_id

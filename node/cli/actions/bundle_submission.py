@@ -1,4 +1,4 @@
-"""The common part of `moot submit` and `moot bundle read`, which submit the operations in a file."""
+"""Submit the operations in a file to the local node and print the outcome, for `moot submit` and `moot bundle read`."""
 
 from typing import BinaryIO
 

@@ -1,4 +1,7 @@
-"""Warnings about what a command does to others, shown before signing, with the command that prevents or repairs it."""
+"""Warn the user about a command's effects on other members before it signs, such as too few being left to decide.
+
+The warnings name the command that prevents or repairs the problem.
+"""
 
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, Literal

@@ -1,4 +1,4 @@
-"""Submit another council's application for a seat (a council's place in another council) to one's own council."""
+"""Submit another council's application to become a member of the user's council, whose members then decide on it."""
 
 from typing import TYPE_CHECKING
 

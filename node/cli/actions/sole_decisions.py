@@ -1,4 +1,7 @@
-"""Decisions that a member would make alone, because the others are absent or have no say in them."""
+"""Stop a command from deciding a change, such as a removal, by one member's signature, unless `--alone` is given.
+
+One signature can be enough if the other members are absent or have no say in the change.
+"""
 
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
@@ -31,7 +34,7 @@ def _store_alone_flag(ctx: click.Context, _: click.Parameter, alone: bool) -> No
 
 
 def alone_option(function: _F) -> _F:
-    """Add `--alone` to a command with which members decide on membership, the charter or the tellers."""
+    """Add the flag `--alone`, with which a member confirms that they want to decide without the other members."""
     return click.option(
         "--alone",
         is_flag=True,

@@ -1,4 +1,4 @@
-"""`moot device program`: give a program a key of its own."""
+"""`moot device program`: create a key with which a program, such as a bot, can do chosen things in a member's name."""
 
 from pathlib import Path
 from typing import Any, Final

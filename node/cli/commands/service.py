@@ -1,4 +1,4 @@
-"""`moot service`: start the node with the computer."""
+"""`moot service`: manage the systemd service that starts the node when the computer boots, or set up a server."""
 
 from typing import TYPE_CHECKING
 

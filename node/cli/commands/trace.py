@@ -183,7 +183,7 @@ def _load_local_details(
 
 
 def _list_traceable_decisions(caller: CommandContext) -> None:
-    """List the decisions of parent councils in which a council of this node had a say."""
+    """Print the date, title, outcome and id of each parent council's decision in which a local council had a vote."""
 
     lines = connect_to_node(caller).get("/v1/traces", list[AboveLine])
     if caller.as_json:
@@ -199,7 +199,8 @@ def _list_traceable_decisions(caller: CommandContext) -> None:
 def _read_trace(caller: CommandContext, file: Path, person: str | None) -> tuple[bytes, bool]:
     """Read a trace (the path from a result down to one vote) from a file, and extend it with this node's logs.
 
-    Return the trace, and whether the vote of `person` was searched for.
+    Return the encoded trace, and whether the node has made it end at another vote than in the file, that of `person`.
+    If the node cannot be reached, the trace is returned unchanged.
     """
     from protocol.light_client.trace import read_trace
 

@@ -298,7 +298,7 @@ def command_argument(client: Client, council: str, id_text: str, title: str | No
 
 
 def _describe_operation(operation: Resolved, is_id_shortened: bool) -> str:
-    """Describe an operation in one line, for a person who has to choose among several."""
+    """Return an operation's id, title (or else kind), author and time in one line, for a list to choose from."""
 
     label = operation.kind if operation.title is None else f"'{one_line(operation.title, 40)}'"
     return f"{short_id(operation.id) if is_id_shortened else operation.id} ({label} by {one_line(operation.author, 30)}, {format_time(operation.time)})"

@@ -1,4 +1,4 @@
-"""Texts that describe operations signed by apps."""
+"""The wording for the operation `app.say`, a member's post in an app, such as "You posted something in this app"."""
 
 from typing import Final
 

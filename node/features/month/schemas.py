@@ -1,4 +1,4 @@
-"""API types for a month of work that a council plans together."""
+"""API response types for planning a month's chores: the hours that members promise, their shifts, and the work done."""
 
 from typing import Literal
 
@@ -9,7 +9,7 @@ from node.features.rota.schemas import DidAnswer, NextShiftsAnswer
 
 
 class GivesAnswer(Answer, frozen=True):
-    """The hours that one member promised for a month's work, and their number of shifts."""
+    """How many hours one member promised to work in a month, and how many shifts the month's plan gives them."""
 
     who: PersonAnswer
     hours: int

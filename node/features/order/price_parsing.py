@@ -176,10 +176,13 @@ def _build_priced_article(
 def _match_price_columns(
     articles: Sequence[tuple[int, Mapping[str, str], PackSize]], amounts: AmountReader, price_columns: Sequence[str]
 ) -> Iterator[tuple[str, str]]:
-    """Yield the possible interpretations of a list's prices as (column, `pack` or `piece`), the most likely first.
+    """Guess which column of a price list has the price, and whether it is per pack or per piece.
+
+    Yield each possibility as `(column, "pack" or "piece")`, the most likely first.
 
     articles: the line number, the cells and the pack size of each article.
     amounts: parses numbers in the list's notation.
+    price_columns: the names of the columns with prices, such as `pack price`.
     """
     if {"pack price", "piece price"} <= set(price_columns):
         prices = [

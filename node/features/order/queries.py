@@ -42,7 +42,10 @@ def list_orders(
 
 
 def get_order(service: CouncilService, council: Council, id: bytes) -> OrderAnswer:
-    """Return the group order with this id. Raises `Refused` if there is none."""
+    """Return the group order (a joint purchase) with this id for the API: its articles, and who gets and pays what.
+
+    Raises `Refused` if there is none.
+    """
     order = next((one for one in council.orders.all() if one.id == id), None)
     if order is None:
         raise Refused("unknown-order", "That is not an order in this council. To see them: moot order list")
@@ -242,10 +245,12 @@ class _OrderBill(NamedTuple):
 
 
 def _find_bill(council: Council, order: Order, total_price: int) -> _OrderBill:
-    """Return the first bill that a group order's organizer has recorded and not undone, with each member's share.
+    """Look up the bill of a group order in the accounts, with the entries for what each member owes of it.
 
-    If there is none, the result has no shares. Its `bill` is then None, or a bill for `total_price` whose recording was
-    interrupted, so that the next attempt can complete it.
+    This is the first bill that the order's organizer recorded and did not undo. If there is none, the result has no
+    entries. Its `bill` is then None, or a bill whose recording was interrupted, which the next attempt can complete.
+
+    total_price: the order's total cost. An interrupted bill is only returned if it is for this amount.
     """
     book, bills, incomplete = council.book, list[tuple[SignedEntry[Bill], list[SignedEntry[Entry]]]](), None
     returned = list_returned_members(council)

@@ -1,4 +1,4 @@
-"""Find the order or the article that someone names at a terminal, and print an order."""
+"""Look up a group order (a joint purchase) or one of its articles by the name typed in a command, and print orders."""
 
 from collections.abc import Sequence
 

@@ -32,7 +32,10 @@ def survey(local: NodeDependency, council: FromPath[str], survey: FromPath[str])
 
 @get(f"{_BASE}/{{survey:str}}/votes", sync_to_thread=False)
 def survey_votes(local: NodeDependency, council: FromPath[str], survey: FromPath[str]) -> list[LocalSurveyVote]:
-    """Return the progress in answering a survey of each member council whose log is on this node."""
+    """Return how far each member council is in answering a survey, such as whether it has opened its ballot yet.
+
+    Only councils whose log is on this node are included.
+    """
     loaded = local.get_council(council)
     return queries.list_local_votes(local.service, loaded, queries.get_survey(loaded, parse_operation_id(survey)))
 

@@ -16,14 +16,14 @@ class HeavyAnswer(Answer, frozen=True):
 
 
 class DoneAnswer(Answer, frozen=True):
-    """The minutes of work for the whole council on one task, as far as other members have confirmed them."""
+    """A task, such as cooking, and the minutes of work for the council on it that other members have confirmed."""
 
     task: str
     minutes: int
 
 
 class EarnedAnswer(Answer, frozen=True):
-    """One member's share of a surplus."""
+    """The amount that one member gets when surplus money is divided by work, and the minutes that they worked."""
 
     who: PersonAnswer
     minutes: int

@@ -344,7 +344,7 @@ def draw_sample(
     seed: str,
     until: str | None = None,
 ) -> list[SampledAnswer]:
-    """Draw about `count` entries about money at random, for people who check the accounts.
+    """Draw about `count` accounting entries of a period at random for an audit. Larger amounts are more likely.
 
     unit: the currency.
     since, until: the first and the last day, None for no limit.

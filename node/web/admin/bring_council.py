@@ -38,9 +38,9 @@ class NextPage(msgspec.Struct, frozen=True):
 
 @get("/bring", sync_to_thread=False)
 def show_bringing(hall: HallDependency, request: BrowserRequest, council: FromQuery[str] = "") -> Response[Any]:
-    """Ask whether a council should move to this computer.
+    """Show the page on which this computer's user confirms that a hosted council is to move here.
 
-    council: the data about the council as text (`format_move_text`).
+    council: a `MovingCouncil`, which identifies the council, encoded by `format_move_text`.
     """
     get_local_user(request)
     moving = parse_move_text(council, MovingCouncil)

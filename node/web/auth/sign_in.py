@@ -1,4 +1,7 @@
-"""Routes for browsers that are not signed in: they send a signature, a code, or the proofs of a new phone."""
+"""Routes for signing in to the members' pages and out again, by signing a challenge or typing a code.
+
+They also create such codes, and accept the keys of a member's new phone.
+"""
 
 from collections.abc import Mapping
 from functools import partial
@@ -84,7 +87,10 @@ class SigningDevice(msgspec.Struct, frozen=True):
 
 
 class OwnMembership(msgspec.Struct, frozen=True):
-    """One of the memberships of a person who has proved that they hold their key, with its devices."""
+    """A council to which a person belongs, with their membership id and the devices that sign for them there.
+
+    It is sent to a new phone on which the person has typed their recovery words.
+    """
 
     council: str
     membership: str
@@ -132,7 +138,7 @@ class KeyRenewalProofs(msgspec.Struct, frozen=True):
 
 
 class AdmissionStatus(msgspec.Struct, frozen=True):
-    """The response to a new phone that has asked to sign for a member, and now waits for others to confirm it.
+    """The response to a new phone's request to act for a member: whether it was stored for others to confirm.
 
     ended: true if the request was not stored, because the phone's key was removed from the council and it needs a new
         one.
@@ -197,7 +203,10 @@ def create_challenge(hall: HallDependency) -> Challenge:
 
 @post("/session", status_code=200)
 async def sign_in(hall: HallDependency, request: BrowserRequest, data: JSONBody[SignedChallenge]) -> Response[Any]:
-    """Sign in with the key of a member's device."""
+    """Verify a challenge that a member's device has signed, and respond with a session cookie.
+
+    Unknown and locked-out devices get a refusal instead, as do people who are still waiting to be admitted.
+    """
     device = parse_did_key(data.key)
     status, language = 200 if data.waits else 403, hall.get_language(request)
     is_locked_out, name, is_returning = hall.is_device_locked_out(device), None, False

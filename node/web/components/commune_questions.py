@@ -243,7 +243,10 @@ class _RowTexts:
         return language.gettext(message, what=self._format_instruction(instruction))
 
     def describe_delegate(self, vote: DelegateVote) -> Iterator[str]:
-        """Yield sentences about what a commune's delegate did. There are none for endorsements."""
+        """Yield sentences about how a commune's delegate voted, or that they did not vote or were replaced.
+
+        Yields nothing for a ballot that asks the communes to endorse a text.
+        """
         language = self._language
         if self._ballot.endorsing:
             return

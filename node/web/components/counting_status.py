@@ -12,7 +12,10 @@ from protocol.ids import format_node_key
 
 
 class CountingStatus(NamedTuple):
-    """Whether the tellers can count votes now, and if not, why. They can if both fields are False."""
+    """Whether a council's tellers (computers that count votes) can count now. They can if both fields are False.
+
+    They cannot if too few are reachable, or if the one on this computer is needed but waits for its administrator.
+    """
 
     lacks_tellers: bool
     """True if too few of the tellers can be reached."""

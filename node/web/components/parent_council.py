@@ -112,7 +112,10 @@ def describe_parent_decisions(visit: Visit, parent: Council) -> list[ParentDecis
 
 
 def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer) -> str:
-    """Describe a decision of a parent council to the members of this council."""
+    """Return the heading under which this council's members see a parent council's decision.
+
+    That is its title, or else its description in quotes. An admitted council gets one like `Oakfield has a seat there`.
+    """
     language, fact = get_reader(visit).language, parent.motions.get(parse_operation_id(decision.id))
     effect = fact.body.effect if fact is not None and isinstance(fact.body, Move) else None
     if (

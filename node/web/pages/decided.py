@@ -86,7 +86,10 @@ class _Row(NamedTuple):
 
 @get("/c/{council:str}/decided", sync_to_thread=False)
 def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show the page "Decided". With `q` or `after`, as in old links, show the chronological list instead."""
+    """Show the page "Decided": the council's rules in force, open tasks, office holders and latest minutes.
+
+    With a search (`q`) or an offset (`after`), as in old links, show the list of all decisions by date instead.
+    """
     if q or after:
         return _render_list(visit, q, after)
     faults = visit.service.faults

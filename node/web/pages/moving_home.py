@@ -89,7 +89,10 @@ def _find_motion(visit: Visit) -> str | None:
 
 @post("/c/{council:str}/move/computer", status_code=200, sync_to_thread=False)
 def choose_home_computer(visit: VisitDependency, data: JSONBody[HomeComputerText]) -> HomeComputer:
-    """Store the computer to which the council moves, and return the data with which a member registers it as a node."""
+    """Store to which computer a hosted council is to move, and return that computer's public keys and addresses.
+
+    A member needs them to register the computer as a node of the council.
+    """
     if visit.hall.room is None or visit.council.charter.chooses:
         raise AccessDenied
     home = parse_move_text(data.text, HomeComputer)

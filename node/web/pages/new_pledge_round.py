@@ -24,9 +24,9 @@ Visibility = Literal["all", "hidden", "secret"]
 class PledgeRoundInput(msgspec.Struct, frozen=True):
     """The form input for a pledge round, a ballot that asks members how much money or time they can give.
 
-    needs: the needed amounts as they were typed, one per line.
+    needs: the amounts that the council needs to raise, as they were typed, one per line.
     secret: whether the ballot is secret.
-    parts: the number of shares, if some members take more than one.
+    parts: among how many shares the cost is divided, such as 40 vegetable boxes. Empty for one share per member.
     days: the first and the last day of the work, if the round asks for hours.
     """
 
@@ -75,9 +75,10 @@ def describe_obstacle(visit: Visit) -> str | None:
 
 
 def _get_default_visibility(visit: Visit, options: SecrecyOptions) -> Visibility | None:
-    """Return the default visibility of the amounts in a new pledge round. None if the author has to choose.
+    """Return who sees the pledged amounts by default in a new pledge round, or None if the author has to choose.
 
-    The default never shows the amounts to everyone while the round is open.
+    That is `secret` if the council has secret ballots, and otherwise `hidden` (until the round ends). It is None if
+    secret ballots are enabled but not ready, or if other councils are members.
     """
     if any(member.seat is not None for member in visit.council.head.members.values()):
         return None  # Councils can only instruct their delegates if everyone sees the amounts.

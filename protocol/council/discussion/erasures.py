@@ -24,7 +24,9 @@ _NEVER: Final = 1 << 64
 
 
 class Erasures:
-    """Determines which attachments are erased.
+    """Determines which attachments (texts and files) in a council's log count as erased, so that nodes delete them.
+
+    They are erased by a decision of the council, or by their author unless they are needed to read a decision.
 
     coming: returns the council's latest state, including the decisions that the next epoch (a numbered, signed state of
         the council) will confirm.
@@ -164,7 +166,11 @@ class Erasures:
         return any(text is not None and text.version == operation for text in adopted)
 
     def _list_title_versions(self, operation: bytes) -> list[bytes]:
-        """Return `[operation]`, plus the version whose title it inherits if it is an untitled proposal version."""
+        """Return the ids of the operations that hold the text and the title of `operation`.
+
+        That is `[operation]`. For a proposal version without a title of its own, the earlier version whose title it
+        uses is added.
+        """
         proposal = self._talk.proposal_of.get(operation)
         titled = None if proposal is None else self._talk.proposals[proposal].titled(operation)
         return [operation] if titled is None or titled.id == operation else [operation, titled.id]

@@ -21,8 +21,11 @@ __all__ = ["EpochAgreement"]
 
 
 class EpochAgreement:
-    """The agreement of a council's tellers on the epoch (a numbered, signed state of the council) that follows a given
-    one.
+    """One run of the consensus in which a council's tellers agree on its next epoch (a numbered, signed state).
+
+    It collects the records that they propose for that epoch, and their votes on them.
+
+    link: the current epoch, which names the tellers.
     """
 
     def __init__(self, link: BranchEpoch) -> None:

@@ -86,9 +86,9 @@ class Decision(Body, frozen=True):
 
 
 class EffectVote(Body, frozen=True):
-    """A member's public vote for or `against` a ballot's proposed change (`effect`), such as removing a member.
+    """A member's public vote on a ballot's proposed change (`effect`), such as a removal, and whether it is `against`.
 
-    It is used under the rules `folkmoot/3`.
+    Under the rules `folkmoot/3`, a member who votes against a change no longer supports a motion that proposes it.
     """
 
     effect: Any

@@ -167,7 +167,9 @@ def prepare_rota_draft(
 def find_shift_list_issues(
     council: Council, said: RotaOperation, body: ShiftList, promised: PromisedWork | None = None
 ) -> ShiftListIssues:
-    """Return the problems of a shift list, whether it is proposed or adopted.
+    """Check a proposed or adopted shift list against the members' current availability and preferences.
+
+    The result names shifts whose assignee is away, unable or booked twice, and says if the work is divided unfairly.
 
     said, body: the operation with the list, and its body.
     promised: the work that members promised for the days of the list, if they were asked.
@@ -229,9 +231,9 @@ def _list_people(
 
 
 def _scale_part(promised: PromisedWork, part: int) -> int:
-    """Scale one share of the promised work to the range that a shift list can store, up to `_MAX_SHARE`.
+    """Scale `part`, an amount of work in `promised`, down to at most `_MAX_SHARE`, the most that a shift list stores.
 
-    If any share is larger than that, all are reduced in proportion.
+    All amounts are reduced by the same factor and rounded up. If none exceeds the limit, `part` is returned unchanged.
     """
     largest = max([promised.short, *promised.parts.values()])
     return part if largest <= _MAX_SHARE else -(-part * _MAX_SHARE // largest)

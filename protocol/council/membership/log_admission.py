@@ -15,7 +15,7 @@ __all__ = ["LogAdmission"]
 
 
 class LogAdmission:
-    """Checks whether operations can be added to one council's log."""
+    """Checks operations before they enter a council's log: signature, dependencies, and the right to write."""
 
     def __init__(self, council: bytes, dag: Dag, standings: Standings, invitations: Invitations) -> None:
         self._council, self._dag, self._standings, self._invitations = council, dag, standings, invitations

@@ -100,11 +100,9 @@ def prune_committees(roll: Mapping[Membership, Any], committees: Mapping[str, Co
 
 
 def check_committee_opener(committee: Committee | None, opener: Membership) -> Refusal | None:
-    """Return why a member cannot open a ballot for this committee, or None.
+    """Return a refusal unless the committee exists and `opener`, who opens a ballot for it, is one of its members.
 
     A committee is small, so no supporters are needed.
-
-    opener: that member.
     """
     if committee is None:
         return Refusal("ballot-committee", "there is no such committee.")

@@ -13,7 +13,10 @@ __all__ = ["DISCUSSION_KINDS", "Amend", "Comment", "Erasure", "Open", "WithdrawP
 
 
 class Open(Body, frozen=True):
-    """`proposal.open`: a title and a text. The operation is both the proposal and its first version."""
+    """The body of `proposal.open`, with which a member proposes a text. It is both the proposal and its first version.
+
+    title, text, files: the indexes of the operation's attachments that contain them.
+    """
 
     title: Index
     text: Index
@@ -21,7 +24,10 @@ class Open(Body, frozen=True):
 
 
 class Amend(Body, frozen=True):
-    """`proposal.amend`: a new version of a proposal, based on version `replaces`."""
+    """The body of `proposal.amend`, which adds a new version to a proposal, based on the version `replaces`.
+
+    text, title, note, files: the indexes of the operation's attachments that contain them.
+    """
 
     proposal: Bytes32
     replaces: Bytes32
@@ -38,7 +44,11 @@ class WithdrawProposal(Body, frozen=True):
 
 
 class Comment(Body, frozen=True):
-    """`comment.write`: a comment on a proposal, version, motion or comment."""
+    """The body of `comment.write`, with which a member comments on a proposal, version, motion or comment.
+
+    on: the id of what is commented on.
+    text: the index of the attachment with the comment's text.
+    """
 
     on: Bytes32
     text: Index

@@ -140,7 +140,10 @@ class TellerTasks:
         return True
 
     def _count_failures(self) -> int:
-        """Return how many of this teller's operations in the log have no effect."""
+        """Count this teller's operations that were stored in the log but had no effect on the council.
+
+        If the number rises after the teller has published an action, that action is not tried again.
+        """
         dag, standings = self.council.dag, self.council.standings.all
         failed_rows = [dag.rows[id] for id in self.council.without_effect if id in dag.rows]
         return sum(1 for row in failed_rows if standings[dag.standing[row]].key == self.key)
