@@ -64,10 +64,10 @@ def get_export_format(file: str) -> str:
 
 
 def export_entries(suffix: str, items: Sequence[NamedEntry], titles: ColumnTitles = ENGLISH_TITLES) -> bytes:
-    """Return accounting entries as a file, sorted by day.
+    """Return the contents of a spreadsheet or bookkeeping file with these accounting entries, sorted by day.
 
-    suffix: a key of `FORMATS`.
-    titles: the column titles of tables.
+    suffix: the format: `.xlsx`, `.csv`, `.journal` (hledger) or `.beancount`.
+    titles: the column titles of spreadsheets.
     """
     return FORMATS[suffix](sorted(items, key=lambda item: (item.day, item.id)), titles)
 

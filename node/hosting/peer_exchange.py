@@ -152,9 +152,10 @@ class PeerExchange:
         return waiting
 
     def plan(self, now: int) -> int | None:
-        """Return when this hosted council next has to sync with its peers (ms since 1970), or None if it has none.
+        """Return when this hosted council next has to sync with its peers (ms since 1970), or None if it has no peers.
 
-        This also saves which operations the peers have, for the next start of the council's process.
+        That is in six hours, or sooner if a peer may be out of sync. This also saves which operations the peers have,
+        for the next start of the council's process.
         """
         resting = self._connections.resting
         resting.save()

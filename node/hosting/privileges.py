@@ -113,7 +113,7 @@ def _check(result: int) -> None:
 def is_room_user(user: int) -> bool:
     """Return whether a Unix user id is among those that a server reserves for the councils that it hosts.
 
-    These are the ids that follow each start in `_USER_RANGES`.
+    Each reserved range has `_MAX_USERS` ids. Its first one is for the host itself, and does not count.
     """
     return any(first < user < first + _MAX_USERS for first in _USER_RANGES)
 

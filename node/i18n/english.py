@@ -169,7 +169,7 @@ class Language:
         return f"{name}'" if name.endswith("s") else f"{name}'s"
 
     def add_article(self, name: str) -> str:
-        """Return a name with an indefinite article, as in `an Ana` or `a Tom`, for a person of that name.
+        """Put `a` or `an` before a person's name, for sentences such as `There is already an Ana here`.
 
         Other languages return the name unchanged, and express this in their texts.
         """

@@ -16,7 +16,7 @@ _MAX_EPOCHS_BEHIND: Final = 3  # This many epochs may still be in transit to a p
 
 
 def examine_teller(name: str, teller: TellerAnswer, is_only_teller: bool) -> Iterator[Finding]:
-    """Yield the problems of a teller, which is a computer that counts votes.
+    """Yield `moot doctor` findings if a teller (a vote-counting computer) has a wrong clock, is paused or is offline.
 
     name: the council's name.
     is_only_teller: whether the council has no other teller.
@@ -49,7 +49,10 @@ def examine_teller(name: str, teller: TellerAnswer, is_only_teller: bool) -> Ite
 
 
 def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
-    """Yield the problems of one council, or one finding which says that there are none."""
+    """Yield the `moot doctor` findings for one council, such as unreachable tellers, missing data or a split log.
+
+    If there are no problems, yield one finding that says so.
+    """
     name = " ".join(line.name.split())
     if not line.current:
         if any(

@@ -23,7 +23,7 @@ ADDRESS_SOURCES: Final = ("settings", "person", "ticket", "roll", "mdns", "met")
 
 @dataclass(slots=True)
 class PeerRoute:
-    """The addresses of one peer, and the state of the attempts to connect to it."""
+    """How to reach one peer: its addresses by source, whether it is being dialled, and why the last attempt failed."""
 
     addresses: dict[str, tuple[str, ...]] = field(default_factory=dict)
     """The peer's addresses by source (see `ADDRESS_SOURCES`), as multiaddrs without PeerId."""

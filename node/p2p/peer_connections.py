@@ -291,9 +291,10 @@ class PeerConnections:
             route.dial_now()
 
     def _list_wanted_peers(self) -> Mapping[bytes, None]:
-        """Return the keys of the peers to connect to.
+        """Return the keys of the peers to stay connected to, as an ordered set (the values are None).
 
-        The mapping is used as an ordered set, and its values are None.
+        These are the peers that a person named, the nodes through which it is joining or following a council, the nodes
+        of its councils, and fellow tellers under the same parent council.
         """
         wanted = dict.fromkeys(sorted(self._named))
         unsettled = {pending.request for pending in self._service.list_open_joins()}
@@ -539,7 +540,7 @@ class PeerConnections:
         self._service.signal_change()
 
     async def _ask_relays(self) -> None:
-        """Ask connected peers regularly to which other peers they can relay connections.
+        """Regularly ask a randomly chosen relay to which peers it can forward connections, until cancelled.
 
         This happens soon after a roll (the list of members and their nodes) changed, then less and less often.
         """

@@ -189,7 +189,11 @@ class SyncSession:
         return self._service.councils.get(self._council)
 
     def _is_allowed(self) -> bool:
-        """Return whether this node may exchange data about the council with the other side now."""
+        """Return whether this node may exchange the council's data with the peer now.
+
+        It may if the council's log entitles the peer to read it, or if this node is fetching the council for the first
+        time and accepts the peer as a source, for example because the invitation names it.
+        """
         council = self._known_council
         if self._is_download_source or (council is not None and council.entitled(self._peer)):
             return True

@@ -53,7 +53,9 @@ class RollSummary:
 
 
 def read_roll(data: bytes) -> RollSummary:
-    """Summarize a council's list of members (roll) from its canonical bytes.
+    """Parse a council's list of members (roll), and return the facts that a parent council needs.
+
+    These are its digest, the numbers of members and of people they stand for, each device's owner, and the nodes' keys.
 
     The bytes encode `[[membership, person, since, devices, nodes, absent] ...]`. Raises `Malformed` if they are not a
     valid roll.

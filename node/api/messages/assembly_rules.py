@@ -106,7 +106,7 @@ def _describe_second_vote(second: SecondCall, people: int, language: Language) -
 
 
 def describe_assembly_rules(rules: AssemblyRules, people: int, language: Language) -> list[str]:
-    """Describe a council's rules for assemblies, one sentence for each.
+    """Return sentences on a council's rules for general assemblies: notice, agenda, quorum, majorities and proxies.
 
     people: the number of members.
     """

@@ -121,7 +121,7 @@ def _describe_rules(before: Any, after: Any) -> str:
 
 
 def _describe_reviewer(names: PeopleNames, check: Any) -> str:
-    """Describe which council reviews adopted texts.
+    """Return a phrase that says which other council, under a proposed charter, reviews this council's adopted texts.
 
     check: the charter's field about reviews, which may be malformed, because members can propose anything.
     """

@@ -18,7 +18,7 @@ _ENDORSER_TEXTS = {
 
 
 def describe_delegate(answer: MandateAnswer, person: str, reader: Reader) -> str:
-    """Describe who represents this council in a parent council.
+    """Return a sentence on who represents this council in a parent council, such as `Ana represents us.`
 
     person: the reader's `did:key`.
     """
@@ -71,9 +71,9 @@ def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = Fal
 
 
 def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
-    """Describe a council's vote in a parent council's ballot whose votes are hidden until it ends.
+    """Tell members who votes for their council in a parent council's hidden ballot, and whether that person has voted.
 
-    In such a ballot the council cannot instruct its delegate, who decides alone.
+    Such a ballot hides the votes until it ends, so the council cannot instruct its delegate, who decides alone.
     """
     if answer.delegate is None:
         return language.gettext("No one can vote for us there, and we cannot answer here, so our vote will be missing.")

@@ -146,9 +146,10 @@ def _get_subject_text(
 
 
 def find_idle_endorsement_reason(service: CouncilService, council: Council, ballot: Ballot) -> str | None:
-    """Return why a ballot that asks member councils to endorse a text has become pointless.
+    """Say why a ballot asking member councils to endorse a text is pointless, or None if it is not.
 
-    None if it is still useful.
+    It is pointless if the text no longer waits for endorsement, if another ballot asks the same, or if it passes on the
+    question of a parent council that has already counted its votes.
     """
     effect = read_effect(ballot.body.effect)
     if isinstance(effect, Instruct):
@@ -181,7 +182,10 @@ def _find_adopted_subject(service: CouncilService, council: Council, proposal: b
 def _find_charter_subject(
     service: CouncilService, council: Council, charter_digest: bytes
 ) -> _EndorsementSubject | None:
-    """Return the charter with the digest `charter_digest`. None if the member councils never had to endorse it."""
+    """Look up an adopted charter by its digest, as a text that member councils have to agree to (endorse).
+
+    The result has the number of the epoch (signed state) that adopted it. None if it never needed their agreement.
+    """
     epochs = [
         link.number
         for link in council.branch.links

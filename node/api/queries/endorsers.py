@@ -44,14 +44,17 @@ class _EndorsingBallot(NamedTuple):
 
 
 def list_endorsers(service: CouncilService, council: Council, ballot: Ballot) -> list[EndorserAnswer]:
-    """List the member councils that a ballot asks to endorse a text, by name."""
+    """List the member councils that a ballot asks to agree to (endorse) a text, with their answers, sorted by name."""
     context = _EndorsingBallot.from_ballot(service, council, ballot)
     endorsers = [_build_endorser_answer(service, council, context, seat) for seat in ballot.roll]
     return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
 
 
 def list_future_endorsers(service: CouncilService, council: Council, matter: str) -> list[EndorserAnswer]:
-    """List the councils that would be asked to endorse a text on a subject (`matter`), by name."""
+    """List the member councils that would have to agree to (endorse) a text on a subject (`matter`), sorted by name.
+
+    These are the ones that let this council decide on the subject (all, if it is empty), except suspended ones.
+    """
     names, head = PeopleNames(service, council), council.head
     endorsers = []
     for seat in list_bound_seats(head, matter):

@@ -103,7 +103,7 @@ def build_matters(service: CouncilService, council: Council) -> MattersAnswer:
 
 
 def list_bound_councils(council: Council, names: PeopleNames, matter: str) -> list[str]:
-    """List the member councils that a text of this council on a subject (`matter`) binds, by name.
+    """Return the sorted names of the member councils that are bound by this council's texts on a subject (`matter`).
 
     These are the councils that let this one decide on the subject, or all if `matter` is empty.
     """

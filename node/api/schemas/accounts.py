@@ -1,4 +1,4 @@
-"""The API's answers about imports, exports and reports of the accounts."""
+"""The API's response types for bookkeeping: imported bank statements, financial reports, closed periods and audits."""
 
 import msgspec
 
@@ -30,7 +30,10 @@ class MarksAnswer(Answer, frozen=True):
 
 
 class BankLineAnswer(Answer, frozen=True):
-    """A payment in a bank statement that was not imported before."""
+    """A payment in a bank statement that was not imported before: its day, amount, other party and text.
+
+    It also names the account to which the payment belongs, and an entry that already records it, if these are known.
+    """
 
     day: str
     unit: str
@@ -88,7 +91,10 @@ class LoneAnswer(Answer, frozen=True):
 
 
 class BankAnswer(Answer, frozen=True, omit_defaults=True):
-    """A bank statement compared with the accounts."""
+    """The result of comparing a bank statement with the council's accounts.
+
+    It has the payments that were not imported yet, the recorded entries that the bank lacks, and both balances.
+    """
 
     unit: str | None
     """The currency of the first payment in the bank statement."""
@@ -140,7 +146,10 @@ class SumAnswer(Answer, frozen=True):
 
 
 class YearAnswer(Answer, frozen=True, omit_defaults=True):
-    """A council's financial totals for one period and one currency, without the balances of individual members."""
+    """A council's financial report for one period and one currency, without the balances of individual members.
+
+    It has the opening and closing balances, income and spending, where the money is kept, and the total debts.
+    """
 
     unit: str
     since: str | None

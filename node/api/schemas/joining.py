@@ -1,4 +1,4 @@
-"""The API's requests and answers about joining a council."""
+"""The API's types for joining a council or fetching its log: the signed request, the nodes to ask, and the progress."""
 
 from node.api.schemas.base import Answer
 
@@ -45,7 +45,10 @@ class FollowAsked(Answer, frozen=True):
 
 
 class JoinAnswer(Answer, frozen=True):
-    """A request to join that was made on this node, or a council whose log this node is fetching."""
+    """The progress of a request to join a council that was made on this node, or of fetching a council's log.
+
+    The state is, for example, `waiting`, `delivered`, `refused` or `admitted`.
+    """
 
     request: str
     council: str

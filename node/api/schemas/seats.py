@@ -1,4 +1,4 @@
-"""The API's requests and answers about links between councils."""
+"""The API's descriptions of a council's member councils, its parent councils, and councils that apply to join it."""
 
 import msgspec
 
@@ -14,7 +14,10 @@ class SeatRival(Answer, frozen=True):
 
 
 class CarriageRefused(Answer, frozen=True):
-    """A rejected attempt to copy a member council's signed decisions into its parent council's log."""
+    """A rejected attempt to copy a member council's signed decisions into its parent council's log.
+
+    It says who tried, when, and which rule the copy broke.
+    """
 
     operation: str
     by: PersonAnswer
@@ -28,7 +31,10 @@ class CarriageRefused(Answer, frozen=True):
 
 
 class SeatAnswer(Answer, frozen=True):
-    """A member council, according to its latest signed state (epoch) that the parent council has accepted."""
+    """A member council, according to its latest signed state (epoch) that the parent council has accepted.
+
+    It has the council's name, size and delegates, and says whether they can vote for it now.
+    """
 
     seat: str
     """The id of the council's membership, which is that of its application."""
@@ -70,7 +76,7 @@ class SeatAnswer(Answer, frozen=True):
 
 
 class ApplicationAnswer(Answer, frozen=True):
-    """A council that applies to become a member of this one."""
+    """Another council's application to join this one: its name, size and letter, and the motions to admit it."""
 
     application: str
     council: str
@@ -115,7 +121,7 @@ class ArrivedAnswer(Answer, frozen=True):
 
 
 class ParentAnswer(Answer, frozen=True):
-    """A parent council, in which this council is a member."""
+    """The status of this council's membership in a parent council, such as whether it was suspended or removed."""
 
     council: str
     name: str
@@ -162,7 +168,7 @@ class SeatsAnswer(Answer, frozen=True):
 
 
 class BranchLine(Answer, frozen=True):
-    """A council in the tree of all councils that this node knows."""
+    """A council in the tree of councils that this node knows: its name, size and delegates, and its member councils."""
 
     council: str
     name: str

@@ -1,4 +1,4 @@
-"""The expected size of a new group, and the number of members with which its council starts to decide."""
+"""Ask how many people a new council expects, and derive from that how many must join before it can decide anything."""
 
 import sys
 from typing import Any
@@ -14,9 +14,11 @@ __all__ = ["MAX_MEMBERS", "ask_group_size", "compute_minimum_size", "set_size_de
 
 
 def set_size_defaults(params: dict[str, Any], people: int) -> None:
-    """Fill in the unset options `smallest`, `largest` and `reason` for founding a council of this many `people`.
+    """Fill in the unset size options of the command that founds a council, given how many `people` are expected.
 
-    Raise `Refused` if that is more than the largest allowed size.
+    `smallest`, the number of members needed before the council can decide, becomes about half of `people`, within fixed
+    limits. `largest` becomes `MAX_MEMBERS`, and `reason` a note such as `12 people expected`. Raise `Refused` if more
+    people are expected than the council can have.
 
     params: the command's options, which are changed in place.
     """

@@ -1,4 +1,4 @@
-"""Choose a version of a proposal, and name the files attached to an operation."""
+"""Helpers for commands about proposals: pick a version of the text, prepare its adoption, and name attached files."""
 
 from collections.abc import Sequence
 from pathlib import Path

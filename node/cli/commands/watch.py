@@ -1,4 +1,4 @@
-"""`moot watch`: follow what happens in a council."""
+"""`moot watch`: print a council's events, such as new operations and ballot results, as they happen."""
 
 import click
 

@@ -33,7 +33,9 @@ def list_app_entries(service: CouncilService, council: Council, proposal: bytes)
 def build_app_entry(
     service: CouncilService, council: Council, names: PeopleNames, annotation: Annotation, body: SayInApp
 ) -> AppEntryAnswer:
-    """Return an entry that a member posted with an app, an HTML file that came with a proposal.
+    """Build the API's description of a member's post in an app: its author, title, text, data, files and comments.
+
+    An app is an HTML file that is attached to a proposal.
 
     annotation, body: the signed operation that contains the entry.
     """
@@ -60,7 +62,10 @@ def build_app_entry(
 
 
 def _list_comment_ids(council: Council, entry: bytes) -> list[bytes]:
-    """List the ids of the comments on the app entry `entry`, in the log's order."""
+    """List the ids of the comments on a member's post in an app, in the log's order.
+
+    entry: the id of the post.
+    """
     remarks = council.talk.remarks
     return sorted(council.talk.thread.get(entry, ()), key=lambda id: (remarks[id].depth, id))
 

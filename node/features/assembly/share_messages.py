@@ -39,9 +39,9 @@ def count_shares(ballot: ItemBallot, people: Iterable[bytes]) -> ShareCount | No
 
 
 def is_quorate(ballot: ItemBallot, people: Iterable[bytes]) -> bool:
-    """Return whether enough people take part in a vote.
+    """Return whether the turnout of an assembly's ballot reaches its quorum.
 
-    people: those who have answered.
+    people: the membership ids of those who have voted. Any who are not eligible are ignored.
     """
     return ballot.quorate({ballot.place(Membership(voter)) for voter in people} & ballot.roll.keys())
 

@@ -69,7 +69,9 @@ class ReceivedGesture:
 
 @dataclass(slots=True)
 class MeetingRoom:
-    """The live state of one meeting. Pages that display it wait for the event `changed`.
+    """The live state of one meeting: the agenda item, the chair, the speaker, raised hands, and who attends.
+
+    Pages that display it wait for the event `changed`.
 
     All times are in seconds, on the clock `now`.
     """

@@ -53,7 +53,10 @@ def build_money(
     limit: int | None = None,
     debts_by_currency: Mapping[str, CurrencyDebts] | None = None,
 ) -> MoneyAnswer:
-    """Return the shared costs as the membership `me` sees them.
+    """Build the overview of shared expenses for the member `me`.
+
+    It has what `me` owes and is owed, the payments that `me` has to confirm, the latest bills and other payments, and
+    monthly totals.
 
     limit: the maximum number of bills to list, and separately of other entries.
     debts_by_currency: the result of `group_debts_by_currency`, if the caller has it already.
@@ -186,7 +189,7 @@ def _list_confirmed_parts(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes,
 
 
 class _AnswerBuilder:
-    """Converts accounting entries about money between members into API types."""
+    """Builds the API's descriptions of shared bills, payments, debts and settlement plans from a council's accounts."""
 
     def __init__(self, service: CouncilService, council: Council, names: PeopleNames) -> None:
         self._service, self._council, self._names, self._book = service, council, names, council.book

@@ -31,7 +31,7 @@ def list_past_offers(service: CouncilService, council: Council, day: date, limit
 
 
 def get_offer(service: CouncilService, council: Council, id: bytes) -> LoadedSignupList:
-    """Return the sign-up list with this id. Raises `Refused` if there is none."""
+    """Load a sign-up list with its title, day, slots and who has a place. Raise `Refused` if none has this id."""
     source = council.signups.find(id)
     if source is None:
         raise Refused("unknown-operation", "That is not a sign-up list in this council.")

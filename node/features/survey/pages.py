@@ -25,7 +25,7 @@ _DURATION_CHOICES: Final = (7 * _DAY, 14 * _DAY, 28 * _DAY)
 
 
 class _SurveyView(NamedTuple):
-    """A survey as the page shows it.
+    """A survey that a parent council sent to its member councils (`it`), with what the page shows this reader about it.
 
     is_own: whether this council started the survey.
     vote: the progress of the reader's own council in answering; None if the reader is not in a council that answers.

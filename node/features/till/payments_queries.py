@@ -14,7 +14,7 @@ from protocol.ids import parse_operation_id
 
 
 def get_payment(service: CouncilService, council: Council, names: PeopleNames, entry: bytes) -> SampledAnswer:
-    """Return the details of the payment that the accounting entry with the id `entry` records."""
+    """Look up the accounting entry with the id `entry`, and return who paid how much to whom, when, and for what."""
     signed = council.book.entry(entry)
     (item,) = build_export_items(service, council, names, [] if signed is None else [signed], hours=False, whole=True)
     return build_payment(council, names, item)

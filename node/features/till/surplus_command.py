@@ -1,4 +1,7 @@
-"""`moot till share` and `moot till pay`: share out a surplus by hours and by how hard the work was."""
+"""`moot till share` and `moot till pay`: divide the common fund's surplus among the members, and record the payouts.
+
+Each share depends on the hours that the member worked for the group, and on how hard the council rated those tasks.
+"""
 
 from datetime import date
 

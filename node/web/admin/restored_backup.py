@@ -77,7 +77,7 @@ class NewerCopy(NamedTuple):
 
 
 class CouncilReference(msgspec.Struct, frozen=True):
-    """The id of a restored council."""
+    """The body of a request about a council that was restored from a backup, which only has the council's id."""
 
     council: str
 
@@ -201,7 +201,7 @@ def _get_first_fork_number(hall: Hall, council: Council) -> int:
 
 @post("/keeper/newer", status_code=200, sync_to_thread=False)
 def adopt_newer_copy(hall: HallDependency, request: BrowserRequest, data: JSONBody[CouncilReference]) -> Accepted:
-    """Use the newer copy of a council that another computer has.
+    """Switch a council that was restored from a backup to the newer history that another computer has.
 
     This computer counts votes again once it has received all of it.
     """

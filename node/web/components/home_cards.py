@@ -109,7 +109,9 @@ def split_cards(cards: Sequence[HomeCard], before: int) -> tuple[Sequence[HomeCa
 
 
 def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: bool) -> HomeCard:
-    """Build the card for the pending item `item`.
+    """Build the home page's card for a vote, question or task (`item`) that waits for the reader's answer.
+
+    The card has a title, a status text, the deadline, and a link or buttons for answering.
 
     visit: the reader's `Visit` to the council whose page is shown.
     item_visit: their `Visit` to the council that the item belongs to.
@@ -154,7 +156,9 @@ def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None
 
 
 def _build_form(visit: Visit, id: str, kind: str | None = None) -> AnswerForm | None:
-    """Return the form for answering an item on the home page, or None if it has to be answered on its own page.
+    """Return the buttons (a form) with which the reader answers a vote, question or task right on the home page.
+
+    None if it has to be answered on its own page.
 
     kind: the kind of request; None if the reader has just answered the item.
     """
@@ -177,6 +181,8 @@ def _list_answered(visit: Visit, waiting: Collection[str]) -> Iterator[tuple[flo
     """Yield (deadline, time, id, card) for each item that the reader has answered since opening the page.
 
     The page's script reports these items in the header `answered`. The first three values are the sort key.
+
+    waiting: the ids of items that still need an answer, which are skipped.
     """
     for id in visit.browser.headers.get("answered", "").split()[:_MAX_ANSWERED]:
         operation_id = _find_operation(visit, id)

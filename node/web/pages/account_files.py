@@ -1,4 +1,4 @@
-"""Download the accounts as files that other programs open."""
+"""The web route for downloading a council's bookkeeping (hours or money) as XLSX, CSV, hledger or Beancount files."""
 
 from litestar import Response, get
 from litestar.params import FromPath

@@ -1,4 +1,4 @@
-"""Invitations that members print or send, and the status of earlier ones."""
+"""The pages on which members create and print invitations to join the council, and see the status of earlier ones."""
 
 from typing import Final, NamedTuple
 

@@ -44,7 +44,10 @@ class TellerAction:
 
     @property
     def place(self) -> tuple[Any, ...]:
-        """A key that identifies this action, so that it is only published once."""
+        """A key for detecting duplicates, so that this action is published only once.
+
+        It consists of the operation's kind and what it is about, such as the ballot and the round.
+        """
         identifiers = [
             self.body.get(name) for name in ("ballot", "of", "number", "instance", "round", "quorum", "after", "call")
         ]

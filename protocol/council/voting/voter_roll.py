@@ -72,9 +72,7 @@ class BallotRoll(BallotTerms):
         return 0 if final is None else len(self._opening_roll.keys() - final.roll.keys())
 
     def _get_final_terms(self) -> BallotTerms | None:
-        """Return the question and the voters of the ballot as the tellers' signed result confirms them, or None if
-        there is none yet.
-        """
+        """Return the question and the voters with which the ballot was counted. None until its result is signed."""
         if self.final is None:
             return None
         if self.final is not self._final_terms[0]:
@@ -118,7 +116,7 @@ class BallotRoll(BallotTerms):
         return self._opening_roll[who].person if who in self._opening_roll else None
 
     def pins(self, who: Membership, device: bytes) -> bool:
-        """Return whether this device belonged to a member when the ballot was opened."""
+        """Return whether `device` was one of the devices of the voter `who` when the ballot was opened."""
         return who in self._opening_roll and device in self._opening_roll[who].devices
 
     def voter(self, who: Membership, members: Mapping[Membership, Member]) -> Member | None:
