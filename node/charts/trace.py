@@ -37,9 +37,11 @@ _ANSWER_COLOURS = {
 
 
 def draw_trace(trace: TraceSummary) -> Drawing:
-    """Draw how councils came to a decision, with the decision at the top and one person's vote at the bottom.
+    """Draw how one person's vote led, through a chain of member councils, to a parent council's decision.
 
-    trace: the trace, which leads from the decision down to the vote.
+    The decision is at the top and the vote at the bottom. Each council is a box with a dot for each voter.
+
+    trace: the councils' results, from the parent council down to the voter's own.
     """
     first = trace.steps[0]
     height = _TOP + (_CARD_HEIGHT + _CARD_GAP) * len(trace.steps) + 44
@@ -100,9 +102,9 @@ def _draw_dot(drawing: Drawing, x: float, y: float, colour: str, *, chosen: bool
 
 
 def _list_dot_colours(step: TraceSummaryStep) -> list[str]:
-    """Return the colours of the dots that stand for the voters in one council's decision (`step`).
+    """Return a colour for each voter's dot in the chart of one council's decision (`step`).
 
-    A colour shows the voter's answer, unless votes were split between answers.
+    The colour shows the voter's answer. All dots get the same colour if the totals do not match whole votes.
     """
     colours = [
         _ANSWER_COLOURS.get(answer, OTHER_COLOUR)
@@ -116,9 +118,9 @@ def _list_dot_colours(step: TraceSummaryStep) -> list[str]:
 
 
 def _find_dot(step: TraceSummaryStep, choice: str) -> int:
-    """Return the index of the first dot that stands for a vote with the answer `choice`.
+    """Return the index of the first dot with the answer `choice`, in a chart's row with one dot for each voter.
 
-    step: one council's decision.
+    step: one council's result. Its dots are grouped by answer, in the order of `step.answers`.
     """
     index = 0
     for answer, votes in step.answers:

@@ -18,7 +18,7 @@ class Narrator:
 
     @property
     def seconds(self) -> float:
-        """The seconds since the story began."""
+        """The seconds since the demonstration began."""
         return time.monotonic() - self.began
 
     def chapter(self, title: str) -> None:
@@ -27,7 +27,7 @@ class Narrator:
         self.tell(title)
 
     def say(self, text: str) -> None:
-        """Print one thing that has just happened."""
+        """Print a step of the demonstration, wrapped into lines, after the number of seconds since its start."""
         prefix = f"{self.seconds:5.0f} s  "
         for line in textwrap.wrap(text, _WIDTH, initial_indent=prefix, subsequent_indent=_MARGIN):
             self.tell(line)

@@ -58,7 +58,7 @@ class Resolution:
 
     @property
     def many(self) -> str:
-        """The number of members who agreed, such as `3 members`."""
+        """The number of members who agreed to the decision, as text such as `3 members`."""
         return "1 member" if len(self.assents) == 1 else f"{len(self.assents)} members"
 
     @property

@@ -193,9 +193,9 @@ class Keystore:
         self._check_new_name(name)
 
     def create(self, name: str, passphrase: bytes, person_seed: bytes | None = None) -> Secrets:
-        """Create a key file for a person, with a new device. The keys are encrypted on disk when this returns.
+        """Create a person's key file with a new device key, and return the secrets. They are then encrypted on disk.
 
-        With `person_seed` (32 bytes, from `node.home.recovery_words`), it is an existing person on a new device.
+        person_seed: the 32-byte secret of an existing person (from `node.home.recovery_words`); None for a new person.
         """
         name = self._check_new_name(name)
         keys = Secrets(person_seed or self._entropy(32), self._entropy(32))

@@ -139,7 +139,7 @@ class RoomRegistry:
         self._save_room(label, msgspec.structs.replace(self._get_room(label), move=invitation))
 
     def record_move(self, label: str) -> None:
-        """Record that the group's own computer has permanently taken over counting a council's votes.
+        """Record that a hosted council has permanently moved from this server to a computer that its members run.
 
         label: the council's subdomain.
         """

@@ -124,7 +124,7 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
 
 
 def describe_repair(result: RepairResult) -> str:
-    """Return a text for the user about the result of a repair."""
+    """Tell the user whether the database was damaged, whether it could be rebuilt, and where the old file was kept."""
     if not result.damage:
         unchanged = "" if result.renewed else " Nothing was changed."
         return f"Nothing is damaged: every hash, signature and rule holds.{unchanged}"
@@ -165,7 +165,7 @@ def _estimate_time(home: Path) -> int:
 
 
 class _DatabaseRepair:
-    """The repair of one database, from the damaged file `old` to the new file `new`.
+    """Copies everything that is still valid from the damaged database file `old` to the new file `new`.
 
     anew: whether to continue if nothing in the old one can be read.
     """
@@ -193,7 +193,7 @@ class _DatabaseRepair:
         self._batch = StoreBatch()
 
     def mend(self) -> RepairResult:
-        """Repair everything that can be repaired, and return the result.
+        """Rebuild the database from its intact data, and return what was damaged, saved and lost.
 
         The new file is on disk and closed afterwards.
         """

@@ -235,7 +235,7 @@ def _build_hidden_vote_item(snapshot: CouncilSnapshot, parent: Council, ballot: 
 
 
 def _list_voting_delegates(snapshot: CouncilSnapshot, parent: Council, vote: SeatVote) -> frozenset[bytes]:
-    """Return the members who can vote for this council in a ballot of a parent council.
+    """Return the members who, as this council's delegates, can cast its vote in a parent council's ballot.
 
     Empty if no one can, because the vote began before the delegate was chosen and ends after the previous delegate's
     term.

@@ -77,7 +77,10 @@ _ITEM_CACHE: "WeakKeyDictionary[object, dict[tuple[object, ...], _CachedItems]]"
 
 @cache
 def load_features() -> Mapping[str, Feature]:
-    """Return what each module in `node/pending/` and each feature's `pending.py` declares, by the module's name."""
+    """Import the modules that supply members' open votes, questions and tasks, and return module name -> `FEATURE`.
+
+    These are the modules in `node/pending/`, and each feature's `pending.py`.
+    """
     core_modules = [
         import_module(f"{node.pending.__name__}.{module.name}") for module in iter_modules(node.pending.__path__)
     ]

@@ -53,7 +53,10 @@ def _decode_addresses(data: bytes) -> tuple[str, ...]:
 
 
 class NodeMetadata(Database):
-    """The part of a node's database that is not a council's log. Each change is saved when the call returns."""
+    """Stores a node's own data in its database: known and blocked peers, nicknames, requests to join, named values.
+
+    None of this is in a council's log. Each change is saved when the call returns.
+    """
 
     # Peers
 

@@ -43,7 +43,10 @@ class Succession:
         """
 
     def read(self, envelope: Envelope, body: EpochBody) -> EpochClaim | RefusedOperation:
-        """Parse an operation that claims to carry an epoch (a signed state of the council), or return a refusal."""
+        """Parse the record and the signatures of an epoch (a signed state of the council) from an operation.
+
+        Return a refusal if either is missing or malformed.
+        """
         try:
             record, signatures = envelope.contents[body.record], envelope.contents[body.signatures]
             if record is None or signatures is None:

@@ -129,7 +129,9 @@ def _build_ballot_operation(held: _LimboOperation, deps: tuple[bytes, ...]) -> B
 
 
 class OperationFold:
-    """The state that results from the operations in one council's log.
+    """Builds a council's discussions, motions, ballots and accounts by applying the operations in its log one by one.
+
+    It also records why an operation has no effect.
 
     charters: the charter of each epoch (a numbered, signed state of the council), by its number. This list grows.
     """
@@ -211,7 +213,7 @@ class OperationFold:
         self._outlook: _PendingState | None = None
 
     def _get_assents(self, motion: bytes) -> Mapping[bytes, Membership]:
-        """Return all assents that a motion ever had, including withdrawn ones: assent id -> its author."""
+        """Map each signature (assent) that ever supported a motion, even a withdrawn one, from its id to its author."""
         return self._assents[motion]
 
     def __getstate__(self) -> dict[str, object]:
@@ -219,7 +221,7 @@ class OperationFold:
         return {**self.__dict__, "_pending": None, "_outlook": None}
 
     def pending(self) -> EpochState:
-        """Return the latest epoch's state, together with the later operations that may change the council."""
+        """Return the council's latest signed state (epoch), with newer operations, such as motions, recorded in it."""
         if self._branch.head.charter.in_turn:
             return self.outlook().pending
         if self._pending is None:
@@ -247,9 +249,11 @@ class OperationFold:
         return cached
 
     def course(self, basis: Iterable[bytes]) -> DecisionSequence:
-        """Return the sequence of decisions that the next epoch would apply, under the rules `folkmoot/3` and newer.
+        """Return the decisions that the council's next signed state (epoch) would apply, in their order.
 
-        basis: the operations on which the epoch builds.
+        This is for version `folkmoot/3` of the rules and newer.
+
+        basis: the ids of the operations on which the epoch builds.
         """
         ids = set(basis)
         return self.outlook().course if ids == set(self._dag.heads()) else self._build_sequence(ids)[0]
@@ -270,16 +274,16 @@ class OperationFold:
         return standing.membership if standing.role == "device" else None
 
     def fresh(self, basis: Iterable[bytes]) -> list[GoverningOperation]:
-        """Return the operations that can change the council, such as motions, and that no epoch includes yet.
+        """Return the motions and other operations that can change the council, but are in no signed state (epoch) yet.
 
-        basis: the operations on which the next epoch would build. Only these and those in their past are considered.
+        basis: the ids of the operations on which the next epoch would build. Only these and their ancestors count.
         """
         return [self._unabsorbed[row] for row in self._dag.gather(basis) if row in self._unabsorbed]
 
     def absorbed(self, basis: Iterable[bytes]) -> EpochState:
-        """Return the latest epoch's state with newer operations, such as motions, recorded as pending but not applied.
+        """Return the council's latest signed state (epoch), with newer motions and the like recorded but not applied.
 
-        basis: the operations on which the next epoch builds.
+        basis: the ids of the operations on which the next epoch builds. Only these and their ancestors are considered.
         """
         return absorb_operations(self._branch.head, self.fresh(basis))
 

@@ -41,7 +41,7 @@ class ListedMember:
     absent: bool = False
 
     def data(self) -> list[Any]:
-        """Return the member's entry in the form from which the digest of the list of members is computed."""
+        """Return the member's fields as a list, with devices and nodes sorted, for hashing the list of members."""
         nodes = [[key, addresses] for key, addresses in sorted(self.nodes.items())]
         return [self.membership, self.person, self.since, sorted(self.devices), nodes, self.absent]
 

@@ -92,7 +92,7 @@ _MAX_CHOICES: Final = 4
 
 
 def split_by_delimiter(lines: Sequence[str]) -> Iterator[list[Row]]:
-    """Yield the rows of a text for each possible delimiter."""
+    """Parse lines as CSV once for each of `;`, `,`, tab and `|` that occurs in them, and yield the rows of each try."""
     for delimiter in _DELIMITERS:
         if any(delimiter in line for line in lines):
             reader = csv.reader((f"{line}\n" for line in lines), delimiter=delimiter, skipinitialspace=True)
@@ -195,7 +195,12 @@ def _drop_unlikely_date_order(grids: list[PaymentGrid], unit: str | None) -> lis
 
 
 def _read_by_headings(grids: Sequence[PaymentGrid], unit: str | None) -> TableInterpretation | None:
-    """Return the reading of a bank's table that its headings describe, or None unless they allow exactly one."""
+    """Parse a bank statement's payments, using its column headings to find the amounts.
+
+    Return None if the headings allow no interpretation or several, or if there are no payments.
+
+    unit: the currency, if the file names none.
+    """
     scored = (
         (_score_layout(grid, layout), _read_by_layout(grid, layout, unit))
         for grid in grids
@@ -235,9 +240,11 @@ def _get_layout_key(grid: PaymentGrid) -> str:
 
 
 def _list_distinct(scored: Iterable[tuple[float, TableInterpretation]]) -> list[TableInterpretation]:
-    """Return the possible readings of a file, the most likely first. Readings with the same payments are returned once.
+    """Sort the possible interpretations of a bank statement, the most likely first, and drop duplicates.
 
-    scored: each reading with its score.
+    Two interpretations are duplicates if they yield the same payments.
+
+    scored: each interpretation with its score, which is higher if it is more likely.
     """
     distinct: dict[tuple[object, ...], TableInterpretation] = {}
     for _, reading in sorted(scored, key=lambda pair: -pair[0]):
@@ -308,9 +315,10 @@ def _list_possible_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
 
 
 def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
-    """Return a score for how plausible a layout of a table's amounts is. This is used if no balances confirm a layout.
+    """Score a guess (`layout`) at which columns of a bank statement hold the amounts. Higher is more plausible.
 
-    Only layouts with a score above 0 are offered to the user.
+    Matching headings and balances raise the score, and amounts of 0 lower it. It is used if no balances confirm a
+    layout. Only layouts with a score above 0 are offered to the user.
     """
     if grid.has_heading(layout.amount, "after") or grid.has_heading(layout.outgoing, "after"):
         return 0
@@ -352,7 +360,7 @@ def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -
 
 
 def _list_payment_rows(grid: PaymentGrid, layout: AmountLayout) -> list[int]:
-    """Return the rows that are payments, without pending ones, balances and totals."""
+    """Return the indexes of a bank statement's rows that are booked payments, and not balances, totals or zero."""
     is_pending, values = _list_pending(grid), compute_amounts(grid, layout)
     return [
         row

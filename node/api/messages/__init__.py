@@ -1,1 +1,1 @@
-"""A council's state in sentences, in the reader's language."""
+"""Build the sentences that pages and commands show about ballots, proposals and members, in the reader's language."""

@@ -26,7 +26,10 @@ them.
 
 
 def parse_objection(text: str | None) -> str | None:
-    """Return the reason given in an objection, which may be empty. None for other comments."""
+    """Return the reason in an objection, which is a comment's text after a leading `✗`. None for other comments.
+
+    The reason may be empty.
+    """
     stripped = (text or "").strip()
     return stripped.removeprefix(OBJECTION_SIGN).strip() if stripped.startswith(OBJECTION_SIGN) else None
 

@@ -20,7 +20,7 @@ ON_PAPER: Final = gettext_noop("On paper, with %(name)s")
 
 @cache
 def _build_comment_pattern() -> re.Pattern[str]:
-    """Return a pattern that matches the comment on a vote that was typed in from paper, in any language."""
+    """Return a pattern that matches `On paper, with NAME`, the comment that marks a paper vote, in any language."""
     patterns = [
         re.escape(load_language(code).gettext(ON_PAPER)).replace(re.escape("%(name)s"), ".{1,200}")
         for code in list_languages()

@@ -33,7 +33,7 @@ For so small a gap, members should not all have to give their next higher amount
 
 
 def format_amounts(question: PledgeQuestion, choice: Sequence[Any], language: Language) -> str:
-    """Format the amounts that a member pledged: `60, then 75, then 80`.
+    """Format the three increasing amounts, of money or the like, that a member offered: `60, then 75, then 80`.
 
     choice: the content of the member's vote.
     """
@@ -72,9 +72,9 @@ def describe_needs(question: PledgeQuestion, people: int, language: Language) ->
 
 
 def describe_pledge_result(pledges: Sequence[GivenLine], language: Language) -> str:
-    """Say whether members have pledged enough.
+    """Say whether members have offered enough money, hours or the like, such as `We are still 50 short of 600.`
 
-    pledges: one line for each thing that is needed.
+    pledges: the required amount and the offered totals, for each thing that is needed.
     """
     if len(pledges) > 1:
         short = [line.name for line in pledges if line.enough is None]
@@ -148,10 +148,10 @@ def list_current_pledges(result: ResultLine) -> list[GivenLine]:
 
 
 def list_effective_pledges(result: ResultLine) -> list[GivenLine]:
-    """Return what the current members have to give after a pledge round, for each need.
+    """Return the totals that current members have to give for each thing, such as money, that a ballot asked for.
 
-    If members have left since, the others stay at the level of pledges that applied when the ballot ended. They are
-    never asked for more.
+    Each member pledged three increasing amounts. If members have left since, the others stay at the amount that applied
+    when the ballot ended. They are never asked for more.
     """
     lines = []
     # The lengths can differ: `given` is empty if the pledges were not enough for the parent council.
@@ -231,11 +231,12 @@ def _is_lower_amount_nearly_enough(pledges: GivenLine) -> bool:
 def _build_proposal_text(
     pledges: GivenLine, need_index: int, member_amounts: AmountsByName, language: Language, *, nearly: bool
 ) -> str:
-    """Build the text of a proposal from the pledges for one need, such as money or hours.
+    """Write a proposal that says how much of one thing, such as money, is needed, and how much each member gives.
 
-    need_index: the position of this need in the ballot.
+    pledges: the required amount, and the totals of the three increasing amounts that each member offered in a ballot.
+    need_index: the position of this thing in the ballot.
     member_amounts: each member's name and pledged amounts.
-    nearly: whether to propose the next lower level of pledges if it almost covers the need.
+    nearly: whether to propose the next lower of the three amounts if its total is almost enough.
     """
     need = language.gettext("We need %(need)s.", need=language.number(pledges.need))
     level, missing = (len(pledges.sums) - 1, pledges.short) if pledges.enough is None else (pledges.enough, 0)

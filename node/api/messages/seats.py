@@ -62,7 +62,7 @@ def _join_delegates(persons: Iterable[bytes], names: NameLookup) -> str:
 
 
 def describe_seat_motion(council: Council, names: NameLookup, effect: SeatEffect) -> str:
-    """Describe what a motion about a member or parent council would do, as a phrase that starts with a verb.
+    """Describe what a motion about a member or parent council would do, such as `let Oak Farm join us`.
 
     effect: the change that the motion proposes.
     """
@@ -117,9 +117,9 @@ def _describe_mandate(names: NameLookup, parent: bytes, delegates: str, term: st
 
 
 def describe_seat_operation(council: Council, names: NameLookup, id: bytes, body: Body | None) -> str | None:
-    """Describe an operation about a council's membership in another, as a phrase that follows its author's name.
+    """Describe an operation about a member council as a phrase such as `submitted the application of Oak Farm`.
 
-    None for other operations.
+    The phrase follows the name of the operation's author. None for other operations.
     """
     match body:
         case Apply():
@@ -133,7 +133,7 @@ def describe_seat_operation(council: Council, names: NameLookup, id: bytes, body
 
 
 def describe_seat_effect(council: Council, names: NameLookup, effect: Mapping[str, Any]) -> str:
-    """Describe a change that concerns a member council or a parent council, as a sentence without its full stop.
+    """Describe a decided change about a member or parent council, such as `we left Valley Union`, without a full stop.
 
     effect: the change, as plain data.
     """

@@ -1,4 +1,4 @@
-"""The result of a ballot, as the API shows it."""
+"""Build a ballot's result for the API: the outcome, the winners, the turnout, and whether the decision is in force."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -60,7 +60,10 @@ def find_certificate(ballot: Ballot) -> VerifiedDecision | None:
 
 
 def _get_record_fields(certified: VerifiedDecision) -> dict[str, Any]:
-    """Return the result of a ballot that the tellers signed, as plain data. The dict is shared: do not change it."""
+    """Decode a ballot's signed result into a dict with keys such as `outcome`, `voted` and `result`.
+
+    The dict is shared: do not change it.
+    """
     return _decode_record(certified.record)
 
 
@@ -94,7 +97,10 @@ def format_certificate(figure: str, round: int, signatures: int, tellers: int) -
 
 
 def build_ballot_result(service: CouncilService, council: Council, ballot: Ballot) -> ResultAnswer | None:
-    """Return the result of a ballot as the tellers signed it. None until they have."""
+    """Return a ballot's full result for the API: the outcome, the winners, the turnout, and how it was counted.
+
+    None until the tellers (the nodes that count votes) have signed it.
+    """
     certified = find_certificate(ballot)
     if certified is None:
         return None
@@ -267,8 +273,11 @@ def list_votes_by_member(ballot: Ballot) -> dict[Membership, list[Any]]:
 def _build_pledge_lines(
     ballot: Ballot, certified: VerifiedDecision, question: BallotQuestion, totals: list[PledgeTotal]
 ) -> list[GivenLine]:
-    """Build the API's answers about the pledges in a ballot, one for each need.
+    """Return a summary for each thing, such as money or hours, to which a ballot asked members to contribute.
 
+    Each has the required amount, the totals that members pledged, and how much is missing.
+
+    certified: the result that the tellers signed.
     totals: the sums of the pledges; empty if the ballot did not ask for any.
     """
     votes = ballot.choices(certified) if totals else []
@@ -386,12 +395,12 @@ def _find_no_effect_reason(ballot: Ballot, certified: VerifiedDecision) -> str |
 def _find_lapse_reason(
     council: Council, ballot: Ballot, certified: VerifiedDecision, epoch_effect: tuple[int, dict[str, Any]] | None
 ) -> str | None:
-    """Return why a certified ballot has no effect, or why a committee's decision no longer applies.
+    """Return why the change that a ballot approved is not applied, or that the council overruled a committee's ballot.
 
-    None if neither is the case.
+    None if neither is the case. Until a signed state (epoch) has processed the result, the reason is a prediction.
 
     certified: the result that the tellers signed.
-    epoch_effect: the return value of `_find_epoch_effect`.
+    epoch_effect: the number of that epoch, and the change that it recorded; None if there is none yet.
     """
     if epoch_effect is None:
         # No epoch has processed the result yet, so predict what the next one will do.

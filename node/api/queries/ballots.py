@@ -202,7 +202,7 @@ def _build_head(service: CouncilService, council: Council, names: PeopleNames, b
 
 
 def build_ballot_line(service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot) -> BallotLine:
-    """Build the API's short answer about a ballot, for lists."""
+    """Summarize a ballot for the API's lists: its title, deadline, state, turnout, counting rule and any result."""
     head = _build_head(service, council, names, ballot)
     return BallotLine(**msgspec.structs.asdict(head), rule=ballot.body.question.rule)
 
@@ -257,7 +257,7 @@ def build_question(question: BallotQuestion, people: int) -> QuestionAnswer:
 def build_ballot_answer(
     service: CouncilService, council: Council, ballot: Ballot, *, voter: bytes | None = None
 ) -> BallotAnswer:
-    """Build the API's full answer about one ballot.
+    """Describe a ballot in full for the API: its question, deadline, quorum, tellers, votes and any result.
 
     voter: a membership, to leave all other voters out of `votes`.
     """

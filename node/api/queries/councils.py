@@ -39,7 +39,7 @@ def format_put_away_key(council: bytes) -> str:
 
 
 def build_council_line(service: CouncilService, council: Council) -> CouncilLine:
-    """Build the API's short answer about a council, for lists."""
+    """Summarize a council for the API's lists: its id, name, purpose, size, and whether this node may still read it."""
     head = council.head
     return CouncilLine(
         council=format_operation_id(council.id),
@@ -57,7 +57,10 @@ def build_council_line(service: CouncilService, council: Council) -> CouncilLine
 
 
 def _is_only_reader(service: CouncilService, council: Council) -> bool:
-    """Return whether this node may read a council's log only because it belongs to a member council."""
+    """Return whether this node may read `council`'s log only as a node of one of its member councils.
+
+    False if the node is also a teller of `council`, or belongs to a person who is a direct member of it.
+    """
     people = [member for member in council.head.members.values() if member.seat is None]
     own_nodes = {teller.node for teller in council.head.tellers}.union(*(member.nodes for member in people))
     return service.node not in own_nodes and service.node in council.head.carriers()
@@ -73,10 +76,10 @@ def build_council_answer(
     *,
     digest: bool = False,
 ) -> CouncilAnswer:
-    """Build the API's answer about a council.
+    """Return a council's overview for the API: its name, size, offices, tellers, and any problems with its log.
 
     connected: the nodes that this node is connected to.
-    silence_reason: why this node's teller is not signing; None if it is.
+    silence_reason: why this node's teller, which counts votes, is not signing; None if it is.
     clock_problems: a teller's key -> what is wrong with that teller's clock.
     waiting: how many received operations are still missing their dependencies.
     digest: whether to include the digest of the council's state.
@@ -117,9 +120,11 @@ def build_council_answer(
 
 
 def build_council_for_node(local: NodeContext, council: Council, *, digest: bool = False) -> CouncilAnswer:
-    """Build the API's answer about a council, as the running node sees it.
+    """Return a council's overview for the API: its name, size, offices and tellers (nodes that count votes).
 
-    digest: include the digest of its state.
+    The running node `local` adds which tellers are connected, whose clocks are wrong, and why its own is not signing.
+
+    digest: whether to include the digest of the council's state.
     """
     silence_reason = local.teller.find_silence_reason(council.id, PeopleNames(local.service, council).node)
     waiting = local.arrival_counts.count_waiting(council)
@@ -222,7 +227,10 @@ def list_invitation_addresses(
 
 
 def build_charter_answer(service: CouncilService, council: Council) -> CharterAnswer:
-    """Build the API's answer about the charter in force."""
+    """Return a council's rules (charter) for the API: their data, their digest, and each required majority in words.
+
+    If a new charter is about to take effect, that is included too.
+    """
     charter, coming = council.charter, council.coming().charter
     return CharterAnswer(
         council=format_operation_id(council.id),
@@ -251,7 +259,7 @@ def _build_epoch(service: CouncilService, council: Council, names: PeopleNames, 
 
 
 def list_invitations(service: CouncilService, council: Council) -> list[InvitationAnswer]:
-    """List the council's invitations, sorted by id."""
+    """List the invitations to join a council by id, each with its author, its expiry, and how many it has admitted."""
     names = PeopleNames(service, council)
     return [
         InvitationAnswer(

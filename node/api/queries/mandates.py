@@ -22,7 +22,7 @@ No one can vote for the council in a ballot that ends after it.
 
 
 def list_mandates(service: CouncilService, council: Council) -> list[MandateAnswer]:
-    """List who represents this council in each of its parent councils, by name."""
+    """List a council's delegates and their term of office in each of its parent councils, by the parent's name."""
     names = PeopleNames(service, council)
     answers = [_build_mandate(service, council, names, parent) for parent in council.head.parents]
     return sorted(answers, key=lambda answer: (answer.parent_name.casefold(), answer.parent))

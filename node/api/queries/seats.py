@@ -209,7 +209,7 @@ def list_applications(
 
 
 def list_parents(service: CouncilService, council: Council, names: PeopleNames) -> list[ParentAnswer]:
-    """List the parent councils, in which this council is a member."""
+    """List the councils of which `council` is a member, each with its name and the state of that membership."""
     addresses = list_parent_addresses(service, council) if council.head.parents else {}
     answers = []
     for id in sorted(council.head.parents):

@@ -1,4 +1,4 @@
-"""The tellers of a council, current and former: whose computers they are, or were."""
+"""Describe a council's tellers (nodes that count votes) for the API, and find those that no member runs any more."""
 
 from collections.abc import Mapping, Set
 
@@ -29,7 +29,7 @@ def list_tellers(
     silence_reason: str | None,
     clock_problems: Mapping[bytes, str | None],
 ) -> list[TellerAnswer]:
-    """Build the API's answer about each teller (a node that counts votes) in `tellers`.
+    """Describe each teller (a node that counts votes) for the API: who runs it, if it is connected, and its problems.
 
     connected: the nodes that this node is connected to.
     silence_reason: why this node's teller is not signing; None if it is.

@@ -12,7 +12,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class DecidedAnswer(Answer, frozen=True):
-    """One line in the list of what a council has decided: a decision, or a ballot that ended without one."""
+    """A council's decision, or a ballot that ended without one: its title, outcome, time, and if it still holds."""
 
     sort: Literal["ballot", "proposal", "motion"]
     """Whether `id` is that of a ballot, of a proposal that members agreed to, or of another motion."""
@@ -79,7 +79,7 @@ class NewsAnswer(Answer, frozen=True):
 
 
 class DeedAnswer(Answer, frozen=True):
-    """An operation that was signed in a member's name."""
+    """An operation that a member's device signed, such as a vote: its id, kind, time, subject and description."""
 
     operation: str
     kind: str
@@ -95,7 +95,7 @@ class DeedAnswer(Answer, frozen=True):
 
 
 class DeviceAnswer(Answer, frozen=True):
-    """A phone or a computer that signs for a membership, or used to."""
+    """A member's current or former phone or computer: its key, when it could sign, and the latest things it signed."""
 
     device: str
     since: int
@@ -110,7 +110,7 @@ class DeviceAnswer(Answer, frozen=True):
 
 
 class OwnAnswer(Answer, frozen=True):
-    """The operations that were signed in the name of one membership."""
+    """A member's current and former devices, each with the latest operations that it signed in the member's name."""
 
     membership: str
     devices: list[DeviceAnswer]

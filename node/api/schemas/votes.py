@@ -8,7 +8,7 @@ from node.api.schemas import Answer, PersonAnswer
 
 
 class CastAnswer(Answer, frozen=True):
-    """One voter's vote."""
+    """One vote in a ballot: the choice (unless hidden), its time and reason, and whether it was received and counts."""
 
     cast: str
     time: int

@@ -1,4 +1,4 @@
-"""Print proposals, motions, requests and single operations for people."""
+"""Print proposals, motions and single operations as readable text in the terminal."""
 
 from collections.abc import Iterable
 from typing import Any, Final
@@ -249,7 +249,7 @@ def _show_comment(comment: CommentAnswer) -> None:
 
 
 def show_operation(answer: OperationAnswer) -> None:
-    """Print an operation as it is stored in the log."""
+    """Print an operation of the log in technical detail: its kind, id, author, dependencies, fields and attachments."""
     print_lines(f"{answer.kind}  {answer.id}")
     print_lines(f"  by {clean_text(answer.author.name)}, {format_time(answer.time)}, with device {answer.device}")
     print_lines(

@@ -1,4 +1,4 @@
-"""Read the file in which `moot device program` saves the key of a program."""
+"""Read the file with the secret key with which a script signs for a member. `moot device program` writes it."""
 
 import os
 from pathlib import Path
@@ -12,8 +12,9 @@ from protocol.keys import derive_public_key
 
 
 class ProgramKeyFile(msgspec.Struct):
-    """The contents of a key file that `moot device program` writes.
+    """A file with the secret key with which a script signs for a member, as `moot device program` writes it.
 
+    seed: the secret key, in hex.
     kinds: the kinds of operations that the program may sign, or None for all.
     """
 

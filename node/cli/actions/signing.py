@@ -203,7 +203,10 @@ _DEFAULT_CONTEXT = CommandContext()
 
 @dataclass(frozen=True, slots=True)
 class Signer:
-    """A person who signs in one council, as a member or as the delegate of another council that has a seat in it."""
+    """Signs operations for the person who runs a command, and submits them to one council through the node's API.
+
+    The person acts as a member, or as the delegate of another council that has a seat in this one.
+    """
 
     client: Client
     council: CouncilLine

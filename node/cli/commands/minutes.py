@@ -302,7 +302,13 @@ def _format_assignment(answer: UndertakingAnswer | None) -> str:
 
 
 def _build_ballot_minutes(client: Client, path: str, id_text: str) -> "tuple[Minutes, str]":
-    """Return the minutes of the ballot with the id `id_text`, and its outcome according to its signed certificate."""
+    """Fetch a ballot's signed result and check it. Return the printable minutes, and the outcome in words.
+
+    Raise `Refused` if the ballot has no result yet.
+
+    path: the council's path in the API.
+    id_text: the ballot's id.
+    """
     from protocol.council.voting.certificate import read_certificate, verify_certificate
 
     answer = client.get(f"{path}/ballots/{id_text}", BallotAnswer)

@@ -1,4 +1,4 @@
-"""Remove rows that are not ballots: totals, surveys that were not submitted, duplicate answers."""
+"""Clean up an imported table of votes by removing its totals, unsubmitted survey responses and duplicate answers."""
 
 from __future__ import annotations
 

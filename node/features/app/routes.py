@@ -1,4 +1,7 @@
-"""API routes for what people posted with a council's apps, which are HTML files that members share."""
+"""The API route that lists the data that members entered in an app, such as who brings what to a party.
+
+An app is an interactive HTML page that is attached to a proposal.
+"""
 
 from litestar import get
 from litestar.params import FromPath
@@ -12,9 +15,11 @@ from protocol.ids import parse_operation_id
 
 @get("/v1/councils/{council:str}/apps/{proposal:str}", sync_to_thread=False)
 def app_entries(local: NodeDependency, council: FromPath[str], proposal: FromPath[str]) -> list[AppEntryAnswer]:
-    """Return everything that members posted with the app (an HTML file) of a proposal, in the log's order.
+    """List the data that members entered in an app (an interactive HTML page attached to a proposal), in log order.
 
-    proposal: the id of any of its versions.
+    Each entry has its author, time, title, text and the app's own values.
+
+    proposal: the id of any version of that proposal.
     """
     loaded_council = local.get_council(council)
     proposal_id = loaded_council.talk.proposal_of.get(parse_operation_id(proposal))

@@ -27,7 +27,9 @@ not have it in time, they have not confirmed it yet, or they have.
 class _AssemblyRow(NamedTuple):
     """One row on the page that lists a council's general assemblies.
 
-    number: how many items the assembly's agenda has.
+    when: the assembly's time, as text.
+    stage: how far it has progressed.
+    number: how many items its agenda has.
     """
 
     id: str
@@ -37,8 +39,9 @@ class _AssemblyRow(NamedTuple):
 
 
 class AgendaLine(NamedTuple):
-    """An agenda item as the pages list it.
+    """An item on a general assembly's agenda, prepared for display.
 
+    number: its position, from 1.
     words: the majority that it needs, or the office that it fills.
     page: the path of its text's page, or empty.
     """
@@ -109,7 +112,10 @@ def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[s
 
 
 def build_invitation(visit: Visit, assembly: Assembly, reader: Reader) -> dict[str, Any]:
-    """Return the template variables for an assembly's invitation, including the tellers' confirmations of it."""
+    """Return the template variables for the invitation to an assembly: its time, place and chairs, and who called it.
+
+    They also say whether the tellers have confirmed the invitation, and whether the reader can support or cancel it.
+    """
     council, body = visit.council, assembly.body
     notice, state = queries.build_notice(council, assembly), _get_notice_state(visit, assembly, reader.now)
     callers, rules = queries.list_callers(council, assembly), queries.get_rules(council, assembly)

@@ -67,7 +67,7 @@ def find_device_grant(
 
 
 def list_choices(service: CouncilService, group: Council) -> Iterator[Invitee]:
-    """Yield the people who were asked to join a group and have not joined."""
+    """Yield each person who was invited to a group and is not in it, with who invited them and how they answered."""
     if not group.charter.chooses:
         return
     pending, members = group.pending(), group.head.persons()

@@ -51,7 +51,10 @@ def list_reply_texts(language: Language) -> list[tuple[str, str]]:
 
 
 def find_own_reply(replies: RepliesAnswer, me: str | None) -> str | None:
-    """Return the key of `REPLY_TEXTS` that the membership `me` has answered, or None."""
+    """Return whether a member said that they come to a meeting: `yes`, `from home` or `no`. None if they have not said.
+
+    me: the id of the membership.
+    """
     answers = zip(REPLY_TEXTS, (replies.yes, replies.from_home, replies.no), strict=True)
     return next((answer for answer, people in answers if any(person.membership == me for person in people)), None)
 

@@ -69,7 +69,7 @@ def build_common_fund(
 
 
 def list_unpaid_claims(service: CouncilService, council: Council, names: PeopleNames) -> list[MoveAnswer]:
-    """Return what members bought or did for everyone and have not been paid for."""
+    """Return the entries for members' purchases or work for the council that its common fund has not repaid yet."""
     builder = _AnswerBuilder(service, council, names)
     return [builder.build_entry(entry) for entry in _summarize_fund(council).unpaid_claims]
 
@@ -107,7 +107,7 @@ class _Movement(NamedTuple):
 
 @cached_by_entry
 def list_movements(book: Book, entry: SignedEntry[Entry]) -> _Movement | None:
-    """Return an entry with its state if it is about the common fund, otherwise None.
+    """Return an accounting entry with its effect on the council's shared money and its state. None if it has no effect.
 
     The decorator turns this into a function that takes a council, and returns the list for all of its entries.
     """

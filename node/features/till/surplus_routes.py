@@ -1,4 +1,4 @@
-"""API routes for a surplus that is shared out by hours and by how hard the work was."""
+"""API routes for dividing a council's surplus money among its members, by the length and difficulty of their work."""
 
 from datetime import date
 
@@ -14,7 +14,7 @@ from node.features.till.surplus_schemas import EffortAnswer, ShareAnswer
 
 @get("/v1/councils/{council:str}/effort", sync_to_thread=False)
 def effort(local: NodeDependency, council: FromPath[str]) -> EffortAnswer:
-    """Return the votes on how hard each task is, and the state of the adopted texts that share out a surplus."""
+    """Return the data for dividing surplus money: work done, votes on how hard each task is, and earlier payouts."""
     loaded = local.get_council(council)
     return views.build_effort(local.service, loaded, PeopleNames(local.service, loaded))
 

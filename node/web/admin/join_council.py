@@ -73,7 +73,10 @@ class JoinStatus(msgspec.Struct, frozen=True):
 
 @post("/begin/invited", status_code=200, sync_to_thread=False)
 def read_invitation(hall: HallDependency, request: BrowserRequest, data: JSONBody[InvitationText]) -> Response[Any]:
-    """Parse an invitation, and return what the browser needs in order to send a request to join."""
+    """Parse a pasted invitation to a council, and return a draft of the request to join, for the browser to sign.
+
+    The draft has the council's id, the invitation's secret key, and this node's key and addresses.
+    """
     get_local_user(request)
     if (refusal := check_no_council(hall, request)) is not None:
         return refusal

@@ -43,9 +43,11 @@ class DayLine(NamedTuple):
 
 
 class Day(NamedTuple):
-    """One of the next days, with what takes place on it.
+    """One day in a council's overview of the coming week.
 
-    begins, ends: ms.
+    name: the weekday.
+    begins, ends: when the day begins and ends, in ms since 1970.
+    lines: its shifts, meetings and absences.
     """
 
     name: str

@@ -23,7 +23,9 @@ _WEEK: Final = 7 * _DAY
 
 
 class ChatRoom(msgspec.Struct, frozen=True):
-    """The chat room to which the web server posts for a council. Times are seconds since 1970.
+    """The chat room to which a council's news is posted, with what was posted and when posting failed.
+
+    Times are seconds since 1970.
 
     address: None if the messages go to the council's mailing list.
     language: the language of the messages.

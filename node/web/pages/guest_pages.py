@@ -129,7 +129,7 @@ def _list_proposals(guest: Guest) -> Iterator[GuestLine]:
 
 
 def _describe_proposal(proposal: ProposalAnswer, guest: Guest) -> str:
-    """Describe the state of a proposal without any names."""
+    """Describe a proposal's status to a non-member, without naming anyone, such as `3 of 8 agree.`"""
     assert proposal.standing is not None
     if proposal.state == "adopted" or proposal.standing.until is not None:
         return remove_final_note(status.describe_proposal_status(proposal, guest.reader), guest.reader.language).words
@@ -143,7 +143,7 @@ def _list_minutes(guest: Guest, limit: int | None = None) -> list[GuestLine]:
 
 
 def _show_decisions(guest: Guest) -> Response[Any]:
-    """Show all decisions and minutes by date."""
+    """Show non-members a public council's decisions by month, a page at a time. The first page also lists minutes."""
     after = guest.browser.query_params.get("after", "")
     start = int(after) if re.fullmatch(r"\d{1,9}", after, re.ASCII) else 0
     decisions = list(list_impersonal_decisions(guest.service, guest.council))

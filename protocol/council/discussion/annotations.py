@@ -78,8 +78,9 @@ class Assignment:
 
 
 class Annotations(Subject[AnnotationBody]):
-    """The annotations of one council: signed remarks about texts and decisions, such as that a text strongly affects
-    someone.
+    """Validates and stores a council's annotations, indexed by the text or ballot that each is about.
+
+    An annotation is a signed remark, such as the edit of a comment, or that a proposal strongly affects its author.
     """
 
     sorts = ANNOTATION_BODIES
@@ -195,7 +196,9 @@ class Annotations(Subject[AnnotationBody]):
         return sorted(annotations, key=lambda annotation: (annotation.depth, annotation.id))
 
     def touched(self, *on: bytes) -> list[Annotation]:
-        """Return the last annotation of each member who is strongly affected by these texts or ballots, in log order.
+        """Return each member's latest declaration that these texts or ballots strongly affect them, in log order.
+
+        Members who have taken their declaration back are left out.
 
         on: the ids of the texts and ballots.
         """

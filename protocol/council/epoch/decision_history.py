@@ -1,6 +1,6 @@
-"""The decisions that a council has to remember under the rules `folkmoot/3`.
+"""Remember a council's latest decision on each subject, such as an office, under version `folkmoot/3` of the rules.
 
-With these, each new decision can end open motions on the same subject.
+With this history, each new decision can end open motions on the same subject.
 """
 
 from collections.abc import Mapping
@@ -14,7 +14,7 @@ __all__ = ["DecisionHistory", "SettledSubject"]
 
 @dataclass(frozen=True, slots=True)
 class SettledSubject:
-    """The latest decision about a subject, such as who holds an office."""
+    """The latest decision on a subject, such as an office: the change, its motion or ballot, and who took part."""
 
     by: bytes
     """The operation that decided it: for a motion, the signature of the last supporter who was needed, and for a

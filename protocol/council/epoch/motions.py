@@ -1,4 +1,4 @@
-"""Motions: how many members support them, and which have enough support to take effect."""
+"""Count the members who support a motion (a proposed change), and find the motions with enough support to pass."""
 
 from bisect import bisect_right
 from collections.abc import Iterable, Set
@@ -241,7 +241,10 @@ def list_due_motions(state: EpochState) -> list[tuple[Motion, MotionCount]]:
 
 
 def limit_motions(motions: list[tuple[Motion, MotionCount]]) -> list[tuple[Motion, MotionCount]]:
-    """Return as many of these motions, from the start, as fit into one epoch. The first motion always fits."""
+    """Return as many motions, from the start of the list, as one signed state of the council (epoch) can apply.
+
+    The limits are `MAX_MOTIONS` motions and `MAX_ASSENTS` supporting signatures in all. The first motion always fits.
+    """
     remaining = MAX_ASSENTS
     for index, (_, count) in enumerate(motions[:MAX_MOTIONS]):
         remaining -= len(count.assents)

@@ -242,7 +242,7 @@ class CarriedEpochPool:
         return CarriedEpochPool(links, {**self.shown, **carried.shown})
 
     def onwards(self, tip: EpochLink, believed: bytes | None) -> list[tuple[EpochLink, bytes]]:
-        """Return the chain of epochs that follows `tip`, each with the id of the operation that copied it here.
+        """Return another council's signed states (epochs) after `tip` in order, each with the operation that copied it.
 
         If the other council's tellers signed two epochs with one number, the one with the lower digest is followed. Any
         rule would do, as long as all nodes use the same.

@@ -68,8 +68,9 @@ class Note(Body, frozen=True):
 
 
 class Hold(Body, frozen=True):
-    """`meet.hold`: states when a meeting began, and when it ended, if it has.
+    """The fields of `meet.hold`, an operation that records when a meeting began, and when it ended, if it has.
 
+    on: the id of the meeting.
     people: how many were in the room, and how many took part remotely.
     """
 

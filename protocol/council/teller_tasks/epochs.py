@@ -29,7 +29,10 @@ With this delay, one publication is usually enough.
 
 @dataclass(slots=True)
 class EpochTasks:
-    """One teller's tasks in creating the council's epochs, which are the numbered states that tellers sign."""
+    """Decides what one teller (a node that counts votes) has to publish to create the council's next epoch.
+
+    An epoch is a numbered state of the council. The teller composes it, agrees on it with the others, and signs it.
+    """
 
     council: Council
     seed: bytes

@@ -34,7 +34,9 @@ def _get_electorate_rules(state: EpochState) -> tuple[object, ...]:
 
 @dataclass(slots=True)
 class RollChangeTasks:
-    """One teller's reports about people who joined or left the council while a ballot ran.
+    """Works out, for one teller (a node that counts votes), who joined or left the council while a ballot ran.
+
+    The teller reports these people with its list of votes, and holds back ballots while the electorate is changing.
 
     key: the teller's key.
     """
