@@ -1,4 +1,4 @@
-"""TLS settings for connections whose certificate no authority has to vouch for."""
+"""TLS client settings that accept any certificate, for callers that check the server's key or run the server."""
 
 import ssl
 

@@ -35,7 +35,7 @@ def get_installed_version() -> str:
 
 
 def format_metrics(local: "NodeContext") -> bytes:
-    """Return all metrics in the Prometheus text format."""
+    """Return the node's metrics, such as peers, disk space and CPU time, in the Prometheus text format."""
     registry = CollectorRegistry(auto_describe=False)
     registry.register(_NodeCollector(local))
     ProcessCollector(registry=registry)
@@ -47,7 +47,7 @@ class _NodeCollector:
         self._local = local
 
     def collect(self) -> "Iterator[Metric]":
-        """Yield all metrics of the node."""
+        """Yield the node's current Prometheus metrics, such as connected peers, disk usage and each council's size."""
         local = self._local
         yield _build_gauge(
             "folkmoot_info", "Always 1.", 1, version=get_installed_version(), protocol=str(PROTOCOL_VERSION)

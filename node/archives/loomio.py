@@ -181,7 +181,7 @@ class _ThreadBuilder:
                 yield key, (record, self._get_group(record))
 
     def _add_polls(self, roots: Mapping[_Key, object]) -> dict[_Key, tuple[Record, str]]:
-        """Add the polls with their results, votes and outcomes.
+        """Add each Loomio poll to the threads being built, as a post with its votes and outcome as replies.
 
         Return the polls that belong to no discussion, as a dict from the poll's key to its record and its group's id.
 

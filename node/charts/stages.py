@@ -30,9 +30,9 @@ class CountStage:
 
 
 def list_stages(counted: CountedElection) -> list[CountStage]:
-    """Return the stages of an instant run-off or a count by transferable vote.
+    """Return chart data for each round of a ranked-choice count: the candidates' votes, and the votes transferred.
 
-    counted: the election with its result.
+    counted: an election that was counted by instant run-off or by transferable vote.
     """
     stages: list[CountStage] = []
     rounds = counted.result.rounds

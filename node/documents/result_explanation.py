@@ -67,7 +67,7 @@ def get_median_marks(question: BallotQuestion, result: Data) -> dict[str, str]:
 
 
 def format_result(question: BallotQuestion, result: Data) -> str:
-    """Return the result in short, such as `412-97`, or the winners."""
+    """Return a ballot's result in short: `412-97` for the votes in favour and against, or the winners' names."""
     if "refused" in result:
         return "not countable"
     if get_rule(question).takes is QuestionElection:
@@ -142,7 +142,7 @@ def _is_digest(items: Sequence[Data]) -> bool:
 
 
 def list_bars(question: BallotQuestion, result: Data) -> list[ResultBar]:
-    """Return the result as one bar for each answer or option.
+    """Return a ballot's result as the bars of a chart: each answer or option with its votes or points.
 
     Returns nothing if the counting rule has no single figure for each of them, or if the figures were too long to be
     signed with the result.
@@ -175,7 +175,10 @@ def list_bars(question: BallotQuestion, result: Data) -> list[ResultBar]:
 
 
 def explain_rounds(question: BallotQuestion, result: Data) -> list[str]:
-    """Explain every round of a count in sentences."""
+    """Explain in sentences how a ballot was counted, such as the votes in each round and the final order.
+
+    result: the result that the tellers signed, as plain data.
+    """
     if "refused" in result:
         return ["The votes could not be counted with this rule."]
     rounds = result["rounds"]

@@ -100,7 +100,10 @@ class CountedElection:
         return number
 
     def as_json(self) -> dict[str, PlainData]:
-        """Return what `moot count --json` has under ``rule``, ``elected``, ``ranking``, ``rounds`` and ``ties``."""
+        """Return the result for `moot count --json`: the counting rule, winners, ranking, rounds and ties.
+
+        The keys are ``rule``, ``elected``, ``ranking``, ``rounds`` and ``ties``.
+        """
         result = self.result
         elected: list[PlainData] = [self.get_id(number) for number in result.elected]
         ranking: list[PlainData] = [[self.names[number] for number in tier] for tier in result.ranking]

@@ -1,4 +1,4 @@
-"""The lease of a host name from a gateway, as the group's web server stores it."""
+"""The record of a host name that a gateway (a public relay server) has lent to a group's web server."""
 
 import msgspec
 

@@ -34,7 +34,7 @@ _RECENT_RESTORE: Final = 7 * 86_400_000  # ms
 
 
 class ShutdownKind(Enum):
-    """How the last run of the node ended, as the next start finds it."""
+    """How the node's last run ended: normally, by being killed, or with its database replaced or changed afterwards."""
 
     ENDED = auto()
     """The node ended normally, and the database has not changed since. Also used if no end was recorded yet."""
@@ -70,7 +70,10 @@ class ShutdownRecord:
             self._mark_running()
 
     def classify(self, config: Config, store: Store) -> ShutdownKind:
-        """Return how the last run of the node ended. Call this after opening the database."""
+        """Return whether the node's last run ended normally, was killed, or had its database replaced afterwards.
+
+        Call this after opening the database.
+        """
         if is_database_restored(config, store):
             return ShutdownKind.COPIED
         if self._found is ShutdownKind.COPIED and _count_starts(config, store)[0] > self._starts:

@@ -32,9 +32,9 @@ class LocalHostAddress(msgspec.Struct, frozen=True):
 
 
 class OutgoingConnections:
-    """Opens the connections of one hosted council to other computers.
+    """Opens TCP connections for a hosted council, and refuses private addresses to protect the server's network.
 
-    entrance: the address of its own server.
+    entrance: the local address of the hosting server, used for connections to names under its own domain.
     """
 
     def __init__(self, entrance: LocalHostAddress) -> None:

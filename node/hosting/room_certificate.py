@@ -1,4 +1,4 @@
-"""The TLS certificate for all hosted councils of a server, and for its start page."""
+"""Load the TLS certificate that a hosting server uses for all its councils and its start page, and keep it current."""
 
 import logging
 import ssl
@@ -29,7 +29,7 @@ class RoomCertificate:
         self.refresh()
 
     def refresh(self) -> None:
-        """Load the certificate if its files have changed."""
+        """Load the server's TLS certificate into `context` if its files have changed. Log an error if it is invalid."""
         file_times = find_certificate_times(self._folder)
         if file_times in (None, self._file_times):
             return

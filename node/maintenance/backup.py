@@ -93,7 +93,7 @@ class Backup:
     receipts: int = 0
 
     def describe(self) -> str:
-        """Return a phrase for the user that lists the contents of the backup."""
+        """Describe the backup's contents in a phrase such as `1 council with 40 operations and this node's keys`."""
         parts = []
         if self.councils:
             councils = "1 council" if self.councils == 1 else f"{self.councils} councils"

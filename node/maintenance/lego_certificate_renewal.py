@@ -87,7 +87,10 @@ class LegoCertificate:
         )
 
     def list_systemd_files(self) -> dict[Path, str]:
-        """Return the files with the units and the script for the renewal: path -> contents."""
+        """Return path -> contents for the systemd service and daily timer that renew the TLS certificate.
+
+        Unless it is a wildcard certificate, a third file allows the node to listen on port 443.
+        """
         quoted = self.build_script().replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
         subject = "hosted councils" if self.wildcard else "the hall's pages"
         files = {
@@ -110,7 +113,7 @@ class LegoCertificate:
         return self.folder / "certificate.pem"
 
     def list_fetch_commands(self) -> list[tuple[str, ...]]:
-        """Return the commands that fetch the certificate, in order."""
+        """Return the `systemctl` commands that fetch the TLS certificate now, by running the renewal service once."""
         return [("systemctl", "daemon-reload"), ("systemctl", "start", f"{self.unit}.service")]
 
     def list_start_commands(self) -> list[tuple[str, ...]]:

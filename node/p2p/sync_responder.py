@@ -1,4 +1,4 @@
-"""The responding side of a sync, in which two nodes exchange a council's operations. The peer sends the requests."""
+"""Answer a peer that syncs a council's log: compare logs, send the operations that it lacks, and store its new ones."""
 
 import logging
 from collections.abc import Callable, Iterator
@@ -45,7 +45,10 @@ _CHUNK_BYTES: Final = 32 * 1024  # If a connection breaks, only whole chunks are
 
 
 class SyncResponder(SyncSession):
-    """The side that answers in a sync.
+    """Answers the requests of a peer that has started to sync one council's log with this node.
+
+    It helps the peer find out how their logs differ, sends the operations and attachments that the peer asks for, and
+    stores the operations that the peer sends.
 
     on_greeting: called with the council's id once the other side has named it, unless that side may not read it.
     """
@@ -61,7 +64,10 @@ class SyncResponder(SyncSession):
         self._on_greeting = on_greeting
 
     async def run(self) -> SyncReport:
-        """Answer the peer's requests until it ends the sync. Return what was exchanged."""
+        """Answer the peer's requests for a council's operations and attachments, until the peer ends the sync.
+
+        Return a report of how many operations were sent and received, and whether both logs are now the same.
+        """
         try:
             await self._run_exchange()
         except Malformed as error:

@@ -36,7 +36,10 @@ class UnsettledItem(NamedTuple):
 def list_unsettled_items(
     service: CouncilService, council: Council, names: PeopleNames, me: Membership, zone: tzinfo | None = None
 ) -> list[UnsettledItem]:
-    """List a member's responsibilities, the earliest date first, and then what they owe and are owed."""
+    """List what the member `me` should settle before leaving the council, each item described in a sentence.
+
+    Their responsibilities, such as tasks, come first, sorted by date. Then follows what they owe and are owed.
+    """
     language, now = names.language, service.clock()
     items = []
     for duty in sorted(list_responsibilities(service, council, zone), key=lambda duty: (duty.day or "", duty.words)):

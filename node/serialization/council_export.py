@@ -1,4 +1,4 @@
-"""Export the log of a council that is on this node."""
+"""Export a council's whole log from this node, with its attachments, as a file that can be checked without a node."""
 
 from collections.abc import Iterator
 
@@ -9,7 +9,10 @@ from protocol.council.council import Council
 
 
 def pack_council(service: CouncilService, council: Council) -> Iterator[bytes]:
-    """Yield the whole log of a council in pieces, in the format of `node.serialization.log_export`."""
+    """Yield the bytes of a council's export file in pieces: a header, then each operation with its attachments.
+
+    `node.serialization.log_export` describes the format.
+    """
     head = LogHead(council.id, len(council), council.digest())
     envelopes = service.list_envelopes(council.id)
     return pack_log(head, ((envelope, pack_large_attachments(service, council.id, envelope)) for envelope in envelopes))

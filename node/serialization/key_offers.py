@@ -92,7 +92,7 @@ class DeviceOffer:
 
 @dataclass(frozen=True, slots=True)
 class TellerOffer:
-    """A node that is ready to be a teller of a council.
+    """A node's signed offer to count a council's votes as a teller, with its public keys and network addresses.
 
     context: the council's id, or the nonce with which it will be founded.
     """
@@ -127,7 +127,11 @@ class TellerOffer:
 
 @dataclass(frozen=True, slots=True)
 class DelegateOffer:
-    """A person who would represent the council `child` in `parent`. `name` is what they call themselves."""
+    """A person's signed offer to represent the council `child` in its parent council `parent`.
+
+    delegate: the keys of the person and their device, with the signatures of both.
+    name: what the person calls themselves.
+    """
 
     child: bytes
     parent: bytes
@@ -197,7 +201,7 @@ class DevicePass:
 
     @classmethod
     def parse(cls, text: str) -> "DevicePass":
-        """Return the device pass in a text like `mootpass1...`.
+        """Decode a text like `mootpass1...` into the data with which a newly added computer fetches a council's log.
 
         Raises `Malformed` if it is something else, or was mistyped.
         """
@@ -214,7 +218,10 @@ class DevicePass:
 
     @staticmethod
     def is_pass(text: str) -> bool:
-        """Return whether a text begins like a device pass rather than an invitation."""
+        """Return whether a pasted text has the prefix of a device pass, such as `mootpass1`, unlike an invitation.
+
+        A pass lets a member's newly added computer fetch the council's log.
+        """
         return _remove_separators(text).startswith(_PASS_PREFIXES)
 
 

@@ -108,5 +108,5 @@ def _format_xml_cell(cell: Cell, style: int) -> str:
 
 
 def escape_cell(text: str) -> str:
-    """Return a text that spreadsheets show, and never run as a formula."""
+    """Return `text` on one line, with `'` before anything that a spreadsheet could run as a formula."""
     return _FORMULA.sub("'", " ".join(text.split()))

@@ -19,7 +19,7 @@ class DataReceiver(Protocol):
     """Interface for the object to which `FrameReader` passes the payload of each Yamux data frame."""
 
     def deliver_data(self, stream_id: int, data: bytes) -> None:
-        """Handle data that arrived for a stream."""
+        """Append a data frame's payload to the read buffer of the stream `stream_id`, unless that stream has ended."""
 
 
 class FrameReader:

@@ -82,7 +82,7 @@ class ChoiceRequest(msgspec.Struct, frozen=True):
 
 
 class SubmissionResult(Outcome, frozen=True):
-    """The result of submitting an operation.
+    """The answer to a browser that submitted an operation: whether it was accepted, and if not, why.
 
     ended: whether the browser needs a new key, since its old one was removed from the council.
     """

@@ -69,7 +69,10 @@ _OTHER_FAULT: Final = (
 
 
 def describe_fault(fault: Exception) -> tuple[str, str]:
-    """Return what is wrong and what to do, for a node that stopped with `fault`."""
+    """Return `(what is wrong, what to do)` for the error page of a node that stopped with `fault`.
+
+    The texts distinguish a full disk, damaged data, and any other failure.
+    """
     with suppress(OSError):
         stats = os.statvfs(os.environ.get("MOOT_HOME") or "/")
         if stats.f_bavail * stats.f_frsize < _MIN_FREE_BYTES:
@@ -163,7 +166,7 @@ def _open_sockets() -> list[socket.socket]:
 
 
 class _PageHandler(BaseHTTPRequestHandler):
-    """Answers every request with the same page."""
+    """Answers every GET or POST with status 503 and a page saying that the node is starting or has failed."""
 
     timeout = 5
 

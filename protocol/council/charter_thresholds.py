@@ -32,7 +32,7 @@ class Threshold(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fie
 
     @property
     def possible(self) -> bool:
-        """True if the threshold can be reached: everyone together is enough."""
+        """True if a unanimous vote meets the threshold, which is not the case for `more than 1/1`, for example."""
         return self.a < self.b or (self.a == self.b and self.sort == "at_least")
 
     @property

@@ -72,7 +72,9 @@ def check_classes(classes: Classes) -> None:
 
 
 def divide_roll(classes: Classes, roll: Mapping[Membership, Any]) -> Division:
-    """Return the members of each class, in order of the classes' names. A class may be empty.
+    """Map the name of each voting class, such as workers, to its members, in order of the names.
+
+    Members whom no class lists belong to the one that lists no members. A class may be empty.
 
     roll: the members to divide.
     """

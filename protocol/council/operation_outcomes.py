@@ -1,4 +1,7 @@
-"""The outcomes of inserting an operation, and the events that it causes."""
+"""The possible outcomes of inserting an operation into a council's log, such as added, known, waiting or refused.
+
+This module also has the events that an insertion causes, such as the erasure of attachments.
+"""
 
 from typing import Any
 

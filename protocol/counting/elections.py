@@ -110,7 +110,10 @@ class RankedElection:
         return tuple(sorted(groups.items()))
 
     def alike(self) -> dict[Ranking, Weight]:
-        """Return the rankings exactly as the ballots have them, each with the total weight of its ballots."""
+        """Map each distinct ranking to the total weight of the ballots that have it.
+
+        Unlike `grouped`, this neither removes withdrawn candidates nor sorts the rankings.
+        """
         sums: dict[Ranking, Weight] = {}
         for weight, ranking in self.ballots:
             sums[ranking] = sums.get(ranking, 0) + weight

@@ -49,13 +49,15 @@ RoundT = TypeVar("RoundT")
 
 
 class Decider(Protocol):
-    """Chooses among candidates whom the rule finds equal."""
+    """Interface for a tie-breaker, which picks one of the tied candidates in a count, by lot or by a fixed order."""
 
     def pick(self, among: tuple[int, ...], *, round: int, purpose: str, favours: bool) -> int:
-        """Return one of ``among`` (two or more candidates, ascending).
+        """Break a tie: return the candidate whom this tie-breaker's method, such as a lot or a fixed order, selects.
 
-        ``round`` is the round of the count, from 0, and ``purpose`` what the choice is for, such as ``elect``.
-        ``favours`` tells whether it is good for the candidate to be chosen (a seat) or bad (exclusion).
+        among: two or more tied candidates, ascending.
+        round: the round of the count, from 0.
+        purpose: what the choice is for, such as ``elect``.
+        favours: True if being chosen is good for the candidate (a seat), False if it is bad (exclusion).
         """
         ...
 
@@ -144,7 +146,7 @@ def compute_lot_seed(ballot: bytes, instance: int, nonces: Iterable[bytes]) -> b
 
 
 class Draws:
-    """Passes the ties of a count to a decider, and stores how it decided them."""
+    """Breaks the ties of one count by asking a `Decider`, such as a lot, and records each choice for the result."""
 
     __slots__ = ("_decider", "_lots")
 
@@ -214,10 +216,11 @@ class _ReplayDecider:
 def add_all_outcomes(
     count: Callable[[Decider], Result[RoundT]], result: Result[RoundT], most: int | None = None
 ) -> Result[RoundT]:
-    """Return ``result`` with every set of elected candidates that other answers to its ties could have led to.
+    """Return ``result`` with all possible sets of winners in ``ties.outcomes``, by breaking each tie in every way.
 
-    ``count`` is the count itself as a function of its decider. It is repeated for every path through the tree of ties
-    that leads to something new, at most ``most`` times, or `MAX_COUNTS`.
+    count: counts the election with a given tie-breaker. It is repeated for each sequence of choices that leads to
+        something new.
+    most: the maximum number of counts, by default `MAX_COUNTS`. If that is too few, ``ties.complete`` is False.
     """
     if result.ties is None:
         return result

@@ -67,10 +67,10 @@ def find_turn_and_deadline(
     away: AbstractSet[bytes] = frozenset(),
     liars: AbstractSet[bytes] = frozenset(),
 ) -> tuple[TurnPosition, int] | None:
-    """Return the next turn in opening the votes (one teller's shuffle), and the time until which to wait for it, ms.
+    """Return which teller is next in decrypting a secret ballot's votes, and until when to wait for it.
 
-    Return None once a quorum is complete, or if none can be completed any more. `find_next_turn` describes the
-    arguments.
+    The result is `((index in quorums, teller's position in that quorum), deadline in ms)`. It is None once all tellers
+    of a quorum have taken their turns, or if no quorum can do so any more. `find_next_turn` describes the arguments.
     """
     if any((number, len(quorum) - 1) in came for number, quorum in enumerate(quorums)):
         return None

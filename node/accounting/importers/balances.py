@@ -1,4 +1,4 @@
-"""Add up exactly what each person in an imported list gave and received."""
+"""Compute each person's exact balance (given minus received) from an imported list of shared expenses or hours."""
 
 import re
 from collections import defaultdict

@@ -1,4 +1,4 @@
-"""Describe what motions would do, as phrases that begin with a verb."""
+"""Describe what motions (proposed changes to a council) would do, in phrases such as `let Ana in`."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
@@ -45,7 +45,7 @@ def describe_motion(
     effect: Effect | Elect | ElectDelegates,
     before: Charter | None = None,
 ) -> str:
-    """Describe what a motion would do, as a phrase that starts with a verb.
+    """Describe what a motion would do, as a phrase such as `let Ana in` or `change our rules`.
 
     effect: the change that it proposes.
     before: the charter that was in force when the motion was made; None if that is the present one.
@@ -159,7 +159,7 @@ def get_author_name(council: Council, names: PeopleNames, operation: bytes) -> s
 
 
 def _describe_office_motion(names: PeopleNames, office: str, holders: str, count: int) -> str:
-    """Describe what a motion about an office would do, as a phrase that starts with a verb.
+    """Describe a motion that fills or vacates an office, as a phrase such as `make Ana our treasurer`.
 
     holders: the names of the new holders, empty if there are none.
     count: the number of new holders.

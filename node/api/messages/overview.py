@@ -47,7 +47,7 @@ def format_decision_title(answer: DecidedAnswer) -> str:
 
 
 def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
-    """Describe the outcome of a decision. Its title is shown separately."""
+    """Describe a decision's outcome without its title, such as a vote's result or `Decided today: 5 of us agreed.`"""
     language = reader.language
     if answer.above is not None:
         return describe_binding_decision(answer.above, reader)
@@ -77,7 +77,7 @@ def describe_minutes(start_ms: int, reader: Reader) -> str:
 
 
 def describe_news(answer: NewsAnswer, reader: Reader) -> str:
-    """Describe a piece of news in a sentence that can be understood without its context."""
+    """Describe a news item, such as a decision or a new member, in a self-contained sentence like `Ana has joined.`"""
     language = reader.language
     if answer.decided is not None:
         decision = answer.decided

@@ -1,4 +1,4 @@
-"""The accounts as files to download: all accounting entries that count, with names and descriptions."""
+"""Export a council's accounts of money or hours as files to download, with all entries that affect the balances."""
 
 from collections.abc import Iterable, Sequence
 from functools import cache, partial
@@ -103,9 +103,9 @@ def build_export_items(
 
 @cached_by_entry
 def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | None:
-    """Convert an entry of the council's money for an export without members' names and texts.
+    """Convert an accounting entry for an anonymous export, which leaves out members' names and the entry's text.
 
-    Returns None for entries between members.
+    Returns None unless the entry affects the council's own money: not for hours, or for payments between members.
     """
     body = entry.body
     if body.unit == MINUTES or all(kind == MEMBER_ACCOUNT for kind, _, _ in body.lines):

@@ -1,4 +1,4 @@
-"""The members who carry out decisions, their deadlines and their progress."""
+"""Look up which members have taken on carrying out a council's decision, by when, and what progress they report."""
 
 from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames

@@ -62,7 +62,7 @@ def list_proposals(
 def build_proposal_line(
     service: CouncilService, council: Council, statuses: ProposalStatuses, proposal: Proposal
 ) -> ProposalLine:
-    """Build the API's short answer about a proposal, for lists."""
+    """Summarize a proposal for the API's lists: its title, author, state, number of versions, and who agrees to it."""
     return ProposalLine(
         proposal=format_operation_id(proposal.id),
         title=proposal_title(service, council, proposal),
@@ -130,7 +130,7 @@ def _describe_state(service: CouncilService, council: Council, proposal: Proposa
 def build_proposal_answer(
     service: CouncilService, council: Council, proposal: Proposal, newest: int | None = None
 ) -> ProposalAnswer:
-    """Build the API's full answer about a proposal.
+    """Build the API's full answer about a proposal: its state, versions and comments, and who agrees to it.
 
     newest: include only so many of the latest comments, and those that they reply to.
     """
@@ -215,7 +215,7 @@ def _build_version(
     motions: Mapping[bytes, list[str]],
     matters: Mapping[bytes, str],
 ) -> VersionAnswer:
-    """Build the API's answer about one version of a proposal.
+    """Build the API's answer about one version of a proposal, with its title, text, author and attached files.
 
     motions: version id -> the ids of the motions to adopt that version.
     matters: version id -> its subject, such as `transport`, if it binds only the member councils that delegated that

@@ -1,4 +1,4 @@
-"""Who votes for whom at a general assembly.
+"""Look up the proxies at a general assembly: whom each member has appointed to vote for them, and the votes cast.
 
 Members are given by their present memberships. Someone who left and returned is the same person.
 """
@@ -64,7 +64,10 @@ def list_proxies(council: Council, assembly: Assembly) -> Iterator[tuple[Members
 
 
 def find_proxy_vote(council: Council, ballot: ItemBallot, owner: Membership, proxy: Membership) -> ProxyVote | None:
-    """Return the latest vote that a member cast for another, or None. Votes from revoked phones are left out."""
+    """Return the latest vote that the member `proxy` cast on behalf of the member `owner`, or None.
+
+    Votes from revoked phones are left out.
+    """
     owner_ids, devices = council.branch.persons.all(owner), council.head.members[proxy].devices
     votes = [vote for vote in ballot.proxy_votes.values() if vote.device in devices and vote.owner in owner_ids]
     return max(votes, key=lambda vote: (owner_ids.index(vote.owner), vote.revision, vote.time), default=None)

@@ -119,7 +119,10 @@ def _get_redundant_reason(council: Council, act: object) -> str | None:
 
 
 def _describe_device_problem(council: Council, request: EnrolDevice | EnrolProgram) -> str:
-    """Return why the key of a device or a program is not added. Both count towards the same limit."""
+    """Explain why a device's or program's key cannot be added: it already was, it was removed, or there are too many.
+
+    Devices and programs count towards the same limit.
+    """
     head = council.head
     if request.device in head.programs or any(request.device in member.devices for member in head.members.values()):
         return "this device has already been added"

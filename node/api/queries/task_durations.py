@@ -1,4 +1,4 @@
-"""The usual duration of tasks, from the hours that members recorded."""
+"""Estimate how long each recurring task, such as cooking, takes: the median of the times that members recorded."""
 
 from collections import defaultdict
 from statistics import median_low

@@ -36,7 +36,10 @@ def list_parent_decisions(service: CouncilService) -> list[AboveLine]:
 
 
 def get_parent_decision(service: CouncilService, ballot: bytes, person: bytes | None) -> Trace:
-    """Return the trace from a decision of a parent council, or of a higher one, down to a person's vote.
+    """Return the proof (trace) of how a parent or higher council's decision follows from the votes below it.
+
+    The trace has one part for each council, from the top down, and can end with one person's signed vote. Raises
+    `Refused` if no council of this node has such a decision.
 
     ballot: the id of the ballot that made the decision.
     person: the voter's key; None to stop before individual votes.

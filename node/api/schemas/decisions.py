@@ -26,7 +26,7 @@ class InvitationAnswer(Answer, frozen=True):
 
 
 class RequestAnswer(Answer, frozen=True):
-    """A request to join, with the motions to admit the person."""
+    """A person's request to join a council: their name and letter, the invitation used, and motions to admit them."""
 
     request: str
     invitation: str
@@ -39,7 +39,7 @@ class RequestAnswer(Answer, frozen=True):
 
 
 class Assent(Answer, frozen=True):
-    """A member's signed agreement to a motion."""
+    """A member's signed agreement to a motion: who gave it, when, on which device, and whether it still counts."""
 
     assent: str
     member: PersonAnswer
@@ -56,7 +56,10 @@ class Assent(Answer, frozen=True):
 
 
 class MotionAnswer(Answer, frozen=True):
-    """A motion, which members decide by agreeing to it, and its status."""
+    """A motion: a proposed change, such as admitting a member, that takes effect once enough members agree to it.
+
+    It says who proposed what, who has agreed, how many have to, and whether it is open, in effect or has lapsed.
+    """
 
     motion: str
     council: str
@@ -141,7 +144,7 @@ class FileAnswer(Answer, frozen=True):
 
 
 class VersionAnswer(Answer, frozen=True):
-    """One version of a proposal."""
+    """One version of a proposal: its title, text, attached files and author, and the version that it replaces."""
 
     version: str
     number: int
@@ -163,7 +166,7 @@ class VersionAnswer(Answer, frozen=True):
 
 
 class AdoptedAnswer(Answer, frozen=True):
-    """The version of a proposal that the council adopted."""
+    """Says which version of a proposal was adopted, in which signed state (epoch), and which councils it binds."""
 
     version: str
     number: int
@@ -178,7 +181,7 @@ class AdoptedAnswer(Answer, frozen=True):
 
 
 class CommentAnswer(Answer, frozen=True):
-    """A comment in a discussion.
+    """A comment or reply: its author, time, text and nesting level, and whether it was edited or erased.
 
     on: the id of the operation that it comments on.
     """
@@ -270,7 +273,10 @@ class RipeAnswer(Answer, frozen=True):
 
 
 class ProposalAnswer(Answer, frozen=True):
-    """A proposal with its versions, motions and comments."""
+    """A proposal in full: all versions of its text, the motions to adopt them, and the comments.
+
+    It also says whether the proposal is open, adopted or withdrawn, who agrees to it, and who carries it out.
+    """
 
     proposal: str
     council: str

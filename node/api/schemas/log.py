@@ -36,7 +36,11 @@ class DraftAnswer(Answer, frozen=True):
 
 
 class Outcome(Answer, frozen=True):
-    """The outcome of handing in one signed operation."""
+    """The node's answer to a submitted operation: whether it was accepted, and if not, why.
+
+    state: `accepted`; `known` if the node already had it; `waiting` if it needs earlier operations or a newer program;
+        `refused`; or `aside` if it belongs to a conflicting history of the council.
+    """
 
     id: str | None
     """The operation's id; null if the bytes were not an operation."""
@@ -49,7 +53,10 @@ class Outcome(Answer, frozen=True):
 
 
 class ContentAnswer(Answer, frozen=True):
-    """Content that an operation refers to by hash: an attachment, such as a text, or a part of the operation."""
+    """An attachment or other content that an operation refers to by hash, with its size and, if short, its text.
+
+    state: whether it is on this node (`here`), still to be fetched, or erased.
+    """
 
     index: int
     sort: Literal["attachment", "part"]

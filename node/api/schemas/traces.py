@@ -1,10 +1,13 @@
-"""The API's answers about decisions of parent councils that can be traced down to one person's vote."""
+"""The API's answer for listing the ballots of parent councils in which this node's councils took part."""
 
 from node.api.schemas.base import Answer
 
 
 class AboveLine(Answer, frozen=True):
-    """A ballot of a parent council, or of one further up, in which a council of this node took part."""
+    """A summary of a parent (or higher) council's ballot in which a council of this node took part.
+
+    It has the ballot's title and deadline, the council that held it, and the result in words.
+    """
 
     ballot: str
     title: str | None

@@ -56,7 +56,10 @@ class BundleContents:
 
 
 def read_bundle(caller: CommandContext, file: str) -> BundleContents:
-    """Read a whole bundle (a file with operations) without submitting anything to the node."""
+    """Read a bundle (a file with operations) for display, without submitting anything to the node.
+
+    Return its council, and the author, time, kind and texts of each operation.
+    """
     from protocol.ids import format_operation_id
     from protocol.log.bundle import BundleHeader, LargeAttachment
 

@@ -189,7 +189,7 @@ def _show_news(client: Client, councils: list[tuple[CouncilLine, dict[str, str],
 
 
 def _suggest_news_command(client: Client, council: str, news: NewsAnswer) -> str:
-    """Return the command that shows more about a news item."""
+    """Return the command line that shows more about a news item, such as `moot minutes ...` for a decision."""
     if news.decided is not None and news.decided.by is not None:
         return f"moot trace {command_argument(client, council, news.decided.id, news.decided.title)}"
     if news.decided is not None and news.decided.above is not None:

@@ -1,4 +1,4 @@
-"""`moot matter`: let the parent council decide on a subject, or stop that again."""
+"""`moot matter`: propose that a parent council decides on a subject, such as roads, or propose to take it back."""
 
 from collections.abc import Callable
 from typing import Any, TypeVar

@@ -471,7 +471,9 @@ def _format_titles(titles: list[str]) -> list[str]:
 
 
 def choose_question(heading: Row, candidates: list[TableQuestion], question: str | None) -> TableQuestion:
-    """Choose which of the questions in a table of votes to count.
+    """Choose which question in a table of votes to count: the one that was recognized with the least doubt.
+
+    If the user named a question, only those whose headings match are considered.
 
     Raises `Malformed` if none matches, or if several are equally likely.
 

@@ -145,9 +145,11 @@ async def serve_app_frame(
 
 @get(f"{_BASE}/entries", sync_to_thread=False)
 def serve_app_entries(visit: VisitDependency, proposal: FromPath[str], have: FromQuery[str] = "") -> Response[bytes]:
-    """Return everything that members posted with an app (an HTML file), or what has changed since a page last asked.
+    """Return, as JSON, the entries that members saved in an app (an HTML file attached to `proposal`).
 
-    have: identifies the version of the list that the page already has, empty for none (see `EntryChanges`).
+    Each entry has its author, time, title, text and the app's own data.
+
+    have: the `mark` from the page's previous response, to get only the changes since then. Empty for all entries.
     """
     return _build_json_response(get_app_changes(visit.service, visit.council, parse_operation_id(proposal), have))
 

@@ -26,7 +26,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _build_current_item(snapshot: CouncilSnapshot, assembly: Assembly) -> PendingItem:
-    """Build the pending item (a notice that waits for members) for an assembly that is upcoming or in session."""
+    """Build the notice (pending item) that members see about an assembly that is upcoming or in session.
+
+    Depending on the time, it says that the assembly is on, needs more supporters, is today, or has been called.
+    """
     begins, members = assembly.body.begins, snapshot.members
     if snapshot.has_passed(begins - queries.EARLY):
         return _build_item(snapshot, assembly, "assembly-on", members)

@@ -1,4 +1,4 @@
-"""API routes for the hours that members give each other."""
+"""API routes for reading the time bank, in which members record the hours of help that they give and receive."""
 
 from litestar import get
 from litestar.params import FromPath, FromQuery

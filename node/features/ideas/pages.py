@@ -167,7 +167,10 @@ class _MarksState(Struct, frozen=True):
 
 @get("/c/{council:str}/ideas/{ask:str}/stands", sync_to_thread=False)
 def get_marks_state(visit: VisitDependency, ask: FromPath[str]) -> _MarksState:
-    """Return when the reader answered each idea (yes, OK or no), and the titles of all ideas."""
+    """Return what a phone checks before it submits the reader's ideas and ratings for the question `ask`.
+
+    That is whether the question was withdrawn, when the reader rated each idea, and the titles of all ideas.
+    """
     now, id = get_reader(visit).now, parse_operation_id(ask)
     question = queries.build_question(visit.service, visit.council, id, visit.me, now)
     times = queries.get_question(visit.council, id).times.get(visit.me, {})

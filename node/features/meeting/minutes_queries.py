@@ -27,7 +27,10 @@ The last signatures with which people in a meeting agree to something may only b
 
 
 def build_minutes(service: CouncilService, council: Council, meeting: Meeting, now: int) -> MinutesAnswer | None:
-    """Return the current minutes, or None if the meeting has not begun."""
+    """Return a meeting's minutes so far, or None if it has not begun.
+
+    They say when it began and ended, what was decided, which notes were taken on each topic, and who confirmed them.
+    """
     meeting = ignore_mistaken_start(meeting, now)
     names, line = PeopleNames(service, council), build_meeting_line(service, council, meeting, now)
     if line.begun is None:

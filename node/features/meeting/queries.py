@@ -1,4 +1,4 @@
-"""The meetings in the log: when and where they take place, and the titles of their points."""
+"""Look up a council's past and upcoming meetings in its log: their time, place and stage, and who is coming."""
 
 from bisect import bisect_right
 from collections.abc import Iterator
@@ -117,7 +117,7 @@ def _get_start_time(meeting: Meeting) -> int:
 
 
 def build_meeting_line(service: CouncilService, council: Council, meeting: Meeting, now: int) -> MeetingLine:
-    """Return a meeting in the short form in which lists show it.
+    """Summarize a meeting for a list: its time and place, who called it, and its stage, such as cancelled.
 
     now: the current time, ms.
     """
@@ -182,7 +182,9 @@ def collect_replies(council: Council, meeting: Meeting, zone: tzinfo | None = No
 def build_replies(
     service: CouncilService, council: Council, meeting: Meeting, zone: tzinfo | None = None
 ) -> RepliesAnswer:
-    """Return who takes part in a meeting, by name.
+    """Return who comes to a meeting, joins from home, has declined or has not replied, each list sorted by name.
+
+    The answer also says how many members have to agree to a proposal.
 
     zone: the time zone in which days begin.
     """
@@ -247,7 +249,10 @@ def list_upcoming_meetings(council: Council, now: int) -> list[Meeting]:
 
 
 def build_upcoming_lines(service: CouncilService, council: Council, now: int) -> list[MeetingLine]:
-    """Return list entries for the current and coming meetings: the meeting in progress that began last comes first."""
+    """Return a summary (time, place, stage) of each current or upcoming meeting.
+
+    Meetings in progress come first, starting with the one that began last. The others follow, the earliest first.
+    """
     meetings = list_upcoming_meetings(council, now)
     lines = [build_meeting_line(service, council, meeting, now) for meeting in meetings]
     return sorted(lines, key=lambda line: (line.stage != "on", -(line.begun or 0), line.at))

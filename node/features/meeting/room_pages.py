@@ -1,4 +1,7 @@
-"""The pages of a meeting in progress: on phones, and on the wall that everyone in the room sees."""
+"""Serve the live pages of a meeting in progress, for members' phones and for the big screen in the room.
+
+They show the current agenda item and who is speaking, and accept actions such as raising a hand.
+"""
 
 from collections.abc import AsyncGenerator, Callable
 from functools import cache
@@ -54,9 +57,14 @@ The key is the event that the service sets at its next change. A new event follo
 
 
 class GestureRequest(msgspec.Struct, frozen=True):
-    """A gesture that a page sends, such as raising a hand. Its fields have the same meaning as in `Gesture`.
+    """A request to perform an action (gesture) in a live meeting, such as raising a hand.
 
     If it is signed, it is passed on to other computers where people follow the meeting.
+
+    does: the kind of action.
+    who: the member whom it concerns, if the chair or a helper acts for someone else.
+    words: what the member wants to say.
+    what: the id of an agenda item, or `home` for a member who takes part remotely.
     """
 
     does: GestureKind

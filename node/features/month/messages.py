@@ -87,7 +87,7 @@ def describe_tasks(answer: MonthPlanAnswer, language: Language) -> str:
 
 
 def format_hours_by_member(pledges: Sequence[GivesAnswer], language: Language) -> str:
-    """Format how many hours each member gives, such as `Ana 24, Ben 30`."""
+    """Format how many hours of work each member has promised for a month, such as `Ana 24, Ben 30`."""
     return language.join_parts([f"{pledge.who.name} {language.number(pledge.hours)}" for pledge in pledges])
 
 

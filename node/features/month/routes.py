@@ -1,4 +1,4 @@
-"""The API route for a month of work that a council plans together."""
+"""The API route that returns a council's monthly work plan: the hours needed and promised, and the shifts."""
 
 from litestar import get
 from litestar.params import FromPath, FromQuery

@@ -44,9 +44,9 @@ def describe_ordered_packs(order: OrderAnswer, language: Language) -> list[str]:
 
 
 def build_purchase_file(order: OrderAnswer, extension: str, language: Language) -> bytes:
-    """Return the packs to be ordered as a table for the wholesaler, in a file.
+    """Return a group order as a spreadsheet for the wholesaler: each article with its number of packs and price.
 
-    extension: one of `FILE_TYPES`.
+    extension: the file format, `.csv` or `.xlsx`.
     """
     return (
         write_csv(_build_rows(order, language), language.decimal_separator)

@@ -58,7 +58,7 @@ def sort_answers(question: QuickAnswer) -> list[ChoiceAnswer]:
 
 
 def describe_own_answers(question: QuickAnswer, reader: Reader) -> str:
-    """Describe what the reader has answered to a quick question."""
+    """List the options of a poll that the reader has accepted, as one phrase, or else return `No` or `None of them`."""
     language = reader.language
     if not (question.choices[0].answer or question.choices[0].mine != "no"):
         return language.gettext("No")

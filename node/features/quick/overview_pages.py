@@ -61,7 +61,7 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
 
 
 def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
-    """Yield the results of quick questions (polls that decide nothing).
+    """Yield the end time, title, result in words and page path of each finished quick question (informal poll).
 
     since: questions that ended before this time are left out (ms).
     """

@@ -1,4 +1,4 @@
-"""Sentences about who does which task when."""
+"""Format the texts about the rota (the plan of recurring tasks): schedules, lists of shifts, and problems with them."""
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -147,7 +147,7 @@ def describe_first_shifts(answer: NextShiftsAnswer, names: PeopleNames, reader: 
 
 
 def build_list_title(first: date, last: date, reader: Reader) -> str:
-    """Return the title of a proposal with a list of shifts.
+    """Return the title of a proposal with a list of shifts, such as `Rota, 1 March to 28 March`.
 
     first, last: its first and last day.
     """

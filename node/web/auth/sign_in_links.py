@@ -78,9 +78,12 @@ class SignInLinks:
         """A function that returns the chats to which nothing could be posted for a week, each with the reason."""
 
     def open(self, person: bytes, name: str, again: str | None = None) -> str:
-        """Create a link for a browser, and return its address.
+        """Create a one-time link that signs a browser in as `person`, and return its URL, which ends in a 9-digit code.
 
-        again: an address that an earlier call returned. The new link has the same digits.
+        Raises `Refused` if this node serves no web pages.
+
+        person, name: the person's public key, and their name on this computer.
+        again: a URL that an earlier call returned, whose code is to be reused.
         """
         origin = self.origin or self.outside
         if not origin:

@@ -89,10 +89,10 @@ def get_item_key(item: TurnAnswer) -> str:
 
 
 def list_pending_elsewhere(visit: Visit) -> list[OtherCouncilItems]:
-    """List the reader's other councils in which they are asked to answer something.
+    """List the reader's other councils in which they have something to answer, each with a count and a link.
 
-    Parent councils in which they represent this one, and their groups, are left out, since what is asked there is
-    listed here.
+    Councils whose items the current council's pages already show are left out, such as subgroups, and parent councils
+    in which the reader is a delegate.
     """
     listed = (visit, *list_parent_visits(visit), *list_group_visits(visit))
     listed_ids, elsewhere = {listed_visit.council.id for listed_visit in listed}, []
@@ -108,9 +108,11 @@ def list_pending_elsewhere(visit: Visit) -> list[OtherCouncilItems]:
 
 
 def find_next_item(visit: Visit, *answered_ids: str) -> NextItem | None:
-    """Return the pending item that a page offers after the reader has answered one, or None if none is left.
+    """Return a link to the most urgent vote, question or task that the reader still has to answer, or None.
 
-    answered_ids: the ids of the items that the reader has just answered.
+    If agreements from the reader's lost phone no longer count, the link may lead to a notice about that instead.
+
+    answered_ids: the ids of the items that the reader has just answered, which are skipped.
     """
     reader = get_reader(visit)
     item_visit, item = next(

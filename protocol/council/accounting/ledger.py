@@ -79,12 +79,15 @@ class Ledger:
         return sorted(unit for unit, accounts in self._balances.items() if accounts)
 
     def balances(self, unit: str) -> Mapping[Account, int]:
-        """Return the balance of each account in a unit. It is 0 for an account that is not included."""
+        """Map each account to its balance in `unit`, such as `EUR`: what it has given minus what it has received.
+
+        An account that is not included has a balance of 0.
+        """
         self._update()
         return self._balances.get(unit, _NO_BALANCES)
 
     def between(self, unit: str) -> Mapping[tuple[Account, Account], int]:
-        """Return what members owe each other: `(who gave, who received)` -> the amount, above 0.
+        """Return the net debt between each pair of members in `unit`, as `(creditor, debtor)` -> amount above 0.
 
         Only entries among members count for this.
         """

@@ -606,6 +606,9 @@ class Ballot(BallotRoll):
     ) -> list[CastVote]:
         """Return the vote that counts for each voter, sorted by voter.
 
+        It is usually the voter's latest revision that was on time. For a member council, its own decision on how to
+        vote takes precedence.
+
         listed: the ids of the votes that were on time.
         asked: the members whom the ballot asks.
         holds: in a secret ballot, returns whether a sealed vote can be counted.
@@ -648,7 +651,7 @@ class Ballot(BallotRoll):
         return outcome.casts if isinstance(outcome, CountedCasts) else None
 
     def record(self, instance: CloseAttempt, value: bytes, turn: bytes = b"") -> bytes:
-        """Return the canonical record of the result, whose bytes are the same on every node.
+        """Count the votes, and return the encoded result for the tellers to sign. It is the same on every node.
 
         instance: the attempt to close the ballot.
         value: the hash of the agreed closes (tellers' lists of votes).

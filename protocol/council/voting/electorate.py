@@ -74,11 +74,12 @@ class Electorate:
         return {who: member for who, member in self.roll.items() if who not in changed} | joined
 
     def chosen(self, casts: Iterable[CastVote], asked: Container[Membership]) -> dict[Membership, CastVote]:
-        """Return one vote for each person whom the ballot asks.
+        """Map each person who is entitled to vote to her one vote that counts.
 
-        If she voted under several memberships, the latest one counts.
+        If she left, rejoined and voted under several memberships, the vote of the latest membership counts.
 
         casts: at most one vote for each membership.
+        asked: the memberships in the ballot's list of voters, which are also the keys of the result.
         """
         best: dict[Membership, CastVote] = {}
         for cast in sorted(casts, key=lambda cast: self._get_rank(Membership(cast.voter))):
@@ -88,7 +89,10 @@ class Electorate:
         return best
 
     def sort_votes(self, casts: Iterable[CastVote]) -> list[CastVote]:
-        """Return the votes of one person, beginning with the one that would count."""
+        """Sort one person's votes so that the one that would count comes first.
+
+        The latest membership comes first (if she left and rejoined), then the highest revision, then the latest time.
+        """
         return sorted(
             casts, key=lambda cast: (-self._get_rank(Membership(cast.voter)), -cast.revision, -cast.time, cast.id)
         )
