@@ -32,7 +32,7 @@ class Network(Protocol):
         """Return whether a peer had all of this node's operations for a council at their last sync."""
 
     def had_copy(self, council: bytes, peer: bytes) -> bool:
-        """Return whether a peer and this node have ever had the same operations of a council."""
+        """Return whether a peer's log of a council was ever found equal to this node's, even if they differ now."""
 
     def is_resting(self, peer: bytes) -> bool:
         """Return whether a peer exits when idle and is started by the next connection, as a hosted council does."""
@@ -249,7 +249,10 @@ class HostInterface(Protocol):
         """Replace the URL at which people create a new council on this server, and return the new URL."""
 
     async def close_council(self, name: str, reason: str) -> HostedCouncilStatus:
-        """Close a council, whose members can still read the reason and download everything."""
+        """Close a council that this server hosts, and return its new status.
+
+        Its members can still read the `reason` and download all their data.
+        """
 
     async def block_council(self, name: str, reason: str) -> HostedCouncilStatus:
         """Deny everyone access to a hosted council, but keep its files for a time.
@@ -261,7 +264,7 @@ class HostInterface(Protocol):
         """Undo `close_council` or `block_council`, so that the members can use their hosted council again."""
 
     async def allow_move(self, name: str, invitation: str) -> HostedCouncilStatus:
-        """Let a hosted council move to a computer of its own.
+        """Permit a hosted council to move from this server to its group's own computer, and return its new status.
 
         invitation: lets that computer use the gateway, the public server that forwards phones' connections.
         """

@@ -166,7 +166,7 @@ class OperationValidator:
     ) -> list[Outcome]:
         """Insert a run of operations that need few checks, such as comments, and return their outcomes.
 
-        The run starts at `operations[begin]` and ends before the first that needs more checks or belongs to another
+        The run starts at `operations[start]` and ends before the first that needs more checks or belongs to another
         council.
 
         source: the peer that sent them, or None for a local user.
@@ -397,7 +397,7 @@ def _list_simple_operations(
 ) -> Iterator[Operation]:
     """Yield a run of validly signed operations of the council `stored` that fit the quota, to insert together.
 
-    The run starts at `operations[begin]` and ends before the first that does not qualify.
+    The run starts at `operations[start]` and ends before the first that does not qualify.
 
     source: the peer that sent them, or None for a local user.
     collected: the list to which their envelopes and bytes are appended.

@@ -32,9 +32,12 @@ class _Row(NamedTuple):
 
 
 def read_names(lines: list[str], start: int, count: int) -> tuple[tuple[str, ...], str, tuple[str, ...]]:
-    """Return the names of ``count`` candidates, the title, and notes for the user, from line ``start`` on.
+    """Parse the end of a BLT ballot file into `(candidates' names, election title, notes for the user)`.
 
     Raises `Malformed` if a name is missing, or may be missing.
+
+    start: the number of the first line after the ballots, counted from 1.
+    count: the number of candidates.
     """
     rows: list[_Row] = []
     numbered: dict[int, str] = {}

@@ -1,4 +1,7 @@
-"""The protocol between a gateway and a hall (a group's web server), and the relay of bytes between two connections."""
+"""Relay bytes between a phone and a hall (a group's web server) on a gateway, the public server that connects them.
+
+The module also defines the protocol ids and the prefix with which a gateway and a hall set up such a connection.
+"""
 
 import socket
 from collections.abc import Awaitable, Callable

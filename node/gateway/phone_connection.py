@@ -1,4 +1,7 @@
-"""A phone's connection that reaches this web server through a gateway."""
+"""Trio stream and listener classes with which a web server serves phones that connect through a gateway.
+
+A gateway is a public server that forwards their connections.
+"""
 
 import socket
 from typing import Final
@@ -32,15 +35,15 @@ class PhoneConnection(trio.abc.HalfCloseableStream):
         return chunk
 
     async def send_all(self, data: bytes | memoryview) -> None:
-        """Send all of `data`."""
+        """Send all of `data` to the phone through the gateway, waiting while the send buffer is full."""
         await self._line.send_all(data)
 
     async def wait_send_all_might_not_block(self) -> None:
-        """Wait until there is room to send."""
+        """Wait until the connection to the phone has room in its send buffer, so that `send_all` might not block."""
         await self._line.wait_send_all_might_not_block()
 
     async def send_eof(self) -> None:
-        """Signal that no more data follows."""
+        """Close the sending half of the connection to the phone. Data can still be received."""
         await self._line.send_eof()
 
     async def aclose(self) -> None:

@@ -63,9 +63,9 @@ class _LogFileHandler(_ReportsOnce, logging.handlers.RotatingFileHandler):
 
 
 class _CrashLogHandler(_LogFileHandler):
-    """The log file of the process.
+    """A handler for the node's log file that also directs Python's crash reports (`faulthandler`) to that file.
 
-    If a library crashes the process, Python's report is written there too, even after the log was rotated.
+    It does so again each time the log is rotated.
     """
 
     def _open(self) -> TextIOWrapper:

@@ -159,7 +159,7 @@ class Rooms:
 
     @property
     def administration(self) -> HostInterface:
-        """The actions of the server's administrator, such as closing a council."""
+        """The interface through which the server's administrator lists, closes, blocks and reopens hosted councils."""
         return self._start_page.administration
 
     @property

@@ -157,7 +157,10 @@ def format_threshold(value: Sequence[Any]) -> str:
 
 
 def describe_terms(question: BallotQuestion) -> list[str]:
-    """Describe how a question is counted, in sentences without full stops."""
+    """Describe how a ballot's votes are counted, in phrases such as `3 are chosen` or `grades go from 0 to 5`.
+
+    They cover the counting rule, the number of winners, and settings such as the required majority.
+    """
     if (pledge := read_pledge_question(question)) is not None:
         totals = " and ".join(f"{need.whole:,}{need.name and f' ({need.name})'}" for need in pledge.needs)
         return [f"everyone offers three amounts, and the first set that adds up to {totals} counts"]

@@ -127,7 +127,7 @@ class _UnreadText:
         return match
 
     def leave_gap(self, match: re.Match[str]) -> None:
-        """Replace a match of a regular expression with a gap, so that its words are not read again."""
+        """Replace the matched part of a typed date or time with ` ; `, so that it is not parsed a second time."""
         self.text = f"{self.text[: match.start()]} ; {self.text[match.end() :]}"
 
     def means_more(self) -> bool:
@@ -356,9 +356,9 @@ def _load_calendar_names() -> dict[str, dict[str, int]]:
 
 @cache
 def _build_word_pattern(kind: str) -> str:
-    """Return a regular expression that matches any word of one type, the longest first.
+    """Return a regular expression that matches any known name of a time unit, month or weekday, the longest first.
 
-    kind: `units`, `months` or `days`.
+    kind: which of these to match: `units`, `months` or `days`.
     """
     words = _get_unit_sizes() if kind == "units" else _load_calendar_names()[kind]
     return "|".join(map(re.escape, sorted(words, key=len, reverse=True)))

@@ -72,10 +72,10 @@ def _get_remaining_assents(count: MotionCount) -> tuple[int, int]:
 
 
 def _list_possible_supporters(snapshot: CouncilSnapshot, motion: Motion, count: MotionCount) -> MemberSet:
-    """Return the members who are asked to support a motion: normally all of them.
+    """Return the members whose inbox should ask them to sign a motion: normally all members.
 
-    If no signature under the motion counts any more, return only the members whose signature was cancelled by a later
-    decision or vote. All members are still asked if the motion admits a council, or a supporter just lost their phone.
+    If the motion has no valid signature left, only those are asked whose signature was voided by a later decision or
+    vote. All are still asked if the motion admits a council, or a supporter just lost the phone that signed.
     """
     # A council that asked for a seat is still waiting, even if no one supports it now.
     if count.yes or isinstance(motion.effect, SeatChild):
@@ -144,7 +144,10 @@ def _find_subject_member(motion: Motion) -> bytes | None:
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    """Yield a duty for each office and committee seat that a member holds, for others to deal with if they leave."""
+    """Yield a `Responsibility` for each office or committee seat that a member holds, such as being the treasurer.
+
+    It has a sentence that tells the member so, and a link to its page, so that it can be handed over if they leave.
+    """
     for office, holders in snapshot.council.head.offices.items():
         page, task_name = f"tasks?task={quote(office)}", format_task(office, snapshot.names.language)
         for member in holders:

@@ -195,14 +195,14 @@ def shorten_text(text: str) -> str:
 
 
 def normalize_digits(text: str) -> str:
-    """Return ``text`` with ASCII digits and separators. Arabic has two other sets of digits."""
+    """Convert the digits of other scripts, such as Arabic, and Arabic number separators in ``text`` to ASCII."""
     if text.isascii():
         return text
     return "".join(str(unicodedata.decimal(c)) if c.isdecimal() else c for c in text.translate(_ARABIC_SEPARATORS))
 
 
 def parse_whole_number(text: str) -> int | None:
-    """Return a whole number of at most 15 digits, or None."""
+    """Parse ``text`` as a whole number of at most 15 digits. Return None if it is not one."""
     return int(text) if _WHOLE_NUMBER.fullmatch(text) else None
 
 
@@ -266,7 +266,9 @@ def find_decimal_point(texts: Iterable[str]) -> str | None:
 
 
 def suggest_money_format(text: str, example: str) -> str:
-    """Return what to write instead of an amount that `parse_money` does not accept.
+    """Suggest how to rewrite an amount (`text`) that `parse_money` rejected, for use in an error message.
+
+    An ambiguous amount such as ``12,345`` gives both of its readings. Anything else gives `example`.
 
     example: an amount in the right form.
     """

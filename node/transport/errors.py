@@ -58,7 +58,7 @@ class PeerRejected(Unreachable):
 
 
 class NotConnected(HostError):
-    """There is no connection to `peer`."""
+    """Raised when an action needs a connection to the node `peer`, and there is none or it has ended."""
 
     def __init__(self, peer: PeerKey) -> None:
         super().__init__(f"There is no connection to {peer_id_text(peer)}.")
@@ -90,7 +90,7 @@ class StreamReset(StreamError):
 
 
 class StreamStalled(StreamError):
-    """The other side sent or read too little within the time limit."""
+    """Raised when a stream to a peer times out, because the peer sent or read too little within the time limit."""
 
 
 class FrameRejected(StreamError):

@@ -151,7 +151,7 @@ def _build_parent_links(visit: Visit, spot: NavigationTab | None) -> dict[str, A
 
 
 def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, **values: Any) -> Response[str]:
-    """Render a page for a member.
+    """Render `template` as a council's page for a signed-in member, inside the shared frame with the menu.
 
     spot: the section that is marked in the menu.
     values: the values for the template.

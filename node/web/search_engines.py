@@ -1,4 +1,4 @@
-"""Whether search engines may list the public pages of a council."""
+"""Store, for each council, a member's consent that search engines may index its public pages."""
 
 from pathlib import Path
 

@@ -44,12 +44,12 @@ class JudgementRound:
 def majority_judgement(
     election: ScoreElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False
 ) -> Result[JudgementRound]:
-    """Count by ``majority-judgement/1``: the seats go to the best majority grades.
+    """Count an election by ``majority-judgement/1``: the candidates with the best median grades win the seats.
 
-    Raises `Malformed` for a scale beyond `MAX_BEST`, and for grades that are not whole numbers.
+    Raises `Malformed` if the best grade exceeds `MAX_BEST`, and for grades that are not whole numbers.
 
-    ``decider`` decides the ties that the rule leaves open. ``all_ties``: whether to list every other result to which
-    these ties could have led.
+    decider: breaks the ties that the rule leaves open.
+    all_ties: whether to list every other result to which these ties could have led.
     """
     if election.best > MAX_BEST:
         raise Malformed(

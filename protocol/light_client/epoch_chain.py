@@ -46,11 +46,12 @@ class EpochChain:
     def take(
         self, record: bytes, signatures: bytes, roll: RollSummary | None = None, *, decided: bool = False
     ) -> EpochLink | Refusal:
-        """Add the other council's next signed state (epoch) and return it, or return why it is refused.
+        """Verify the followed council's next signed state (epoch), append it and return it, or return a refusal.
 
-        A refused epoch can only change `rivals`.
+        A refused epoch changes nothing, except that a validly signed one that conflicts with a known epoch is kept in
+        `rivals`.
 
-        record, signatures: the two parts of the epoch's operation.
+        record, signatures: the encoded epoch, and the signatures of it.
         roll: if the members replaced their tellers in this epoch, the list of members in the epoch before. Otherwise
             the epoch's own list, if its people and nodes are to be known.
         decided: whether this node's council has decided to accept such a replacement, which the old tellers did not

@@ -191,11 +191,12 @@ def _read_name(founding: Envelope) -> str:
 
 
 def read_traced_ballot(line: TracedCouncil, shown: TracedBallot) -> tuple[TracedDecision, Envelope, int] | Refusal:
-    """Return a ballot's decision, the operation that opened it, and how many tellers signed, or why the ballot is
-    refused.
+    """Verify a ballot in a trace (a proof file): the tellers' signatures, and that it lists the votes they counted.
+
+    Return `(decision, opening operation, number of tellers that signed)`, or a refusal.
 
     line: the council and its known history.
-    shown: the ballot as the file with the proof (trace) contains it.
+    shown: the ballot as the trace contains it.
     """
     verified = read_signed_decision(line, shown.record, shown.signatures, shown.opening)
     if (

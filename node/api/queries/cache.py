@@ -28,7 +28,7 @@ def cached_by_book(compute: Callable[[Council], T]) -> Callable[[Council], T]:
 
 
 def cached_by_epochs(compute: Callable[[Council], T]) -> Callable[[Council], T]:
-    """Cache a value that depends only on the council's latest signed state (epoch)."""
+    """Decorator: cache a function of a council until the council has a new signed state (epoch)."""
     return _cache_value(compute, lambda council: (council.head,))
 
 
@@ -40,9 +40,9 @@ def cached_by_results(compute: Callable[[Council], T]) -> Callable[[Council], T]
 def cached_by_subject(
     get_threads: Callable[[Council], Threads[Any, Any, Any]],
 ) -> Callable[[Callable[[Council], T]], Callable[[Council], T]]:
-    """Cache a value that depends only on the operations about one subject, such as meetings.
+    """Return a decorator that caches a function of a council until its operations on one topic (say, meetings) change.
 
-    get_threads: returns a council's operations about that subject.
+    get_threads: returns a council's operations on that topic.
     """
     return lambda compute: _cache_value(compute, lambda council: (get_threads(council).changes,))
 

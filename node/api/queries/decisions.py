@@ -186,9 +186,10 @@ def _list_assented_effects(council: Council) -> list[tuple[int, list[dict[str, A
 
 
 def _is_decided_without_vote(effect: Mapping[str, Any]) -> bool:
-    """Return whether a change (`effect`) was decided by a motion or by the member councils' answers.
+    """Return whether a change (`effect`) was decided without a ballot, and so needs its own entry among the decisions.
 
-    Other changes are listed with the ballots that decided them.
+    That is so if members signed a motion for it (except for minor changes), or if it follows from the member councils'
+    answers to a request to endorse a text. Other changes are listed with the ballots that decided them.
     """
     by_motion = "assents" in effect and effect["kind"] not in _MINOR_EFFECTS
     return by_motion or (effect["kind"] in _ENDORSEMENT_EFFECTS and "record" not in effect)

@@ -1,4 +1,4 @@
-"""Single operations as the API shows them, and how to find them by what people type."""
+"""Look up operations (entries of a council's log) for the API: list them, or find one by a typed id or title."""
 
 import base64
 from collections.abc import Collection, Iterator

@@ -1,4 +1,7 @@
-"""Joining a parent council. Members decide in one step whether to join, and who represents them there."""
+"""Find a council's open motions to join a parent council, and link them to the choice of its delegate there.
+
+Members decide both in one step, on one page.
+"""
 
 from node.api.queries.seats import find_seat
 from node.councils.council_service import CouncilService
@@ -15,9 +18,10 @@ def list_join_motions(council: Council, parent: bytes) -> list[Motion]:
 
 
 def get_shared_page(service: CouncilService, council: Council, effect: object) -> str:
-    """Return the address of the page that shows a motion together with others about the same parent council.
+    """Return the path of the page that combines the motions to join a parent council and to choose a delegate there.
 
-    The address is relative to the council's. Empty if the motion has a page of its own.
+    The path is relative to the council's address. Empty if the motion has a page of its own, because it is about
+    something else or the council has finished joining.
 
     effect: the change that the motion proposes.
     """

@@ -1,4 +1,7 @@
-"""The API's answers about committees."""
+"""API response types for committees (members who may decide a subject for the council) and their decisions.
+
+`ComingAnswer` has a council's offices and committees as they will be once pending decisions take effect.
+"""
 
 from typing import Literal
 
@@ -21,7 +24,7 @@ class CommitteeDecision(Answer, frozen=True):
 
 
 class CommitteeAnswer(Answer, frozen=True):
-    """A committee: members whom the council allowed to decide on a subject."""
+    """A committee that decides one subject for the council: its name, remit, members and past decisions."""
 
     committee: str
     """The committee's name."""

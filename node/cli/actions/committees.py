@@ -1,4 +1,4 @@
-"""Choose a committee by name."""
+"""Fetch a council's committees from the node for CLI commands, and find the one whose name the user typed."""
 
 from collections.abc import Sequence
 
@@ -32,7 +32,10 @@ def list_active_committees(signer: Signer) -> list[CommitteeAnswer]:
 
 
 def pick_committee(committees: Sequence[CommitteeAnswer], query: str) -> CommitteeAnswer:
-    """Return the committee with the given name."""
+    """Return the committee whose name matches `query`, in full or by its beginning.
+
+    Raise `Refused` if none matches, or several do.
+    """
     matches = name_matching.find_by_name(committees, query, lambda committee: [committee.committee])
     if len(matches) != 1:
         listed = ", ".join(f"'{committee.committee}'" for committee in committees)

@@ -84,7 +84,7 @@ def connect_or_start_node(config: Config) -> Client:
 
 
 def _ask_name() -> str:
-    """Ask for the name of a person who has no key yet."""
+    """Prompt a new user for the name under which to create their key. Raise `Refused` if stdin is not a terminal."""
     import sys
 
     if not sys.stdin.isatty():

@@ -33,13 +33,15 @@ def build_charter(
     terms: Mapping[str, Mapping[str, Any]],
     rules: str | None = None,
 ) -> "Charter":
-    """Build the charter that the options describe. Raise `Malformed` if it is not valid.
+    """Build a new council's charter (its rules) from a template and the command-line options that override it.
 
-    smallest, largest, reason: the council's size, and the reason for an unusual one.
+    Raise `Malformed` if it is not valid.
+
+    smallest, largest, reason: the minimum and maximum number of members, and the reason for an unusual size.
+    thresholds: the share of members that has to agree to each kind of decision, as typed.
     profile: the name of the rule that sets how many tellers there are, and how many may be offline.
-    terms: the optional parts of the rules that options set.
-    rules: the version of the rules, by default the newest.
-    thresholds: how many members have to agree to decisions.
+    terms: further sections of the charter that options set, as `{section: {field: value}}`.
+    rules: the version of the protocol's rules, by default the newest.
     """
     from protocol.council.charter import MATTERS
     from protocol.council.charter import create_charter as from_template

@@ -14,7 +14,10 @@ from node.cli.actions.wait_for_effect import wait_for_motion
 
 
 def admit_applicants(signer: Signer, requests: Sequence[RequestAnswer]) -> list[str]:
-    """Agree to admit all applicants. Return the ids of the motions to admit them, in the order of the requests."""
+    """Sign in favour of admitting each applicant, proposing a motion for those who have none yet.
+
+    Return the ids of the motions, in the order of the requests.
+    """
     from protocol.council.operations.kinds import Admit
     from protocol.ids import parse_operation_id
 

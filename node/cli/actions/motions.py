@@ -114,10 +114,10 @@ def _list_own_assents(signer: Signer, answer: MotionAnswer) -> list[str]:
 
 
 def wait_for_decision(signer: Signer, motion: str, seconds: float | None) -> MotionAnswer:
-    """Wait until a motion takes effect or lapses, and return it, or the motion with the same effect that replaced it.
+    """Wait until a motion takes effect or lapses, and return it, or an identical motion that took effect instead.
 
-    Another member may have proposed the same before this motion reached her. Sign in favour of such motions as soon as
-    they arrive.
+    Another member may have proposed the same change before seeing this motion. While waiting, this function signs in
+    favour of such duplicates as soon as they arrive.
     """
     before = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
 

@@ -1,6 +1,6 @@
-"""Reviews: choose a text or question, check what is written about it, and print it.
+"""Helpers for `moot review`: find the text or question that the user means, validate their input, and print reviews.
 
-A council can review another one: it asks questions about what that council adopts, before it comes into force.
+In a review, one council asks questions about a text that another council has adopted, before it comes into force.
 """
 
 from collections.abc import Sequence
@@ -101,10 +101,10 @@ def resolve_reviewer(
 
 
 def find_reviewing_council(client: Client, caller: CommandContext, query: str | None) -> str | None:
-    """Return the user's own council, for a command with which it reviews another council's texts.
+    """Return the council on whose behalf the user reviews another council's texts.
 
-    That is `query` if it is set. Otherwise it is the user's only council that reviews another one. Return None if there
-    is no such council, or several.
+    That is `query` if it is set. Otherwise it is the id of the user's only council that reviews another one, or None if
+    there is no such council, or several.
     """
 
     if query is not None:

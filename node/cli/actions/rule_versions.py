@@ -19,10 +19,7 @@ NEWEST_RULES: Final = _VERSIONS[-1]
 
 
 def rules_option(help_text: str) -> Callable[[_F], _F]:
-    """Add `--rules` to a command.
-
-    help_text: the help text.
-    """
+    """Return the click option `--rules`, which selects a version of the protocol's rules, such as `folkmoot/5`."""
     return click.option("--rules", type=click.Choice(_VERSIONS), help=help_text)
 
 

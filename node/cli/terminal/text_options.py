@@ -1,4 +1,4 @@
-"""Texts on the command line: `--text TEXT`, `--file FILE`, or `-` for stdin."""
+"""Define and read the options that pass a text to a command: `--text TEXT`, or `--file FILE` (`-` for stdin)."""
 
 import codecs
 import os

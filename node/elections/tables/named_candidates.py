@@ -92,7 +92,11 @@ def normalize_arrows(cells: Sequence[str]) -> list[str]:
 
 
 def find_separator(cells: Sequence[str]) -> str:
-    """Return the separator that most cells have between names, or an empty string if each has one name."""
+    """Detect the character, such as `>` or `;`, that separates candidates' names in these cells. Empty if none does.
+
+    It is the first of `_SEPARATORS` that at least half of the cells contain. Failing that, one cell is enough, except
+    for a comma or a slash.
+    """
     for separator in _SEPARATORS:
         if sum(separator in cell for cell in cells) * 2 >= len(cells):
             return separator

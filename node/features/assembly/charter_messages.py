@@ -78,7 +78,10 @@ SUGGESTED_RULES: Final = {
 
 
 def build_assembly_rules(rules: SuggestedRules) -> dict[str, Any]:
-    """Return the charter's part about assemblies that these rules stand for, as plain data."""
+    """Convert suggested assembly rules into the charter's `assembly` section, as plain data.
+
+    The section has the notice period, the quorums, the majorities and the limit on proxies.
+    """
     basis = {} if rules.counts == "heads" else {"of": rules.counts}
     majorities = {
         ORDINARY: {"base": "decided", "threshold": ["more_than", 1, 2], **basis},

@@ -35,7 +35,10 @@ _SIMPLE_SHAPES: Final = ("answer", "ticks")
 
 
 def list_vote_minutes(rules: AssemblyRules) -> list[int]:
-    """List the lengths of a vote that the chair can choose under these rules, in minutes."""
+    """List the durations, in minutes, for which an assembly's chair can open a vote.
+
+    They are `VOTE_MINUTES`, with any that is below the rules' minimum raised to that minimum.
+    """
     shortest = -(-rules.vote // 60)
     return sorted({max(shortest, minutes) for minutes in VOTE_MINUTES})
 
@@ -241,7 +244,7 @@ def _draft_opening(
 
 
 def _list_candidates(visit: Visit, data: OpeningRequest) -> list[tuple[str, Membership]]:
-    """Return the candidates of an election with their names."""
+    """Return `(name, membership)` for each candidate that the chair named for an election and who is still a member."""
     members = visit.council.head.members
     chosen = [Membership(parse_operation_id(candidate)) for candidate in data.candidates]
     return [(visit.names.person(candidate).name, candidate) for candidate in chosen if candidate in members]

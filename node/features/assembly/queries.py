@@ -131,7 +131,7 @@ def list_voters(council: Council) -> frozenset[bytes]:
 
 
 def is_over(assembly: Assembly, now: int) -> bool:
-    """Return whether nothing can be decided at an assembly any more.
+    """Return whether an assembly has ended or was cancelled, so that it can decide nothing more.
 
     now: the current time, in ms.
     """
@@ -162,7 +162,10 @@ def count_needed_callers(council: Council, me: Membership) -> int:
 
 
 def suggest_chairs(council: Council, me: Membership) -> list[Membership]:
-    """Suggest two members who chair an assembly: those of the last one, or `me` and someone who holds an office."""
+    """Suggest up to two current members to chair a new assembly.
+
+    The last assembly's chairs come first, then `me`, then holders of an office, then any other member.
+    """
     members = council.head.members
     last_chairs = next((assembly.body.chairs for assembly in reversed(list_assemblies(council))), [])
     officers = [holder for _, holders in sorted(council.head.offices.items()) for holder in holders]
@@ -200,7 +203,7 @@ def has_present_rules(council: Council, assembly: Assembly) -> bool:
 
 
 def list_items(service: CouncilService, council: Council, assembly: Assembly) -> list[ItemStatus]:
-    """List the items of an agenda with the votes on them."""
+    """List an assembly's agenda items in order, each with its ballots and its state, such as `open` or `decided`."""
     return [
         _build_item(service, council, assembly, index, item, title)
         for index, (item, title) in enumerate(zip(assembly.agenda, assembly.body.titles, strict=True))
@@ -246,7 +249,10 @@ def list_open_ballots(service: CouncilService, council: Council, status: ItemSta
 def build_terms(
     council: Council, item: AgendaItem, candidates: list[tuple[str, Membership]], seats: int, none_label: str
 ) -> dict[str, Any]:
-    """Return the fields `question`, `effect` and `of` for the operation that opens the vote on an agenda item.
+    """Return the fields for the operation that opens the vote on an assembly's agenda item.
+
+    They are `question` (the counting rule and options), and where needed `effect` (the text to adopt or the office to
+    fill) and `of` (whether members' shares are counted).
 
     candidates: for an election, the names and memberships.
     seats: how many are elected.
@@ -298,9 +304,10 @@ def _build_adoption(council: Council, version: bytes, *, latest: bool) -> dict[s
 
 
 def can_open(council: Council, status: ItemStatus) -> bool:
-    """Return whether the chair can open a vote on an item now.
+    """Return whether an assembly's chair can open a vote on an agenda item now.
 
-    What was decided cannot be asked again, but a text that can still be changed can be put to a vote in a new version.
+    That is so if it has had no vote, or its vote missed the quorum or was declined. A decided item can be put to a vote
+    again only if its text may be amended and has a new version.
     """
     if status.state != "decided" or not status.item.changeable or status.item.version is None:
         return status.state in ("waiting", "no quorum", "declined")

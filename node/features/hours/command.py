@@ -109,7 +109,7 @@ def _join_parts(*parts: str) -> str:
 
 
 def _and_option(help_text: str) -> Callable[[click.decorators.FC], click.decorators.FC]:
-    """Return the option `--and`, which names further members."""
+    """Return the repeatable click option `--and MEMBER`, which records the same hours of help for further members."""
     return click.option(
         "--and", "too", metavar="MEMBER", multiple=True, help=f"{help_text} You can use this option more than once."
     )
@@ -335,7 +335,10 @@ def _list_entries_by_author(signer: Signer, of: str) -> list[str]:
 
 
 def _print_entries(signer: Signer, entries: Sequence[str]) -> None:
-    """Print the entries about hours that the user is about to sign together."""
+    """Print the time bank entries with these ids, one per line, so that the user can check them before signing.
+
+    Each line has the day, a description of the entry, and a warning if it may be a duplicate.
+    """
     reader = terminal_reader(signer.me.membership)
     for entry in map(partial(_get_entry, signer), entries):
         print_lines(

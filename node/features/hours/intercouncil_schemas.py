@@ -1,4 +1,7 @@
-"""API types for hours between councils that have the same parent council."""
+"""API response types for the hours of work that member councils of the same parent council give each other.
+
+They hold the balances, and the entries that are missing from either our accounts or the parent's.
+"""
 
 from node.api.schemas.base import Answer
 
@@ -16,7 +19,11 @@ class ApartAnswer(Answer, frozen=True):
 
 
 class BesideAnswer(Answer, frozen=True):
-    """A sibling council (another member of our parent council), and our balance of hours with it."""
+    """A sibling council (another member of our parent council), and our time bank balance with it.
+
+    minutes: the minutes of work that it gave us minus those that we gave it.
+    lacks, ours, asked: the entries that still have to be copied between our accounts and the parent's, or confirmed.
+    """
 
     seat: str
     """The id of that council's membership in the parent council, which entries in our own accounts refer to."""
@@ -46,7 +53,11 @@ class BesideAnswer(Answer, frozen=True):
 
 
 class AboveHours(Answer, frozen=True):
-    """The balance of hours between our council and the other member councils of one parent council."""
+    """Our council's time bank balance with the other member councils of one parent council.
+
+    balance: the minutes of work that we gave them minus those that we received.
+    beside: the details for each of those councils.
+    """
 
     parent: str
     parent_name: str

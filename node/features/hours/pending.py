@@ -86,9 +86,10 @@ def _choose_asked_members(snapshot: CouncilSnapshot, unconfirmed: UnconfirmedEnt
 
 
 def _list_missing_entries(snapshot: CouncilSnapshot, delegate: bytes) -> Iterator[PendingItem]:
-    """Yield a pending item for each parent council whose accounts `delegate` has to reconcile with ours.
+    """Yield a to-do item for each parent council in which `delegate` has time bank entries to reconcile.
 
-    The item is about hours between two councils that are recorded on one side only.
+    Hours of work between two member councils are recorded both in our accounts and in the parent's. The item is for
+    entries that are in only one of the two.
     """
     if not any(list_delegate_seats(snapshot.service, snapshot.council, delegate)):
         return

@@ -26,7 +26,10 @@ class _IdeaText(NamedTuple):
 
 
 def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
-    """Show a page with everything that can be done with one idea. Return None if the id belongs to something else."""
+    """Show the page for rewording, deleting or hiding one idea that a member suggested in answer to a question.
+
+    Return None if `id` is not that of an idea.
+    """
     stored = visit.council.ideas.idea(id)
     if stored is None:
         return None

@@ -1,4 +1,4 @@
-"""API routes for questions to which every member can add ideas."""
+"""Read-only API routes that return a council's brainstorming questions, with the ideas that members have added."""
 
 from litestar import get
 from litestar.params import FromPath, FromQuery

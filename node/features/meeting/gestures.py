@@ -43,8 +43,9 @@ class Gesture(Body, frozen=True):
 
 
 class RelayedGesture(Body, frozen=True):
-    """A gesture in a meeting, such as raising a hand, on its way to another computer.
+    """A signed gesture in a meeting, such as raising a hand, as one computer forwards it to another.
 
+    said: the gesture, which `device` has signed.
     count: its position among all gestures of the meeting.
     age: ms since it was made.
     """

@@ -1,4 +1,4 @@
-"""API routes for meetings and their agendas."""
+"""Read-only API routes that list a council's meetings, and return one meeting with its agenda and minutes."""
 
 from litestar import get
 from litestar.params import FromPath

@@ -1,6 +1,6 @@
-"""A month of work that a council plans together.
+"""Build a month's work plan from the council's log, and find the next step in making it.
 
-This covers the hours that members pledged, the list of shifts made from them, and the work that was done.
+The plan has the hours that members pledged, the list of shifts made from them, and the work that was done.
 """
 
 import re
@@ -99,7 +99,9 @@ async def build_month_plan(
     wanted: tuple[int, int] | None = None,
     zone: tzinfo | None = None,
 ) -> MonthPlanAnswer:
-    """Return a month's work plan and the next step in making it, as the member `me` sees them.
+    """Return a month's work plan as the member `me` sees it: the hours needed and pledged, and the shifts.
+
+    It also names the next step in planning, such as asking members for their hours or agreeing to the shifts.
 
     wanted: (year, month); by default the month of the latest plan, or otherwise the next month.
     zone: the time zone in which days begin.

@@ -1,4 +1,4 @@
-"""API types for group orders."""
+"""API response types for group orders (joint purchases): an order, its articles, and each member's share."""
 
 import msgspec
 
@@ -35,7 +35,10 @@ class ArticleAnswer(Answer, frozen=True):
 
 
 class PartAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
-    """One member's share of a group order. It can change until the order is placed."""
+    """One member's share of a group order: the articles that they want and get, and the amount that they pay.
+
+    It can change until the order is placed.
+    """
 
     # The name in the API's schema, since another answer has the same class name.
     __qualname__ = "orders_PartAnswer"

@@ -1,4 +1,7 @@
-"""The pages of sign-up lists, and what other pages show about them."""
+"""Web pages for creating, viewing and joining sign-up lists for events with limited places, such as a trip.
+
+The module also adds these lists to the home page, the overview of a day and the "New" menu.
+"""
 
 from collections.abc import Iterator
 from datetime import date, timedelta

@@ -195,7 +195,7 @@ def describe_difference(difference: int, unit: str, language: Language) -> str:
 
 
 def get_place_names(language: Language) -> dict[str, str]:
-    """Return the names of the common fund and the bank in the reader's language, by their names in the accounts."""
+    """Map the built-in account names `till` (the common fund) and `bank` to their labels in the reader's language."""
     return {"till": language.gettext("common fund"), "bank": language.gettext("bank")}
 
 

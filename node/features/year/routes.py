@@ -124,7 +124,7 @@ def sums(
     since: FromQuery[str | None] = None,
     until: FromQuery[str | None] = None,
 ) -> YearAnswer:
-    """Return what came in and went out in a period, and where the money is.
+    """Return a council's income and expenses in a period, and the balances of its cash and bank accounts.
 
     The answer only contains sums, and no personal accounts.
 

@@ -250,7 +250,7 @@ async def _stream_backup(hall: Hall, file: Path) -> AsyncIterator[bytes]:
 
 
 def _delete_backup(hall: Hall) -> None:
-    """Delete a backup that was not downloaded."""
+    """Delete the temporary backup file that is waiting for the administrator to download it, if there is one."""
     if hall.storage.backup_file is not None:
         shutil.rmtree(hall.storage.backup_file.parent, ignore_errors=True)
         hall.storage.backup_file = None

@@ -1,1 +1,1 @@
-"""Access to the pages: sign-in, devices, invitation codes, sessions."""
+"""Authenticate browsers for the web pages: sign-in and sessions, pairing new devices, and invitation codes."""

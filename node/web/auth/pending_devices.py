@@ -1,4 +1,4 @@
-"""New phones whose owner has a key on a computer.
+"""Keep track of new phones while they wait to be paired with an owner who has a key on a computer.
 
 That computer signs for the phone, so that no one has to type 24 recovery words. The phone shows a code and waits. `moot
 device add` sends this code with the owner's signature, and the phone then sends its proofs for her memberships. All of
@@ -64,6 +64,6 @@ class PendingDevices:
         return self._open[digits]
 
     def find(self, digits: str) -> PendingDevice | None:
-        """Return the waiting phone with this code, or None."""
+        """Return the new phone that shows the pairing code `digits`, or None if the code is unknown or has expired."""
         pending = self._open.get(digits)
         return pending if pending is not None and self._now() < pending.until else None

@@ -39,9 +39,9 @@ class SavedSession(msgspec.Struct, frozen=True):
 
 
 class Sessions:
-    """The sessions of one web server, in memory.
+    """One web server's in-memory table of signed-in browsers, which maps each session cookie to a device's key.
 
-    They only identify a device. Whether it still belongs to a member is checked at each request.
+    A session only identifies the device. Whether it still belongs to a member is checked at each request.
     """
 
     def __init__(

@@ -1,4 +1,7 @@
-"""People who read the pages of a public council without being members."""
+"""Render the pages of a public council for guests, visitors who read them without being members.
+
+`Guest` is the context of such a request, and `GuestLine` an item in the lists that guests see.
+"""
 
 from dataclasses import dataclass
 from functools import cached_property
@@ -32,7 +35,10 @@ class GuestLine(NamedTuple):
 
 @dataclass(frozen=True)
 class Guest:
-    """A request by someone who is not a member to the pages of a public council."""
+    """The context for rendering a public council's page for a visitor who is not a member.
+
+    It holds the web server (`hall`), the HTTP request (`browser`) and the council.
+    """
 
     hall: Hall
     browser: BrowserRequest
@@ -40,7 +46,10 @@ class Guest:
 
     @cached_property
     def reader(self) -> Reader:
-        """The context for wording sentences for this visitor: the current time, no member, the browser's language."""
+        """The `Reader` with which texts are formatted for this visitor: the current time and the browser's language.
+
+        Its member is None, since the visitor is not a member.
+        """
         return Reader(self.hall.local.clock(), None, self.hall.get_language(self.browser))
 
     @cached_property

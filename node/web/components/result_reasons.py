@@ -92,7 +92,10 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
 
 
 def _list_repetitions(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:
-    """Return the next step that repeats a ballot in which too few voted. Empty if the form cannot reproduce it."""
+    """Return a list with the link "Ask once more", which prefills the form to repeat a ballot in which too few voted.
+
+    The list is empty if the form cannot reproduce that ballot.
+    """
     if ballot.adopts is not None:
         query = f"about={format_operation_id(visit.council.talk.proposal_of[ballot.adopts])}"
     elif ballot.body.effect is None and ballot.body.committee is None:

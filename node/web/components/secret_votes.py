@@ -28,7 +28,10 @@ from protocol.secret_ballots.threshold_encryption import MIN_VOTES
 
 
 class RulesOffer(NamedTuple):
-    """A ready-made motion to switch to other versions of the protocol's rules, for example to allow secret votes."""
+    """A ready-made motion to switch to other versions of the protocol's rules, for example to allow secret votes.
+
+    It holds the encoded change, how many members have to agree, and warnings, such as about outdated programs.
+    """
 
     effect: str
     """The motion's effect in canonical CBOR, as hex."""
@@ -66,7 +69,11 @@ class SecrecyOptions(NamedTuple):
 
 
 def get_secrecy_options(visit: Visit) -> SecrecyOptions:
-    """Return whether votes can be secret here, and if not, what would allow it."""
+    """Return what the form for a new ballot shows about secret votes.
+
+    That is whether they are possible in this council and who could decrypt them, or else a ready-made motion to allow
+    them.
+    """
     council = visit.council
     if len(council.head.members) < MIN_VOTES:
         return SecrecyOptions(None, None)

@@ -306,7 +306,10 @@ class NodeKeyProof(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/computers/keep", status_code=200, sync_to_thread=False)
 def become_administrator(visit: VisitDependency) -> NodeKeyProof:
-    """Return what a member signs to become the administrator of this computer, after the former one has left."""
+    """Return this node's key, proof of possession and addresses, with which a member registers it as their own.
+
+    That makes them its administrator. Raises `AccessDenied` unless the former administrator has left the council.
+    """
     member = visit.council.head.members[visit.me]
     if member.seat is not None or find_former_administrator(visit.council, visit.hall.local.service.node) is None:
         raise AccessDenied
@@ -325,9 +328,10 @@ def find_teller_motion(visit: Visit) -> str | None:
 
 @post("/c/{council:str}/computers/sign", status_code=200, sync_to_thread=False)
 def get_signing_step(visit: VisitDependency, data: JSONBody[MotionReference]) -> SigningStep:
-    """Return what a phone does next, after its owner has agreed to replace tellers that are offline.
+    """Return a phone's next step in replacing offline tellers: propose the new tellers, sign, or submit the result.
 
-    Empty if the tellers are not offline, or while other members still have to sign.
+    The phone asks after its owner has agreed to the motion. The step is empty if the tellers are not offline, or while
+    other members still have to sign.
     """
     return _find_signing_step(visit, parse_operation_id(data.motion))
 

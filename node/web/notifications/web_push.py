@@ -61,10 +61,10 @@ def is_public_key(data: bytes) -> bool:
 
 
 class PushSender:
-    """The key with which the web server identifies itself to push services.
+    """Signs the web server's requests to Web Push services (VAPID), with a key derived from `secret`.
 
     secret: the seed of the node's own key. Every backup contains it, so phones are still notified after one is
-    restored.
+        restored.
     """
 
     def __init__(self, secret: bytes) -> None:

@@ -1,4 +1,4 @@
-"""Ask the member councils whether a decision of this council should take effect."""
+"""The page for asking a council's member councils to endorse (consent to) an adopted text, so that it takes effect."""
 
 import json
 from typing import Final

@@ -1,4 +1,7 @@
-"""Join a parent council: the invitation, the question that all members answer, and its result."""
+"""The pages for joining a parent council: a member pastes its invitation, and all members decide whether to join.
+
+Afterwards they show the progress of joining.
+"""
 
 from collections.abc import Sequence
 from typing import Final, NamedTuple

@@ -180,7 +180,7 @@ def _build_request_row(visit: Visit, motion: Motion) -> _RequestRow:
 
 @post("/c/{council:str}/matters/{parent:str}", status_code=200, sync_to_thread=False)
 def draft_matter(visit: VisitDependency, parent: FromPath[str], data: JSONBody[MatterRequest]) -> MatterDraft:
-    """Return what a member signs to ask that a subject be handed up to a parent council, or taken back."""
+    """Draft a motion, for the member to sign, that lets a parent council decide on a subject or takes that back."""
     id = parse_operation_id(parent)
     return draft_matter_motion(visit.council, id, visit.service.councils.get(id), data.matter, handed=data.handed)
 

@@ -47,7 +47,7 @@ class Proposal:
         return sorted(self.versions.values(), key=lambda version: (version.depth, version.id))
 
     def latest(self) -> list[Version]:
-        """Return the versions on which no other is based.
+        """Return the proposal's newest versions: those that no amendment has replaced.
 
         There are several if people changed the text independently.
         """
@@ -82,7 +82,10 @@ class CommentRecord(msgspec.Struct, frozen=True, gc=False):
 
 
 class Discussion:
-    """The discussions of one council: proposals, comments, and erasures by authors."""
+    """An in-memory index of one council's proposals with their versions, its comments, and what authors have erased.
+
+    `judge` validates a new operation, and `add` records it.
+    """
 
     def __init__(self) -> None:
         self.changes = 0

@@ -21,9 +21,11 @@ B = TypeVar("B", bound=PostingBody)
 
 @dataclass(frozen=True, slots=True)
 class Posting(Generic[B]):
-    """A posting: an operation that the protocol stores without knowing what it means.
+    """An operation that the protocol stores for a feature without interpreting it, such as an offer to lend a tool.
 
+    depth: its depth in the log's graph.
     time: when it was signed, by its author's clock, ms.
+    body: its fields, which only that feature understands.
     """
 
     id: bytes

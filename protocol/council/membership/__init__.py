@@ -1,1 +1,1 @@
-"""Members, their devices and nodes, and who may write to the log."""
+"""Track a council's members with their devices and nodes, and decide whose operations its log accepts."""

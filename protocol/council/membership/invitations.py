@@ -14,7 +14,10 @@ __all__ = ["Invitations"]
 
 
 class Invitations:
-    """The invitations of one council, and the requests to join that use them."""
+    """An index of one council's invitations and the join requests that use each.
+
+    It decides which requests the log keeps: for each invitation, only as many as it has uses.
+    """
 
     def __init__(self, dag: Dag, standings: Standings) -> None:
         self._dag = dag
