@@ -56,7 +56,10 @@ def to_decimal(amount: int, unit: str) -> Decimal:
 
 
 def format_amount(amount: int, unit: str) -> str:
-    """Format an amount for programs and spreadsheets, such as `12.34`."""
+    """Format an amount in a currency's smallest coin as a plain decimal number: `12.34` for `1234, "EUR"`.
+
+    This is for programs and spreadsheets.
+    """
     return f"{to_decimal(amount, unit):f}"
 
 

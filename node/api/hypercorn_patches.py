@@ -186,5 +186,5 @@ class Connection(TCPServer):
 
 @functools.cache
 def apply_patches() -> None:
-    """Make Hypercorn use the classes of this module from now on. Further calls do nothing."""
+    """Replace Hypercorn's HTTP/1.1 and HTTP/2 classes with this module's fixed ones. Further calls do nothing."""
     vars(hypercorn.protocol).update(H11Protocol=_Http1, H2Protocol=_Http2)

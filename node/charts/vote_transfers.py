@@ -1,4 +1,4 @@
-"""Draw the flows between the stages of a count: each stage is a column, and votes that move are ribbons."""
+"""Draw a Sankey diagram of a ranked election: each stage of the count is a column, and votes that move are ribbons."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def draw_transfers(counted: CountedElection) -> Drawing:
 
 
 class _TransferChart:
-    """A chart of vote transfers while it is drawn. First all positions are computed, then it is painted."""
+    """Lays out and draws a Sankey diagram of how votes move between candidates in the stages of an election count."""
 
     def __init__(self, counted: CountedElection) -> None:
         self._counted = counted
@@ -124,7 +124,9 @@ class _TransferChart:
             drawing.text(x, 134 + row * 15, text, size=_SMALL_SIZE, colour=HINT_COLOUR, anchor="middle")
 
     def _draw_ribbons(self, index: int) -> None:
-        """Draw the votes between a stage and the one before: those that stay, and on top of them those that move.
+        """Draw bands from the previous stage's column to this one's, as wide as the votes that they carry.
+
+        Votes that stay with a candidate are drawn first, and transferred votes on top of them.
 
         index: the index of the later stage.
         """

@@ -1,4 +1,4 @@
-"""The interface of parts of the node that act on saved operations."""
+"""The callback interface through which parts of the node, such as the teller, learn of newly saved operations."""
 
 from collections.abc import Sequence
 from typing import Protocol

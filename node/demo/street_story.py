@@ -1,4 +1,7 @@
-"""The demonstration in which a street's network is cut in two, narrated while it runs."""
+"""A narrated demonstration with five nodes, in which neighbours found a council and adopt a proposal.
+
+On the way, the network is cut in two, both sides keep writing, and their data is merged once it is back.
+"""
 
 import math
 import time

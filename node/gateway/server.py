@@ -218,7 +218,10 @@ class GatewayServer:
         return self._get_full_name(label)
 
     def leases(self) -> list[Lease]:
-        """Return all host names that this gateway lends, with their state and traffic."""
+        """Return each host name that is lent to a group's web server, with its connections and relayed bytes.
+
+        Its state is `invited` (not claimed yet), `here` (the web server is connected), `away` (it is not) or `ended`.
+        """
         connected = self._host.list_direct_peers()
         return [
             Lease(
@@ -243,7 +246,7 @@ class GatewayServer:
 
     @property
     def trouble(self) -> str:
-        """The gateway's current problem, as a sentence to show. Empty if there is none."""
+        """A sentence on why the gateway cannot use its list of host names or its port. Empty if both work."""
         return self._names.error or self.port_error
 
     def _parse_label(self, text: str) -> str:

@@ -80,11 +80,11 @@ class HostAdministration:
 
     @property
     def link(self) -> str:
-        """The address at which people start a council."""
+        """The secret URL of the page on which people create a new council on this server."""
         return f"{self._rooms.origin}{self._link.path}"
 
     def replace_link(self) -> str:
-        """Replace the address at which people start a council, and return the new one."""
+        """Replace the secret URL for creating a council on this server, and return the new one."""
         self._link.replace()
         return self.link
 
@@ -97,7 +97,10 @@ class HostAdministration:
         return clock.find_doubt() is None and clock.get_certain_time() >= clock() - _CLOCK_ERROR_MS
 
     def find_problems(self) -> list[str]:
-        """Return the problems that the administrator has to solve, one sentence for each."""
+        """Return the hosting server's problems, such as a doubtful clock or a full disk, one sentence for each.
+
+        These are the public ones from `find_alarms`, and a warning if all councils run as the same Unix user.
+        """
         reason = self._rooms.shared_user
         shared = (
             [f"All councils run as the same user, so a fault in one could expose the files of the others: {reason}."]
@@ -126,11 +129,14 @@ class HostAdministration:
         return [problem for problem in problems if problem]
 
     def list_councils(self) -> list[HostedCouncilStatus]:
-        """Return the status of each hosted council, the oldest first."""
+        """Return each hosted council's address, last use and state (open, closed, blocked, moved), oldest first."""
         return [self._build_status(label) for label in self._rooms.registry.by_label]
 
     async def close_council(self, name: str, reason: str) -> HostedCouncilStatus:
-        """Close a council. Its members can still read the reason and download everything."""
+        """Stop hosting the council `name`, and return its new status.
+
+        For 30 days, its members can still read the reason and download everything.
+        """
         label = self._parse_name(name)
         self._rooms.registry.close_room(label, _check_reason(reason), self._compute_deadline(_CLOSED_SECONDS))
         return await self._restart(label)

@@ -59,7 +59,7 @@ class RoomTasks:
         return 1000 * (self.used + UNUSED_SECONDS if self.count_people() else start.created + FOUNDING_SECONDS)
 
     def is_removable(self) -> bool:
-        """Return whether the hosted council has to be deleted now.
+        """Return whether the hosted council is due for deletion: unused or closed for too long, or never founded.
 
         This counts only the time that has certainly passed, since the clock may be wrong.
         """

@@ -91,11 +91,12 @@ def is_receipt(name: str) -> bool:
 
 
 def unpack_archive(file: Path, folder: Path, check: Callable[[Path, Manifest], None]) -> tuple[int, Manifest]:
-    """Unpack the files of a backup into `folder`, and check each one.
+    """Unpack the files of a backup into `folder`, and verify each against its hash in the backup's manifest.
 
-    Return the backup's size in bytes, and its manifest.
+    Return the backup's size in bytes, and the manifest.
 
-    `check` may refuse the backup before its database is unpacked, which may be large, and comes last.
+    check: may refuse the backup by raising. It is called before the database, the last and often large file, is
+        unpacked.
     """
     with file.open("rb") as head:
         if not MANIFEST.encode().startswith(head.read(len(MANIFEST))):

@@ -214,7 +214,7 @@ class CouncilDownloads:
         return next((pending for pending in self._service.list_open_joins() if pending.request == request), None)
 
     async def _send_to(self, peers: Iterable[bytes], pending: PendingJoin) -> None:
-        """Send a request to join to these nodes, and save its new state, which follows from their answers."""
+        """Send a request to join to these nodes, and save whether it is now delivered, refused or still waiting."""
         replies: list[RefusalFrame | None] = []
         for peer in peers:
             reply = await self.send_operation(peer, pending.raw)

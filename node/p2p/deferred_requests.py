@@ -47,7 +47,10 @@ class DeferredRequests:
             del self._waiting[next(iter(self._waiting))]
 
     def handle_saved(self, arrivals: Iterable[StoredOperation]) -> None:
-        """Notify the peers whose requests to join build on one of these new operations."""
+        """Prompt peers to resend their refused requests to join, if an operation that these need is among `arrivals`.
+
+        That operation is usually the invitation.
+        """
         if self._waiting:
             council_by_id = {bytes(arrival.id): arrival.council for arrival in arrivals}
             for dep, peer in [key for key in self._waiting if key[0] in council_by_id]:

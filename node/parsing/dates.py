@@ -1,4 +1,4 @@
-"""Dates and months, as people type them."""
+"""Parse dates and months as people type them, such as `next Friday`, and compute when days begin in a time zone."""
 
 import re
 from datetime import date, datetime, timedelta, tzinfo

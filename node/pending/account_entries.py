@@ -1,4 +1,7 @@
-"""Accounting entries that wait to be confirmed: hours, money and the common fund."""
+"""Find the accounting entries that are not confirmed yet, and build the inbox items that ask members to confirm them.
+
+This covers hours of help, money between members, and the common fund.
+"""
 
 from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple

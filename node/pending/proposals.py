@@ -89,9 +89,10 @@ class _QuietProposals:
         self._known = _QUIET_ITEM_CACHE.setdefault(self._council, CachedValue()).of((head.members, self._needed), dict)
 
     def build_item(self, proposal: Proposal) -> PendingItem | None:
-        """Return the pending item for a proposal, or None if the fast path does not apply.
+        """Build the inbox item that asks the other members to agree to a proposal that has had no response yet.
 
-        It does not apply, for example, if the proposal has several versions, or if someone agreed or objected.
+        Return None if the proposal needs the slower general code, for example because it has several versions, or a
+        member has agreed or objected.
         """
         id, council = proposal.id, self._council
         if id in self._erased or id in self._active or len(proposal.versions) > 1 or proposal.withdrawn:
@@ -204,9 +205,10 @@ def _is_final(council: Council, proposal: Proposal) -> bool:
 def _build_stuck_item(
     snapshot: CouncilSnapshot, item: PendingItem, proposal: Proposal, latest: Sequence[Version]
 ) -> PendingItem:
-    """Return a proposal's pending item, changed for the case that everyone has answered and too few support it.
+    """Change a proposal's inbox item (`item`) so that it asks the authors to amend or withdraw the proposal.
 
-    The item then asks the authors to amend or withdraw the proposal. If they have left, it asks the supporters.
+    This is for proposals that everyone has answered and too few support. If the authors have left, the returned item
+    asks the supporters.
     """
     authors = snapshot.members & {proposal.versions[proposal.id].author, *(version.author for version in latest)}
     asked = authors or item.answered - _list_objectors(snapshot, latest)

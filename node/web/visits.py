@@ -144,7 +144,7 @@ class Hall:
         )
 
     def find_device(self, browser: BrowserRequest) -> bytes | None:
-        """Return the device that is signed in with this browser, or None."""
+        """Return the public key of the device that is signed in with this browser's session cookie, or None."""
         return self.sessions.find_device(browser.cookies.get(self._session_cookie, ""))
 
     def is_signed_in(self, scope: Scope) -> bool:
@@ -415,7 +415,10 @@ class Hall:
         )
 
     def load_language(self, code: str) -> Language:
-        """Return the language with this code, with the council's time zone."""
+        """Return the `Language` for a code such as `de`, which translates texts and formats times.
+
+        It uses the council's time zone.
+        """
         zone = self.local.config.settings.hall_zone or self.storage.zone
         return language(code, ZoneInfo(zone) if zone else None)
 
@@ -520,7 +523,9 @@ class Visit:
         return self.hall.local.clock() - self.council.time_of(since) < _NEWCOMER_MS
 
     def get_actions(self, id: str, who: bytes | None = None) -> MemberActions:
-        """Return the actions that the reader can take or undo on an open item. They determine the buttons of its page.
+        """Return what the reader can do or undo on an open ballot, proposal or motion, such as agree to it.
+
+        This determines the buttons of the item's page.
 
         id: the id of the ballot, proposal or other item.
         who: another member, if the reader acts on their behalf.
@@ -540,7 +545,7 @@ class Visit:
 
     @property
     def path(self) -> str:
-        """The path at which this council's pages begin."""
+        """The URL prefix of this council's pages, `/c/<council id>`."""
         return f"/c/{format_operation_id(self.council.id)}"
 
     def get_page_path(self, id: bytes) -> str:

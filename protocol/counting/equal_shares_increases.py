@@ -32,7 +32,8 @@ class _PriceLine(NamedTuple):
 
 
 class TrackedSpending(BudgetSpending):
-    """A `BudgetSpending` that also tracks how far the voters' shares could be raised without changing what is bought.
+    """Spends a budget by the Method of Equal Shares, and tracks how much more money each voter could get
+    without changing what is bought.
 
     Ties must be decided consistently: the same tie always the same way.
     """
@@ -103,12 +104,13 @@ class TrackedSpending(BudgetSpending):
             self._stable_raise = (value - 1) // -slope
 
     def _keep_spending_all(self, offer: ProjectOffer, price: _PriceLine) -> None:
-        """Limit the raise of voters' budget shares so that those who spend everything on a project would still do so.
+        """Lower `_stable_raise`, if necessary, so that voters who spend their last money on a project still would.
 
-        The limit is kept in `_stable_raise`. Voters who keep some money need no limit: a raise only leaves them more.
+        `_stable_raise` is the extra money that each voter could get without changing which projects the Method of Equal
+        Shares buys. Voters who keep some money need no limit: extra money only leaves them more.
 
         offer: the project that is bought.
-        price: its price, as a function of the raise.
+        price: its price, as a function of that extra money.
         """
         purses, project = self.purses, offer.project
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
@@ -117,11 +119,12 @@ class TrackedSpending(BudgetSpending):
                 self._keep_positive(-surplus, price.gain * worth - self._slopes[group] * offer.many)
 
     def _keep_more_expensive(self, project: int, bought: _PriceLine) -> None:
-        """Limit the raise of voters' budget shares so that ``project`` would not be cheaper than the one just bought.
+        """Lower `_stable_raise`, if necessary, so that ``project`` stays at least as expensive as the one just bought.
 
-        The limit is kept in `_stable_raise`. A greater raise could change the order in which projects are bought.
+        `_stable_raise` is the extra money that each voter could get without changing which projects the Method of Equal
+        Shares buys, or their order. The method buys the cheapest project first.
 
-        bought: the price of the project just bought, as a function of the raise.
+        bought: the price of the project just bought, as a function of that extra money.
         """
         gap, slope = _compare_prices(self._lines[project], bought)
         if gap > 0 and gap + slope * self._stable_raise > 0:
@@ -140,9 +143,10 @@ class TrackedSpending(BudgetSpending):
             self._keep_spending_all(offer, line)
 
     def _keep_unaffordable(self, project: int) -> None:
-        """Limit the raise of voters' budget shares so that a project's supporters would still be unable to afford it.
+        """Lower `_stable_raise`, if necessary, so that a project's supporters would still be unable to afford it.
 
-        The limit is kept in `_stable_raise`. A greater raise could change which projects are bought.
+        `_stable_raise` is the extra money that each voter could get without changing which projects the Method of Equal
+        Shares buys.
         """
         purses, groups = self.purses, self.purses.supporters[project]
         funds = sum(purses.weights[group] * self.money[group] for group in groups)

@@ -24,7 +24,7 @@ __all__ = ["RunOffRound", "instant_run_off"]
 
 @dataclass(frozen=True, slots=True)
 class RunOffRound:
-    """One round of the count.
+    """The tallies of one round of an instant run-off count, and the candidate who is then excluded.
 
     ``votes`` has every candidate's votes (0 once excluded), and ``exhausted`` the weight of the ballots that rank none
     of the remaining candidates. ``excluded`` is the candidate excluded at the end of the round, or None if only one is

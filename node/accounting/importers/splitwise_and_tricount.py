@@ -109,7 +109,7 @@ def _find_currency_column(row: Sequence[str]) -> int:
 
 
 def _normalize_currency(cell: str) -> str:
-    """Return a currency code such as `EUR`, however it was typed."""
+    """Normalize a currency code to capitals without surrounding spaces or dots: `eur.` becomes `EUR`."""
     return unicodedata.normalize("NFKC", cell).strip(" .").upper()
 
 

@@ -32,7 +32,7 @@ ANSWER_LABELS: Final = {
 
 
 def format_choice(question: QuestionAnswer | BallotQuestion, choice: Any, language: Language) -> str:
-    """Format a member's vote: `Ali, then Mei`."""
+    """Format a member's vote as translated text with the options' names, such as `Ali, then Mei` for a ranking."""
     rule, options = COUNTING_RULES[question.rule], question.options
     if (pledge_question := read_pledge_question(question)) is not None:
         return format_amounts(pledge_question, choice, language)

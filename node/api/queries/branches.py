@@ -16,7 +16,10 @@ from protocol.log.operation import decode_envelope
 
 
 def build_branches(service: CouncilService, council: Council) -> SidesAnswer:
-    """List the known branches (contradictory histories) of a council, and the one that this node should follow."""
+    """List the known branches (contradictory histories) of a council, each with the nodes that follow it.
+
+    The result also says whether this node should switch branches, judging by their followers, and what it would lose.
+    """
     names, listed = PeopleNames(service, council), council.head.entitled() - {service.node}
     peer_branches = {
         peer: side for peer, side in service.peer_branches.get_branches(council.id).items() if peer in listed

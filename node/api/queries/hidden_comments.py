@@ -1,4 +1,4 @@
-"""Comments that members want hidden, with their public reasons, and appeals by the authors."""
+"""Query whether a comment is hidden, which members asked for that and why, and which authors have appealed."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""Open votes and motions that would change the same thing as a change that a member is about to propose."""
+"""Warn a member who is about to propose a change about open ballots and motions on the same subject."""
 
 from collections.abc import Mapping
 from typing import Any

@@ -173,9 +173,9 @@ def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, limit: int) -> 
 
 
 def _find_second_reading(reviewed: _ReviewedCouncil, subject: bytes, state: State) -> SecondReading | None:
-    """Return the second reading of a text: the reviewer sent it back, so member councils are asked about it again.
+    """Return the reason, ballot and deadline of the repeated vote on a text that a reviewing council sent back.
 
-    None if there is none, and will be none.
+    The member councils are asked again in that vote. None if there is no such vote, and will be none.
 
     subject: the id of the text.
     """

@@ -17,7 +17,7 @@ from protocol.ids import Membership, format_operation_id
 def list_affected_by_proposal(
     service: CouncilService, council: Council, names: PeopleNames, proposal: Proposal
 ) -> list[TouchAnswer]:
-    """List the members whom a proposal strongly affects, in the order in which they said so."""
+    """List the statements in which members declare that a proposal strongly affects them, the earliest first."""
     latest = {version.id for version in list_latest_versions(council, proposal)}
     annotations = council.beside.touched(*proposal.versions)
     return _build_answers(
@@ -28,7 +28,7 @@ def list_affected_by_proposal(
 def list_affected_by_ballot(
     service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot
 ) -> list[TouchAnswer]:
-    """List the voters whom a vote, or the text that it is about, strongly affects."""
+    """List the statements in which voters declare that a ballot, or its text, strongly affects them."""
     return _build_answers(
         service, council, names, _list_annotations(council, ballot), {ballot.id, *_list_voted_versions(council, ballot)}
     )

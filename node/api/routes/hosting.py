@@ -1,4 +1,4 @@
-"""Councils that this computer hosts, for its administrator."""
+"""API routes with which a server's administrator closes, blocks, reopens or moves the councils that it hosts."""
 
 from urllib.parse import urlsplit
 

@@ -45,7 +45,10 @@ async def join(local: NodeDependency, data: JSONBody[JoinAsked], prefer: PreferH
 
 @post("/v1/following", status_code=200)
 async def follow(local: NodeDependency, data: JSONBody[FollowAsked], prefer: PreferHeader = None) -> JoinAnswer:
-    """Fetch the log of a council that has this node in its list of members' computers, or that is public."""
+    """Start downloading a council's log from the given nodes, without asking to join, and return the download's state.
+
+    The council has to be public, or have this node in its list of members' computers.
+    """
     council = parse_operation_id(data.council)
     pending = await local.service.fetch_council(council, _parse_nodes(data.nodes))
     if pending is None:
@@ -92,7 +95,7 @@ def called(
     apart: FromQuery[str] = "",
     person: FromQuery[str | None] = None,
 ) -> NameAnswer:
-    """Check whether a name is free for a new member.
+    """Return the full name that a new member would get and, if it is taken, a question that helps to make it unique.
 
     apart: words that distinguish the person from others with that name, such as `from flat 4`.
     person: the person's key, if it is known.

@@ -13,7 +13,7 @@ State = Literal["waiting", "open", "closed", "certified", "declined"]
 
 
 class QuestionAnswer(Answer, frozen=True):
-    """The question of a ballot, and how it is counted."""
+    """The options or fixed answers that voters choose from in a ballot, with the counting rule and its settings."""
 
     rule: str
     """The counting rule's name with its version, such as `approval/1`."""
@@ -41,7 +41,7 @@ class QuestionAnswer(Answer, frozen=True):
 
 
 class BallotTeller(Answer, frozen=True):
-    """A teller, which is a node that counts votes, and whether it accepted the ballot."""
+    """A ballot's teller (a node that counts votes): who runs it, whether it agreed to count, and what it signed."""
 
     key: str
     peer: str | None
@@ -87,7 +87,10 @@ class ClassResult(Answer, frozen=True):
 
 
 class SeatWish(Answer, frozen=True):
-    """A vote that some members want their council to cast in a ballot of its parent council."""
+    """A choice that members want their council to vote for in its parent council, with its support so far.
+
+    It becomes the council's vote once `needed` members support it.
+    """
 
     words: str
     yes: int
@@ -166,7 +169,10 @@ class VoterAnswer(Answer, frozen=True):
 
 
 class InstanceAnswer(Answer, frozen=True):
-    """One attempt of the tellers to agree on which votes arrived on time, and so to close the ballot."""
+    """One attempt of the tellers to close a ballot, by agreeing on which votes arrived on time.
+
+    It has the deadline, how many tellers took part, and whether the ballot was then counted, extended, or lapsed.
+    """
 
     number: int
     deadline: int
@@ -182,7 +188,7 @@ class InstanceAnswer(Answer, frozen=True):
 
 
 class ResultAnswer(Answer, frozen=True):
-    """The result of a ballot that the tellers signed."""
+    """A ballot's result as the tellers signed it: outcome, winners, turnout, details of the count, and signatures."""
 
     outcome: Literal["decided", "no quorum", "lapsed"]
     words: str
@@ -238,7 +244,9 @@ class ResultAnswer(Answer, frozen=True):
 
 
 class GivenLine(Answer, frozen=True):
-    """The totals that members pledged for one thing that is needed, such as money or hours.
+    """The totals that members pledged towards one need, such as money or hours, and whether they are enough.
+
+    Each member pledges three amounts (easy, higher, highest), so there are three totals.
 
     need: the required amount.
     """
@@ -257,7 +265,7 @@ class GivenLine(Answer, frozen=True):
 
 
 class HereLine(Answer, frozen=True):
-    """A ballot's pledges (offers of money, hours or the like), without those of members who have left since."""
+    """The money, hours or the like that current members pledged in a ballot, and who pledged but has left since."""
 
     gone: list[PersonAnswer]
     """The people who pledged something and have left the council since."""
@@ -363,7 +371,7 @@ class BallotHead(Answer, frozen=True):
 
 
 class BallotLine(BallotHead, frozen=True, kw_only=True):
-    """The short form of a ballot, as in lists."""
+    """A ballot as lists show it: its title, deadline, state, turnout and counting rule, without the single votes."""
 
     rule: str
     """The counting rule's name with its version, such as `approval/1`."""
@@ -467,7 +475,7 @@ class SettledAnswer(Answer, frozen=True):
 
 
 class SupportAnswer(Answer, frozen=True):
-    """A member's request for a ballot on a proposal."""
+    """A member's signed request that a proposal be put to a ballot, with who made it and when."""
 
     support: str
     member: PersonAnswer

@@ -1,4 +1,7 @@
-"""Acting as a council's delegate in another council, with a device that is used only for that."""
+"""Help commands act for a delegate, a person who votes for one council in its parent council.
+
+This finds the person's mandate, and derives the separate device key with which they sign there.
+"""
 
 from typing import TYPE_CHECKING
 
@@ -125,9 +128,9 @@ def derive_delegate_secrets(secrets: "Secrets", voice: VoiceAnswer, parent: str)
 
 
 def list_mandates(client: Client, council: str | None) -> list[MandateAnswer]:
-    """Return the mandates of one council, or of all councils here that belong to another.
+    """Fetch a council's mandates from the node: who its delegates in each parent council are, and until when.
 
-    A mandate is the right to vote for one council in another.
+    council: its name or id, or None for all councils on this node.
     """
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]

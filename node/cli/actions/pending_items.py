@@ -140,8 +140,9 @@ def _load_pending_items(client: Client, line: CouncilLine, local_members: dict[s
 
 
 def _list_reminders(items: _PendingItems, council_option: str) -> Iterator[Finding]:
-    """Yield a finding for each pending item that is not a decision: a due assignment, a decision to review, or new
-    comments.
+    """Yield a reminder for each due assignment, decision that is up for review, or discussion with new comments.
+
+    Each says for whom it waits, and suggests the `moot` command that deals with it.
 
     items: all pending items, each with the names of the people for whom it waits.
     """
@@ -299,7 +300,7 @@ def can_vote(vote: VoterAnswer) -> bool:
 def _list_missing_delegates(
     client: Client, line: CouncilLine, seats: SeatsAnswer, items: _PendingItems, council_option: str
 ) -> Iterator[Finding]:
-    """Yield a finding for each parent council in which this council has no delegate, or soon will have none.
+    """Yield a warning for each parent council in which this council has no delegate, or soon will have none.
 
     A delegate's term ends without notice.
 
@@ -326,7 +327,7 @@ def _list_missing_delegates(
 def _list_ballots_without_delegate(
     client: Client, line: CouncilLine, seats: SeatsAnswer, motions: list[MotionAnswer], council_option: str
 ) -> Iterator[Finding]:
-    """Yield a finding for each open ballot of a parent council in which this council has no delegate to vote for it.
+    """Yield a warning for each open ballot of a parent council in which this council has no delegate to vote for it.
 
     Its members can then only vote by deciding on an instruction.
 

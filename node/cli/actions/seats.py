@@ -1,4 +1,4 @@
-"""Parent and member councils: choose one, and print how they belong together.
+"""Look up a council's parent councils, member councils and applicants by name or id, and print them at the terminal.
 
 A seat is a council's place among the members of another, its parent council.
 """
@@ -182,9 +182,9 @@ def _show_seat(seat: SeatAnswer) -> None:
 
 
 def show_seat(seat: SeatAnswer) -> None:
-    """Print the seat of one council, and the operations that were submitted in its name and not accepted.
+    """Print the details of one member council, such as its name, its number of people and its delegate.
 
-    A seat is a council's place in another council.
+    Operations that were submitted in its name and not accepted follow, each with the reason.
     """
 
     _show_seat(seat)

@@ -12,10 +12,7 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 
 
 def yes_option(help_text: str) -> Callable[[_F], _F]:
-    """Add `--yes` to a command.
-
-    help_text: the help text.
-    """
+    """Return a Click decorator that adds the flag `--yes`, with which users skip a command's confirmation prompt."""
     return click.option("--yes", is_flag=True, help=help_text)
 
 

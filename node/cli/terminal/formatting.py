@@ -139,7 +139,7 @@ def print_json(answer: "msgspec.Struct | Mapping[str, object]") -> None:
 
 
 def format_time_left(deadline: int) -> str:
-    """Format the time until a deadline, or return `over`."""
+    """Format the time until a deadline (ms since 1970), such as `in 2 days 3 hours`, or `over` if it has passed."""
 
     remaining_ms = deadline - now_ms()
     return f"in {format_duration(remaining_ms / 1000)}" if remaining_ms > 0 else "over"

@@ -1,4 +1,7 @@
-"""API types for what people posted with apps, which are HTML files that members share."""
+"""API types for the entries (title, text, data and files) that members post through an app, and comments on them.
+
+An app is an HTML file that is attached to a proposal and runs in members' browsers.
+"""
 
 from typing import Any
 
@@ -6,7 +9,7 @@ from node.api.schemas.base import Answer
 
 
 class AppRemarkAnswer(Answer, frozen=True):
-    """A comment on an entry that a member posted with an app, an HTML file that members share."""
+    """The author, time and text of a comment on an entry in an app (an HTML page that is attached to a proposal)."""
 
     id: str
     author: str
@@ -16,7 +19,7 @@ class AppRemarkAnswer(Answer, frozen=True):
 
 
 class AppEntryAnswer(Answer, frozen=True):
-    """An entry that a member posted with an app, an HTML file that came with a proposal.
+    """A member's post in an app (an HTML page attached to a proposal): its title, text, data, files and comments.
 
     member: the author's membership id.
     time: when it was posted, in ms by the author's clock.

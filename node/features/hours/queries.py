@@ -275,10 +275,10 @@ def _find_possible_duplicates(
 
 
 def _is_possible_duplicate(entry: SignedEntry[Entry], other: SignedEntry[Entry], me: Membership) -> bool:
-    """Return whether `entry` may record the same help as `other`.
+    """Return whether two time bank entries, `entry` and `other`, may record the same hours of help.
 
-    Their days have to be close. In addition, either `me` recorded `other`, perhaps with a different duration, or
-    `entry` repeats an earlier `other` by the same author.
+    They have to be at most three days apart. In addition, either `me` recorded `other`, perhaps with a different
+    duration, or `entry` repeats an earlier `other` by the same author.
     """
     gap = date.fromisoformat(entry.body.day) - date.fromisoformat(other.body.day)
     is_repeat = other.author == entry.author and other.body.lines == entry.body.lines

@@ -34,7 +34,7 @@ In this part, members who have not answered some of the ideas on display are ask
 
 
 class QuestionState(NamedTuple):
-    """The state of an idea question, counting only current members.
+    """The ideas that members suggested for one question, with their ratings and ranking. Only current members count.
 
     successors: a replaced idea -> the ideas that replace it.
     copies: a duplicate idea -> the original, for which its ratings count.
@@ -184,9 +184,9 @@ def get_question(council: Council, id: bytes) -> IdeaQuestion:
 def build_question(
     service: CouncilService, council: Council, id: bytes, me: Membership, now: int
 ) -> IdeaQuestionAnswer:
-    """Return a question for members' ideas as its page shows it to the membership `me`.
+    """Return a brainstorming question with its ranked ideas and their ratings, as the member `me` sees it.
 
-    Raises `Refused` if there is none.
+    Raises `Refused` if there is no question with this id.
 
     now: the current time, ms.
     """

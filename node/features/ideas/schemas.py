@@ -12,7 +12,7 @@ IdeaPlace = Literal["shown", "more", "surplus", "replaced", "erased", "copy"]
 
 
 class IdeaMarks(Answer, frozen=True):
-    """The members' ratings (yes, OK or no) of one idea that was added to a question."""
+    """The members who rated one idea yes, OK or no, as three lists, and the reader's own rating."""
 
     yes: list[PersonAnswer]
     """The members who like the idea. This includes its author, until they say otherwise."""
@@ -27,7 +27,7 @@ class IdeaMarks(Answer, frozen=True):
 
 
 class IdeaAnswer(Answer, frozen=True):
-    """An idea that a member added to a question."""
+    """An idea that a member suggested in answer to a question, with its text, author, ratings and comments."""
 
     idea: str
     title: str | None
@@ -56,7 +56,10 @@ class IdeaAnswer(Answer, frozen=True):
 
 
 class IdeaQuestionAnswer(Answer, frozen=True):
-    """A question to which every member can add ideas. It decides nothing."""
+    """A brainstorming question, with its deadline, the members' ranked ideas, and who has not answered yet.
+
+    Every member can add ideas and rate them. The question decides nothing.
+    """
 
     ask: str
     title: str | None

@@ -1,4 +1,4 @@
-"""Sentences about who paid for whom."""
+"""Build translated sentences about members' shared costs: bills, shares, debts, repayments and confirmations."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -27,7 +27,7 @@ LATER_DEBTS_HEADING: Final = gettext_noop("Recorded since then:")
 
 
 def describe_debt(answer: OwedAnswer, reader: Reader) -> str:
-    """Describe a debt between the reader and another member."""
+    """Describe a debt between the reader and another member, such as `You owe Ben €12.00.`"""
     language, amount = reader.language, reader.language.money(answer.amount, answer.unit)
     if answer.even is not None:
         if answer.who.membership == reader.me:
@@ -207,10 +207,7 @@ def describe_missing_confirmations(names: Sequence[str], language: Language) -> 
 
 
 def describe_bill_state(answer: BillAnswer, reader: Reader) -> list[str]:
-    """Describe the state of a bill's shares.
-
-    First comes who still has to confirm theirs, in one sentence, and then any problems.
-    """
+    """Return sentences on who still has to confirm their share of a bill, and on problems such as a disputed share."""
     language, sentences = reader.language, []
     if answer.own < 0:
         sentences.append(language.gettext("The shares add up to more than was paid."))
@@ -250,7 +247,10 @@ def describe_payment(payer: PersonAnswer, payee: PersonAnswer, amount: str, read
 
 
 def describe_spending(months: Sequence[MonthAnswer], month: str, language: Language) -> list[str]:
-    """Describe the shared costs in this month, such as `2027-03`, and in the month before."""
+    """Return a line with the total of shared bills for `month`, such as `2027-03`, and one for the month before.
+
+    A month without bills gets no line.
+    """
     year, number = map(int, month.split("-"))
     previous_month = f"{year}-{number - 1:02}" if number > 1 else f"{year - 1}-12"
     current = [language.money(total.paid, total.unit) for total in months if total.month == month]

@@ -57,7 +57,7 @@ class PartAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class BillAnswer(Answer, frozen=True):
-    """A payment that one person made for several people."""
+    """A cost that one member paid for several people: the payer, the total, the day, and each person's share."""
 
     bill: str
     author: PersonAnswer
@@ -111,7 +111,10 @@ class HomeAnswer(Answer, frozen=True):
 
 
 class MonthAnswer(Answer, frozen=True):
-    """The total paid in a month, counting the bills of which at least one share was confirmed."""
+    """The total of the bills that members shared in one month and one currency.
+
+    A bill counts once at least one of its shares is confirmed.
+    """
 
     month: str
     """The month, such as `2027-03`."""
@@ -151,7 +154,10 @@ class MoneyAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class GivenAnswer(Answer, frozen=True):
-    """An amount of money that one member gives another."""
+    """A transfer of `amount` from the member `who` to the member `whom`, such as a suggested repayment of debts.
+
+    amount: in the smallest coin of the currency `unit`.
+    """
 
     who: str
     whom: str

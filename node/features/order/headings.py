@@ -1,4 +1,4 @@
-"""Words that wholesalers use in the headings and cells of their price lists."""
+"""Recognize the columns of a wholesaler's price list, such as name and price, from word lists in several languages."""
 
 from collections.abc import Iterable
 from typing import Final

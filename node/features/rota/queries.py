@@ -1,4 +1,7 @@
-"""The rota: the lists of shifts in force, the proposed ones, and the shifts that need someone."""
+"""Query the rota (the plan of who does which task when), and draft its next weeks.
+
+This lists the shifts in force, the proposed plans, and the shifts that a member has or could take over.
+"""
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date, timedelta, tzinfo

@@ -25,7 +25,10 @@ def rota(local: NodeDependency, council: FromPath[str], membership: FromPath[str
 async def next_shifts(
     local: NodeDependency, council: FromPath[str], day: FromQuery[date], weeks: FromQuery[int]
 ) -> NextShiftsAnswer:
-    """Return the fairest rota from a day on, for up to 12 weeks, so that it can be proposed. This changes nothing."""
+    """Draft who does which task when, from `day` on and for up to 12 weeks, as a text that can be proposed.
+
+    Shifts are divided in proportion to each member's share of the work, counting past shifts. Nothing is stored.
+    """
     loaded = local.get_council(council)
     reader = Reader(local.clock(), None, TERMINAL_LANGUAGE)
     return await given.draft_next_shifts(loaded, PeopleNames(local.service, loaded), day, weeks, reader)

@@ -145,13 +145,18 @@ def build_survey(service: CouncilService, council: Council, survey: Survey) -> S
 
 
 def list_local_votes(service: CouncilService, council: Council, survey: Survey) -> list[LocalSurveyVote]:
-    """Return the progress in answering a survey of each member council whose log is on this node."""
+    """Return how far each member council whose log is on this node has got with answering a survey.
+
+    For example, its vote is not opened yet, is running, or has totals that are ready or were sent.
+    """
     votes = (find_local_vote(service, council, survey, seat) for seat in council.head.seats)
     return [vote for vote in votes if vote is not None]
 
 
 def find_local_vote(service: CouncilService, council: Council, survey: Survey, seat: bytes) -> LocalSurveyVote | None:
-    """Return a member council's progress in answering a survey. None if this node does not have that council's log.
+    """Return how far a member council has got with answering a survey. None if this node lacks that council's log.
+
+    The state is `unasked` (no vote was opened), `open`, `few` (the totals cannot be published), `ready` or `sent`.
 
     seat: the id of its membership in the council that asks.
     """

@@ -417,12 +417,13 @@ def _sign_typed_entry(
     decision: str | None = None,
     receipts: Sequence[str] = (),
 ) -> str:
-    """Sign an accounting entry that moves an amount, as someone typed it, between two accounts. Return the entry's id.
+    """Sign an accounting entry that moves an amount between two accounts, and return the entry's id.
 
+    typed: the amount as the user typed it.
     credit, debit: the type and name of the account whose balance rises, and of the one whose balance falls.
-    description: a description.
-    decision: the decision that it belongs to.
-    receipts: paths of files.
+    description: what the money was for.
+    decision: the decision that the entry belongs to, as the user named it.
+    receipts: the paths of files to attach.
     """
     amount, unit = read_amount(signer, typed, _get_common_fund(signer).unit)
     on = (

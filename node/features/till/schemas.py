@@ -76,7 +76,7 @@ class MoveAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
 
 
 class PotAnswer(Answer, frozen=True):
-    """Money that was set aside for something, and how much of it was spent."""
+    """A purpose, such as `kitchen`, with the council's money that was set aside for it and the part that is spent."""
 
     name: str
     apart: int

@@ -21,7 +21,7 @@ def format_account(kind: str, name: str, language: Language) -> str:
 
 
 def describe_line(line: BankLineAnswer, account: str, day: str, language: Language) -> str:
-    """Describe a payment from a bank statement that is about to be recorded, on one line.
+    """Return a line with the date, amount, payer and account of a bank payment that is about to be recorded.
 
     account: the name of the account that it is booked to.
     day: the date, already formatted.
@@ -50,7 +50,7 @@ def group_by_payer(lines: Iterable[BankLineAnswer]) -> list[list[BankLineAnswer]
 
 
 def describe_new_payer(payments: Sequence[BankLineAnswer], day: str, language: Language) -> str:
-    """Describe the first payment of a new payer, and how many more there are.
+    """Return a line with the date, amount and name of a new payer's first bank payment, and how many more follow.
 
     payments: all payments of this payer.
     day: the date of the first payment, already formatted.

@@ -70,7 +70,10 @@ def parse_payer_accounts(signer: Signer, values: Sequence[str], lines: Sequence[
 
 
 def _list_keys(payment: BankLineAnswer) -> tuple[tuple[str, str], tuple[str, str]]:
-    """Return the two keys by which `--is` can name a bank payment: `(day, payer)` and `("", payer)`."""
+    """Return the two keys under which to look up the accounts that the user chose for a bank payment.
+
+    `(day, payer)` matches a choice for that day only, and `("", payer)` one for all of the payer's payments.
+    """
     payer = normalize_words(payment.who)
     return (payment.day, payer), ("", payer)
 

@@ -1,4 +1,4 @@
-"""The people who want to join, as members see them."""
+"""Build the data with which pages list open requests to join, and how many members have agreed to each."""
 
 from typing import NamedTuple
 
@@ -30,7 +30,7 @@ class Applicant(NamedTuple):
 
 
 def list_applicants(visit: Visit) -> list[Applicant]:
-    """List the people who want to join."""
+    """List the open requests to join, the earliest first, each with the members' support and the reader's answer."""
     return [_build_applicant(visit, request) for request in councils.list_join_requests(visit.service, visit.council)]
 
 

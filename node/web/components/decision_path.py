@@ -19,8 +19,9 @@ from protocol.ids import parse_operation_id
 
 
 class PathStep(NamedTuple):
-    """One step between what a member wanted and what a parent council (a council of councils) decided.
+    """One line in the summary of a parent council's ballot: the reader's choice, our council's vote, or the result.
 
+    words: the sentence to show.
     address: the page with the details.
     votes: how each voter voted at this step, by name.
     """
@@ -33,7 +34,9 @@ class PathStep(NamedTuple):
 def build_decision_path(
     visit: Visit, ballot: BallotAnswer, seat: VoterAnswer | None, result_text: str, parent: str
 ) -> list[PathStep]:
-    """Return the steps from the reader's own answer to the result of a parent council's ballot.
+    """Return the steps that a page shows to explain how a parent council's ballot was decided.
+
+    They are, in order: the choice that the reader supported, how this council voted, and the overall result.
 
     seat: this council's entry among the ballot's voters, None if it has none.
     parent: the parent council's id.

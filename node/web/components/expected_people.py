@@ -16,7 +16,7 @@ _YEAR_MS: Final = 365 * 86_400_000
 
 
 class InvitedPerson(msgspec.Struct, frozen=True):
-    """A person who was invited.
+    """The name of a person whom a member invited to the council, and the time of the invitation.
 
     name: as the author of the invitation wrote it.
     time: when, in ms.

@@ -1,4 +1,4 @@
-"""Render QR codes."""
+"""Render QR codes as inline SVG for web pages."""
 
 import io
 from typing import Literal
@@ -8,7 +8,7 @@ from markupsafe import Markup
 
 
 def render_qr_code(text: str, error: Literal["l", "m", "q", "h"]) -> Markup:
-    """Render a text as a QR code for a page.
+    """Render a text as a QR code, in an `<svg>` element that can be embedded in a page.
 
     error: the level of error correction, as the standard names it.
     """

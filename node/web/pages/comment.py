@@ -61,7 +61,12 @@ class _Comment(NamedTuple):
 
 @get("/c/{council:str}/w/{word:str}", sync_to_thread=False)
 def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
-    """Show a page with everything that can be done with a comment. These buttons would clutter the discussion."""
+    """Render the page of one comment, with its earlier texts and the buttons to edit it, hide it or mute its author.
+
+    These buttons would clutter the discussion.
+
+    word: the comment's id.
+    """
     id = parse_operation_id(word)
     entry: Response[str] | None = features.find_in_features(
         visit.service.faults, "pages", "show_entry", visit, id, expected=(Refused,)

@@ -42,7 +42,7 @@ class _Row(NamedTuple):
 
 @get("/c/{council:str}/us/{member:str}", sync_to_thread=False)
 def show_member(visit: VisitDependency, member: FromPath[str]) -> Response[str]:
-    """Show the page about one member."""
+    """Render a member's page: since when they have belonged, their contact details and offices, and what they wrote."""
     membership = Membership(parse_operation_id(member))
     record = visit.council.head.members.get(membership)
     if record is None or record.seat is not None:

@@ -45,7 +45,7 @@ def show_proposal(
     text: FromQuery[str | None] = None,
     words: FromQuery[int] = _MAX_COMMENTS,
 ) -> Response[str]:
-    """Show a proposal.
+    """Render a proposal's page: its text with the latest changes, who has agreed, and the comments.
 
     text: the id of the version to show, by default the latest.
     words: how many of the latest comments to show.

@@ -1,4 +1,4 @@
-"""What members should know after the council's web server was restored from a backup."""
+"""The page that tells members that the web server was restored from a backup, and which decisions to repeat."""
 
 from litestar import Response, get
 

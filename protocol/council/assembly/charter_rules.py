@@ -1,4 +1,4 @@
-"""The part of a charter about general assemblies."""
+"""Define and validate a charter's settings for general assemblies: notice period, quorum, majorities and proxies."""
 
 from typing import Annotated, Literal
 

@@ -1,4 +1,4 @@
-"""Texts and offices on which an assembly has decided, and which only another assembly can then change."""
+"""Enforce that a text or an office on which a general assembly has decided can only be changed by another assembly."""
 
 from dataclasses import replace
 from typing import Any, Final, Literal

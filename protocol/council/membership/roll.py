@@ -58,7 +58,10 @@ class SeatStatus:
     until: int | None = None
 
     def speaks(self, at: int) -> bool:
-        """Return whether the council's delegate may vote or support a motion at the time `at`, ms."""
+        """Return whether this member council's delegate may vote or support a motion at the time `at` (ms).
+
+        That requires that the council is not suspended, and has a delegate whose term has not ended.
+        """
         return not self.suspended and self.until is not None and at <= self.until
 
 

@@ -1,4 +1,4 @@
-"""The bodies of operations about general assemblies."""
+"""The fields of the operations that call a general assembly, open its votes, and appoint or use proxies."""
 
 from typing import Annotated, Final
 

@@ -47,7 +47,10 @@ Fresh = tuple[bytes, tuple[bytes, ...]]
 
 
 def _get_answer_deadline(ballot: Ballot) -> int:
-    """Return the latest time at which a teller has to accept or decline a ballot, ms."""
+    """Return by when a teller has to accept or decline the task of counting a ballot, in ms since 1970.
+
+    That is the ballot's deadline, less the required notice period and a margin of one second.
+    """
     return ballot.body.deadline - ballot.notice * 1000 - _ANSWER_MARGIN
 
 
