@@ -83,7 +83,7 @@ def make_entry_lines(credited: tuple[str, bytes], debited: tuple[str, bytes], am
 
 
 def find_movement(body: Entry) -> FundMovement | None:
-    """Return the effect of an accounting entry on the common fund.
+    """Classify an accounting entry's effect on the shared money, such as a purchase, with its amount and member.
 
     Return None if the entry is not in money, or is only between members.
     """

@@ -61,7 +61,11 @@ def _clean_name(name: str) -> str:
 
 
 def _pick_names(rows: Sequence[Row]) -> list[str]:
-    """Return the names in a table, whose headings may be below a title, or missing."""
+    """Return the people's names from a spreadsheet of members, joining first and last names if they are separate.
+
+    The columns are found by their headings in the first ten rows. Without headings, the column with the most cells that
+    look like names is used.
+    """
     rows = [item for item in rows if not is_total_row(item[1])]
     for index, (_, row) in enumerate(rows[:10]):
         headings = [normalize_words(cell) for cell in row]

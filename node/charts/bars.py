@@ -1,4 +1,4 @@
-"""Draw one bar for each candidate: approvals, sums of grades, or the grades themselves."""
+"""Draw an election's result as a bar chart of each candidate's approvals, total score or distribution of grades."""
 
 from __future__ import annotations
 

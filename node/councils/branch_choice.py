@@ -145,9 +145,10 @@ def save_choice(store: Store, council: bytes, rivals: Iterable[tuple[bytes, byte
 
 
 def load_seen_rivals(store: Store, council: bytes) -> frozenset[bytes]:
-    """Return the ids of the operations of other branches that the user knew about when last choosing to stay.
+    """Return the ids of the conflicting operations that the user has already acknowledged.
 
-    A branch is one of several conflicting histories of a council.
+    They belong to other histories (branches) of the council, and were saved when the user last chose to keep this
+    node's history. Empty if the user never did.
     """
     raw = store.load_fact(_SEEN_RIVALS_PREFIX + council.hex())
     return frozenset() if raw is None else msgspec.msgpack.decode(raw, type=frozenset[bytes])

@@ -1,4 +1,4 @@
-"""Distribute the events of councils to subscribers in this process."""
+"""In-process publish/subscribe for changes to councils, such as a new operation in a log or a new attachment."""
 
 from collections import deque
 from collections.abc import Sequence, Set

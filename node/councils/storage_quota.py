@@ -64,7 +64,7 @@ class StorageQuota:
         return all(self._get_owner_room(self._get_owner(standing)) >= size for standing in authors)
 
     def is_exceeded_by(self, operation: Operation) -> bool:
-        """Return whether there is no room for the attachments of a new operation."""
+        """Return whether the attachments of a new operation would take its author over their storage limit."""
         size = sum([reference.size for reference in operation.contents])
         return size > 0 and size > self.get_guaranteed_room() and size > self.get_author_room(operation.author)
 
@@ -94,7 +94,7 @@ class StorageQuota:
         return math.inf if standing is None else self._get_owner_room(standing.membership or standing.key)
 
     def add(self, row: int, size: int) -> None:
-        """Count `size` more bytes for the author of an operation.
+        """Add `size` bytes to the disk usage of an operation's author.
 
         row: the operation's position in the council's log.
         """
@@ -105,7 +105,7 @@ class StorageQuota:
         self._used[owner] += size
 
     def free(self, row: int, size: int) -> None:
-        """Subtract `size` deleted bytes for the author of an operation.
+        """Subtract `size` deleted bytes from the disk usage of an operation's author.
 
         row: the operation's position in the council's log.
         """
@@ -113,7 +113,7 @@ class StorageQuota:
             self._used[self._get_row_owner(row)] -= size
 
     def add_all(self, row: int, sizes: Sequence[int]) -> None:
-        """Count the bytes of consecutive operations for their authors.
+        """Add the sizes (bytes) of consecutive operations to the disk usage of their authors.
 
         row: the first one's position in the council's log.
         """

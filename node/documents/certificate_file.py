@@ -69,7 +69,7 @@ def read_certificate_file(data: bytes) -> Certificate:
 
 
 def to_json(certificate: Certificate) -> dict[str, Any]:
-    """Return the JSON form of a certificate (the proof of a ballot's result, signed by the tellers)."""
+    """Return a ballot's signed result (certificate) for a JSON file: `format`, readable `reads`, and base64 `cbor`."""
     return {
         "format": _FORMAT,
         "reads": describe_certificate(certificate),

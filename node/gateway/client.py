@@ -1,4 +1,7 @@
-"""The client side of a gateway: the host names that this web server leases, and the phones that connect to them."""
+"""Make this node's web server reachable through gateways: public servers that relay phones' connections to it.
+
+The node leases a host name from a gateway, keeps its TLS certificate valid, and accepts the relayed connections.
+"""
 
 import contextlib
 import logging
@@ -77,7 +80,7 @@ class GatewayClient:
         self._names = {lease.host: self._build_leased_name(lease) for lease in leases}
 
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
-        """Accept phones from the gateways and renew the certificates until cancelled."""
+        """Accept the connections that gateways relay from phones, and renew the TLS certificates, until cancelled."""
         async with trio.open_nursery() as nursery:
             self._tasks = IsolatedNursery(nursery, "gate", self._faults)
             self._host.handle(PHONE_PROTOCOL, self._handle_phone_notice)
@@ -180,7 +183,11 @@ class GatewayClient:
         return leased.lease.name
 
     async def look(self) -> list[HostNameStatus]:
-        """Return the status of each of this web server's host names at the gateway that lends it."""
+        """Check each host name that this web server leases from a gateway (a public relay), using the network.
+
+        Each result says whether the gateway is connected, whether it still lends the name to this server, which
+        computer answers at the name, and any problem with the TLS certificate.
+        """
         if self._saved.is_unreadable:
             return [HostNameStatus("", near=False, line=False, state="", answers="", trouble=_DAMAGED_MESSAGE)]
         return [await self._check_gateway(leased) for leased in self._names.values()]
@@ -306,9 +313,10 @@ class GatewayClient:
                 raise Refused("gate", "The gate ended the connection. Type this again.")
 
     async def _fetch_state(self, lease: NameLease) -> str:
-        """Ask a gateway for the state of the host name in `lease`: `lent`, `moved`, `ended` or `none`.
+        """Ask a gateway whether it still lends the host name in `lease` to this node.
 
-        Empty if the gateway does not answer.
+        Return `lent` if so, `ended` if the lease was ended, `moved` if another node has taken over the name, `none` if
+        this node never had it, or an empty string if the gateway does not answer.
         """
         with contextlib.suppress(HostError, Malformed):
             match await self._send_request(lease, ["name", lease.label, lease.receipt]):

@@ -156,7 +156,7 @@ class Gossip:
             number -= 1
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Do nothing, because a sync fetches missing operations."""
+        """Ignore the notification that a new operation depends on missing ones. `Syncer` fetches those."""
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Send an operation again because its attachment has arrived. Other nodes may have asked too early for it."""
@@ -169,10 +169,10 @@ class Gossip:
                 self._enqueue(peer, arrival)
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
-        """Do nothing, because requests to join are not sent as gossip."""
+        """Ignore the notification that this node wants to join a council. Requests to join are not sent as gossip."""
 
     def _list_enrolled_nodes(self, council: bytes) -> frozenset[bytes]:
-        """Return the nodes on the council's roll (the list of members and their nodes)."""
+        """Return the keys of the nodes that a council lists as readers of its log, such as members' and tellers'."""
         head = self._service.councils[council].head
         cached = self._entitled.get(council)
         if cached is None or cached[0] != head.digest:  # Epoch numbers can repeat across branches.

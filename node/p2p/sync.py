@@ -56,7 +56,7 @@ CROWDED: Final = RefusalFrame("later", "Too many nodes are asking that one at th
 
 
 class SyncObserver(Protocol):
-    """Interface for objects that are notified of what happened in syncs with peers."""
+    """Callbacks for the outcomes of log syncs with peers, such as success, a protocol violation or a clock offset."""
 
     def handle_violation(self, peer: bytes, error: Malformed) -> None:
         """Called when a peer has violated the sync protocol."""
@@ -85,7 +85,7 @@ class SyncObserver(Protocol):
 
 @dataclass(slots=True)
 class _PeerState:
-    """The state of the syncs with one connected peer.
+    """The schedule of log syncs with one connected peer, the syncs that are running, and what earlier ones found.
 
     due: council -> when to sync it with this peer, by trio's clock.
     """
@@ -162,7 +162,10 @@ class Syncer:
         self._downloads: CouncilDownloads
 
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
-        """Sync until cancelled. Raise `StoreFailed` if the disk fails."""
+        """Exchange missing operations with peers, on connecting and periodically, and answer their sync requests.
+
+        This runs until cancelled. Raise `StoreFailed` if the disk fails.
+        """
         async with trio.open_nursery() as nursery:
             self._nursery = tasks = IsolatedNursery(nursery, "sync", self._faults)
             self._downloads = CouncilDownloads(
@@ -196,9 +199,9 @@ class Syncer:
             self._peers[peer].schedule(council, trio.current_time())
 
     def resync(self, council: bytes, peer: bytes | None) -> None:
-        """Sync a council with a connected peer, or with all of them if `peer` is None.
+        """Schedule an immediate sync of a council with a connected peer, or with all of them if `peer` is None.
 
-        This does not rely on the results of earlier syncs.
+        The cached record of how much of the log both sides already have is discarded first.
         """
         loaded = self._service.councils.get(council)
         for target in sorted(self._list_peers_of(loaded)) if loaded is not None and peer is None else [peer]:
@@ -236,7 +239,7 @@ class Syncer:
             self.sync_soon(council, peer)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Do nothing, because gossip announces the attachment to other nodes, which then fetch it."""
+        """Ignore the notification that an attachment has arrived. `Gossip` announces it, and other nodes fetch it."""
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
         """Start downloading the log of a council that this node wants to join, from the nodes in its invitation.
@@ -378,7 +381,10 @@ class Syncer:
         return peer in self._list_peers_of(loaded)
 
     async def sync_now(self, peer: bytes, council: bytes) -> SyncReport | None:
-        """Sync a council with a connected peer now. Return None if that is not possible."""
+        """Exchange a council's missing operations with a peer now, and return a report of what was sent and received.
+
+        Return None if that is not possible, for example because the peer is not connected.
+        """
         if peer in self._host.list_connected_peers():
             self._add_peer(peer)  # The `Connected` event may not have arrived yet.
         peer_state = self._peers.get(peer)

@@ -1,4 +1,4 @@
-"""Parse a voter's choice, and format it as a voter would type it."""
+"""Convert between a vote as a voter types it, such as `yes` or `B > A`, and the data that a signed vote stores."""
 
 import re
 from collections.abc import Sequence
@@ -17,7 +17,9 @@ _BLANK_WORDS = ("", "none", "nobody", "nothing")
 
 
 def parse_choice(question: BallotQuestion, text: str) -> Any:
-    """Parse `text` into the form in which votes carry a choice. Raises `Refused`, which says what to write instead.
+    """Parse a typed vote into the data that is signed, such as `[[1], [0]]` (option indexes by rank) for `B > A`.
+
+    The form depends on the ballot's counting rule. Raises `Refused`, which says what to write instead.
 
     Options can be named by their name, its beginning, or their number, counted from 1.
     """
@@ -147,7 +149,7 @@ def _trim_repeated(amounts: list[int]) -> list[int]:
 
 
 def format_choice(question: BallotQuestion, choice: Any) -> str:
-    """Format a valid choice as a voter would type it."""
+    """Format the stored choice of a valid vote as a voter would type it, such as `yes`, `B > A` or `A=3, B=5`."""
     rule, options = get_rule(question), question.options
     if rule.answers:
         return str(choice)

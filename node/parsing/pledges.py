@@ -68,10 +68,11 @@ class Need(NamedTuple):
 
 
 class PledgeQuestion(NamedTuple):
-    """The question of a ballot in which members pledge money or hours of work.
+    """What a pledge ballot asks members to contribute: the amounts of money or hours of work that the group needs.
 
-    needs: the things that are needed.
-    shares: the total number of shares among which the amount is divided, if some members take two and others one.
+    needs: each thing to pledge for, with its name and target amount, such as 3500 euros for a roof.
+    shares: the number of equal parts into which the target amount is divided, if some members pay two parts and others
+        one. None otherwise.
     days: the first and the last day on which the hours are to be worked, if it asks for hours.
     """
 
@@ -80,9 +81,11 @@ class PledgeQuestion(NamedTuple):
     days: tuple[date, date] | None = None
 
     def to_marks(self, pledged: Sequence[Sequence[int]]) -> list[int]:
-        """Convert pledged amounts into the marks (grades) of a vote: the first amount and two increases for each need.
+        """Encode a member's pledged amounts as the scores (marks) of a vote: the first amount, then the two increases.
 
-        pledged: three amounts for each need, none lower than the one before, and all multiples of the need's `worth`.
+        For example, `[[60, 75, 80]]` becomes `[60, 15, 5]` if a mark is worth 1.
+
+        pledged: three amounts for each thing asked for, none lower than the one before, all multiples of its `worth`.
         """
         return [
             (amount - previous) // need.worth
@@ -91,7 +94,7 @@ class PledgeQuestion(NamedTuple):
         ]
 
     def to_amounts(self, marks: Sequence[Any]) -> list[list[int]]:
-        """Convert the marks (scores) that a vote stores, or their sums, into the three pledged amounts for each need.
+        """Decode a vote's scores (marks), or their sums, into three rising pledged amounts for each thing asked for.
 
         Marks are increases: 60, 15 and 5 become `[60, 75, 80]` if a mark is worth 1. A mark of None counts as 0.
         """
@@ -120,12 +123,18 @@ class PledgeTotal(NamedTuple):
 
     @property
     def shown_sums(self) -> tuple[int, ...]:
-        """The totals up to the first that covers the need. What people would have given beyond that stays private."""
+        """The totals of the members' low, middle and maximum pledges, up to the first that reaches the amount needed.
+
+        What people would have given beyond that stays private.
+        """
         return self.sums if self.enough is None else self.sums[: self.enough + 1]
 
     @property
     def counted_sum(self) -> int:
-        """The total that members have to give: the lowest of `sums` that covers the need, or else the highest."""
+        """The total that members have to give: the lowest of their three pledge totals that reaches the amount needed.
+
+        Each member pledges a low, a middle and a maximum amount. If no total is enough, this is that of the maximums.
+        """
         return self.shown_sums[-1]
 
 
@@ -136,7 +145,7 @@ class PledgeRound(BallotQuestion, frozen=True):
 
 
 class QuestionLike(Protocol):
-    """The fields of a ballot's question that both `BallotQuestion` and the API's answer about a question have."""
+    """Any object with a ballot question's `rule`, `options`, `seats` and `settings`, from the log or from the API."""
 
     @property
     def rule(self) -> str: ...
@@ -212,9 +221,10 @@ def build_pledge_question(
 
 
 def _parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
-    """Read the settings that `build_pledge_question` wrote. Returns None for anything else.
+    """Read the amounts of money or hours for which a ballot asks members to pledge, from its question's settings.
 
-    The opener of a ballot may have written anything into them, so the question is built again and compared.
+    Return None unless the question is exactly as `build_pledge_question` writes it. The opener of a ballot may have
+    written anything into the settings, so the question is built again and compared.
     """
     settings = question.settings
     budget, costs, shares = (settings.get(name) for name in ("budget", "costs", "shares"))

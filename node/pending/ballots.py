@@ -1,4 +1,4 @@
-"""Open votes: who still has to vote, who is asked to vote again, and votes that the tellers did not open."""
+"""Work out what ballots still need from each member: to vote, to vote again, or to retry a declined ballot."""
 
 from collections.abc import Iterator
 from typing import Final, NamedTuple

@@ -83,7 +83,7 @@ class SavedAttachment(NamedTuple):
 
 @dataclass(slots=True)
 class StoreBatch:
-    """Changes to a node's database that are saved together, or not at all."""
+    """Changes that a node's database saves in one transaction, such as operations and attachments to add or delete."""
 
     operations: list[tuple[int, int, bytes, bytes]] = field(default_factory=list)
     """Operations to add, as rows with the fields of `SavedOperation`. Plain tuples are much faster in SQLite."""

@@ -259,10 +259,10 @@ def describe_refusal(rule: str, language: Language, cause: str | None = None) ->
 
 
 def build_refusal_response(status: int, rule: str, language: Language) -> Response[bytes]:
-    """Return a refusal as JSON for scripts. The page shows its `message`.
+    """Build the JSON error response `{"rule": ..., "message": ...}` for a refused request from a page's script.
 
     status: the HTTP status.
-    rule: the rule that was broken.
+    rule: the error code, which selects the translated message that the page shows.
     """
     body = msgspec.json.encode({"rule": rule, "message": describe_refusal(rule, language)})
     return Response(body, status_code=status, media_type="application/json")

@@ -1,4 +1,4 @@
-"""Limit what a hosted council stores, so that every council on its server can still vote."""
+"""Limit the disk space of each council on a shared server, so that one cannot fill the disk and prevent voting."""
 
 import shutil
 from collections.abc import Callable
@@ -21,7 +21,7 @@ _ALWAYS_ACCEPTED: Final = frozenset(
 
 
 class HostedSpace:
-    """The disk space that a hosted council can use.
+    """Refuses new files and operations once a hosted council exceeds its quota, or the server's disk is nearly full.
 
     home: the council's data folder.
     measure: returns the size of what it has stored, in bytes.

@@ -149,7 +149,10 @@ class SavedPages:
         ).content
 
     async def _fetch(self, address: str) -> bytes | None:
-        """Return a page or a file for the archive, or None if there is nothing at its address."""
+        """Request the URL path `address` from the web app in this process, and return the content for the ZIP file.
+
+        HTML is rewritten for offline reading, and proofs are converted to JSON. Return None unless the status is 200.
+        """
         path, _, query = address.partition("?")
         response_start: dict[str, Any] = {}
         body = bytearray()

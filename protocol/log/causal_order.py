@@ -104,7 +104,10 @@ class CausalOrder:
 
 
 def _select_first_two(pairs: list[tuple[int, Hashable]]) -> list[tuple[int, Hashable]]:
-    """Keep each member's `(depth, member)` pair with the smallest depth, and return the lowest two of these pairs."""
+    """Return the two `(depth in the log, member)` pairs with the smallest depths that belong to different members.
+
+    The pairs say when members built on an operation. Two suffice to find the first member who is not its author.
+    """
     min_depths: dict[Hashable, int] = {}
     for depth, member in pairs:
         if depth < min_depths.get(member, _NEVER):

@@ -24,9 +24,9 @@ _DURATION: Final = re.compile(r"(?:(\d+)\s*(?:h|std|hrs?))?\s*(?:(\d+)\s*(?:min|
 
 
 def read_expense_list(rows: Sequence[Row], balances: RunningBalances) -> bool:
-    """Read the rows if they are a list of expenses, and add them to the balances in `balances`.
+    """Import spreadsheet rows that list who paid how much for whom, and update each person's total in `balances`.
 
-    Return whether they are such a list.
+    Return False, and change nothing, if no row has headings for a person and an amount. Otherwise return True.
     """
     table = find_table(
         rows,
@@ -163,7 +163,10 @@ class _ExpenseList:
             )
 
     def _list_payers(self, line: int, row: Sequence[str], payer: str) -> dict[str, Fraction]:
-        """Return what each person paid if a row names several payers, such as `Ana;Ben` and `20;10`."""
+        """Return payer -> amount paid for a row with several payers: `Ana;Ben` and `20;10` give Ana 20 and Ben 10.
+
+        Empty if there is only one payer, or if the numbers of payers and amounts differ.
+        """
         names, amounts = payer.split(";"), self._get_cell(row, "amount").split(";")
         parts = [self._amount_reader.read(cell, line) for cell in amounts] if len(names) == len(amounts) > 1 else []
         return {name: part for name, part in zip(names, parts, strict=False) if part is not None}

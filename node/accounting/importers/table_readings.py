@@ -215,7 +215,9 @@ def _measure_columns(grid: PaymentGrid, layout: AmountLayout, values: Sequence[i
 
 
 def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence[int]) -> tuple[int, int] | None:
-    """Return `(last balance, the part of it that the payments do not explain)` for a bank's table.
+    """Return `(closing balance, discrepancy)` for a bank statement with a column of running balances.
+
+    The discrepancy is the change in the balance minus the sum of the payments, so 0 if no payment is missing.
 
     Returns None if most of the balances do not fit the payments.
 
@@ -242,9 +244,9 @@ def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence
 
 
 def _list_balance_rows(grid: PaymentGrid, column: int) -> list[int]:
-    """Return the indexes of the rows with a number in the column `column`. Pending payments have none.
+    """Return the indexes of a bank table's rows that state a running balance (any number) in `column`.
 
-    Empty if the column's heading shows that it contains payments or fees, not balances.
+    Pending payments have none. Empty if the column's heading shows that it contains payments or fees, not balances.
     """
     if any(grid.has_heading(column, kind) for kind in ("amount", "in", "out", "fee")):
         return []
@@ -296,9 +298,9 @@ def _prove_by_running_balance(
 
 
 def _list_closing_balances(balances: Sequence[int], amounts: Sequence[int], before: bool) -> Sequence[int]:
-    """Return the balance after each payment.
+    """Return a bank account's balance after each payment, given the balances that its statement lists.
 
-    before: whether `balances` are those before each payment.
+    before: whether `balances` are those before each payment, so that `amounts` has to be added to them.
     """
     return [balance + value for balance, value in zip(balances, amounts, strict=True)] if before else balances
 
@@ -468,5 +470,8 @@ def _mentions_heading(words: str, kind: str) -> bool:
 
 
 def _count_digits(values: Iterable[int]) -> int:
-    """Return the total number of digits in the distinct amounts, without signs and trailing zeros."""
+    """Return the total number of significant digits in the distinct amounts: 4 for `[1250, -1250, 700]`.
+
+    The more digits, the less likely it is that the amounts add up to a bank balance by coincidence.
+    """
     return sum(len(str(amount).rstrip("0")) for amount in {abs(value) for value in values if value})

@@ -1,6 +1,6 @@
-"""The readers of texts: people at this computer's terminal, or those who open the web pages.
+"""Adapt generated messages to their reader: the user at this computer's terminal, or a visitor of the web pages.
 
-Readers of the pages have a language, and do not see petnames, the names that this computer's user gave people.
+Visitors get their own language, and do not see petnames, the private names that this computer's user gave people.
 """
 
 from node.councils.council_service import CouncilService

@@ -1,4 +1,4 @@
-"""Parts of sentences that several modules use: names, lengths of time, and tasks."""
+"""Format parts of user-facing sentences: lists of members' names, offices and their holders, and delegates' terms."""
 
 from collections.abc import Sequence
 from typing import Final

@@ -129,7 +129,11 @@ def _describe_enough(standing: StandingAnswer, language: Language) -> StatusText
 def _describe_open_proposal(
     answer: ProposalAnswer | ProposalLine, status: StandingAnswer, reader: Reader
 ) -> StatusText:
-    """Describe an open proposal that needs more support."""
+    """Return the status sentence and the reader's possible actions for a proposal that needs more support.
+
+    Usually the sentence says how many members agree. Special cases come first, such as a text that was deleted, or
+    changed after the reader agreed.
+    """
     language, agree, needed = reader.language, len(status.agree), status.needed
     latest = [version for version in answer.versions if version.latest] if isinstance(answer, ProposalAnswer) else []
     if latest and all(version.erased for version in latest):
@@ -224,9 +228,10 @@ def describe_repeated_assent(answer: MotionAnswer, reader: Reader) -> str | None
 
 
 def _describe_own_assent(agree: int, needed: int, language: Language, forming: bool) -> StatusText:
-    """Describe the status of a motion that the reader has agreed with.
+    """Return a status such as `You and 2 others agree. It is decided once 5 agree.`, with the action to retract.
 
-    forming: whether more members have to join first, however many agree.
+    agree, needed: how many members agree to the motion, including the reader, and how many have to.
+    forming: whether more members have to join first, however many agree. The sentence then has no numbers.
     """
     if forming:
         return StatusText("agreed", language.gettext("You agree. Now it is up to the others."), ("take-back",))

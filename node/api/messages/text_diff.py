@@ -51,9 +51,9 @@ def diff_texts(before: str, after: str) -> list[DiffPart]:
 
 
 def _align_words(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int | None, int | None]]:
-    """Align texts of any length, as `align_sequences` does.
+    """Yield `(index in old, index in new)` for two lists of words, with None on the side that lacks a word.
 
-    In long ones, unchanged lines are found first, and then the words between them.
+    In long texts, unchanged lines are matched first, and then the words between them.
     """
     if len(old) * len(new) <= _MAX_PAIRS:
         yield from align_sequences(old, new)

@@ -1,4 +1,4 @@
-"""Describe the councils that this computer hosts as the API's types."""
+"""Build the API's responses for a hosting server's administrator: its limit, its problems and its councils' states."""
 
 from node.api.context import HostedCouncilStatus, HostInterface
 from node.api.schemas.hosting import HostAnswer, HostedCouncil
@@ -11,5 +11,5 @@ def build_host_answer(host: HostInterface) -> HostAnswer:
 
 
 def build_hosted_council(status: HostedCouncilStatus) -> HostedCouncil:
-    """Convert the status of a council that this server hosts to the API's type, for the server's administrator."""
+    """Copy a hosted council's status (address, last use, whether it is open or blocked) into the API's type."""
     return HostedCouncil(**status._asdict())

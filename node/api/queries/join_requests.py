@@ -1,4 +1,4 @@
-"""Requests to join, and councils that are being fetched, as the API shows them."""
+"""Build the API's responses about joining a council: the progress of a request, and whether a name is still free."""
 
 from node.api.messages.people import PeopleNames, format_distinct_name
 from node.api.schemas import JoinAnswer
@@ -12,7 +12,10 @@ from protocol.log.operation import decode_envelope
 
 
 def build_join_answer(service: CouncilService, pending: PendingJoin) -> JoinAnswer:
-    """Build the API's answer about a pending request to join a council, or a pending download of a council's log."""
+    """Return the progress of this node's request to join a council or to download its log, for the API.
+
+    The response names the council, the applicant and a state, such as `waiting`, `fetching` or `refused`.
+    """
     is_parent = not pending.raw and any(
         pending.council in council.head.parents for council in service.councils.values()
     )

@@ -90,7 +90,7 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
 
 
 def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:
-    """Return the comments on these operations, with all replies to them."""
+    """Return the ids of the comments on the operations `roots`, such as proposals, and of all nested replies."""
     ids, stack = list[bytes](), list(roots)
     while stack:
         replies = council.talk.thread.get(stack.pop(), ())
@@ -100,7 +100,7 @@ def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:
 
 
 class ProposalStatuses:
-    """The status of all proposals of a council.
+    """Computes how close each of a council's proposals is to adoption: who agrees, how many must, and any open ballot.
 
     Create one for each API answer, so that shared values are read only once.
     """
@@ -194,7 +194,7 @@ class ProposalStatuses:
         return count_assents(head, motion).needed
 
     def _find_rejecting_vote(self, latest: Iterable[Version]) -> str | None:
-        """Return the id of a vote that rejected one of the latest versions. None if there is none."""
+        """Return the id of a ballot that voted down one of a proposal's `latest` versions, or None if there is none."""
         box = self._council.box
         ids = [id for version in latest for id in box.adopting.get(version.id, ()) if is_voted_down(box.ballots[id])]
         return format_operation_id(ids[-1]) if ids else None
@@ -218,7 +218,7 @@ class ProposalStatuses:
 
 
 def _map_open_ballots(council: Council, now: int) -> dict[bytes, Ballot]:
-    """Map proposals to open ballots about them."""
+    """Map the id of each proposal that is being voted on at `now` (ms) to its ballot, the last one of several."""
     ballots = {}
     for ballot in council.box.running.values():
         if ballot.refused() or now >= ballot.current.deadline:

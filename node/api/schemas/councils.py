@@ -9,7 +9,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class TellerAnswer(Answer, frozen=True):
-    """A teller, which counts votes and signs the council's decisions, and the node that it runs on."""
+    """A teller (a node that counts votes and signs decisions): its key, who runs it, and whether it is connected."""
 
     key: str
     peer: str
@@ -60,7 +60,7 @@ class OfficeAnswer(Answer, frozen=True):
 
 
 class CouncilAnswer(Answer, frozen=True):
-    """A council and its current state."""
+    """An overview of a council: its name, purpose, size, tellers, offices, and the state of its log on this node."""
 
     council: str
     name: str
@@ -172,7 +172,10 @@ class BranchAsked(Answer, frozen=True):
 
 
 class SideAnswer(Answer, frozen=True):
-    """One of the contradictory histories (branches) of a council whose tellers signed two."""
+    """One branch of a council's history: where it diverges, how far it goes, and whose nodes follow it.
+
+    A history has branches if the tellers signed two contradictory states with the same number.
+    """
 
     digest: str
     """The digest of the council's first signed state (epoch) that only this branch has."""

@@ -29,7 +29,10 @@ class EndorserAnswer(Answer, frozen=True):
 
 
 class EndorsementAnswer(Answer, frozen=True):
-    """A text that a council adopted, and what its member councils say about it."""
+    """The progress of an adopted text that needs the approval (endorsement) of member councils to come into force.
+
+    It has each council's answer, the deadline, and how many councils and people have approved and are needed.
+    """
 
     council: str
     council_name: str
@@ -124,7 +127,7 @@ class EndorsementsAnswer(Answer, frozen=True):
 
 
 class HandedAnswer(Answer, frozen=True):
-    """A subject on which a council lets its parent council decide."""
+    """A subject, such as transport, that a council has delegated to a parent council, with the parent's id and name."""
 
     matter: str
     parent: str
@@ -137,7 +140,7 @@ class HandedAnswer(Answer, frozen=True):
 
 
 class MatterAnswer(Answer, frozen=True):
-    """A subject on which member councils let this council decide."""
+    """A subject, such as transport, that member councils have delegated to this council, with their names."""
 
     matter: str
     councils: list[str]

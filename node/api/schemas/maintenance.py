@@ -50,7 +50,7 @@ class HealthAnswer(Answer, frozen=True):
 
 
 class Finding(Answer, frozen=True):
-    """The result of one check by the diagnostic command `moot doctor`."""
+    """The result of one check by the diagnostic command `moot doctor`: `ok`, `note` or `bad`, a message, and advice."""
 
     check: str
     """The stable short name of the check."""

@@ -1,4 +1,4 @@
-"""The API's requests and answers about people."""
+"""The API's types for people's names, council members, and warnings before a change such as leaving a council."""
 
 from typing import Any, Literal
 
@@ -45,7 +45,10 @@ class MemberAnswer(Answer, frozen=True):
 
 
 class ConsequenceAnswer(Answer, frozen=True):
-    """A consequence that a member should know before they leave, are away, remove someone, or withdraw something."""
+    """A warning, such as that too few members would be left to decide, as a code and in words.
+
+    A member sees it before they leave, announce an absence, remove someone, or withdraw something.
+    """
 
     kind: Literal["counts", "few", "class", "openers", "vote", "goes-on", "beside", "quorum", "unheard", "between"]
     """`counts`: a computer without an administrator would go on counting.

@@ -1,4 +1,4 @@
-"""Choose and show ballots, and wait until the tellers (the computers that count votes) have done their part."""
+"""Helpers for commands about ballots: find one by title or id, print it, and wait until it is opened or counted."""
 
 import click
 
@@ -377,7 +377,10 @@ def describe_no_effect(result: ResultAnswer) -> str:
 
 
 def format_result_bars(answer: BallotAnswer) -> list[tuple[str, str, str]]:
-    """Return the result's figures as text bars, one for each answer or option: its name, its figure, and the bar."""
+    """Return a ballot's result as the rows of a text bar chart: `(answer or option, its tally, bar of blocks)`.
+
+    The first two columns are padded to align. Empty if there is no result.
+    """
 
     from node.documents.result_explanation import list_bars
     from node.parsing.pledges import restore_question

@@ -1,4 +1,7 @@
-"""Build a charter from another one by changing the given terms."""
+"""Command-line options for a council's charter (its rules, such as size, quorum and majorities).
+
+This module defines and parses the options, applies them to an existing charter, and describes the rules in sentences.
+"""
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -162,9 +165,9 @@ def class_options(function: _F) -> _F:
 
 
 def parse_charter_terms(params: dict[str, Any]) -> dict[str, dict[str, Any]]:
-    """Pop the options on ballots, delegates and reviews, and return the charter sections that they set.
+    """Remove the command-line options on ballots, delegates and reviews from `params`, and parse them for a charter.
 
-    params: the options of the command.
+    Return charter section -> the values to set. For example, `--supporters 3` adds `"ballots": {"supporters": 3}`.
     """
 
     ballots: dict[str, Any] = {}

@@ -159,7 +159,7 @@ def _parse_share(text: str) -> Fraction:
 
 
 def show_parent_question(mandate: MandateAnswer, ballot: BallotAnswer) -> None:
-    """Print the parent council's question, before one's own council decides how to vote."""
+    """Print the deadline, title, text and options of a parent council's ballot in which the user's council votes."""
 
     print_lines(
         f"{clean_text(mandate.parent_name)} asks until {format_deadline(ballot.deadline)}: {one_line(ballot.title or '(no title)', 200)}"

@@ -1,4 +1,4 @@
-"""Mandates: choose one, offer to be a delegate, and print who represents a council.
+"""Helpers for commands about delegates: look up a mandate, offer to serve, parse candidates, and print who serves.
 
 A mandate is the right to vote for one council in another, its parent council, for a limited time.
 """

@@ -384,7 +384,7 @@ def epochs(caller: CommandContext, details: bool) -> None:
 
 
 def _connect_to_council(caller: CommandContext, council: str | None) -> tuple[Client, str]:
-    """Return the client, and the path of the council in the API."""
+    """Connect to the local node, and return its API client and the path `/v1/councils/ID` of the chosen council."""
 
     client = connect_to_node(caller)
     return client, f"/v1/councils/{pick_council(client, council).council}"

@@ -1,4 +1,4 @@
-"""`moot doctor`: find problems, and say how to fix them."""
+"""`moot doctor`: check this computer's settings, keys, disk, clock and connections, and say how to fix problems."""
 
 from typing import TYPE_CHECKING
 

@@ -99,9 +99,10 @@ def _list_edits(signer: Signer, comment: str) -> list[str]:
 
 
 def _check_ballot_erasable(signer: Signer, ballot: str) -> None:
-    """Raise `Refused` if a ballot's question must not be erased.
+    """Raise `Refused` if a ballot's question cannot be erased, because voting is open or the votes were counted.
 
-    A ballot that the tellers have not accepted yet is withdrawn first, since no one could read its question afterwards.
+    Declined and withdrawn ballots pass. One that the tellers have not accepted yet is withdrawn by this call, since no
+    one could read its question afterwards.
     """
     answer = signer.client.get(f"{signer.path}/ballots/{ballot}", BallotAnswer)
     if answer.state == "waiting":

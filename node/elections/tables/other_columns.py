@@ -147,7 +147,9 @@ def _breaks_order(column: int, others: Sequence[int], marks: _Marks) -> bool:
 
 
 def _find_scale(others: list[list[Mark | None]]) -> Weight | None:
-    """Return the highest grade that these columns probably allow, or None if they contain no numbers.
+    """Guess the top grade of a ballot table's scale: the first of 5, 10, 20 and 100 that no number exceeds.
+
+    Above 100, return the highest number itself. Return None if the columns contain no numbers.
 
     others: the marks in each column.
     """

@@ -20,7 +20,10 @@ _SCRIPT: Final = "check_proof"
 
 @get("/c/{council:str}/assembly/{assembly:str}/proof", sync_to_thread=False)
 def download_proof(visit: VisitDependency, assembly: FromPath[str]) -> Response[bytes]:
-    """Download one file with the invitation and all votes, with which anyone can check and count them again."""
+    """Return a CBOR download with an assembly's invitation, signed results and votes, so that anyone can recount them.
+
+    Raise `Refused` if the assembly has no result yet.
+    """
     council, called = visit.council, queries.get_assembly(visit.council, parse_operation_id(assembly))
 
     def load(operation: bytes) -> Envelope:

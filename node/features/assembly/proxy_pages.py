@@ -57,7 +57,7 @@ def _list_candidates(visit: Visit, assembly: Assembly, owner: Membership) -> lis
 
 @get("/c/{council:str}/assembly/{assembly:str}/proxy", sync_to_thread=False)
 def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
-    """Show the form with which the reader says who votes for them."""
+    """Show the form with which the signed-in member appoints a proxy to vote on their behalf at an assembly."""
     called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
     replaced, rules = proxies.find_replaced_proxy(called, visit.me), visit.council.charter.assembly
     return render_page(

@@ -1,4 +1,4 @@
-"""API types for the hours that members give each other."""
+"""The API's response types for the time bank: records of hours that members worked for each other, and balances."""
 
 from node.api.schemas.accounts import SilenceAnswer
 from node.api.schemas.base import Answer
@@ -16,7 +16,7 @@ class AlikeAnswer(Answer, frozen=True):
 
 
 class EntryAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
-    """An entry about hours, such as time that someone worked for another member, as one member recorded it."""
+    """A time bank record: who helped whom, on which day, for how many minutes, and who has yet to confirm it."""
 
     entry: str
     """The id of the operation, which comments, `book.sign` and `talk.erase` refer to."""
@@ -60,9 +60,9 @@ class EntryAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
 
 
 class SeveralAnswer(Answer, frozen=True):
-    """A batch of time bank entries by one author, which another member can confirm in one step.
+    """A batch of one author's unconfirmed records of hours worked, which another member can confirm in one step.
 
-    Entries that do not fit into the batch appear in a later response.
+    It has their ids and their total minutes. Records that do not fit into the batch appear in a later response.
     """
 
     author: PersonAnswer
@@ -77,7 +77,7 @@ class SeveralAnswer(Answer, frozen=True):
 
 
 class HoursAnswer(Answer, frozen=True):
-    """One member's balance in the time bank, and all members' records of hours of help, the newest first."""
+    """One member's time bank balance (minutes of help given minus received), and all members' records, newest first."""
 
     balance: int
     """The minutes that the member gave minus those that they received. Negative if they gave less.

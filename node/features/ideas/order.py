@@ -74,7 +74,9 @@ def compute_resistance(
 
 
 def order_ideas(marks: Mapping[bytes, Marks], participants: Collection[Membership]) -> IdeaRanking:
-    """Rank ideas by their resistance, the lowest first. Ideas that few people have rated come last.
+    """Rank ideas by their average rating, the least opposed first. Ideas that few people have rated come last.
+
+    If there are too many to show, the result splits them into a selection (`shown`) and the rest (`more`).
 
     marks: idea -> member -> rating (yes, OK or no). Callers leave out replaced ideas, and an author's ideas beyond the
         first five.

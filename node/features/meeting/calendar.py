@@ -18,7 +18,7 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 def list_events(
     service: CouncilService, council: Council, me: Membership, language: Language
 ) -> Iterator[CalendarEvent]:
-    """Yield the current meeting and those to come, with the number of people who take part."""
+    """Yield a calendar event for each running or upcoming meeting. For an upcoming one, add the members' replies."""
     reader = Reader(service.clock(), format_operation_id(me), language)
     for line in build_upcoming_lines(service, council, reader.now):
         title = language.gettext("Meeting: %(title)s", title=line.where) if line.where else language.gettext("Meeting")

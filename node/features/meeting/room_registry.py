@@ -19,7 +19,10 @@ class RoomRegistry:
         """Set at the next gesture, here or elsewhere, and then replaced by a new event."""
 
     def get_room(self, council: bytes, meeting: bytes) -> MeetingRoom:
-        """Return the state of a meeting in progress, which is created if there is none."""
+        """Return the in-memory state of a live meeting, such as raised hands, and create it on first use.
+
+        If there are too many rooms, the least recently used one is evicted.
+        """
         room = self.open.pop((council, meeting), None) or MeetingRoom()
         # Reinserting the room moves it to the end, so that the least recently used rooms are evicted.
         self.open[council, meeting] = room

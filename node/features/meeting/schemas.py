@@ -1,4 +1,4 @@
-"""API types for meetings."""
+"""The API's response types for a council's meetings: time and place, who is coming, the agenda and the minutes."""
 
 from typing import Literal
 
@@ -9,7 +9,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class MeetingLine(Answer, frozen=True):
-    """A meeting in the short form in which lists show it."""
+    """A meeting's summary for lists: its time and place, who called it, and whether it is upcoming, running or over."""
 
     meeting: str
     at: int
@@ -31,7 +31,10 @@ class MeetingLine(Answer, frozen=True):
 
 
 class RepliesAnswer(Answer, frozen=True):
-    """The members' replies to a meeting's invitation. The member who called it counts as coming by default."""
+    """The members who will attend a meeting in person or from home, who have declined, and who have not replied.
+
+    The member who called it counts as coming by default.
+    """
 
     yes: list[PersonAnswer]
     from_home: list[PersonAnswer]
@@ -43,7 +46,7 @@ class RepliesAnswer(Answer, frozen=True):
 
 
 class PointAnswer(Answer, frozen=True):
-    """A point on the agenda of a meeting."""
+    """An item on a meeting's agenda, such as an open ballot or proposal, with its title, status and page."""
 
     id: str
     """The id of what is discussed: a ballot, a request to join, a motion, a proposal, or a `meet.point` operation."""
@@ -63,7 +66,7 @@ class PointAnswer(Answer, frozen=True):
 
 
 class NoteAnswer(Answer, frozen=True):
-    """A note that a member wrote for the minutes of a meeting."""
+    """A note that a member wrote for the minutes of a meeting, with its text, author and time."""
 
     note: str
     text: str | None
@@ -99,7 +102,7 @@ class HoldAnswer(Answer, frozen=True):
 
 
 class AttestAnswer(Answer, frozen=True):
-    """A participant's confirmation that the minutes are correct."""
+    """A participant who has confirmed a meeting's minutes as correct, and whether the notes have changed since."""
 
     who: PersonAnswer
     since: bool
@@ -107,7 +110,10 @@ class AttestAnswer(Answer, frozen=True):
 
 
 class MinutesAnswer(Answer, frozen=True):
-    """The minutes of a meeting. Its decisions are taken from the log."""
+    """The minutes of a meeting: its times and attendance, decisions, notes by topic, and who has confirmed them.
+
+    The decisions are taken from the council's log.
+    """
 
     begun: int
     ended: int | None

@@ -199,7 +199,10 @@ def _join_undoable_entries(visit: Visit, order: OrderAnswer) -> str:
 
 
 def _build_delivery_rows(order: OrderAnswer, language: Language) -> list[_DeliveryRow]:
-    """Return the articles that were ordered, with what arrived if that is different."""
+    """Build the form rows for recording a group order's delivery, one for each article that was ordered.
+
+    A row shows the ordered quantity and price. The delivered quantity and cost are only filled in if they differ.
+    """
     rows = []
     for index, article in enumerate(order.articles):
         ordered = article.packs * article.pack

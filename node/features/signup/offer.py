@@ -11,7 +11,7 @@ Status = Literal["place", "wait", "late", "cancelled"]
 
 
 class Signup(NamedTuple):
-    """One member's entry on a sign-up list.
+    """One member's entry on a sign-up list, with its status, such as having a place or being on the waiting list.
 
     slot: the index of the part of the list that they signed up for, such as a time of day.
     position: their number on the waiting list, from 1; 0 if they are not waiting.

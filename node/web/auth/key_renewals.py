@@ -67,7 +67,7 @@ class KeyRenewals:
         return stored is not None and (stored.person, stored.device) == (renewal.person, renewal.device)
 
     def list_waiting(self, council: Council) -> list[Rekey]:
-        """Return the new keys of a council's members that no one has proposed yet.
+        """Return the key replacements that members requested after losing their keys, and that no one has proposed yet.
 
         Keys that are or were in use in the council are left out.
         """

@@ -1,4 +1,7 @@
-"""The news on the home page: each line stays until its reader has opened it, for a week at most."""
+"""Build the home page's list of recent events in a council, such as decisions, replies and new members.
+
+Each line stays until its reader has opened it, for a week at most.
+"""
 
 from collections.abc import Iterator
 from typing import Final

@@ -75,7 +75,7 @@ def serve_manifest(hall: HallDependency, request: BrowserRequest) -> Response[by
 
 @get("/open", sync_to_thread=False)
 def show_sign_in(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Show the sign-in page. The QR code on an invitation leads here, with the digits after a '#'."""
+    """Show the sign-in page. An invitation's QR code links here, with the invitation's digits in the URL fragment."""
     return render_public_page(
         hall, request, "sign_in.html", signed=False, empty=not hall.service.councils, anew=False, returned=[]
     )

@@ -31,9 +31,7 @@ _NO_IDS: Final = frozenset[bytes]()
 
 
 class Book:
-    """The accounts of one council: all accounting operations, such as entries of hours or money and their
-    confirmations, and what follows from them.
-    """
+    """A council's bookkeeping: its records of hours or money (entries), their confirmations, and the balances."""
 
     def __init__(self, rights: AccountingRights, periods: ClosedPeriods) -> None:
         self._rights = rights

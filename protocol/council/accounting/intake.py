@@ -56,7 +56,9 @@ class Intake:
     def judge(
         self, body: AccountingBody, deps: tuple[bytes, ...], author: Membership | None, epoch: int
     ) -> Refusal | None:
-        """Return why an accounting operation would have no effect, or None.
+        """Validate an accounting operation: return why it would have no effect, or None if it is valid.
+
+        For example, an entry's amounts must add up to 0, and its members and its date must exist.
 
         deps: the ids of the operations on which it directly builds.
         author: the member who signed it, or None for tellers.

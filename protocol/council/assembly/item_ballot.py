@@ -69,7 +69,7 @@ class Proxies:
 
 
 class ItemBallot(Ballot):
-    """The ballot on an item of an assembly's agenda.
+    """The ballot on an item of an assembly's agenda. Besides members' own votes, it holds those cast by proxies.
 
     proxies: who may vote for whom at that assembly.
     """
@@ -95,9 +95,12 @@ class ItemBallot(Ballot):
     # --- votes for others -------------------------------------------------------------------------
 
     def judge_proxy_vote(self, body: CastProxy, voter: Membership, deps: tuple[bytes, ...]) -> Refusal | None:
-        """Return a refusal if a proxy vote can never count, otherwise None.
+        """Return why a vote that `voter` cast on another member's behalf can never count, or None if it is valid.
 
-        The tellers decide whether it is on time.
+        It is refused, for example, if that member did not appoint `voter`, or if it was changed too often. The tellers
+        decide whether it is on time.
+
+        deps: the ids of the operations on which the vote directly builds. The appointment must be among them.
         """
         appointments = [self.proxies.kept[dep] for dep in deps if dep in self.proxies.kept]
         if not any(self._is_appointment(appointment, Membership(body.owner), voter) for appointment in appointments):
@@ -124,7 +127,7 @@ class ItemBallot(Ballot):
         return {id for id, vote in self.proxy_votes.items() if (vote.voter, vote.owner, vote.revision) == key}
 
     def add_proxy_vote(self, vote: ProxyVote, sealed: bytes) -> None:
-        """Add a vote for another member.
+        """Record in this ballot a vote that a proxy cast on another member's behalf.
 
         sealed: the encrypted vote, in a secret ballot.
         """

@@ -19,7 +19,7 @@ __all__ = ["InstructionCompliance", "SplitChoice", "Standpoint", "Standpoints", 
 
 @dataclass(frozen=True, slots=True)
 class SplitChoice:
-    """A seat's vote that is split among several choices, each with its share of the seat's weight."""
+    """A member council's vote in its parent's ballot, split into `(fraction of its weight, choice)` pairs."""
 
     parts: tuple[tuple[Fraction, Any], ...]
 
@@ -207,6 +207,9 @@ class Standpoints:
         self, counted: Iterable[bytes], every: Mapping[bytes, CastVote], question: BallotQuestion
     ) -> list[CastVote]:
         """Return the vote that counts for each voter, sorted by voter.
+
+        For a person, it is the latest revision of their vote. For a member council, its latest reported instruction on
+        how to vote overrides its delegate's choice.
 
         counted: the ids of the votes, and of the member councils' positions (`Standpoint`), that were on time according
             to enough tellers.

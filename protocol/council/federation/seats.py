@@ -58,10 +58,12 @@ def _list_relevant_facts(state: EpochState, link: EpochLink) -> tuple[Any, ...]:
 
 
 def _absorb_link(state: EpochState, application: bytes, link: EpochLink) -> EpochState:
-    """Return the state after applying an epoch (a numbered, signed state) of a council with a seat in this one.
+    """Return a council's `state` with its entry for one member council updated: delegate, size and nodes.
 
-    application: the id of its application, by which it got the seat.
-    link: the epoch.
+    If the member council no longer names this council as a parent, it is removed from the members instead.
+
+    application: the id of the member council's application to join, which is also its membership id.
+    link: the member council's new signed state (epoch), from which the values are read.
     """
     previous = state.members[Membership(application)]
     assert previous.seat is not None
@@ -107,7 +109,7 @@ def find_applicant(state: EpochState, application: bytes) -> EpochLink | None:
 def _build_seat_member(
     state: EpochState, application: bytes, link: EpochLink, since: int, previous: Member | None
 ) -> Member:
-    """Return the entry in the list of members for another council's seat.
+    """Build the `Member` that represents another council in this one, with its delegate's device, its nodes and size.
 
     application: the id of the application by which it got the seat.
     link: that council's latest epoch (a numbered, signed state).

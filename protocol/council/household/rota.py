@@ -146,7 +146,7 @@ class Rota(Subject[RotaBody]):
         return None
 
     def add(self, said: RotaOperation) -> None:
-        """Add an operation about the rota that `judge` found valid."""
+        """Record a change to the chore schedule (rota), such as a new task or a swap, that `judge` found valid."""
         self.said[said.id] = said
         self._note_change()
 
@@ -177,7 +177,7 @@ class Rota(Subject[RotaBody]):
         return self._ordered
 
     def tasks(self) -> dict[str, Task]:
-        """Return the tasks by name, each as it was last defined, without those that were given up."""
+        """Return the recurring chores, such as cooking, by name: the latest definition of each, without ended ones."""
         latest = {
             operation.body.task: operation.body
             for operation in self._list_operations()

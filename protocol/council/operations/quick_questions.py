@@ -47,9 +47,10 @@ class QuickSay(Body, frozen=True):
 
 
 class QuickEnd(Body, frozen=True):
-    """`quick.end`: the member who asked ends the question.
+    """`quick.end`: the author of an informal poll (quick question) closes it.
 
-    With `back` she withdraws it, and no one is shown the responses.
+    ask: the id of the question.
+    back: whether the author also withdraws it, so that no one is shown the responses.
     """
 
     ask: Bytes32

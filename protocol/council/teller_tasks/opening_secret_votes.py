@@ -87,10 +87,11 @@ class BallotKeys(Protocol):
         """
 
     def pledge(self, ballot: bytes, value: bytes) -> bool:
-        """Record on the disk which votes of a ballot this teller opens, before it does. Return False if it recorded
-        other votes for this ballot before.
+        """Commit this teller, on its disk, to decrypting only one set of votes for a ballot. Call it before decrypting.
 
-        value: the hash by which the tellers agreed on these votes.
+        Return False if the teller has already committed to a different set for this ballot.
+
+        value: the hash by which the tellers agreed on the set.
         """
 
     def among_others(self) -> bool:

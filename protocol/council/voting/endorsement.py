@@ -21,7 +21,7 @@ __all__ = ["build_endorsement_question", "find_due_endorsement", "judge_endorsem
 
 
 def build_endorsement_question(ruled: Endorsement) -> BallotQuestion:
-    """Return the question that councils are asked about an adopted text.
+    """Build the yes-or-no ballot question with which member councils approve (endorse) an adopted text.
 
     ruled: the charter's rule, which says how many of all these councils have to agree.
     """
