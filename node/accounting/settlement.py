@@ -110,7 +110,7 @@ class _Tally:
     """Running totals of the money or hours that people gave each other.
 
     pairs: (receiver, giver) -> amount.
-    stands: person -> balance, without balances of 0.
+    balances: person -> balance, without balances of 0.
     """
 
     def __init__(self, pairs: Mapping[Pair, int], balances: Mapping[bytes, int]) -> None:

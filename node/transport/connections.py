@@ -37,8 +37,8 @@ _BLOCK_DELAY = 2.0  # seconds for a blocked peer to read the reason before it is
 class Connections:
     """Dials, accepts, limits and closes the connections of this node's libp2p host.
 
-    notices: where events such as `Connected` are published.
-    ward: the nursery in which the connections' tasks run.
+    events: where events such as `Connected` are published.
+    nursery: the nursery in which the connections' tasks run.
     """
 
     def __init__(

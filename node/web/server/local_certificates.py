@@ -12,7 +12,7 @@ from contextlib import contextmanager
 class CertificateSelector:
     """Selects the TLS certificate by the host name that a client asks for (SNI).
 
-    own: the certificate for the group's own host name, as opposed to the names that a gateway lends.
+    own_context: the certificate for the group's own host name, as opposed to the names that a gateway lends.
     """
 
     def __init__(self, own_context: ssl.SSLContext | None) -> None:

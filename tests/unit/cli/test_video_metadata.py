@@ -29,7 +29,7 @@ def make_table(kind: bytes, *numbers: int) -> bytes:
 def make_track(handler: bytes, offsets: list[int], sizes: list[int]) -> bytes:
     """Return a track of a film file whose samples are in two chunks: two samples in the first, one in the second.
 
-    handler: the type of the track. places: the offsets of the chunks. sizes: the sizes of the samples.
+    handler: the type of the track. offsets: the offsets of the chunks. sizes: the sizes of the samples.
     """
     samples = make_box(
         b"stbl",
