@@ -85,7 +85,9 @@ class TokenGuard:
     def _check(self, path: str, headers: Iterable[tuple[bytes, bytes]]) -> Refusal | None:
         hosts = [value for name, value in headers if name == b"host"]
         if len(hosts) != 1 or _parse_hostname(hosts[0].decode("latin-1").lower()) not in self.HOSTS:
-            return Refusal("host", "This API answers only to the names of this machine: use http://127.0.0.1.")
+            return Refusal(
+                "host", "This API only accepts requests addressed to a local host name: use http://127.0.0.1."
+            )
         if any(path == prefix or path.startswith(prefix + "/") for prefix in self._open):
             return None
         values = [value for name, value in headers if name == b"authorization"]

@@ -81,7 +81,7 @@ def read_source(files: Sequence[File]) -> Source:
 
 
 def _build_size_error() -> Malformed:
-    message = f"The files have more than {MAX_SOURCE_BYTES >> 20} MB together. Choose some of them at a time."
+    message = f"The files have more than {MAX_SOURCE_BYTES >> 20} MB together. Import fewer files at a time."
     return Malformed("archive.size", message)
 
 
@@ -127,7 +127,7 @@ def _list_parts(data: bytes) -> list[ZipInfo] | None:
         return None
     if len(parts) > _MAX_FILES:
         raise Malformed(
-            "archive.size", f"The file contains more than {_MAX_FILES:,} files. Choose some of them at a time."
+            "archive.size", f"The file contains more than {_MAX_FILES:,} files. Import fewer files at a time."
         )
     return parts
 
@@ -173,6 +173,6 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
         rows: list[Row] = read_html_rows(lines) or parse_rows(lines, lists=False)
         return read_decisions(name, rows)
     if suffix == ".json":
-        raise Malformed("archive.json", "This is no export of Loomio. In Loomio, choose “Export group data” as JSON.")
+        raise Malformed("archive.json", "This is not a Loomio export. In Loomio, choose “Export group data” as JSON.")
     entry = read_document(name, data)
     return None if entry is None else [entry]

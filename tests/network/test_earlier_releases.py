@@ -265,7 +265,7 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Insta
     assert "folkmoot/5" in application["lacks"]
     refused = ana.moot("seat", "grant", "Elder", sign=True)
     assert refused.code == 1
-    assert "The Folkmoot of Elder is too old for the rules here" in refused.err
+    assert "Elder uses a version of Folkmoot that is too old for the rules here" in refused.err
 
 
 @pytest.mark.slow

@@ -133,7 +133,7 @@ def _round_balances(balances: Mapping[str, Fraction], unit: str) -> dict[str, in
     if abs(excess) > len(rounded):
         raise Malformed(
             "brought.sums",
-            f"What people are owed and what they owe differs by {abs(excess)} of the smallest {shorten_text(unit)}. Check whether a row is missing.",
+            f"What people are owed and what they owe differ by {abs(excess)}, counted in the smallest unit of {shorten_text(unit)}. Check whether a row is missing.",
         )
     step = 1 if excess > 0 else -1
     for name in sorted(rounded, key=lambda name: (step * (balances[name] - rounded[name]), name))[: abs(excess)]:

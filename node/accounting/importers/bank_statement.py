@@ -109,7 +109,7 @@ def to_smallest_unit(amount: Fraction, unit: str, line: int) -> int:
     """
     scaled = amount * 10 ** (get_decimal_places(unit) or 0)
     if scaled.denominator != 1:
-        raise_file_error(line, "bank.amount", f"{unit} has no such small amounts. Check the amount.")
+        raise_file_error(line, "bank.amount", f"the amount has too many decimal places for {unit}. Correct it.")
     return int(scaled)
 
 

@@ -60,7 +60,7 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
                 f"'{shorten_text(row[amount_column])}' is not an amount that a household can contribute. Correct it.",
             )
         if name in contributions:
-            raise_file_error(line, "homes.twice", f"{shorten_text(name)} is listed twice. Delete one of them.")
+            raise_file_error(line, "homes.twice", f"{shorten_text(name)} is listed twice. Delete one of the rows.")
         contributions[name] = to_smallest_unit(amount, unit, line)
     return unit, contributions
 

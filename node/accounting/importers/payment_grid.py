@@ -188,7 +188,9 @@ def check_has_payments(rows: Sequence[Row]) -> None:
             COLUMN_HEADINGS["amount"] | COLUMN_HEADINGS["in"] | COLUMN_HEADINGS["out"]
         ):
             if not any(any(map(str.isdecimal, cell)) for _, row in rows[index + 1 :] for cell in row):
-                raise Malformed("bank.empty", "There are no payments in this file. Choose more days at your bank.")
+                raise Malformed(
+                    "bank.empty", "There are no payments in this file. Download a longer period from your bank."
+                )
             return
 
 

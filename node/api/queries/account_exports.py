@@ -48,7 +48,7 @@ async def export_accounts(
     suffix = get_export_format(file)
     kind = file.removesuffix(suffix)
     if kind not in ("hours", "money"):
-        raise Refused("book-form", "The accounts have hours and money: ask for hours.xlsx or money.xlsx.")
+        raise Refused("book-form", "Only hours and money can be exported: ask for hours.xlsx or money.xlsx.")
     entries, items = list(council.book.entries()), list[NamedEntry]()
     for start in range(0, len(entries), _BATCH_SIZE):
         items += build_export_items(

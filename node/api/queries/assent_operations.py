@@ -163,7 +163,9 @@ def _build_text_plan(
             f"There are several motions for this text, which apply to different councils: {listed}. Name the one that you mean.",
         )
     if matter is not None and any(get_adoption(motion).matter != matter for motion in matching):
-        raise Refused("matter-other", "Someone has already agreed to this text with another matter, or with none.")
+        raise Refused(
+            "matter-other", "Someone has already agreed to this text under a different matter, or without naming one."
+        )
     plan = _build_plan(council, matching, effect, [proposal.id, version], me)
     return replace(
         plan, back=[] if council.charter.in_turn else list(_list_other_assents(council, proposal, version, me))

@@ -113,7 +113,7 @@ def get_endorsement(service: CouncilService, council: Council, subject_id: bytes
         )
         ballot = None if subject is None else _find_ballot(council, subject)
     if subject is None:
-        raise Refused("unknown-endorsement", "The member councils are not asked about this, and never were.")
+        raise Refused("unknown-endorsement", "The member councils have never been asked to endorse this.")
     return msgspec.structs.replace(
         _build_answer(service, council, subject, ballot), text=_get_subject_text(service, council, subject, ballot)
     )

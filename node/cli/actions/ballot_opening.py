@@ -138,7 +138,10 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
         _ = signer.secrets
         deadline = _compute_deadline(asked, notice)
         if parse_duration(asked["within"]) < notice:
-            click.echo(f"Voting has to last at least {format_duration(notice)} here, so this vote does too.", err=True)
+            click.echo(
+                f"Voting has to last at least {format_duration(notice)} here, so this vote will last that long.",
+                err=True,
+            )
 
     def build_body(draft: Any) -> "OpenBallot":
         return build_opening(bytes.fromhex(draft.epoch_digest))

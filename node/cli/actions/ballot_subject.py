@@ -118,7 +118,7 @@ def list_supports(signer: Signer, charter: CharterAnswer, proposal: ProposalAnsw
     if len(others) + 1 < needed:
         raise Refused(
             "ballot-supporters",
-            f"The charter requires {needed} supporters for a vote. So far, there are {len(others) + 1}, including you. For others to support it: moot ballot support {short_id(proposal.proposal)}",
+            f"The charter requires {needed} supporters for a vote. So far, it has {len(others) + 1}, including you. For others to support it: moot ballot support {short_id(proposal.proposal)}",
         )
     return others[:40]
 
@@ -143,6 +143,6 @@ def list_petition_assents(signer: Signer, effect: dict[str, Any], needed: int) -
         command = f"moot assent {short_id(matching[0].motion)}" if matching else "moot mandate recall WHO"
         raise Refused(
             "ballot-petition",
-            f"The charter requires {needed} supporters for a vote on a recall. So far, there are {len(assents) + 1}, including you. For others to support it: {command}",
+            f"The charter requires {needed} supporters for a vote on a recall. So far, it has {len(assents) + 1}, including you. For others to support it: {command}",
         )
     return sorted(assents.values())[: needed - 1]

@@ -101,7 +101,7 @@ def _encode_bundle(bundle: bytes, file: str) -> bytes:
     if len(bundle) > MAX_SLIP:
         raise Refused(
             "offline-size",
-            f"This was saved on this computer, but with its attachments it is too large for a QR code or a text ({len(bundle)} bytes; the limit is {MAX_SLIP}). Instead, save it to a file with: moot bundle write FILE",
+            f"This was saved on this computer, but with its attachments it is too large for a QR code or its text form ({len(bundle)} bytes; the limit is {MAX_SLIP}). Instead, save it to a file with: moot bundle write FILE",
         )
     text = format_slip(bundle)
     if suffix == ".txt":

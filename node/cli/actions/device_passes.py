@@ -70,7 +70,7 @@ def create_device_pass(client: Client, council: str, offer: "DeviceOffer") -> st
     if len(member.nodes) >= max_nodes and not is_listed:
         raise Refused(
             "pass-nodes",
-            f"{clean_text(member.name)} already has {max_nodes} nodes in this council, which is the most that its charter allows. One of them has to be removed first, with 'moot node revoke'. If {clean_text(member.name)} has no other computer any more, this one will do: restore the key here from the 24 recovery words ('moot key import NAME'), and add it as a device.",
+            f"{clean_text(member.name)} already has {max_nodes} nodes in this council, which is the most that its charter allows. One of them has to be removed first, with 'moot node revoke'. If {clean_text(member.name)} no longer has another computer, you can use this one: restore the key here from the 24 recovery words ('moot key import NAME'), and add it as a device.",
         )
     latest = max(client.get(f"{path}/epochs", list[EpochAnswer]), key=lambda epoch: epoch.number)
     carrier = client.get(f"{path}/operations/{latest.operation or council}", OperationAnswer)

@@ -84,7 +84,7 @@ def _get_only_text(matches: Sequence[EndorsementAnswer], query: str) -> Endorsem
     titles = {text.subject: text.title for text in matches}
     if len(titles) > 1:
         listed = "; ".join(f"{title} ({short_id(id)})" for id, title in titles.items())
-        raise Refused("ambiguous", f"{query!r} matches several: {listed}. Enter more of the title, or the id.")
+        raise Refused("ambiguous", f"{query!r} matches several texts: {listed}. Enter more of the title, or the id.")
     return matches[0]
 
 
@@ -157,7 +157,7 @@ def pick_text_to_answer(client: Client, caller: CommandContext, council: str | N
     if not matches:
         raise Refused(
             "endorsement-none",
-            f"No common council is asking yours about {query!r} now. To see what is waiting: moot endorse",
+            f"No common council is asking your council about {query!r} now. To see what is waiting: moot endorse",
         )
     _get_only_text([row.endorsement for row in matches], query)
     if len(matches) > 1:
@@ -302,7 +302,7 @@ def _compute_deadline(options: dict[str, Any], notice: int, parent_deadline: int
     elif notice:
         end = start + (notice + _MARGIN_SECONDS) * 1000
     else:
-        raise Refused("endorsement-deadline", "Say how long the councils have: --in SPAN, such as 7d.")
+        raise Refused("endorsement-deadline", "Say how long the councils have to answer: --in SPAN, such as 7d.")
     if parent_deadline is not None and end >= parent_deadline:
         notice_hint = f"; your charter gives them at least {format_duration(notice)}" if notice else ""
         raise Refused(
@@ -341,7 +341,7 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
     )
     if not caller.as_json:
         print_lines(
-            f"{clean_text(endorsement.council_name)} asks until {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
+            f"{clean_text(endorsement.council_name)} asks for an answer by {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
         )
     params = {**params, "reason": reason or None}
     if params["within"] is not None or params["deadline"] is not None:

@@ -35,7 +35,7 @@ def prepare_first_run(caller: CommandContext, *, sure: bool = False, passphrase:
     if is_new:
         assert name is not None
         create_key(caller, name, passphrase)
-        message = f"This computer can now sign for {name}. Write down your 24 recovery words, in case you lose it: moot key export {name}"
+        message = f"This computer can now sign for {name}. Write down your 24 recovery words, in case you lose this computer: moot key export {name}"
         click.echo(message, err=True)
     context = replace(caller, name=keystore.pick_name(name))
     unlock_keys(context, passphrase)

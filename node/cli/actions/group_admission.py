@@ -49,5 +49,6 @@ def admit_founders(founded: FoundedCouncil, *, wait: bool) -> None:
             wait_for_motion(client, signer.path, motion, None)
     if not wait:
         click.echo(
-            "They are members as soon as the counting computers have recorded it. To check: moot council roll", err=True
+            "They become members as soon as the counting computers have recorded their admission. To check: moot council roll",
+            err=True,
         )

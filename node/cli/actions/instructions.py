@@ -138,7 +138,7 @@ def instruct_seat(
         if not decided:
             raise Refused(
                 "instructed",
-                f"{clean_text(signer.council.name)} has already decided in a vote to say {description} there.",
+                f"{clean_text(signer.council.name)} has already held a vote, and decided to answer {description} there.",
             )
         return show_motion_status(signer, max(decided, key=lambda motion: motion.epoch or 0).motion, params, next_step)
     return propose_or_assent(signer, effect, (), params, next_step)
@@ -162,7 +162,7 @@ def show_parent_question(mandate: MandateAnswer, ballot: BallotAnswer) -> None:
     """Print the deadline, title, text and options of a parent council's ballot in which the user's council votes."""
 
     print_lines(
-        f"{clean_text(mandate.parent_name)} asks until {format_deadline(ballot.deadline)}: {one_line(ballot.title or '(no title)', 200)}"
+        f"{clean_text(mandate.parent_name)} asks for an answer by {format_deadline(ballot.deadline)}: {one_line(ballot.title or '(no title)', 200)}"
     )
     if ballot.text:
         print_lines(indent(ballot.text))

@@ -151,7 +151,7 @@ def parse_candidates(
         if offered_for != (mandate.council, mandate.parent):
             raise Refused(
                 "delegate-elsewhere",
-                f"{offer.name} did not offer to represent {mandate.council_name} in {mandate.parent_name}, but another council, or in another one.",
+                f"{offer.name}'s offer is not to represent {mandate.council_name} in {mandate.parent_name}. It names a different council or common council.",
             )
         if person not in names:
             raise Refused("delegate-stranger", f"{offer.name} is not a member of {mandate.council_name}.")
@@ -309,7 +309,7 @@ def show_mandate(mandate: MandateAnswer) -> None:
     if mandate.state == "none" or mandate.since is None or mandate.until is None:
         print_lines(f"No one represents {child} in {parent}.")
         print_lines(
-            "  To offer to do it: moot mandate stand. The council then decides with 'moot mandate give' or 'moot mandate elect'."
+            "  To offer to be the delegate: moot mandate stand. The council then decides with 'moot mandate give' or 'moot mandate elect'."
         )
         return
     first, *others = [clean_text(delegate.name) for delegate in mandate.delegates]
@@ -322,7 +322,7 @@ def show_mandate(mandate: MandateAnswer) -> None:
         print_lines(
             f"No one represents {child} in {parent}: {first} was chosen with a key that had been used there before."
         )
-        print_lines(f"  To be chosen again, {first} has to offer it again: moot mandate stand")
+        print_lines(f"  To be chosen again, {first} has to make a new offer: moot mandate stand")
         return
     print_lines(
         f"{first} represents {child} in {parent}, from {format_time(mandate.since)} until {format_deadline(mandate.until)}."
@@ -331,7 +331,7 @@ def show_mandate(mandate: MandateAnswer) -> None:
         print_lines(f"  If needed, the next to take over: {', then '.join(others)}.")
     if mandate.limits is not None:
         term, max_terms = mandate.delegates[0].terms, mandate.limits["terms"]
-        print_lines(f"  It is term {term} in a row; the charter allows {max_terms}.")
+        print_lines(f"  Consecutive terms, including this one: {term}. The charter allows {max_terms}.")
     if mandate.heard is False:
         print_lines(f"  {parent} has not received this yet.")
 

@@ -96,7 +96,7 @@ def _show_council_problem(answer: CouncilAnswer, council_option: str, language: 
         if state.name == "forming":
             print_lines(f"  moot invite --uses {max(1, answer.smallest - answer.members)}{council_option}")
             if (command := suggest_refounding(answer)) is not None:
-                print_lines(f"  If you will never be that many: {command}")
+                print_lines(f"  If you do not expect that many members: {command}")
         else:
             print_lines("  moot doctor")
         print_lines("")

@@ -96,7 +96,7 @@ def resolve_reviewer(
         ) from fault
     if len(matches) > 1:
         choices = "; ".join(f"{known[id]} ({id})" for id in matches)
-        raise Refused("ambiguous", f"{query!r} matches several: {choices}. Enter its id.")
+        raise Refused("ambiguous", f"{query!r} matches several councils: {choices}. Enter its id.")
     return {**terms, "check": {**terms["check"], "council": matches[0]}}
 
 
@@ -132,7 +132,7 @@ def pick_reviewed_council(signer: Signer, query: str | None) -> ParentAnswer:
     if query is not None:
         parent = pick_parent(answer, query)
         if not parent.reviews:
-            raise Refused("review-none", f"The charter of {parent.name} does not name {name} to review what it adopts.")
+            raise Refused("review-none", f"The charter of {parent.name} does not name {name} as its reviewer.")
         return parent
     unavailable = [parent.name for parent in answer.parents if not parent.here]
     if not reviewed and unavailable:
@@ -279,7 +279,7 @@ def describe_review(review: ReviewAnswer | None) -> list[str]:
     state_labels = {
         "open": f"{clean_text(review.council_name)} has not answered yet",
         "coming": "is on its way there",
-        "void": "came too late, or was one too many, so it does not count",
+        "void": "came too late, or exceeded the limit on questions, so it does not count",
     }
     lines = []
     for question in review.questions:

@@ -72,13 +72,13 @@ def check_rules_support(signer: Signer, rules: Sequence[str]) -> str | None:
     if outdated := list_outdated_nodes(tellers, rules):
         raise Refused(
             "rules-teller",
-            f"The Folkmoot on {clean_text(describe_node_owners(outdated))} is too old for the rules {chosen}. Without this counting computer, nothing could be decided any more. Install the latest version there, then type this again.",
+            f"The version of Folkmoot on {clean_text(describe_node_owners(outdated))} is too old for the rules {chosen}. Without this counting computer, nothing could be decided any more. Install the latest version there, then type this again.",
         )
     quorum = signer.client.get(signer.path, CouncilAnswer, digest="false").quorum
     if len(tellers) - len(list_unknown_nodes(tellers)) < quorum:
         raise Refused(
             "rules-teller",
-            f"Your node has not been connected to {clean_text(describe_node_owners(list_unknown_nodes(tellers)))} since it started, so it cannot tell whether the Folkmoot there is new enough for the rules {chosen}. Type this again once there is a connection. To check: moot council show",
+            f"Your node has not been connected to {clean_text(describe_node_owners(list_unknown_nodes(tellers)))} since it started, so it cannot tell whether the version of Folkmoot there is new enough for the rules {chosen}. Type this again once there is a connection. To check: moot council show",
         )
     warnings = []
     if outdated := list_outdated_nodes(nodes, rules):

@@ -31,7 +31,7 @@ def describe_outdated_council(application: ApplicationAnswer | ArrivedAnswer) ->
 
     application: that council's application.
     """
-    return f"The Folkmoot of {clean_text(application.name)} is too old for the rules here ({', '.join(application.lacks or [])}). With a seat, it could not follow what is decided, and would hold up all others. Install the latest version there first."
+    return f"{clean_text(application.name)} uses a version of Folkmoot that is too old for the rules here ({', '.join(application.lacks or [])}). With a seat, it could not follow what is decided, and would hold up all the others. Install the latest version there first."
 
 
 def get_seats(client: Client, council: str) -> SeatsAnswer:
@@ -94,7 +94,7 @@ def pick_parent(answer: SeatsAnswer, query: str | None) -> ParentAnswer:
     return _pick_council(
         answer.parents,
         query,
-        "This council does not belong to one called {}. To see those to which it does: moot seat list",
+        "This council does not belong to a common council called {}. To see which ones it belongs to: moot seat list",
     )
 
 
@@ -109,7 +109,9 @@ def _pick_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
         raise Refused("seat-unknown", not_found.format(repr(query)))
     if len(matches) > 1:
         choices = "; ".join(f"{entry.name} ({entry.council})" for entry in matches[:5])
-        raise Refused("ambiguous", f"{query!r} matches several: {choices}. Enter the first characters of its id.")
+        raise Refused(
+            "ambiguous", f"{query!r} matches several councils: {choices}. Enter the first characters of its id."
+        )
     return matches[0]
 
 
@@ -147,7 +149,7 @@ def _show_seat(seat: SeatAnswer) -> None:
     if seat.reviews:
         print_lines("    reviews what is adopted here, and does not vote: moot review list")
     elif seat.suspended:
-        print_lines("    suspended: it has no vote here until the council ends that")
+        print_lines("    suspended: it has no vote here until the suspension is lifted")
     elif seat.speaks and seat.until is not None:
         substitutes = (
             f" (next to take over: {', '.join(map(clean_text, seat.delegates[1:]))})" if seat.delegates[1:] else ""
@@ -161,9 +163,9 @@ def _show_seat(seat: SeatAnswer) -> None:
         print_lines("    has only one counting computer, which could report anything in its name")
     if seat.behind:
         print_lines(
-            f"    {pluralize(seat.behind, 'epoch')} of it have not arrived here yet"
+            f"    {seat.behind} of its epochs have not arrived here yet"
             if seat.behind > 1
-            else "    one epoch of it has not arrived here yet"
+            else "    one of its epochs has not arrived here yet"
         )
     forged = sum(1 for refusal in seat.refused if refusal.rule == _FORGERY_RULE)
     if forged:
@@ -213,7 +215,7 @@ def _show_application(application: ApplicationAnswer) -> None:
     if application.lacks:
         print_lines(f"  {describe_outdated_council(application)}")
     if not application.belongs:
-        print_lines("  It has not decided to join this council yet, and cannot get a seat before that.")
+        print_lines("  It has not decided to join this council yet, and cannot get a seat until it does.")
     else:
         action = "To agree to that" if application.motions else "To propose that"
         print_lines(f"  {action}: moot seat grant {short_id(application.council)}")
@@ -236,7 +238,7 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
 
     print_lines(f"{clean_text(name)} belongs to {clean_text(parent.name)}  {short_id(parent.council)}")
     if parent.lost:
-        print_lines("  It was removed there, and no longer has a seat.")
+        print_lines("  It was removed from that council, and no longer has a seat.")
         print_lines("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave")
     elif parent.seat is None and parent.here:
         print_lines("  It has no seat there yet.")
@@ -256,7 +258,7 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
         )
         print_lines(f"  Ask the members there to type: moot seat believe {short_id(council)}")
     elif parent.behind:
-        print_lines(f"  {pluralize(parent.behind, 'epoch')} not sent there yet. This happens automatically.")
+        print_lines(f"  {pluralize(parent.behind, 'epoch')} still to be sent there. This happens automatically.")
 
 
 def _show_founders(answer: SeatsAnswer) -> None:

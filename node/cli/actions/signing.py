@@ -110,7 +110,7 @@ class AttachmentList:
         if len(raw) > MAX_ATTACHMENT:
             raise Refused("attachment-size", f"This attachment is too large. The limit is {MAX_ATTACHMENT >> 20} MiB.")
         if len(self.contents) >= MAX_CONTENTS:
-            raise Refused("attachments", f"These are too many attachments. The limit is {MAX_CONTENTS}.")
+            raise Refused("attachments", f"There are too many attachments. The limit is {MAX_CONTENTS}.")
         self.contents.append(Content(secrets.token_bytes(16), raw))
         return len(self.contents) - 1
 

@@ -22,7 +22,7 @@ _ALONE_KEY = "folkmoot.alone"
 """The key in click's context that records whether `--alone` was given."""
 _PAIR_REFUSALS = {
     "remove": "In a council of two, neither member can remove the other. To leave it yourself: moot leave",
-    "rekey": "In a council of two, a lost key cannot be replaced, because no one else could confirm whose the new one is. To restore the old one from its 24 recovery words: moot key import NAME. Without them, found the council again: moot council found --from COUNCIL",
+    "rekey": "In a council of two, a lost key cannot be replaced, because no one else could confirm who owns the new one. To restore the old one from its 24 recovery words: moot key import NAME. Without them, found the council again: moot council found --from COUNCIL",
     "suspend": "With only two members, neither can suspend the other.",
     "believe": "With only two members, neither can decide alone to accept the other's new counting computers.",
 }

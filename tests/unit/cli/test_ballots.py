@@ -573,7 +573,7 @@ def _decide_motion_by_ballot(hall: Hall) -> None:
     assert "The charter requires 2 supporters for a vote, and they can support only a vote on a proposal" in done.err
     proposal = hall.sign("ana", "propose", "An oven", "--text", "Of clay.", "--json").json["proposal"]
     few = hall.moot("ana", "ballot", "open", "An oven?", "--proposal", proposal, "--in", "1h")
-    assert f"there are 1, including you. For others to support it: moot ballot support {proposal[:15]}" in few.err
+    assert f"it has 1, including you. For others to support it: moot ballot support {proposal[:15]}" in few.err
     assert hall.sign("ben", "ballot", "support", "An oven").out.startswith(
         "A vote on 'An oven' has 1 of the 2 supporters"
     )

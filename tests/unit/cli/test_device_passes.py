@@ -106,7 +106,7 @@ def test_a_member_who_lost_all_computers_returns_with_another_members_help(mill:
     nodes = [mill.home.sign("--as", "ben", "device", "enrol", one, *WAIT, "--json").json["node"] for one in lost]
     mill.home.sign("--as", "ana", "device", "enrol", new, *WAIT)
     full = mill.home.moot("--as", "ana", "device", "pass", new)
-    assert (full.code, "has no other computer any more, this one will do" in full.err) == (1, True)
+    assert (full.code, "no longer has another computer, you can use this one" in full.err) == (1, True)
     mill.home.sign("--as", "ben", "node", "revoke", nodes[0], *WAIT)
     assert mill.home.moot("--as", "ana", "device", "pass", new).out.startswith("mootpass1")
 

@@ -209,7 +209,7 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: TwoComputers
 
 def test_endorsing_an_unknown_text_is_refused(valley: TwoComputers) -> None:
     assert "Nothing called 'A mast' is waiting for endorsement" in valley.no("vera", "endorse", "ask", "A mast")
-    assert "No common council is asking yours about 'A mast' now" in valley.no("ana", "endorse", "A mast", "YES")
+    assert "No common council is asking your council about 'A mast' now" in valley.no("ana", "endorse", "A mast", "YES")
     assert "Nothing found for" in valley.mill.moot("endorse", "A mast").err
     assert valley.moot("vera", "endorse", "ask", "A mast", "--in", "1d", "--deadline", "2030-01-01 10:00").code == 2
     assert valley.moot("ana", "endorse", "answer", "A mast", "perhaps").code == 2

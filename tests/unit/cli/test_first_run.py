@@ -121,5 +121,5 @@ def test_a_ballot_has_a_default_rule_and_deadline(home: Home) -> None:
     ends = datetime.fromtimestamp(then["deadline"] / 1000)  # noqa: DTZ006  # local time is meant
     assert (ends.weekday(), ends.hour, ends.minute) == (4, 20, 0), "as on the pages"
     told = home.sign("ballot", "open", "Now?", "--in", "1h", "--as", "ana")
-    assert "Voting has to last at least 1 day here, so this vote does too." in told.err
+    assert "Voting has to last at least 1 day here, so this vote will last that long." in told.err
     assert "Vote opened: 'Now?'" in told.out

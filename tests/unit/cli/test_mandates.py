@@ -139,7 +139,7 @@ def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: TwoComputer
     asked = valley.sign(
         "ana", "mandate", "instruct", "A roof", "--share", "70", "yes", "--share", "30%", "no", "--in", "60s", *WAIT
     )
-    assert asked.out.startswith("The valley asks until ")
+    assert asked.out.startswith("The valley asks for an answer by ")
     title = "Should we vote 70 % yes and 30 % no on 'A roof?' in The valley?"
     assert f"Vote opened: {title}" in asked.out
     for who in ("ana", "cleo"):
@@ -270,10 +270,10 @@ def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls
     for who in MILL:
         valley.sign(who, "ballot", "cast", "Who should", "ben" if who == "ben" else "cleo, ben", "-c", "mill")
     valley.look("ballot", "show", "Who should", "-c", "mill", "--wait", "final", *SECONDS)
-    assert "  It is term 1 in a row; the charter allows 1.\n" in valley.look("mandate", "show")
+    assert "  Consecutive terms, including this one: 1. The charter allows 1.\n" in valley.look("mandate", "show")
     (mandate,) = valley.mill.moot("mandate", "show", "-c", "mill", "--json").json["mandates"]
     assert [one["name"] for one in mandate["delegates"]] == ["ben", "cleo"]
-    assert "there are 1, including you. For others to support it: moot mandate recall" in valley.no(
+    assert "it has 1, including you. For others to support it: moot mandate recall" in valley.no(
         "cleo", "mandate", "recall", "ben", "--in", "40s"
     )
     asked = valley.sign("cleo", "mandate", "recall", "ben").out

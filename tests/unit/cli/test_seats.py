@@ -145,7 +145,7 @@ def test_a_node_with_both_logs_needs_no_application_file(valley: FederationCompu
     assert vera.sign("seat", "remove", "barn", "-c", "valley", "--alone", *WAIT).out.endswith(
         "Decided: Barn was removed.\n"
     )
-    assert "It was removed there, and no longer has a seat." in vera.moot("seat", "list", "-c", "barn").out
+    assert "It was removed from that council, and no longer has a seat." in vera.moot("seat", "list", "-c", "barn").out
     assert "Barn was removed from The valley, and no longer has a seat there." in vera.moot("doctor").out
 
 

@@ -176,6 +176,9 @@ def test_outdated_programs_are_reported_before_a_seat_is_granted(
         assert lacks(other=new) is None, "nobody of theirs was met"
         assert "too old" not in capsys.readouterr().out
         assert lacks(hall=old) == ["folkmoot/2"]
-        assert "The Folkmoot of Mill Lane is too old for the rules here (folkmoot/2)" in capsys.readouterr().out
+        assert (
+            "Mill Lane uses a version of Folkmoot that is too old for the rules here (folkmoot/2)"
+            in capsys.readouterr().out
+        )
         assert lacks(hall=new) == []
         assert lacks(hall=old, laptop=new) == [], "one of them is enough to follow"
