@@ -36,7 +36,7 @@ def make_timeout_refusal(missing: str, hint: str = "") -> Refused:
     missing: a clause that says what is still missing.
     hint: a hint about tellers that are offline, if any.
     """
-    return Refused("time", f"The time is up: {missing}. Nothing is lost. Check again later.{hint and f' {hint}'}")
+    return Refused("time", f"Stopped waiting: {missing}. Nothing is lost. Check again later.{hint and f' {hint}'}")
 
 
 def describe_offline_tellers(client: Client, path: str) -> str:

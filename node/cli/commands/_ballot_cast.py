@@ -94,7 +94,7 @@ def cast(
             erase_line(f"{_PROMPT}: {choice}")
     elif answer.secret:
         click.echo(
-            "Your shell may have stored your vote. Next time, leave out the choice: you are then asked for it.",
+            "Your shell may have stored your vote. Next time, leave out the choice, and enter it when you are asked.",
             err=True,
         )
     chosen = parse_choice(question, choice)
@@ -105,7 +105,7 @@ def cast(
     if reason and draft.hidden:
         raise Refused(
             "cast-reason",
-            "Votes are hidden until the end, but everyone could already read your reason. Leave out --reason.",
+            "Votes are hidden until the end, but everyone could read your reason right away. Leave out --reason.",
         )
     # Unlock the key, then fetch the draft again: the user may have voted on a phone while the prompts were open.
     _ = signer.secrets

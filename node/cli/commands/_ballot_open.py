@@ -183,7 +183,7 @@ def open_(
         )
     if params["rule"] is None and answer.question.options and not answer.drawn and not answer.question.round:
         print_lines(
-            "Members name all options that suit them. To let them rank the options instead, use --rule schulze-winning."
+            "Members choose all the options that they find acceptable. To let them rank the options instead, use --rule schulze-winning."
         )
     from node.parsing.ballot_question import list_unaffordable
 

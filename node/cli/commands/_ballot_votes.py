@@ -54,7 +54,7 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
     if answer.weighted or answer.drawn or answer.endorsement is not None:
         raise Refused(
             "votes-weighed",
-            "Such a file can only contain members' votes of equal weight. Save the certificate instead: moot certificate get BALLOT",
+            "This file format only supports members' votes of equal weight. Save the certificate instead: moot certificate get BALLOT",
         )
     choices = answer.result.votes
     if choices is None:

@@ -102,7 +102,7 @@ def _rejoin_majority(client: Client, path: str, *, quiet: bool) -> None:
     if not split.sides:
         raise Refused(
             "no-split",
-            "Since this computer started, it has not met any computer that follows another branch. If you know one, check that both are connected ('moot node peers'), and try again in a moment.",
+            "Since this computer started, it has not seen any computer that follows another branch. If you know of one, check that both are connected ('moot node peers'), and try again in a moment.",
         )
     if not quiet:
         for side in split.sides:
@@ -118,7 +118,7 @@ def _rejoin_majority(client: Client, path: str, *, quiet: bool) -> None:
             ),
         )
     if not quiet:
-        print_lines("This no longer applies here. A copy stays on the disk:")
+        print_lines("The following no longer applies here, but a copy is kept on disk:")
         for epoch in split.lost:
             for effect in epoch.effects:
                 print_lines(f"  {clean_text(effect.words)}")

@@ -174,7 +174,9 @@ def found(
     if (quorum_note := describe_teller_quorum(answer.profile)) is not None:
         print_lines(f"{len(answer.tellers)} computers do the counting. {quorum_note}")
         if needs_all_tellers(answer.profile):
-            print_lines(f"For secret votes, it is better if one of them may be off: {REPLACE_TELLERS_COMMAND}")
+            print_lines(
+                f"For secret votes, it is better if counting still works when one of them is off: {REPLACE_TELLERS_COMMAND}"
+            )
     if others:
         print_lines(f"Its members: {join_english_names([clean_text(person.name or '') for person in founded.people])}.")
     if answer.forming:
@@ -189,7 +191,9 @@ def found(
                 f"It can decide once {joined} joined. To invite them: moot invite --uses {min(uses, MAX_MEMBERS)}"
             )
             if (command := suggest_refounding(answer)) is not None:
-                print_lines(f"If you will never be that many, found it again for fewer people: {command}")
+                print_lines(
+                    f"If the council will never have that many members, found it again for fewer people: {command}"
+                )
     else:
         print_lines("It can start deciding now. To invite others: moot invite")
     if answer.smallest <= _PAIR_SIZE and params["rules"] != "folkmoot/1" and params["template"] != "federation":

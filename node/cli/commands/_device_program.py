@@ -97,7 +97,7 @@ def program(
         f"The key of {name} is in {file}. It can be used {'now' if wait else 'once the counting computer has recorded it'}."
     ]
     if kinds is None:
-        lines.append("It can do everything that you can do in this council, also vote and handle money.")
+        lines.append("It can do everything that you can do in this council, including voting and handling money.")
     elif not is_enforced:
         lines.append(
             "This council's rules have no limited keys yet. Only this computer limits what the program can do, so never copy the key to another one."
@@ -122,7 +122,7 @@ def _list_kinds(work: str) -> tuple[str, ...]:
     choices = ", ".join([*WORK, EVERYTHING])
     if work in OPERATION_KINDS:
         raise Refused("program-kinds", f"A limited key cannot do this: {work}. Only one with '--may {EVERYTHING}' can.")
-    raise Refused("program-kinds", f"There is no work called {work!r}. Choose from: {choices}.")
+    raise Refused("program-kinds", f"{work!r} is not a valid value for --may. Choose from: {choices}.")
 
 
 def _enrol_program(signer: Signer, seed: bytes, key: bytes, kinds: list[str] | None) -> tuple[str, bool]:

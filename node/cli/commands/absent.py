@@ -60,7 +60,7 @@ def command(caller: CommandContext, back: bool, until: str | None, wait: bool, s
             f"{clean_text(signer.council.name)} has too few members to decide yet, and cannot record your absence before that. Leave out --wait.",
         )
     if not back:
-        confirm_consequences(signer, "away", signer.me.membership, "Do you still want to be away?")
+        confirm_consequences(signer, "away", signer.me.membership, "Do you still want to be listed as away?")
     id_text = signer.sign("member.return" if back else "member.absent")
     if day is not None:
         _schedule_return(signer, id_text, day)

@@ -90,7 +90,7 @@ def write(caller: CommandContext, file: str, have: str | None) -> None:
         if held.council != parse_operation_id(line.council):
             raise Refused(
                 "bundle-for",
-                f"The text after --for is not about {clean_text(line.name)}. Name the right council with -c NAME.",
+                f"The text after --for belongs to a council other than {clean_text(line.name)}. Name the right council with -c NAME.",
             )
         head_ids = ",".join(format_operation_id(id) for id in held.heads)
     size = write_file(file, client.read(f"/v1/councils/{line.council}/bundle", have=head_ids), replace_bundle=True)

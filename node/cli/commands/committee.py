@@ -62,7 +62,7 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **param
     signer = unlock_signer(caller)
     clean_name = " ".join(name.split())
     if not 0 < len(clean_name) <= 80:
-        raise Refused("committee-name", "The committee's name has to have 1 to 80 characters.")
+        raise Refused("committee-name", "The committee's name must be 1 to 80 characters long.")
     if any(
         committee.committee.casefold() == clean_name.casefold() for committee in get_upcoming_state(signer).committees
     ):

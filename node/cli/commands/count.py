@@ -126,7 +126,7 @@ def command(
         click.echo()
         click.echo(draw_text_chart(counted, get_terminal_size().columns))
     if svg is not None:
-        click.echo(f"\nThe picture is in {svg}.")
+        click.echo(f"\nSaved the picture as {svg}.")
 
 
 def _read_election_file(file: Path, question: str | None, ballots: "BallotKind | None") -> "ElectionFile":

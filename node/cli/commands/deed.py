@@ -170,7 +170,7 @@ def _list_open_tasks(client: Client, council: str | None, as_json: bool) -> None
         return print_json({"decided": open_tasks})
     if not open_tasks:
         print_lines(
-            "Nothing is still to be done. To sign up for carrying out a decision: moot deed DECISION --mine --by DAY"
+            "There is nothing left to do. To volunteer to carry out a decision: moot deed DECISION --mine --by DAY"
         )
     for decision in open_tasks:
         print_lines(f"{one_line(decision.title or decision.words, 60)}  {short_id(decision.id)}")

@@ -150,7 +150,7 @@ def _host(village: "DemoNetwork", narrate: Callable[[str], None], *, as_json: bo
             print_json({"join": join, "start": start, "seconds": round(time.monotonic() - started, 1)})
         else:
             click.echo(
-                f"\nOpen one of these in a browser of this computer:\n\n  {join}\n      joins Larch House: Ana lets you in"
+                f"\nOpen one of these in a browser on this computer:\n\n  {join}\n      joins Larch House: Ana lets you in"
             )
             click.echo(
                 f"  {start}\n      starts a group of your own, which seven friends ask to join\n\nPress Ctrl+C here when you are done."

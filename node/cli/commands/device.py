@@ -249,7 +249,7 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
     print_lines(f"The new computer can now sign for {name}. To copy the council to it, type this on the new computer:")
     print_lines(f"moot join {pass_text}")
     if parsed.node is None:
-        print_lines("A program that uses the node of this computer does not need that, and can start now.")
+        print_lines("A program that uses this computer's node does not need this step, and can start now.")
     if node is not None:
         own_node = signer.client.get("/v1/node", NodeAnswer)
         address = f"{own_node.addresses[0]}/p2p/{own_node.peer}" if own_node.addresses else "ADDRESS"

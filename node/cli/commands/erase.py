@@ -57,7 +57,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
     states = {content.index: content.state for content in answer.contents if content.sort == "attachment"}
     indexes = set(attachments) or set(states)
     if not indexes or indexes - set(states):
-        raise Refused("erase-nothing", "There is no such attachment. To see what there is: moot show ITEM --raw")
+        raise Refused("erase-nothing", "There is no such attachment. To list the attachments: moot show ITEM --raw")
     if all(states[index] == "erased" for index in indexes):
         raise Refused("erased", "That has already been deleted.")
     if picked.kind in PROPOSAL_KINDS:

@@ -302,7 +302,7 @@ def block(caller: CommandContext, name: str, reason: str) -> None:
     until = _format_day(answer.until or 0)
     return caller.print_answer(
         answer,
-        f"{answer.address} is blocked. Its files stay until {until}, and are deleted then. To open it again: moot gate reopen {name}",
+        f"{answer.address} is blocked. Its files are kept until {until}, and then deleted. To open it again: moot gate reopen {name}",
     )
 
 
@@ -399,9 +399,9 @@ def clock(caller: CommandContext, yes: bool) -> None:
     """
     client, shown = _connect("clock", *(["--yes"] if yes else []), caller=caller), now_ms()
     if not yes:
-        confirm([f"This server says it is {format_time(shown)}."], "Is that right?", unless="--yes")
+        confirm([f"This server's clock shows {format_time(shown)}."], "Is that right?", unless="--yes")
     client.post("/v1/host/clock", ConfirmedTime(shown=shown), Accepted)
-    return caller.print_answer({}, "The councils count votes by this clock.")
+    return caller.print_answer({}, "Clock confirmed. The councils use it when they count votes.")
 
 
 @command.command("backup", short_help="Back up this server and the councils that it hosts.")

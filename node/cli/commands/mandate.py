@@ -150,7 +150,7 @@ def give(caller: CommandContext, /, who: tuple[str, ...], **params: Any) -> None
     candidates = parse_candidates(signer, mandate, who)
     if len(candidates) > MAX_DELEGATES:
         raise Refused(
-            "delegates", f"You can name one delegate and up to {MAX_DELEGATES - 1} people to take over. Name fewer."
+            "delegates", f"You can name one delegate and up to {MAX_DELEGATES - 1} substitutes. Name fewer people."
         )
     since = now_ms()
     until = limit_to_own_mandates(
@@ -353,6 +353,6 @@ def check(caller: CommandContext, everything: bool) -> None:
     if caller.as_json:
         return print_json({"stands": lines})
     if not lines:
-        print_lines("None of your councils could vote in a common council lately.")
+        print_lines("There are no recent votes of a common council to check.")
     show_delegate_votes(lines)
     return None

@@ -215,7 +215,7 @@ def charter(caller: CommandContext, /, **params: Any) -> None:
     next_step = (
         ""
         if profile is None or not needs_all_tellers(profile)
-        else f"{describe_teller_quorum(profile)} Better for secret votes: {REPLACE_TELLERS_COMMAND}"
+        else f"{describe_teller_quorum(profile)} For secret votes, it is better if counting still works when one computer is off: {REPLACE_TELLERS_COMMAND}"
     )
     propose_or_assent(signer, CharterChange(new.data(), old.digest()), (), params, next_step)
 
@@ -373,7 +373,8 @@ def erase(caller: CommandContext, /, operation: str, attachment: int | None, **p
         attachment = next(iter(states), None)
     if attachment is None or attachment not in states:
         raise Refused(
-            "erase-nothing", f"There is no such attachment. To see what there is: moot show {short_id(picked.id)} --raw"
+            "erase-nothing",
+            f"There is no such attachment. To list the attachments: moot show {short_id(picked.id)} --raw",
         )
     if states[attachment] == "erased":
         raise Refused("erased", "This has already been deleted.")
@@ -415,7 +416,7 @@ def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **p
     if len(set(chosen)) != len(chosen):
         raise Refused("office", "You named a member twice. Name each one once.")
     if chosen == ([] if existing is None else [member.membership for member in existing.members]):
-        reason = "No one has this office now" if not chosen else "They already have this office"
+        reason = "No one holds this office now" if not chosen else "They already hold this office"
         raise Refused("office", f"{reason}, so there is nothing to decide.")
     # Two spellings of one name would make two offices.
     effect = Office(
@@ -445,5 +446,5 @@ def withdraw(caller: CommandContext, motion: str) -> None:
     answer = signer.client.get(f"{signer.path}/motions/{picked.id}", MotionAnswer)
     return caller.print_answer(
         answer,
-        f"You no longer agree. Members who do: {answer.yes} of {answer.needed} needed, to {clean_text(answer.words)}.",
+        f"You no longer agree to this: {clean_text(answer.words)}. Members who agree: {answer.yes} of the {answer.needed} needed.",
     )

@@ -172,7 +172,7 @@ def forget(caller: CommandContext, peer: str) -> None:
 
     connect_to_node(caller).delete(f"/v1/peers/{_peer(peer)}", Accepted)
     print_lines(
-        "Addresses deleted. If one of your councils lists this node, yours still uses the addresses from that list."
+        "Addresses deleted. If one of your councils lists that node, your node still uses the addresses from that list."
     )
 
 
@@ -196,7 +196,7 @@ def away(caller: CommandContext, peer: str, seconds: float | None) -> None:
 
     connect_to_node(caller).put(f"/v1/peers/{_peer(peer)}/away", AwayAsked(seconds=seconds), Accepted)
     print_lines(
-        "Blocked. To end this: moot node peers near PEER" if seconds is None else f"Blocked for {seconds:g} seconds."
+        "Blocked. To unblock it: moot node peers near PEER" if seconds is None else f"Blocked for {seconds:g} seconds."
     )
 
 
@@ -433,7 +433,7 @@ def revoke(caller: CommandContext, peer: str, wait: bool, seconds: float | None)
             print_lines(f"{when}, that computer is no longer listed under your name.")
             print_lines(remaining_access)
         else:
-            print_lines(f"{when}, that computer receives nothing more of {clean_text(signer.council.name)}.")
+            print_lines(f"{when}, that computer receives no more updates from {clean_text(signer.council.name)}.")
 
 
 @command.command("run", short_help="Run the node in this terminal.")

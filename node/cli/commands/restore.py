@@ -111,7 +111,7 @@ def command(caller: CommandContext, file: str) -> None:
     root_prefix = "as root: "
     as_root = ", as root," if start.startswith(root_prefix) else ""
     print_lines(
-        f"Start the node{as_root} with '{start.removeprefix(root_prefix)}'. It fetches everything that is newer. Never start the old one again."
+        f"Start the node{as_root} with '{start.removeprefix(root_prefix)}'. It fetches everything that is newer. Never start the old node again."
     )
     return None
 
@@ -132,7 +132,7 @@ def _restore_host(caller: CommandContext, config: "Config", folder: "Path") -> N
         {"home": str(config.home), "councils": councils},
         [
             f"Restored {pluralize(councils, 'council')}. Start the node: {format_start_command(config.home)}",
-            "No council opens yet. Switch off the old server for good, and then run: moot gate restored",
+            "The councils stay closed for now. Switch off the old server for good, and then run: moot gate restored",
         ],
     )
 

@@ -68,7 +68,7 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
         return print_json({"reviews": listed})
     if not listed:
         print_lines(
-            "No reviewed text is waiting." + (" To see those in force: moot review list --all" if reviews else "")
+            "No texts are under review." + (" To see those in force: moot review list --all" if reviews else "")
         )
     show_reviews(listed)
     return None

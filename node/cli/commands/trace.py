@@ -113,7 +113,7 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
             f"The trace is in {file} ({format_size(len(data))}). Anyone can check it: moot trace --file {shlex.quote(str(file))}"
         )
     if svg is not None:
-        print_lines(f"The picture is in {svg}.")
+        print_lines(f"Saved the picture as {svg}.")
     return None
 
 
@@ -177,7 +177,7 @@ def _load_local_details(
     # Several motions may propose the same instruction for different reasons. Show the one with the most assents.
     supported = {motion.words: motion for motion in reversed(motions) if motion.own == "yes" and not motion.decided}
     return {member.person: member.name for member in roll}, [
-        f"You wanted {last.name} to vote {motion.words}. {motion.yes} of the {motion.needed} members needed did."
+        f"You wanted {last.name} to vote {motion.words}. {motion.yes} of the {motion.needed} members needed agreed."
         for motion in supported.values()
     ]
 
@@ -189,7 +189,7 @@ def _list_traceable_decisions(caller: CommandContext) -> None:
     if caller.as_json:
         return print_json({"decisions": lines})
     if not lines:
-        print_lines("There are no decisions of common councils in which yours had a vote.")
+        print_lines("There are no decisions of a common council in which your council had a vote.")
     for line in lines:
         description = one_line(f"{line.name}: {line.title or 'without a title'}. {line.words or ''}", 100)
         print_lines(f"{format_deadline(line.deadline)}  {description} ({short_id(line.ballot)})")

@@ -342,7 +342,7 @@ def test_log_summary_of_another_council_is_refused(places: MemberPair, tmp_path:
         eve.home.sign("council", "found", "--name", "Barn", "--min", "1", "--reason", "few")
         have = eve.home.moot("bundle", "have", "--json").json["have"]
     done = places.ana.moot("bundle", "write", str(tmp_path / "b"), "--for", have)
-    assert "The text after --for is not about Mill" in done.err
+    assert "The text after --for belongs to a council other than Mill" in done.err
 
 
 def test_a_files_content_is_shown_without_a_node(places: MemberPair, tmp_path: Path) -> None:

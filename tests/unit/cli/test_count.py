@@ -190,7 +190,7 @@ def test_plot_and_svg_are_added_to_the_output(moot: Moot, tmp_path: Path, file: 
     assert (done.code, done.err) == (0, "")
     assert done.out.startswith(plain.out + "\n")
     assert len(done.out.split("\n")) > len(plain.out.split("\n")) + 4
-    assert done.out.endswith("\nThe picture is in out.svg.\n")
+    assert done.out.endswith("\nSaved the picture as out.svg.\n")
     assert ElementTree.parse(tmp_path / "out.svg").getroot().tag.endswith("svg")
 
 

@@ -18,7 +18,7 @@ def test_decisions_are_assigned_to_members(tmp_path: Path) -> None:
         assert (early.code, "'Bins' has not been decided" in early.err) == (1, True)
         home.sign("--as", "ana", "assent", "Bins")
         home.sign("--as", "ben", "assent", "Bins", *WAIT)
-        assert "Nothing is still to be done." in run_overview(home, "deed")
+        assert "There is nothing left to do." in run_overview(home, "deed")
         home.sign("--as", "ana", "deed", "Bins", "--to-do")
         assert "  No one has taken this on yet.\n" in run_overview(home, "deed")
 

@@ -465,7 +465,7 @@ def test_a_text_has_exactly_one_source(hall: Hall) -> None:
 def test_waiting_stops_at_the_time_limit(hall: Hall) -> None:
     hall.sign("ana", "propose", "Stove", "--text", "x")
     done = hall.moot("ana", "assent", "Stove", "--wait", "--seconds", "0.2")
-    assert (done.code, "The time is up: the motion is still open" in done.err) == (1, True)
+    assert (done.code, "Stopped waiting: the motion is still open" in done.err) == (1, True)
     done = hall.moot("ana", "show", "Stove", "--wait", "adopted", "--seconds", "0.1", passphrase=None)
     assert (done.code, "not adopted yet" in done.err) == (1, True)
     done = hall.moot("ana", "watch", "--until", "epoch", "--seconds", "0.1", passphrase=None)

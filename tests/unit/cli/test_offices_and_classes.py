@@ -47,8 +47,8 @@ def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
     hall.sign("ben", "assent", motion["motion"], *WAIT)
     assert get_office_holders(hall)["Keys"] == ["cleo", "ana"]
     for words, why in (
-        (("keys", "cleo", "ana"), "already have this office"),
-        (("Chair",), "No one has this office"),
+        (("keys", "cleo", "ana"), "already hold this office"),
+        (("Chair",), "No one holds this office"),
         (("Chair", "ana", "ana"), "twice"),
         ((" ",), "1 to 80 characters"),
     ):

@@ -124,7 +124,7 @@ def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: ReviewS
     assert "Civic, 2 people, reviews what is adopted there" in valley.look("federation", "show")
     assert "reviews what is adopted here, and does not vote" in valley.look("seat", "list", "-c", "valley")
     assert "It reviews what is adopted there" in valley.look("seat", "list", "-c", "civic")
-    assert valley.look("review", "list") == "No reviewed text is waiting.\n"
+    assert valley.look("review", "list") == "No texts are under review.\n"
     valley.adopt("A bus")
     assert "The text cannot come into force until The valley has answered." in valley.civic(
         "ask", "A bus", "Who pays for it?"
