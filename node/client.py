@@ -357,7 +357,7 @@ class Client:
         except TimeoutError as error:
             raise Refused(
                 "node-silent",
-                "The node does not answer. For the reason, see its log. To find the log: moot node status",
+                "The node is not responding. For the reason, see its log. To find the log: moot node status",
             ) from error
         except (http.client.HTTPException, ConnectionError) as error:
             raise _build_cut_off_error(method) from error

@@ -253,7 +253,7 @@ def _load_rival(stored: StoredCouncil, id: bytes, raw: bytes, store: Store) -> E
     except Malformed as error:
         raise Refused(
             "store",
-            f"What {store.path} contains about an abandoned branch was changed or damaged. To repair it: moot repair ({error})",
+            f"The data about an abandoned branch in {store.path} was changed or damaged. To repair it: moot repair ({error})",
         ) from error
     if select_inline_contents(envelope.contents) == envelope.contents:
         return envelope

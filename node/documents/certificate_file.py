@@ -125,7 +125,7 @@ def describe_certificate(certificate: Certificate) -> dict[str, Any]:
     try:
         return _build_description(certificate)
     except (KeyError, TypeError, IndexError, ValueError, AttributeError) as error:
-        raise Malformed("certificate-record", "The record in the certificate is not that of a ballot.") from error
+        raise Malformed("certificate-record", "The record in the certificate is not a valid ballot record.") from error
 
 
 def _build_description(certificate: Certificate) -> dict[str, Any]:

@@ -259,7 +259,7 @@ def _check_names(votes: list[tuple[int, int, list[list[str]]]]) -> None:
                 raise_file_error(
                     number,
                     "cvotes.names",
-                    f"{shorten_text(earlier)} and {shorten_text(name)} would be two candidates; write both alike, or list the candidates "
+                    f"{shorten_text(earlier)} and {shorten_text(name)} would be two candidates; spell both the same way, or list the candidates "
                     "above the votes: #/Candidates: Ann ; Bo ; Cyd.",
                 )
 

@@ -316,7 +316,7 @@ def _set_seats(election: Election, file: ElectionFile, rule: CountingRule, seats
     wanted = seats if seats is not None else file.seats
     if wanted is None:
         if rule.name.startswith(("stv-", "equal-shares-")):
-            raise Refused("count.seats", "The file does not have the number of seats, so add --seats N.")
+            raise Refused("count.seats", "The file does not specify the number of seats, so add --seats N.")
         wanted = 1
     standing = len(election.standing) if isinstance(election, RankedElection) else len(election.candidates)
     if seats is not None and seats > standing:

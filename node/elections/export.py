@@ -25,11 +25,11 @@ def format_votes(suffix: str, title: str, question: BallotQuestion, choices: Seq
     kind, _, _ = get_choice_format(question)
     if suffix != ".csv" and kind == "question":
         raise Refused(
-            "votes-form", "Answers of yes and no can only be saved as a table. Give the file a name that ends in .csv."
+            "votes-form", "Yes/no votes can only be saved as a table. Give the file a name that ends in .csv."
         )
     if suffix == ".blt" and kind != "rankings":
         raise Refused(
-            "votes-form", "A .blt file can only have rankings. Give the file a name that ends in .abif or .csv."
+            "votes-form", "A .blt file can only contain rankings. Give the file a name that ends in .abif or .csv."
         )
     return FORMATS[suffix](title, question, sorted(choices, key=encode))
 

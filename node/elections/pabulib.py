@@ -136,7 +136,7 @@ def _read_sections(lines: list[str]) -> tuple[dict[str, tuple[int, str]], list[_
                 meta[fields[0].casefold()] = (number, fields[1])
         elif not section:
             raise_file_error(
-                number, "pabulib.section", "a Pabulib file starts with a line META, but this one does not."
+                number, "pabulib.section", "a Pabulib file starts with the line META, but this one does not."
             )
         elif header is None:
             header = [value.casefold() for value in fields]

@@ -36,7 +36,7 @@ def read_worded_grades(
                 raise_file_error(
                     vote.line,
                     "table.mark",
-                    f"'{shorten_text(cell)}' for {shorten_text(name)} is not one of the grades that the others have; correct it.",
+                    f"'{shorten_text(cell)}' for {shorten_text(name)} is not one of the grades used in the rest of the table; correct it.",
                 )
         graded.append((vote.weight, tuple(grades)))
         tiers = sorted({step for step in grades if step is not None}, reverse=True)

@@ -67,6 +67,6 @@ def command(caller: CommandContext, file: Path) -> None:
             while True:
                 time.sleep(3600)
         except KeyboardInterrupt:
-            echo("\nThe halls are closed.")
+            echo("\nStopping the three computers.")
         finally:
             trial.village.close()

@@ -121,7 +121,7 @@ def _parse_files(body: bytes) -> list[File]:
             case [str(name), bytes(data)]:
                 files.append((name, data))
             case _:
-                raise Malformed("archive.files", "Each file must be its name and its bytes.")
+                raise Malformed("archive.files", "Each file must be a pair of a name and bytes.")
     return files
 
 

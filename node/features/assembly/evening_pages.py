@@ -154,7 +154,7 @@ def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromP
         Membership(parse_operation_id(owner)),
     )
     if not isinstance(item_ballot, ItemBallot):
-        raise Refused("ballot", "That vote belongs to no assembly.")
+        raise Refused("ballot", "That vote is not part of an assembly.")
     assembly = queries.get_assembly(visit.council, item_ballot.body.call)
     # This raises `Refused` if the vote has ended, or if the member cannot vote in it.
     draft = build_vote_draft(visit.service, visit.council, item_ballot, member, None)
@@ -206,7 +206,7 @@ def draft_openings(
     called = queries.get_assembly(visit.council, parse_operation_id(assembly))
     notice, rules = queries.build_notice(visit.council, called), visit.council.charter.assembly
     if rules is None or not notice.ids:
-        raise Refused("item-notice", "The counting computers did not have the invitation in time.")
+        raise Refused("item-notice", "The counting computers did not receive the invitation in time.")
     items = queries.list_items(visit.service, visit.council, called)
     return [
         _draft_opening(visit, called, items[index], notice.ids, 1000 * rules.vote, data)

@@ -329,7 +329,7 @@ def _list_entries_by_author(signer: Signer, of: str) -> list[str]:
     if not entries:
         raise Refused(
             "hours-none",
-            f"{author.name} has not recorded anything for you to confirm. To see what you are asked: moot hours list",
+            f"{author.name} has not recorded anything for you to confirm. To see what you are asked to confirm: moot hours list",
         )
     return entries
 

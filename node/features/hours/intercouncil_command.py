@@ -188,7 +188,8 @@ def whose(caller: CommandContext, entry: str, member: str) -> None:
     matches = [(source, sibling) for source, sibling in missing if source.entry.startswith(entry)]
     if len(matches) != 1:
         raise Refused(
-            "hours-whose", "Your own accounts do not lack such an entry. To see what they lack: moot hours others"
+            "hours-whose",
+            "That id does not identify an entry that is missing from your own accounts. To see the missing entries: moot hours others",
         )
     ((source, sibling),) = matches
     membership = pick_member(signer.client, signer.council.council, member).membership

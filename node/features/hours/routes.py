@@ -50,7 +50,9 @@ def entry(
     me, names = Membership(parse_operation_id(membership)), PeopleNames(local.service, loaded_council)
     answer = given.find_hours_entry(local.service, loaded_council, names, me, parse_operation_id(entry))
     if answer is None:
-        raise Refused("hours-unknown", "That is not an entry of hours in this council. To see them: moot hours list")
+        raise Refused(
+            "hours-unknown", "That is not an entry in this council's time bank. To see the entries: moot hours list"
+        )
     return answer
 
 

@@ -108,7 +108,7 @@ def add(caller: CommandContext, question: str, title: str, text: str | None, sou
     source_ids = sorted({_pick_idea(answer, source).idea for source in sources}, key=parse_operation_id)
     title = " ".join(title.split())
     if any(idea.title and idea.title.casefold() == title.casefold() for idea in answer.ideas):
-        raise Refused("ideas-twice", f"This idea is there already. To say that you like it: moot ideas mark {short_id(answer.ask)} '{one_line(title, 40)}=yes'")  # fmt: skip
+        raise Refused("ideas-twice", f"This idea has already been added. To say that you like it: moot ideas mark {short_id(answer.ask)} '{one_line(title, 40)}=yes'")  # fmt: skip
     signer.sign("topic.idea", ask=answer.ask, title=title, text=text, sources=source_ids or None)
     return _print_question(caller, _get_question(signer, answer.ask))
 
@@ -219,13 +219,13 @@ def end(caller: CommandContext, question: str, back: bool) -> None:
     signer = unlock_signer(caller)
     answer = _pick_question(signer.client, signer.path, question)
     if answer.by.membership != signer.me.membership:
-        raise Refused("ideas-by", f"Only {clean_text(answer.by.name)} can do this, who asked the question.")
+        raise Refused("ideas-by", f"Only {clean_text(answer.by.name)}, who asked the question, can do this.")
     signer.sign("topic.end", ask=answer.ask, back=back)
     return caller.print_answer(
         _get_question(signer, answer.ask),
         "You withdrew the question."
         if back
-        else f"The question is over. To propose an idea: moot propose '{one_line(answer.ideas[0].title or 'TITLE', 40) if answer.ideas else 'TITLE'}'",
+        else f"The question is closed. To propose an idea: moot propose '{one_line(answer.ideas[0].title or 'TITLE', 40) if answer.ideas else 'TITLE'}'",
     )
 
 

@@ -68,7 +68,7 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
         line,
         [
             f"You called a meeting, and the others are notified: {format_meeting(line)}",
-            "The agenda fills itself. To see it: moot meeting show",
+            "The agenda is filled in automatically. To see it: moot meeting show",
         ],
     )
 
@@ -91,7 +91,7 @@ def answer(caller: CommandContext, answer: str, meeting: str | None) -> None:
     signer = unlock_signer(caller, members_only=True)
     line = pick_meeting(signer.client, signer.council.council, meeting)
     operation = signer.sign("meet.say", on=line.meeting, at=line.at, says=answer.replace("-", " "))
-    return caller.print_answer({"operation": operation}, f"The others see your answer: {format_meeting(line)}")
+    return caller.print_answer({"operation": operation}, f"The others can see your answer: {format_meeting(line)}")
 
 
 @command.command("off")

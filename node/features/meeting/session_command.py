@@ -137,4 +137,4 @@ def confirm(caller: CommandContext, meeting: str) -> None:
     operation = signer.sign(
         "meet.attest", on=details.line.meeting, held=details.minutes.held.held, saw=bytes.fromhex(details.minutes.saw)
     )
-    return caller.print_answer({"operation": operation}, "You confirmed the minutes. They now have your name.")
+    return caller.print_answer({"operation": operation}, "You confirmed the minutes. Your name now appears on them.")

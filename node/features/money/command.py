@@ -356,7 +356,7 @@ def _pick_entries(signer: Signer, query: str | None, _of: str | None) -> list[st
         return [picked.id]
     bill = next((bill for bill in _get_money(signer).bills if bill.bill == picked.id), None)
     if bill is None:
-        raise Refused("money-bill", "That is not one of this council's bills for money. To see them: moot money list")
+        raise Refused("money-bill", "That is not one of this council's shared expenses. To see them: moot money list")
     return _list_answerable_parts(bill.parts, signer.me.membership)
 
 
@@ -383,7 +383,7 @@ def _sign_answer(signer: Signer, entries: Sequence[str], no: bool) -> str:
         if entry.entry in entries and entry.state != "gone" and me != entry.had.membership and not is_allowed:
             raise Refused(
                 "money-whose",
-                f"Only {clean_text(entry.had.name)} can confirm this. To see what you are asked: moot money list",
+                f"Only {clean_text(entry.had.name)} can confirm this. To see what you are asked to confirm: moot money list",
             )
     return sign_entries(signer, entries, no)
 

@@ -170,7 +170,7 @@ def ask(
     if caller.as_json:
         return print_json(opened)
     print_lines(
-        f"You asked everyone: '{one_line(plan_title, 200)}', {hours or answer.hours} hours in all. Answers are possible until {format_deadline(opened.deadline)}."
+        f"You asked everyone: '{one_line(plan_title, 200)}', {hours or answer.hours} hours in all. Members can answer until {format_deadline(opened.deadline)}."
     )
     print_lines(
         f"  {format_vote_command(opened, command_argument(signer.client, signer.council.council, ballot, opened.title, 'ballot'))}"

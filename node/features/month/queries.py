@@ -183,7 +183,7 @@ async def _add_shift_list(
     if not answer.times:
         return answer  # The tasks have been removed in the meantime, so new ones have to be listed first.
     if not can_fit_one_list(council, first, days):
-        raise Refused("rota-long", "There are more shifts than one list can have. Remove some tasks first.")
+        raise Refused("rota-long", "There are too many shifts for one rota. Remove some tasks first.")
     draft = await draft_shift_list(council, first, days, promised)
     shift_counts = Counter(draft.people[who][0] for _, _, who in draft.shifts if who is not None)
     pledges, next_shifts = _build_pledges(names, promised, shift_counts), build_next_shifts(names, draft, reader)

@@ -292,7 +292,7 @@ def longer(caller: CommandContext, order: str, within: str) -> None:
     signer.sign("order.longer", order=answer.order, until=parse_deadline(within, None, now_ms()))
     answer = get_order(signer, answer.order)
     return caller.print_answer(
-        answer, f"The order is now open until {format_deadline(answer.until)}. What everyone wants has been kept."
+        answer, f"The order is now open until {format_deadline(answer.until)}. Everyone's requests have been kept."
     )
 
 

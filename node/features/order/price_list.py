@@ -144,6 +144,6 @@ def _check_headings(rows: Sequence[Row]) -> None:
         raise_file_error(
             rows[0][0],
             "orders.headings",
-            f"these headings are not known: {names}. Write 'what', 'price' and 'pack' above the columns.",
+            f"these headings are not recognised: {names}. Write 'what', 'price' and 'pack' above the columns.",
             ", ".join(unknown),
         )

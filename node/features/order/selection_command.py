@@ -49,7 +49,7 @@ def pick_own_order(
     signer = unlock_signer(caller, council, members_only=sent)
     order = pick_order(signer.client, signer.path, query)
     if order.by.membership != signer.me.membership:
-        raise Refused("order-by", f"Only {clean_text(order.by.name)} can do this, who opened the order.")
+        raise Refused("order-by", f"Only {clean_text(order.by.name)}, who opened the order, can do this.")
     if order.sent and not sent:
         raise Refused(
             "order-over",

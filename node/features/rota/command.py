@@ -274,7 +274,7 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
         if days[0] <= shift.day <= days[1] and shift.offer is None:
             task = clean_text(one_line(shift.task, 60))
             print_lines(
-                f"You have a shift in that time. To find a replacement: moot rota swap {shift.day} {quote(task)}"
+                f"You have a shift during that period. To find a replacement: moot rota swap {shift.day} {quote(task)}"
             )
 
 
@@ -313,7 +313,7 @@ def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
     draft = signer.client.get(f"{signer.path}/next-rota?day={start_day}&weeks={weeks}", NextShiftsAnswer)
     if not draft.shifts or not draft.people:
         raise Refused(
-            "rota-empty", "There are no tasks in that time. Add one first, such as: moot rota task Cooking daily"
+            "rota-empty", "There are no tasks in that period. Add one first, such as: moot rota task Cooking daily"
         )
     proposed = propose_list(signer, draft)
     if caller.as_json:
@@ -347,7 +347,7 @@ def swap(caller: CommandContext, day: str | None, task: str | None) -> None:
     operation = _sign_swap(signer, shift)
     return caller.print_answer(
         {"operation": operation},
-        f"The others are asked. Until someone takes over, it is still your shift: {clean_text(one_line(shift.task, 60))}, {shift.day}.",
+        f"You asked the others for a replacement. Until someone takes over, it is still your shift: {clean_text(one_line(shift.task, 60))}, {shift.day}.",
     )
 
 
@@ -395,6 +395,7 @@ def _pick_shift(signer: Signer, day: str | None, task: str | None, fits: Callabl
     if len(task_names) > 1:
         tasks = ", ".join(one_line(name, 60) for name in sorted(task_names))
         raise Refused(
-            "rota-shift", f"There are several on {matches[0].day}: {tasks}. Add the day and the name of the task."
+            "rota-shift",
+            f"There are several shifts on {matches[0].day}: {tasks}. Add the day and the name of the task.",
         )
     return matches[0]

@@ -222,7 +222,7 @@ async def draft_next_shifts(
         number for number in range(1, min(weeks, MAX_WEEKS) + 1) if can_fit_one_list(council, first, _WEEK * number)
     ]
     if not fitting and (weeks > 0 or not can_fit_one_list(council, first, 0)):
-        raise Refused("rota-long", "There are more shifts than one list can have. Remove some tasks first.")
+        raise Refused("rota-long", "There are too many shifts for one rota. Remove some tasks first.")
     return build_next_shifts(names, await draft_shift_list(council, first, _WEEK * max(fitting, default=1)), reader)
 
 

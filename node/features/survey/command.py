@@ -178,7 +178,7 @@ def list_(caller: CommandContext) -> None:
         return print_json({"surveys": surveys})
     return print_lines(
         [f"{short_id(survey.survey)}  {one_line(survey.title or '(no title)')}, {pluralize(len(survey.councils), 'answer')}" for survey in surveys]
-        or "There are no surveys. To ask all communes: moot survey ask TITLE --statement TEXT --statement TEXT"
+        or "There are no surveys. To ask all member councils: moot survey ask TITLE --statement TEXT --statement TEXT"
     )  # fmt: skip
 
 
@@ -225,7 +225,7 @@ def _describe_survey(survey: SurveyAnswer) -> list[str]:
     lines = [one_line(survey.title or "(no title)", 200), f"  until {format_deadline(survey.until)}"]
     for index in survey.order:
         statement = survey.statements[index]
-        note = " (here communes differ the most)" if index == survey.differ else ""
+        note = " (the councils disagree most on this)" if index == survey.differ else ""
         lines.append(f"{clean_text(statement.words)}{note}")
         for council in survey.councils:
             no, accept, yes = council.sums[index]

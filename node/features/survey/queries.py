@@ -46,7 +46,7 @@ def get_survey(council: Council, id: bytes) -> Survey:
     """Return the survey with this id. Raises `Refused` if there is none."""
     survey = council.surveys.survey(id)
     if survey is None:
-        raise Refused("unknown-operation", "That is no survey in this council.")
+        raise Refused("unknown-operation", "That is not a survey in this council.")
     return survey
 
 

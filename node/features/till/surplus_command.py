@@ -149,7 +149,8 @@ def pay(caller: CommandContext, text: str | None) -> None:
         matches = find_by_name(matches, text, lambda one: [one.title], lambda one: [one.proposal, one.version])
     if not matches:
         raise Refused(
-            "effort-none", "You have not adopted such a text. To propose how to share out a surplus: moot till share"
+            "effort-none",
+            "Your council has not adopted such a proposal. To propose how to share out a surplus: moot till share",
         )
     keepers = signer.client.get(f"{signer.path}/till/{signer.me.membership}", TillAnswer).keepers
     if all(one.membership != signer.me.membership for one in keepers):

@@ -172,7 +172,7 @@ def draft_share(
     if not any(parts.values()):
         raise Refused(
             "effort-hours",
-            "On these days, no one recorded hours for all of you with a task that is rated in this vote.",
+            "For this period, no current member has recorded hours of work for the council on a task that this vote rated.",
         )
     labels = {member: name for name, member in _label_members(council, names, len(council.branch.links) - 1).items()}
     answer = ShareAnswer(

@@ -212,7 +212,7 @@ def _print_bank_lines(
         print_lines(f"Whose is this? {clean_text(words.describe_new_payer(group, group[0].day, language))}{suggestion}")
     if unassigned:
         print_lines(
-            f"Say once for each new payer where to book the payments, such as: --is '{clean_text(unassigned[0].who)}=home:flat 07'"
+            f"Specify where to record each new payer's payments (you only need to do this once), such as: --is '{clean_text(unassigned[0].who)}=home:flat 07'"
         )
     if any(payment.guess for payment in unassigned):
         print_lines("If everything after 'Perhaps' is right, add --by-name.")

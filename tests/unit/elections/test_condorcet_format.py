@@ -118,7 +118,7 @@ def test_the_formats_default_of_a_hundred_seats_is_ignored() -> None:
         ("#/Candidates: A;B*2\n", 1, "cvotes.candidates", "'B*2' contains a sign"),
         ("#/Candidates: Ann, Bo\n", 1, "cvotes.candidates", "'Ann, Bo' is a single name. Write semicolons"),
         ("Ann\nAnn, Bo\n", 2, "cvotes.names", "'Ann, Bo' would be one candidate; write > between several"),
-        ("Bo > Ann\nann = Bo\n", 2, "cvotes.names", "Ann and ann would be two candidates; write both alike"),
+        ("Bo > Ann\nann = Bo\n", 2, "cvotes.names", "Ann and ann would be two candidates; spell both the same way"),
         (HEAD + "Ann * 8 ^7\n", 2, "cvotes.quantity", "a weight before a quantity"),
         (HEAD + "Ann * many\n", 2, "cvotes.quantity", "whole numbers"),
         (HEAD + "Ann * 1.5\n", 2, "cvotes.quantity", "whole numbers"),

@@ -132,7 +132,7 @@ def test_duplicate_voters_are_noted() -> None:
 @for_each_row(
     ("text", "rule", "line", "said"),
     [
-        ("hello\n", "pabulib.section", 1, "starts with a line META"),
+        ("hello\n", "pabulib.section", 1, "starts with the line META"),
         (META + PROJECTS, "pabulib.section", None, "VOTES is missing"),
         (META + META + PROJECTS + VOTES, "pabulib.section", 8, "a second section META"),
         ("META\nbudget\n", "pabulib.meta", 2, "a key and a value"),

@@ -16,7 +16,7 @@ def test_ideas_are_collected_marked_and_suggested_as_a_proposal(tmp_path: Path) 
         assert "To add an idea of your own: moot ideas add" in asked.out
         hall.sign("ben", "ideas", "add", "noise", "Felt under all chairs")
         hall.sign("cleo", "ideas", "add", "noise", "Quiet after ten", "--text", "On weekdays.")
-        assert "This idea is there already." in hall.moot("ana", "ideas", "add", "noise", "quiet after ten").err
+        assert "This idea has already been added." in hall.moot("ana", "ideas", "add", "noise", "quiet after ten").err
         shown = hall.sign("ana", "ideas", "mark", "noise", "felt=yes", "Quiet after ten=no").out
         assert "Felt under all chairs\n    2 yes · 0 OK · 0 no" in shown
         assert "Leave it as it is: 0 yes · 0 OK · 0 no" in shown
@@ -38,7 +38,7 @@ def test_ideas_are_collected_marked_and_suggested_as_a_proposal(tmp_path: Path) 
             (("mark", "noise", "quiet after=yes", "roof=no"), "matches no idea"),
             (("mark", "noise"), "Name an idea"),
             (("mark", "garden", "--rest"), "matches no question"),
-            (("end", "noise"), "Only ana can do this"),
+            (("end", "noise"), "Only ana, who asked the question, can do this"),
         ):
             assert message in hall.moot("ben", "ideas", *args).err
         assert (

@@ -71,7 +71,7 @@ def test_a_bill_is_shared_to_the_last_cent(tmp_path: Path) -> None:
             ben.client(), line, next(member for member in roll if member.name == "ben"), "ben", lambda: secrets
         )
         in_hours = signer.sign("book.bill", day="2027-01-12", unit="min", paid=60, by=signer.membership)
-        assert "not one of this council's bills for money" in run_refused(ben, "no", in_hours)
+        assert "not one of this council's shared expenses" in run_refused(ben, "no", in_hours)
 
 
 def test_an_entry_that_counts_is_withdrawn_once_and_written_again(tmp_path: Path) -> None:

@@ -22,7 +22,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
         )
         assert "Total: €27.49" in shown
         for who, args, message in (
-            ("ben", ("sent", order), "Only ana can do this, who opened the order"),
+            ("ben", ("sent", order), "Only ana, who opened the order, can do this"),
             ("ben", ("say", order, "Tea=1"), "The articles are: Flour, Jam"),
             ("ben", ("say", order, "Flour=3-2"), "Write how many you want, and then"),
             ("ben", ("say", order, "Flour=1.000"), "not a clear amount"),
@@ -33,7 +33,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
             ("ana", ("open", "Tea"), "Enter what people can order"),
         ):
             assert message in hall.moot(who, "order", *args).err
-        assert "What everyone wants has been kept." in hall.sign("ana", "order", "longer", order, "--in", "9d").out
+        assert "Everyone's requests have been kept." in hall.sign("ana", "order", "longer", order, "--in", "9d").out
         sent = hall.sign("ana", "order", "sent", order, "--besides", "4.90", "--json").json
         assert (sent["whole"], sum(part["pays"] for part in sent["parts"])) == (3239, 3239)
         assert sorted(part["gets"] for part in sent["parts"]) == [[1, 0], [11, 0], [13, 0]]
@@ -74,7 +74,7 @@ def test_one_command_writes_the_bill_and_each_member_confirms_their_share(tmp_pa
         bill = hall.sign("ana", "order", "bill", order, "--json").json
         assert hall.sign("ana", "order", "bill", order, "--json").json == bill, "typed again nothing stands there twice"
         assert "You have already split the bill" in hall.moot("ana", "order", "came", order, "Oil=1").err
-        assert "Only ana can do this, who opened the order" in hall.moot("ben", "order", "bill", order).err
+        assert "Only ana, who opened the order, can do this" in hall.moot("ben", "order", "bill", order).err
         (asked,) = hall.look("money", "list", "--json", who="ben").json["asked"]
         (part,) = (one for one in bill["parts"] if one["who"]["name"] == "ben")
         assert (asked["entry"], asked["amount"], asked["paid"]) == (part["entry"], part["pays"], 4701)

@@ -94,7 +94,7 @@ def test_prices_that_may_be_those_of_a_pack_or_a_piece_are_asked_about() -> None
 
 def test_unknown_headings_are_named() -> None:
     with pytest.raises(
-        Malformed, match=r"Line 1: these headings are not known: 'Sorte', 'Geb\.', 'P'\. Write 'what'"
+        Malformed, match=r"Line 1: these headings are not recognised: 'Sorte', 'Geb\.', 'P'\. Write 'what'"
     ) as fault:
         parse_price_list(b"Sorte;Geb.;P\nHafer;6;7,74\n")
     assert describe_file_error(fault.value, load_language(), LIST_ERRORS).startswith(

@@ -42,7 +42,8 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
         assert len(mine) == 7
         output = ben.sign("rota", "swap").out
         assert (
-            output == f"The others are asked. Until someone takes over, it is still your shift: Cooking, {mine[0]}.\n"
+            output
+            == f"You asked the others for a replacement. Until someone takes over, it is still your shift: Cooking, {mine[0]}.\n"
         )
         offer = next(one["offer"] for one in ben.moot("rota", "list", "--json").json["shifts"] if one["offer"])
         wait_for_operation(ana, offer)

@@ -119,7 +119,9 @@ def test_grades_written_as_words_are_compared_but_not_added(best: str, good: str
 
 
 def test_a_typing_error_among_grades_is_reported_with_its_line() -> None:
-    with pytest.raises(Malformed, match="Line 3: 'Goood' for Bo is not one of the grades that the others have"):
+    with pytest.raises(
+        Malformed, match="Line 3: 'Goood' for Bo is not one of the grades used in the rest of the table"
+    ):
         read_text_table("Ann,Bo,Cy\nGood,Poor,Good\nFair,Goood,Good\nPoor,Good,Fair\n")
     with pytest.raises(Malformed, match="Line 2: 'frist' for Bo is not a place"):
         read_text_table("R [Ann],R [Bo],R [Cy]\n2,frist,3\n1,,2\n")
