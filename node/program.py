@@ -66,7 +66,7 @@ class Program:
         if me is None:
             raise Refused(
                 "not-enrolled",
-                f"The council does not list the key of {key_file.name}: it has not been recorded yet, or was removed. To see it: moot device list",
+                f"The council does not list the key of {key_file.name}: it has not been recorded yet, or was removed. To check: moot device list",
             )
         line = next(
             line for line in self.client.get("/v1/councils", list[CouncilLine]) if line.council == key_file.council
@@ -84,7 +84,10 @@ class Program:
         try:
             return self.client.get(f"/v1/councils/{self.council}{path}", answer, **query)
         except UnknownPath as error:
-            raise Refused("unknown-path", f"A council has no path {path}. docs/reference/api.md lists all.") from error
+            raise Refused(
+                "unknown-path",
+                f"The API has no path {path} for a council. All paths are listed in docs/reference/api.md.",
+            ) from error
 
     def events(self) -> Iterator[Event]:
         """Yield what happens in the council from now on, such as each new operation in its log.

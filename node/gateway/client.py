@@ -123,7 +123,9 @@ class GatewayClient:
             raise Refused(error.rule, error.message) from error
         lease = NameLease(invitation.peer, invitation.port, invitation.name, domain=invitation.domain)
         if lease.peer == self._host.peer:
-            raise Refused("gate", "This computer is that gate itself. A hall needs a computer of its own.")
+            raise Refused(
+                "gate", "This computer is the gate that the invitation is for. A hall needs a computer of its own."
+            )
         self._check_name(lease, instead)
         lease = msgspec.structs.replace(lease, receipt=await self._request_lease(lease, invitation.secret))
         existing = self._names.get(lease.host)
@@ -310,7 +312,7 @@ class GatewayClient:
             case ["no", str(rule), str(message)]:
                 raise Refused(rule, message)
             case _:
-                raise Refused("gate", "The gate ended the connection. Type this again.")
+                raise Refused("gate", "The gate ended the connection. Try again.")
 
     async def _fetch_state(self, lease: NameLease) -> str:
         """Ask a gateway whether it still lends the host name in `lease` to this node.

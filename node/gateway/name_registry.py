@@ -142,7 +142,7 @@ class NameRegistry:
         if not _OWN_DOMAIN.fullmatch(label) and (not _LABEL.fullmatch(label) or label.startswith("xn--")):
             raise Refused(
                 "gate-name",
-                f"A hall cannot be called {label!r}. Use at most 40 letters from a to z, digits and hyphens. Or use a whole name, if the commune has its own, such as hall.millstreet.org.",
+                f"A hall cannot be called {label!r}. Use at most 40 letters from a to z, digits and hyphens. If the commune has its own domain, you can also use a full name such as hall.millstreet.org.",
             )
         record = self.by_label.get(label, RegisteredName())
         if record.hall and not record.ended and not move:

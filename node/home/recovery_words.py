@@ -71,13 +71,16 @@ def words_to_seed(words: str, language: str | None = None) -> bytes:
     typed = _remove_heading(typed, lists[detected])
     if len(typed) != WORD_COUNT:
         raise Refused(
-            "words-count", f"These are {len(typed)} words, but a key has {WORD_COUNT}. Enter all of them, in order."
+            "words-count",
+            f"A key has {WORD_COUNT} recovery words, but you entered {len(typed)}. Enter all of them, in order.",
         )
     seeds = {seed for word_list in lists.values() for seed in _list_possible_seeds(typed, word_list)}
     if len(seeds) == 1:
         return seeds.pop()
     if seeds:
-        raise Refused("words-ambiguous", "These words are a key in two languages. Choose one with --language.")
+        raise Refused(
+            "words-ambiguous", "These recovery words are valid in more than one language. Choose one with --language."
+        )
     raise _build_typing_error(typed, lists[detected])
 
 

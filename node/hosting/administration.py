@@ -190,7 +190,8 @@ class HostAdministration:
         """
         if abs(self._node.clock() - shown) > _CLOCK_ANSWER_MS:
             raise Refused(
-                "host-clock", "That took too long, and the clock may show something else by now. Type it again."
+                "host-clock",
+                "You took too long to confirm, and the time shown may be out of date. Type the command again.",
             )
         self._node.clock.accept_time()
         for label in self._rooms.awake:  # The other councils get the host's time when they start.
@@ -228,5 +229,5 @@ class HostAdministration:
 def _check_reason(text: str) -> str:
     reason = " ".join(text.split())
     if not reason:
-        raise Refused("host-reason", "Say why. The members of a closed council read it.")
+        raise Refused("host-reason", "Give a reason. It is shown to the members of a closed council.")
     return reason

@@ -258,7 +258,7 @@ class Rooms:
             label = self.registry.choose_label()
             created = await self._ask(CreateRoom(label), RoomCreated)
             if created.error:
-                raise Refused("host-full", f"The home of a new council cannot be created: {created.error}.")
+                raise Refused("host-full", f"The folder for a new council cannot be created: {created.error}.")
             self.registry.add_room(label, created.user)
         return self.get_address(label)
 
@@ -289,7 +289,7 @@ class Rooms:
             self._schedule.remove_room(label)
             removed = await self._ask(RemoveRoom(label), RoomRemoved)
             if removed.error:
-                raise Refused("gate-room", f"The home of {label} cannot be deleted: {removed.error}.")
+                raise Refused("gate-room", f"The folder of {label} cannot be deleted: {removed.error}.")
             self.registry.remove_room(label)
 
     async def _replace_lonely_rooms(self) -> None:

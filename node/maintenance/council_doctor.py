@@ -37,7 +37,7 @@ def examine_teller(name: str, teller: TellerAnswer, is_only_teller: bool) -> Ite
         )
     elif not teller.connected and not teller.here:
         consequence = (
-            " Decisions take effect once it can be."
+            " Decisions take effect once it is back."
             if is_only_teller
             else " Votes are counted as long as more than half of the counting computers are on."
         )
@@ -182,7 +182,7 @@ def _examine_parents(client: Client, name: str, line: CouncilLine) -> Iterator[F
             yield build_note_finding(
                 "seats",
                 f"The latest decisions of {name} have not reached {parent_name} yet.",
-                f"Check whether this computer is connected to one of {parent_name}: moot node peers",
+                f"Check whether this computer is connected to a computer of {parent_name}: moot node peers",
             )
 
 
@@ -202,6 +202,6 @@ def examine_join_requests(client: Client) -> Iterator[Finding]:
         elif request.state == "delivered":
             yield build_note_finding(
                 "joining",
-                "A request to join a council has arrived there, and its members will decide.",
+                "A council has received a request to join from this computer, and its members will decide.",
                 "Ask one of them to type: moot admit",
             )

@@ -87,7 +87,7 @@ def _examine_indoor_phones(status: LookAnswer, ip: str) -> Iterator[Finding]:
     if status.led and status.indoors:
         yield build_ok_finding(
             "gate",
-            f"Phones in the hall's own Wi-Fi can open the pages without the internet, because {host} leads to this computer there. When the internet is down, most phones leave such a Wi-Fi. People then have to switch off mobile data, and choose to stay if the phone asks.",
+            f"Phones in the hall's own Wi-Fi can open the pages without the internet, because {host} leads to this computer there. When the internet is down, most phones disconnect from the Wi-Fi. People then have to switch off mobile data, and choose to stay if the phone asks.",
         )
     elif status.led:
         yield build_problem_finding(
@@ -99,7 +99,7 @@ def _examine_indoor_phones(status: LookAnswer, ip: str) -> Iterator[Finding]:
         yield build_note_finding(
             "gate",
             "When the internet is down, phones cannot open the pages in the hall's own Wi-Fi either.",
-            f"If the router can do it, let it resolve {host} to {ip}. Its settings call that local DNS, or host names.",
+            f"If possible, set the router to resolve {host} to {ip}. Look for 'local DNS' or 'host names' in its settings.",
         )
 
 

@@ -96,13 +96,13 @@ def _examine_name(name: str, resolve: Callable[[str], list[str]], is_local: Call
     if all(ip_address(ip.partition("%")[0]).is_loopback for ip in ips):
         return build_note_finding(
             "hall",
-            f"On this computer, {name} leads to {ip_list}, with which every computer means itself.",
+            f"On this computer, {name} leads to {ip_list}, which other devices cannot use to reach it.",
             "Check on a phone whether it can open the pages.",
         )
     if not any(is_local(ip) for ip in ips):
         return build_note_finding(
             "hall",
             f"{name} leads to {ip_list}, which is not this computer.",
-            "That is right if a router there passes port 443 on to this computer. Otherwise correct the name's record.",
+            "That is fine if a router there forwards port 443 to this computer. Otherwise, correct the name's DNS record.",
         )
     return build_ok_finding("hall", f"{name} leads to this computer ({ip_list}).")

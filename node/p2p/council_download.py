@@ -223,7 +223,9 @@ class CouncilDownloads:
             pending = current  # The request may have been resent and accepted in the meantime.
             if reply is None and None not in replies and pending.state != "delivered":
                 log.info(
-                    "The request to join %s is with %s.", format_operation_id(pending.council), format_node_key(peer)
+                    "The request to join %s was delivered to %s.",
+                    format_operation_id(pending.council),
+                    format_node_key(peer),
                 )
             replies.append(reply)
         is_accepted, refusals = None in replies, [refusal for refusal in replies if refusal is not None]

@@ -370,7 +370,7 @@ class PeerConnections:
         """
         while True:
             await self._host.addresses_changed.wait()
-            log.info("This computer has other addresses now: %s", ", ".join(self.list_own_addresses()))
+            log.info("This computer's addresses have changed: %s", ", ".join(self.list_own_addresses()))
             self._dial_all_now()
 
     def _dial_all_now(self) -> None:

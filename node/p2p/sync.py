@@ -472,7 +472,7 @@ class Syncer:
             self._observer.handle_version_mismatch(peer, report.refused.message)
         if report.received or report.sent or report.contents:
             log.info(
-                "Sync with %s: got %d operations and %d attachments, gave %d.",
+                "Sync with %s: received %d operations and %d attachments, sent %d.",
                 format_node_key(peer),
                 report.received,
                 report.contents,

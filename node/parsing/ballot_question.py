@@ -72,7 +72,7 @@ def parse_question(
     if counting_rule.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
         names, parsed_settings["costs"] = _parse_costs(names)
     if len({normalized_name(option) for option in names}) != len(names):
-        raise Refused("ballot-options", "Two options have the same name. Give each one its own.")
+        raise Refused("ballot-options", "Two options have the same name. Give each one a different name.")
     for setting in settings:
         name, separator, value = setting.partition("=")
         if not separator or not value:
@@ -130,7 +130,7 @@ def _parse_setting(name: str, text: str, options: Sequence[str]) -> Any:
         for number, option in enumerate(options):
             if normalized_name(text) == normalized_name(option) or text == str(number + 1):
                 return number
-        raise Refused("ballot-setting", f"The status quo is one of the options; {text!r} is none of them.")
+        raise Refused("ballot-setting", f"The status quo has to be one of the options, and {text!r} is not.")
     if name == "classes":
         return [part.strip() for part in text.split(",")]
     if name == "shares":

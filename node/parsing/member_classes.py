@@ -37,7 +37,7 @@ def parse_classes(
     if set(share_by_name) - set(classes):
         raise Refused(
             "ballot-class",
-            f"There is no class {sorted(set(share_by_name) - set(classes))[0]!r} that could have a share.",
+            f"There is no class {sorted(set(share_by_name) - set(classes))[0]!r}. Only a class named with --class can have a share.",
         )
     for name, share in share_by_name.items():
         classes[name]["share"] = share

@@ -217,7 +217,7 @@ def _take_day(unread: _UnreadText, now: datetime, text: str) -> date | int | Non
     if typed_date.weekday() != weekday:
         raise Refused(
             "deadline",
-            f"{typed_date.isoformat()} is a {typed_date:%A}, so {text!r} could be two days. Leave one of them out.",
+            f"{typed_date.isoformat()} is a {typed_date:%A}, so {text!r} could mean two different days. Leave out the weekday or the date.",
         )
     return typed_date
 

@@ -51,7 +51,7 @@ def parse_needs(typed: Sequence[str]) -> list[tuple[str, int]]:
     if len(needs) > 1 and (not all(names) or len(set(names)) < len(names)):
         raise Refused("need-names", "Give each thing a different name, such as 'Euros a month = 3500'.")
     if max(map(len, names)) > _MAX_NAME_LENGTH:
-        raise Refused("need-names", f"Make the names shorter: {_MAX_NAME_LENGTH} characters are the limit.")
+        raise Refused("need-names", f"Shorten each name to at most {_MAX_NAME_LENGTH} characters.")
     return needs
 
 
@@ -66,7 +66,7 @@ def parse_pledge(question: PledgeQuestion, text: str, example: str) -> list[int]
     """
     parts = text.split(";") if len(question.needs) > 1 else [text]
     if len(parts) != len(question.needs):
-        raise Refused("choice", f"Say for each of the {len(question.needs)} things what you can give. Write: {example}")
+        raise Refused("choice", f"Say what you can give for each of the {len(question.needs)} things. Write: {example}")
     return question.to_marks(
         [_parse_amounts(need, part, example) for need, part in zip(question.needs, parts, strict=True)]
     )

@@ -319,7 +319,7 @@ def _decode_text(prefix: str, what: str, text: str) -> list[Any]:
             "offer", f"This is not {what}, which would start with '{prefix}'. To make one: {_COMMANDS[prefix]}"
         )
     if len(compact) > 2 * _MAX_OFFER_BYTES:
-        raise Malformed("offer", f"This is too long to be {what}. Enter nothing else.")
+        raise Malformed("offer", f"This is too long to be {what}. Enter it without any other text.")
     message = f"There is a typing error in {what}. Copy all of it again, and put it in quotes if it has several lines."
     value = decode(decode_checksummed(prefix, compact, Malformed("offer-checksum", message)), _MAX_OFFER_BYTES)
     if type(value) is not list:

@@ -57,7 +57,7 @@ def read_application(data: bytes) -> ApplicationParts:
         raise _build_content_error()
     if value.get("version") != 1:
         raise Malformed(
-            "application", "This application is for another version of Folkmoot. Ask for one for version 1."
+            "application", "This application is for another version of Folkmoot. Ask for one in format version 1."
         )
     founding, epochs = value.get("founding"), value.get("epochs")
     if (

@@ -114,7 +114,9 @@ def _decode_utf16(data: bytes, encoding: str) -> str:
     try:
         return data.decode(encoding)
     except UnicodeDecodeError:
-        raise Malformed("file.encoding", "The file starts like UTF-16, but is not. Save it as UTF-8.") from None
+        raise Malformed(
+            "file.encoding", "The file looks like UTF-16, but is not valid UTF-16. Save it as UTF-8."
+        ) from None
 
 
 def _decode_windows_1252(error: UnicodeError) -> tuple[str, int]:

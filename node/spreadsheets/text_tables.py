@@ -136,7 +136,7 @@ def _parse_csv_rows(lines: Iterable[str], separator: str) -> Iterator[Row]:
             raise_file_error(
                 start,
                 "table.size",
-                f"{len(row):,} cells are in this line, more than a spreadsheet can have. Keep only the table.",
+                f"this line has {len(row):,} cells, more than a spreadsheet can have. Keep only the table.",
             )
         yield start, [clean_cell(cell) for cell in row]
 

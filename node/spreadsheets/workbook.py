@@ -163,7 +163,7 @@ class _SheetExtent:
         if row * self._width > MAX_CELLS:
             raise Malformed(
                 "workbook.extent",
-                f"A sheet reaches to row {row:,} and column {self._width:,}, which is too far. "
+                f"A sheet is too large: it extends to row {row:,} and column {self._width:,}. "
                 "Delete the cells far away from the table, or save it as .csv.",
             )
 

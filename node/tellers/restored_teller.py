@@ -92,7 +92,9 @@ class TellerRecovery:
             return
         if restored and reason != _RESTORED:
             self.mark_incomplete(council)
-            log.warning("This database may be an old copy. The teller signs nothing before it has asked other nodes.")
+            log.warning(
+                "This database may be an old copy. The teller will not sign anything until it has asked other nodes."
+            )
         elif (cut_off or away) and reason is None:
             self._store.save_fact(_fact_name(council), _CUT_OFF if cut_off else _AWAY)
         reason = self._store.load_fact(_fact_name(council))
@@ -225,7 +227,7 @@ class TellerRecovery:
         for council, until in list(self._deadlines.items()):
             if until <= self._steady():
                 log.info(
-                    "No other node knows what this teller signed last, and nothing suggests that the database is an old copy. The teller signs."
+                    "No other node knows what this teller signed last, and nothing suggests that the database is an old copy. The teller can sign again."
                 )
                 self.finish(council)
         remaining = [

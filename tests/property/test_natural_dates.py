@@ -145,6 +145,6 @@ def test_dates_typed_on_a_sunday_are_understood(text: str, meant: str) -> None:
 )
 def test_text_without_a_time_is_refused(text: str) -> None:
     with pytest.raises(
-        Refused, match=r"is not a date and time\. Write it like this: 2026-12-27 20:00|could be two days"
+        Refused, match=r"is not a date and time\. Write it like this: 2026-12-27 20:00|could mean two different days"
     ):
         parse_time(text, SUNDAY)

@@ -240,7 +240,7 @@ def build_reversal(council: Council, id: bytes) -> UndoAnswer:
     """
     entry, corrected = council.book.entry(id), list_corrected_entries(council)
     if entry is None or not is_money(entry.body.unit):
-        raise Refused("year-undo", "That is not an entry of money. To undo hours that you gave: moot hours undo ENTRY")
+        raise Refused("year-undo", "That entry is not about money. To undo hours that you gave: moot hours undo ENTRY")
     undoes = next((original for original, reversal in corrected.items() if reversal == id), None)
     return UndoAnswer(
         entry=format_operation_id(id),

@@ -352,7 +352,7 @@ def test_one_wrong_letter_that_makes_another_word_is_found() -> None:
 
 def test_errors_in_recovery_words_are_distinguished() -> None:
     paper = recovery_words.seed_to_words(bytes(range(32))).split()
-    with pytest.raises(Refused, match="These are 23 words, but a key has 24"):
+    with pytest.raises(Refused, match="A key has 24 recovery words, but you entered 23"):
         recovery_words.words_to_seed(" ".join(paper[:-1]))
     with pytest.raises(Refused, match="Word 3, 'moott', is not in the word list"):
         recovery_words.words_to_seed(" ".join([*paper[:2], "moott", *paper[3:]]))

@@ -91,7 +91,7 @@ def test_costs_are_read_as_people_write_money() -> None:
         (None, [], ["quorum=more_than:1/1"], "More than everyone"),
         (None, [], ["colour=blue"], "no setting 'colour'"),
         ("majority-qualified", [], [], r"needs the setting 'threshold'\. Add: --setting threshold=at_least:2/3"),
-        ("schulze-winning", ["A", "B"], ["status_quo=C"], "is none of them"),
+        ("schulze-winning", ["A", "B"], ["status_quo=C"], "has to be one of the options, and 'C' is not"),
         ("equal-shares-cost", ["A"], ["budget=1", "costs=a"], "whole numbers with commas"),
         ("equal-shares-cost", ["A", "B"], ["budget=1"], "Add the cost of each option, such as --option Bench=300"),
         ("equal-shares-cost", ["A=1", "B"], ["budget=1"], "Add the cost of each option"),
