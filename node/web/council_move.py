@@ -132,4 +132,6 @@ def check_move_rules(hall: Hall, operation: Operation) -> None:
     if list_open_votes(council) or (is_ours and groups.has_votes):
         raise Refused("moving-votes", "Another computer can only take over once all votes have ended.")
     if is_ours and groups.until is not None:
-        raise Refused("group-moving", "Some groups have not said whether they move along, or are being copied.")
+        raise Refused(
+            "group-moving", "Some groups have not said whether they are moving too, or are still being copied."
+        )

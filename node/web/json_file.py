@@ -29,7 +29,7 @@ class JsonFile(Generic[T]):
                 self._items = msgspec.json.decode(private_files.read(path), type=dict[str, kind])  # type: ignore[valid-type]  # only known at run time
             except msgspec.DecodeError as error:
                 raise Refused(
-                    "hall-file", f"{path} is damaged ({error}). Delete it, and set up again what it stored."
+                    "hall-file", f"{path} is damaged ({error}). Delete it, and then set up its contents again."
                 ) from error
 
     def __getitem__(self, name: str) -> T:

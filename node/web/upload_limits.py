@@ -20,7 +20,7 @@ class UploadSlots:
         Raises `Refused` if another upload of theirs is running.
         """
         if me in self._uploading:
-            raise Refused("upload", "Another file of this member is still being sent.")
+            raise Refused("upload", "You are still uploading another file. Wait until it has finished.")
         self._uploading.add(me)
         try:
             yield

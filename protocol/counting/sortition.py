@@ -42,7 +42,9 @@ class Pool:
         if len(set(self.people)) != len(self.people):
             raise Malformed("sortition.twice", "Someone is in the pool twice; list everyone once.")
         if not 1 <= self.seats <= len(self.people):
-            raise Malformed("sortition.seats", f"{self.seats} cannot be drawn from {len(self.people)} people.")
+            raise Malformed(
+                "sortition.seats", f"{self.seats} people cannot be drawn from a pool of {len(self.people)}."
+            )
         if not self.shares:
             if self.classes:
                 raise Malformed(

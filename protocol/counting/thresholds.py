@@ -23,7 +23,8 @@ class Threshold:
             raise Malformed("threshold.share", f"A threshold must be above 0 and at most 1, not {self.share}.")
         if self.strict and self.share == 1:
             raise Malformed(
-                "threshold.impossible", "More than everyone can never agree. Write `at least 1/1` if all have to agree."
+                "threshold.impossible",
+                "A threshold of more than everyone can never be met. Write `at least 1/1` if all have to agree.",
             )
 
     def met(self, part: Weight, whole: Weight) -> bool:

@@ -306,7 +306,7 @@ def settle_ties(fixed: Literal["fails", "run-off"], result: Result[RoundT]) -> S
     if not ties.outcomes or not ties.complete:
         raise Malformed(
             "ties.unlisted",
-            "Count with all outcomes of the ties listed. If there are too many to list, this is not possible.",
+            "The result does not list every outcome of its ties. Count again and list them all, unless there are too many.",
         )
     sets = [set(outcome) for outcome in ties.outcomes]
     certain = set.intersection(*sets)

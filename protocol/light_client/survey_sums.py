@@ -96,21 +96,21 @@ def read_certified_sums(survey: SurveyStatements, council: bytes, proof: SumProo
     except (Malformed, msgspec.ValidationError):
         return Refusal("survey-sum", "this is not the result of a ballot.")
     if len(epochs) > MAX_EPOCHS:
-        return Refusal("trace-epochs", "these are too many epochs.")
+        return Refusal("trace-epochs", "there are too many epochs.")
     traced = read_traced_council(TraceLeg(proof.founding, epochs, None, None))
     if isinstance(traced, Refusal):
         return traced
     if traced.council != council:
-        return Refusal("survey-seat", "this is another council than the one that has the seat.")
+        return Refusal("survey-seat", "this is not the council that has the seat.")
     verified = read_signed_decision(traced, proof.record, proof.signatures, proof.opening)
     if isinstance(verified, Refusal):
         return verified
     decision, opening, signer_count = verified
     sums = _read_sums(result, len(survey.statements))
     if decision.voted < MIN_VOTES or sums is None or any(sum(row) != decision.voted for row in sums):
-        return Refusal("survey-sum", "this is not a result of at least five people who all counted alike.")
+        return Refusal("survey-sum", "this is not the result of at least five votes that all had the same weight.")
     if not _matches_survey(opening, survey):
-        return Refusal("survey-question", "the council was asked something else.")
+        return Refusal("survey-question", "the council's ballot does not match this survey.")
     return CertifiedSums(traced.council, opening.operation.id, decision.people, decision.voted, signer_count, sums)
 
 

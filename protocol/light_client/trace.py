@@ -211,7 +211,9 @@ def _read_instruction(parent_step: TraceStep, council: TracedCouncil) -> SeatAns
         sum(1 for epoch in council.epochs if epoch.fields.number >= instruction.number)
         != number - instruction.number + 1
     ):
-        return Refusal("trace-epochs", "epochs are missing in which the council could have changed its instruction.")
+        return Refusal(
+            "trace-epochs", "the trace lacks epochs in which the council could have changed its instruction."
+        )
     return SeatAnswer(instruction.split, instruction.number, None, source_effect)
 
 

@@ -91,7 +91,7 @@ class Reconciliation:
         initiator, or if it is called again.
         """
         if not self._initiator or self._has_begun:
-            raise Misuse("only the initiator speaks first, and once")
+            raise Misuse("only the initiator can send the first message, and only once")
         self._has_begun = True
         return bytes((_VERSION,)) + self._describe_range(0, len(self._items), _END, _Writer())
 

@@ -194,7 +194,7 @@ def check_shuffle(
     count, width = len(inputs), len(inputs[0])
     c, links, scalars = read_points(proof.places), read_points(proof.chain), read_scalars(proof.scalars)
     if len(outputs) != count or len(c) != count or len(links) != count or len(scalars) != 4 + width + 2 * count:
-        raise Malformed("secret-length", "the shuffle has another length")
+        raise Malformed("secret-length", "the shuffle has the wrong length")
     e, s1, s2, s3 = scalars[:4]
     s4, s5, s6 = scalars[4 : 4 + width], scalars[4 + width : 4 + width + count], scalars[4 + width + count :]
     h0, *hs = derive_generators(count + 1)

@@ -77,7 +77,7 @@ def verify_ballot_key(published: bytes, context: bytes) -> bytes:
     context: the council and the teller, to which the proof is bound.
     """
     if len(published) != 96:
-        raise Malformed("secret-length", "the key has another size")
+        raise Malformed("secret-length", "the key has the wrong size")
     (key,), (e, s) = read_points(published[:32]), read_scalars(published[32:])
     if e != compute_challenge(
         b"folkmoot ballot key 1\n", context, key, add_points([multiply_base(s), multiply_point(-e, key)])
@@ -165,7 +165,7 @@ def verify_sealed_vote(sealed: bytes, sums: list[bytes], width: int, context: by
     """
     size = len(sums) * width
     if len(sealed) != 32 + 96 * size:
-        raise Malformed("secret-length", "the vote has another size")
+        raise Malformed("secret-length", "the vote has the wrong size")
     rows = read_rows(sealed[: 64 * size], width)
     e, *s = read_scalars(sealed[64 * size :])
     commitments = [
@@ -234,7 +234,7 @@ def read_turn(rows: bytes, proof: bytes, number: int, width: int) -> Turn:
     """
     rows_size, places_size, scalars_size = 64 * number * width, 32 * number, 32 * (4 + width + 2 * number)
     if len(rows) != rows_size * 3 // 2 or len(proof) != 2 * places_size + scalars_size + 64:
-        raise Malformed("secret-length", "the turn has another length")
+        raise Malformed("secret-length", "the turn has the wrong length")
     shuffle_proof = ShuffleProof(
         proof[:places_size], proof[places_size : 2 * places_size], proof[2 * places_size : -64]
     )

@@ -339,7 +339,7 @@ def create_invitation_code(visit: VisitDependency, data: JSONBody[InvitationCode
     invitation = parse_operation_id(data.invitation)
     envelope = visit.service.find_envelope(visit.council.id, invitation)
     if envelope is None or envelope.operation.kind != "council.invite":
-        raise Malformed("invitation", "That is not an invitation of this council.")
+        raise Malformed("invitation", "That is not an invitation to this council.")
     invitee = " ".join(data.whom.split())
     expires = envelope.operation.body.get("expires")
     if invitee and envelope.operation.body["uses"] == 1:

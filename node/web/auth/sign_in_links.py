@@ -106,7 +106,7 @@ class SignInLinks:
         """
         link = self.find(address.rpartition("#")[2])
         if link is None:
-            raise Refused("hall-door", "The address was valid for a quarter of an hour. Type 'moot hall' again.")
+            raise Refused("hall-door", "The address has expired. It was valid for 15 minutes. Type 'moot hall' again.")
         with trio.move_on_after(_WAIT_SECONDS):
             await link.browser_arrived.wait()
         return None if link.device is None else (link.device, link.proofs)

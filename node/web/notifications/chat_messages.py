@@ -363,7 +363,7 @@ async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
         fields = {"address": updated.address, "told": announced, "is_orphaned": is_orphaned, **times}
         rooms.update(id, room, failing=0.0, pause=0.0, error="", **fields)
         return
-    log.info("Nothing could be posted to the chat of a council. The next attempt is later.")
+    log.info("Could not post to a council's chat. Trying again later.")
 
 
 async def keep_posting(hall: Hall) -> None:

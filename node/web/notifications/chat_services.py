@@ -141,7 +141,7 @@ async def find_telegram_group(token: str, connector: ChatConnector, server: str 
     updates = response.read_json().get("result")
     groups = [chat for update in updates for chat in _list_groups(update)] if isinstance(updates, list) else []
     if not groups:
-        raise Refused("chat-telegram-group", "The bot is in no group yet.")
+        raise Refused("chat-telegram-group", "The bot is not in any group yet. Add it to your Telegram group.")
     return msgspec.structs.replace(bot, room=str(groups[-1]))
 
 

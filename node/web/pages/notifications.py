@@ -158,7 +158,9 @@ def set_push_subscription(visit: VisitDependency, data: JSONBody[PushAddress]) -
     elif not visit.hall.can_store_pages(visit.browser):
         raise AccessDenied  # Other people use this computer too.
     elif _APPLE_PUSH_HOST in data.address and not get_push_contact(visit.hall):
-        raise Refused("bell-contact", "Apple accepts no notifications from a hall without an https or email address.")
+        raise Refused(
+            "bell-contact", "Apple only accepts notifications from a hall that has an https or email address."
+        )
     else:
         subscriptions.subscribe(visit.device, data.address, data.point, data.secret, language.code)
         message = waits_for(visit.hall, visit.device, (), get_reader(visit).now, language)

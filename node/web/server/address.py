@@ -64,7 +64,8 @@ def apply_certificate(context: ssl.SSLContext, folder: Path) -> None:
         context.load_cert_chain(chain, key)
     except (OSError, ssl.SSLError) as error:
         raise Refused(
-            "certificate", f"{chain} and {key} are not a certificate with its key ({error}). Install them again."
+            "certificate",
+            f"{chain} and {key} could not be loaded as a certificate and its key ({error}). Install them again.",
         ) from error
 
 

@@ -60,10 +60,10 @@ def read_agenda(body: CallAssembly, contents: tuple[ContentRef, ...]) -> tuple[A
 def check_item(item: AgendaItem, rules: AssemblyRules) -> Refusal | None:
     """Return why an agenda cannot have this item, or None. Whether its text exists is checked elsewhere."""
     if not 1 <= item.title.size <= _MAX_TITLE_BYTES:
-        return Refusal("call-titles", f"the title of an item has 1 to {_MAX_TITLE_BYTES} bytes.")
+        return Refusal("call-titles", f"an item's title has to be 1 to {_MAX_TITLE_BYTES} bytes long.")
     is_majority = rules.find_majority(item.how) is not None
     if not is_majority and item.how not in CHOICE_RULES:
-        return Refusal("call-item", f"an item requires {item.how!r}, which is no majority or counting rule.")
+        return Refusal("call-item", f"an item requires {item.how!r}, which is neither a majority nor a counting rule.")
     if is_majority and item.office is None and (item.version is not None or not item.changeable):
         return None
     if (
@@ -94,20 +94,20 @@ def check_item_terms(
     if body.pins or body.supports or body.hidden or body.weights:
         return _FORBIDDEN_TERMS
     if title != item.title:
-        return Refusal("item-title", "the vote has another title than the item on the agenda.")
+        return Refusal("item-title", "the vote's title does not match the item on the agenda.")
     majority = rules.find_majority(item.how)
     counted = "heads" if majority is None or majority.of is None else majority.of
     if counted != body.of or (counted != "heads" and body.secret):
-        return Refusal("item-shares", "the vote counts something else than the agenda says, or cannot be secret.")
+        return Refusal("item-shares", "the vote is not weighted as the agenda says, or is both weighted and secret.")
     if majority is None:
         is_same_rule = body.question.rule == item.how
     else:
         settings = msgspec.to_builtins(msgspec.structs.replace(majority, of=None))
         is_same_rule = body.question == BallotQuestion("majority-qualified/1", settings=settings)
     if not is_same_rule:
-        return Refusal("item-question", "the vote is counted by another rule than the agenda says.")
+        return Refusal("item-question", "the vote's counting rule does not match the agenda.")
     if not _is_announced(body, item, effect):
-        return Refusal("item-effect", "the vote has another effect than the agenda says.")
+        return Refusal("item-effect", "the vote's effect does not match the agenda.")
     delay = 0 if body.again is None or rules.second is None else rules.second.after
     if not 0 <= body.deadline - (begins + 1000 * (rules.vote + delay)) <= _DAY:
         return Refusal("item-deadline", "the vote does not end at the assembly, or ends before people could take part.")

@@ -308,7 +308,7 @@ class Assemblies:
         if refusal is not None:
             return refusal
         if isinstance(effect, Adopt) and self._ask.version_of(item.version or b"") != effect.proposal:
-            return Refusal("item-effect", "the vote has another effect than the agenda says.")
+            return Refusal("item-effect", "the vote's effect does not match the agenda.")
         version = effect.version if isinstance(effect, Adopt) else None
         notice = self._check_notice(paper, body, assembly, charter.assembly.notice)
         return notice or self._check_earlier_votes(paper, body, assembly, version)

@@ -207,7 +207,7 @@ def _read_effects(record: bytes) -> list[_Effect]:
     try:
         return msgspec.convert(decode(record, MAX_PARTS), _EpochRecord, strict=True, builtin_types=(bytes,)).effects
     except msgspec.ValidationError as error:
-        raise Malformed("assembly-file", f"the file has an epoch that is not one: {error}.") from error
+        raise Malformed("assembly-file", f"the file contains an invalid epoch: {error}.") from error
 
 
 def _list_faults(votes: Sequence[AssemblyVote]) -> list[str]:

@@ -77,11 +77,14 @@ def check_assembly_rules(rules: AssemblyRules, *, shares: bool) -> None:
     quorum_bases = [rules.of, *([rules.second.of] if rules.second is not None else [])]
     if any((of is None) is shares for of in [*quorum_bases, *(majority.settings.of for majority in rules.majorities)]):
         raise Malformed(
-            "charter-assembly", "each quorum and each majority says what it counts only if there are shares."
+            "charter-assembly",
+            "each quorum and majority has to say what it counts if there are shares, and must not otherwise.",
         )
     quorums = [rules.quorum, *([rules.second.quorum] if rules.second is not None else [])]
     if not all(quorum.possible for quorum in quorums):
-        raise Malformed("charter-assembly", "the quorum of assemblies can never be met, because it is more than all.")
+        raise Malformed(
+            "charter-assembly", "the quorum of assemblies can never be met, because it requires more than 100%."
+        )
     names = [majority.name for majority in rules.majorities]
     if names != sorted(set(names)):  # Code point order equals the order of the UTF-8 bytes.
         raise Malformed("charter-assembly", "the majorities are not sorted by name, or one occurs twice.")
@@ -89,4 +92,4 @@ def check_assembly_rules(rules: AssemblyRules, *, shares: bool) -> None:
         raise Malformed("charter-assembly", "a majority needs a name without '/'.")
     for name, threshold in [(majority.name, majority.settings.threshold) for majority in rules.majorities]:
         if not threshold.possible or not threshold.majority:
-            raise Malformed("charter-assembly", f"the majority {name!r} has to be more than half, and at most all.")
+            raise Malformed("charter-assembly", f"the majority {name!r} has to be more than half, and at most 100%.")

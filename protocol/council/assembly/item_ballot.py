@@ -104,7 +104,7 @@ class ItemBallot(Ballot):
         """
         appointments = [self.proxies.kept[dep] for dep in deps if dep in self.proxies.kept]
         if not any(self._is_appointment(appointment, Membership(body.owner), voter) for appointment in appointments):
-            return Refusal("cast-proxy", "that member did not ask the voter to vote for her.")
+            return Refusal("cast-proxy", "that member did not ask the voter to vote on their behalf.")
         if body.revision >= self.proxy_share:
             return Refusal("cast-revision", f"a vote for others can only be changed {self.proxy_share - 1} times.")
         earlier = self.proxy_votes.get(body.replaces or b"")

@@ -131,7 +131,7 @@ class Annotations(Subject[AnnotationBody]):
             case Undertake(by=by, again=again) if not all(is_valid_date(day) for day in (by, again) if day is not None):
                 return Refusal("deed-day", "that date does not exist.")
             case Classify() if body.on not in self._talk.proposals and ballot is None:
-                return Refusal("rule", "only a proposal or a vote can be a rule, or something to do.")
+                return Refusal("rule", "only a proposal or a vote can be marked as a rule or as something to do.")
             case NameFiles() if owner != author:
                 return Refusal("names", "you can only name files that you attached yourself.")
             case EditComment() if body.on not in self._talk.remarks or owner != author:

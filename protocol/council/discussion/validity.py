@@ -91,7 +91,7 @@ class ValidityChecker:
                 return self._judge_shares(body.effect, fact.epoch)
             return self.judge_effect(body.effect, deps)
         if isinstance(body, Choose) and not self._get_charter(fact.epoch).chooses:
-            return Refusal("choose-rules", "by this council's rules, people need an invitation to join.")
+            return Refusal("choose-rules", "under this council's rules, people need an invitation to join.")
         if isinstance(body, EnrolProgram):
             return self._judge_program(body, fact.epoch)
         if isinstance(body, Assent) and body.motion not in self._motions:

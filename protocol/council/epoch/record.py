@@ -257,7 +257,7 @@ def absorb_operations(state: EpochState, facts: Iterable[GoverningOperation]) ->
         elif isinstance(body, WithdrawProposal):
             withdrawn.add(body.proposal)
         elif member is None:
-            raise Misuse("a teller's key has no voice")
+            raise Misuse("a teller's key cannot act as a member")
         elif isinstance(body, Invite | Choose):
             decided = isinstance(body, Choose) and len(state.members) == 1
             invitations[fact.id] = Invitation(member, body.uses, body.expires, decided=decided)

@@ -81,7 +81,7 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
             return None
         opening = self.said.get(body.on) if body.on in deps else None
         if opening is None or not isinstance(opening.body, OpenArchive):
-            return Refusal("archive", "what it adds to is no archive among its deps.")
+            return Refusal("archive", "it does not refer to an archive among its deps.")
         if author != owner:
             return Refusal("archive-whose", "only the member who opened an archive can add to it.")
         if len(body.texts) != len(body.pages):

@@ -65,7 +65,7 @@ class Lists(Threads[ListBody, ListOperation, ListItem]):
             return None
         item = self.said.get(body.item) if body.item in deps else None
         if item is None or not isinstance(item.body, ListAdd):
-            return Refusal("list-item", "what it marks is no item of a list among its deps.")
+            return Refusal("list-item", "it does not refer to a list item among its deps.")
         return None
 
     def all(self) -> list[ListItem]:

@@ -130,7 +130,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         if body.ended is not None and not body.begun <= body.ended <= body.begun + _MAX_DURATION_MS:
             return Refusal("meeting-end", "a meeting has to end after it begins, and within a day.")
         if body.people is not None and sum(body.people) > len(self._roll(deps)):
-            return Refusal("meeting-people", "there are not that many members.")
+            return Refusal("meeting-people", "the meeting lists more people than the council has members.")
         return None
 
     def _has_operation(self, body_type: type[Note | Hold], id: bytes, on: bytes | None) -> bool:

@@ -181,7 +181,7 @@ def _get_wants(request: OrderOperation | None) -> list[tuple[int, int, int]]:
 def _judge_wants(body: Wants, article_count: int) -> Refusal | None:
     refusal = _judge_indexes([index for index, _, _ in body.wants], article_count)
     if refusal is None and any(maximum < wants for _, wants, maximum in body.wants):
-        return Refusal("order-most", "the largest amount has to be at least as much as you want.")
+        return Refusal("order-most", "your maximum cannot be less than the amount that you want.")
     return refusal
 
 

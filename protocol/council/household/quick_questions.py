@@ -86,7 +86,7 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
             if body.days and not all(map(_is_day, body.answers)):
                 return Refusal("quick-day", "that date does not exist.")
             if len(set(body.answers)) < len(body.answers) or (body.days and not body.answers):
-                return Refusal("quick-answers", "an answer is listed twice, or a question about days names none.")
+                return Refusal("quick-answers", "an answer is listed twice, or a question about days lists no days.")
             return None
         question = self.said.get(body.ask) if body.ask in deps else None
         if question is None or not isinstance(question.body, QuickAsk):

@@ -76,7 +76,7 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
             return None
         survey = self.said.get(body.ask) if body.ask in deps else None
         if survey is None or not isinstance(survey.body, SurveyAsk):
-            return Refusal("survey", "what it is about is no survey among its deps.")
+            return Refusal("survey", "it does not refer to a survey among its deps.")
         if isinstance(body, SurveyEnd) and survey.author != author:
             return Refusal("survey-by", "only the person who asked can end a survey.")
         return None

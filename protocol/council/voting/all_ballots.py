@@ -253,7 +253,7 @@ class BallotBox:
         """
         link, charter = self._ask.link(op.epoch), self._ask.charter(op.epoch)
         if body.epoch != link.digest:
-            return Refusal("ballot-epoch", "the ballot names another epoch than the one on which its operation builds.")
+            return Refusal("ballot-epoch", "the ballot does not name the epoch that its operation builds on.")
         if len(link.members) < charter.size.min:
             return Refusal("ballot-forming", "the council cannot open ballots until it has enough members.")
         references = [*body.pins, *([body.proposal] if body.proposal else []), *body.supports]
@@ -504,9 +504,7 @@ class BallotBox:
         )
         refusal = ballot.judge_close(op.author, body, casts, op.deps)
         if refusal is None and proxies is not None and not proxies >= set(appointments):
-            refusal = Refusal(
-                "close-gives", "the teller's list says of something that it names who may vote for others."
-            )
+            refusal = Refusal("close-gives", "the teller's list includes an unknown appointment of a proxy.")
         if refusal is None and not self._ask.past_holds(op.deps, [*casts, *appointments]):
             refusal = Refusal("close-casts", "the teller's list of votes has votes on which it does not build.")
         if refusal is None and people and not ballot.moved(people, self._ask.link(op.epoch)):
@@ -522,7 +520,7 @@ class BallotBox:
         record = op.parts[body.record]
         round, signatures = unpack_signatures(op.parts[body.signatures])
         if round != body.round:
-            return Refusal("certify-round", "the certificate's signatures belong to another round than it says.")
+            return Refusal("certify-round", "the certificate's signatures are not from the round that it names.")
         judge = check_opened_result if body.turn else Ballot.judge_certificate
         refusal = judge(ballot, body, record, signatures, op.deps)
         if refusal is not None:

@@ -432,7 +432,7 @@ def _check_division(
     if effective is None or election_type is Pool:
         return None
     if body.weights:
-        return Refusal("ballot-weights", "the members vote by class, so single members cannot have weights.")
+        return Refusal("ballot-weights", "the members vote by class, so individual members cannot have weights.")
     empty = [name for name, members in divide_roll(effective, roll).items() if not members]
     if empty and not (in_turn and effective.by == "each"):  # under newer rules a class without members has no say
         return Refusal("ballot-classes", f"no member is in the class {empty[0]!r}. Choose other classes.")

@@ -254,7 +254,7 @@ def _check_digests(certificate: Certificate, profile: str, result: dict[str, Any
     if compute_keys_digest(profile, tuple(certificate.tellers)) != result["tellers"]:
         return Refusal("certificate-tellers", "the counting computers in the file are not those in the decision.")
     if digest(encode(certificate.charter)) != result["charter"]:
-        return Refusal("certificate-charter", "the vote was held under other rules than those in the file.")
+        return Refusal("certificate-charter", "the vote was not held under the rules in the file.")
     voters_digest = None if certificate.voters is None else compute_voters_digest(certificate.voters)
     if voters_digest != result.get("voters"):
         return Refusal("certificate-voters", "the voters in the file are not those in the decision.")
@@ -269,7 +269,10 @@ def _check_digests(certificate: Certificate, profile: str, result: dict[str, Any
 def _check_signatures(certificate: Certificate, profile: TellerProfile) -> Refusal | None:
     tellers, keys = certificate.tellers, [key for key, _ in certificate.signatures]
     if tellers != sorted(set(tellers)) or len(tellers) != profile.n:
-        return Refusal("certificate-tellers", "under the rules in the file, there are other counting computers.")
+        return Refusal(
+            "certificate-tellers",
+            "the list of counting computers is out of order, has a duplicate, or does not fit the rules in the file.",
+        )
     if keys != sorted(set(keys)):
         return Refusal("certificate-twice", "a signature occurs twice, or the signatures are out of order.")
     if not set(keys) <= set(tellers):

@@ -101,9 +101,7 @@ def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, op
         return refusal
     last_turn = replay_turns(ballot, fields["instance"], fields["value"], certificate.turns or [])
     if ballot.record(ballot.instances[fields["instance"]], fields["value"], last_turn) != certificate.record:
-        return Refusal(
-            "certificate-recount", "counting the votes again gives another result than the one that was signed."
-        )
+        return Refusal("certificate-recount", "a recount of the votes does not match the result that was signed.")
     return None
 
 

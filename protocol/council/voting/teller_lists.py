@@ -62,6 +62,6 @@ def unpack_openings(part: bytes) -> list[tuple[bytes, bytes, Any]]:
         if type(item) is not list or len(item) != 3 or type(item[0]) is not bytes or type(item[1]) is not bytes:
             raise Malformed("openings", "an opening is not a cast, a salt and a choice.")
         if len(item[1]) != SALT_SIZE or (openings and item[0] <= openings[-1][0]):
-            raise Malformed("openings", "the openings are not sorted, or a salt is of another length.")
+            raise Malformed("openings", "the openings are not sorted, or a salt has the wrong length.")
         openings.append((item[0], item[1], item[2]))
     return openings

@@ -46,7 +46,7 @@ def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
     shown = home.moot("certificate", "verify", str(bad))
     assert shown.code == 1
     assert "The certificate of this vote proves nothing." in shown.out
-    assert "Item 2: the vote has another title than the item on the agenda" in " ".join(shown.err.split())
+    assert "Item 2: the vote's title does not match the item on the agenda" in " ".join(shown.err.split())
     assert home.moot("certificate", "verify", str(bad), "--json").json["ok"] is False
 
     bad.write_bytes(file.encode()[:-1])

@@ -481,7 +481,7 @@ def test_too_few_votes_decide_nothing(hall: Hall) -> None:
         (("--in", "1h", "--remove", "ben", "--motion", "nothing"), "Nothing found for"),
         (("--in", "1h", "--weight", "ana"), "is not a weight"),
         (("--in", "1h", "--weight", "ana=-1"), "is not a weight"),
-        (("--in", "1h", "--setting", "quorum=more_than:1/1"), "More than everyone"),
+        (("--in", "1h", "--setting", "quorum=more_than:1/1"), "more than everyone can never be met"),
         (("--in", "1h", "--remove", "dora"), "No member is called 'dora'"),
         (
             ("--in", "1h", "--rule", "approval", "--option", "A", "--remove", "ben"),

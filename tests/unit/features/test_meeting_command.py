@@ -46,7 +46,9 @@ def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) ->
         home.sign("meeting", "note", "Quiet after ten.", "--about", "2", "--as", "ana")
         home.sign("assent", "A bench", "--as", "ben")
         home.sign("assent", "A bench", "--as", "ana", "--wait", "--seconds", PATIENCE)
-        assert "not that many" in home.moot("meeting", "end", "--room", "9", "--as", "ana", passphrase=PASSPHRASE).err
+        assert (
+            "more people than" in home.moot("meeting", "end", "--room", "9", "--as", "ana", passphrase=PASSPHRASE).err
+        )
         over = format_local_time(current["at"] + 1_200_000)
         home.sign("meeting", "end", "--room", "2", "--at", over, "--as", "ana")
         home.sign("meeting", "confirm", current["meeting"], "--as", "ben")

@@ -88,7 +88,7 @@ def test_costs_are_read_as_people_write_money() -> None:
         (None, [], ["quorum"], "is not a setting"),
         (None, [], ["quorum=half"], "Write a threshold like quorum=at_least:2/3"),
         (None, [], ["quorum=at_least:3/2"], "at most 1"),
-        (None, [], ["quorum=more_than:1/1"], "More than everyone"),
+        (None, [], ["quorum=more_than:1/1"], "more than everyone can never be met"),
         (None, [], ["colour=blue"], "no setting 'colour'"),
         ("majority-qualified", [], [], r"needs the setting 'threshold'\. Add: --setting threshold=at_least:2/3"),
         ("schulze-winning", ["A", "B"], ["status_quo=C"], "has to be one of the options, and 'C' is not"),

@@ -362,12 +362,12 @@ def test_points_outside_the_group_are_refused() -> None:
 
 def test_data_of_the_wrong_length_is_refused(council: Council, taken: list[list[CiphertextRow]]) -> None:
     sealed = council.cast(1, bytes(MESSAGE_SIZE))
-    with pytest.raises(Malformed, match="vote has another size"):
+    with pytest.raises(Malformed, match="vote has the wrong size"):
         council.take(1, sealed + bytes(32))
     rows, quorum, turn = take_honest_turn(council, taken[:3])
     parts = turn.parts()
     assert read_turn(*parts, 3, 1) == turn
-    with pytest.raises(Malformed, match="turn has another length"):
+    with pytest.raises(Malformed, match="turn has the wrong length"):
         read_turn(*parts, 4, 1)
     short = Turn(turn.rows, turn.proof, turn.layers[32:], turn.proof_of_layers)
     with pytest.raises(Malformed, match="not as many layers"):

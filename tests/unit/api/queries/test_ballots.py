@@ -355,7 +355,7 @@ async def test_an_unknown_ballot_and_one_without_effect_are_refused(stage: Stage
         texts=("On an old roll?",),
     )
     await hall.give()
-    with pytest.raises(Refused, match="names another epoch than the one on which its operation builds"):
+    with pytest.raises(Refused, match="does not name the epoch that its operation builds on"):
         ballots.get_ballot(hall.council, stale)
     with pytest.raises(Refused, match="This computer has no vote"):
         ballots.get_ballot(hall.council, bytes(32))

@@ -91,5 +91,5 @@ def test_a_request_that_is_not_proven_is_not_pending() -> None:
 
 
 def test_operation_by_a_teller_cannot_be_absorbed_as_an_act() -> None:
-    with pytest.raises(Misuse, match="no voice"):
+    with pytest.raises(Misuse, match="cannot act as a member"):
         absorb_operations(STATE, [governing_operation("absent", Absent(), None)])
