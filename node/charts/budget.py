@@ -189,7 +189,7 @@ def _draw_row(
 
 
 def format_money(value: Weight) -> str:
-    """Format an amount in whole currency units for a chart, without a currency sign: ``1 234`` or ``1 234.50``."""
+    """Format an amount, such as euros, for a chart, without a currency sign: ``1 234`` or ``1 234.50``."""
     return f"{float(value):,.2f}".replace(",", "\u202f").removesuffix(".00")
 
 

@@ -123,8 +123,9 @@ class HostedPages(Protocol):
         """Return whether a hosted council has moved to a computer of its own, which uses this gateway."""
 
     async def accept_phone(self, name: str, phone: trio.SocketStream, token: str, received: bytes) -> None:
-        """Take over the connection of a phone that asks for the host name `name`.
+        """Serve the pages of a hosted council, or the server's start page, on a phone's new connection.
 
+        name: the host name for which the phone asks.
         token: its client token (a text that stands for its IP address).
         received: the bytes that were already read from the connection.
         """
@@ -311,7 +312,11 @@ class GatewayServer:
         return label if label in self._names.by_label and self._get_full_name(label) == name else ""
 
     async def _answer_hall(self, stream: Stream) -> None:
-        """Handle a request from a group's web server, to redeem an invitation or to get the state of its name."""
+        """Handle a request from a group's web server about the host name that this gateway lends to it.
+
+        The web server either redeems an invitation, which gives it the name and a receipt, or asks whether it still has the
+        name.
+        """
         data = await stream.receive(_MAX_REQUEST_BYTES, timeout=_FIRST_BYTES_SECONDS)
         if data is None:
             return

@@ -36,7 +36,7 @@ def examine_outdated_nodes(client: Client, name: str, line: CouncilLine) -> Iter
         yield Finding(
             check="rules",
             state="bad" if any(node.teller for node in outdated) else "note",
-            message=f"{name}: {describe_node_owners(outdated)} cannot follow decisions, because the Folkmoot there is too old for the council's rules.",
+            message=f"{name}: {describe_node_owners(outdated)} cannot follow decisions, because the version of Folkmoot there is too old for the council's rules.",
             advice="Install the latest version there.",
         )
     if NEWEST_RULES in rules or line.members < 2:

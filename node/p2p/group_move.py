@@ -71,10 +71,11 @@ def list_former_servers(service: CouncilService) -> set[bytes]:
 
 
 async def answer_server(service: CouncilService, network: PeerConnections, seed: bytes, stream: Stream) -> None:
-    """Answer a hosting server that asks this node to take along a group of the council that is moving here.
+    """Agree to store a subgroup of a council that is moving from a hosting server to this node.
 
-    A group is a small council among some of the members. Begin to fetch its log, and send this node's addresses and its
-    signed consent to be listed as a node of one of the group's members. Other peers get no answer.
+    The server names the subgroup and one of its members. This node begins to fetch the subgroup's log, and replies with
+    its addresses and its signed consent to be listed as that member's node. Only the server from which the council is
+    moving gets an answer.
 
     seed: this node's secret key.
     """

@@ -21,9 +21,9 @@ __all__ = ["TrackedSpending"]
 
 
 class _PriceLine(NamedTuple):
-    """A project's price as a linear function: ``(need + gain * t) / parts``.
+    """A project's price per unit of utility, as a function of the extra money ``t`` in each voter's share of the budget.
 
-    ``t`` is the extra money added to each voter's share of the budget.
+    The price is ``(need + gain * t) / parts``: ``need / parts`` is the price now, and ``gain / parts`` is its slope.
     """
 
     need: int

@@ -99,8 +99,10 @@ class SeatAnswer:
 class TraceStep:
     """One council's verified decision in a trace, which is a file that proves how a decision follows from votes.
 
-    line: the council and its known history.
-    word: how it voted in the parent council, or None in the first step.
+    The first step is the highest council, and each further step is a member council of the one before.
+
+    line: the council's id, and the signed states from which its tellers are known.
+    word: how it voted in the council of the previous step, or None in the first step.
     shown, decided, opening: the ballot, its result, and the operation that opened it; None for a motion.
     signed: how many tellers signed the result; 0 for a motion.
     voices: the id of each vote, or signature under a motion, that counted -> `(voter, revision)`.

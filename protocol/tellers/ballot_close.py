@@ -114,9 +114,10 @@ def compute_cast_limit(people: int, hidden: bool) -> int:
 
 
 def compute_proxy_limits(people: int) -> tuple[int, int]:
-    """Return how many votes a teller lists at most for each voter at an assembly: `(own votes, votes by her proxies)`.
+    """Return how many votes of one voter at an assembly fit into a teller's list of the votes that it received in time.
 
-    The second limit also applies to the operations by which she appoints proxies.
+    The result is `(the voter's own votes, votes by the voter's proxies)`; each change of a vote is a further vote. The
+    list has a fixed size, which all voters share equally. The second limit also applies to appointments of proxies.
 
     people: the number of voters.
     """

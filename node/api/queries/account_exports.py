@@ -151,7 +151,7 @@ def _get_heading(book: Book, body: Entry) -> str:
 
 
 def _build_account(names: PeopleNames | None, kind: str, name: bytes) -> NamedAccount:
-    """Convert an account for an export. As in the council's accounts, `Kitchen` and `kitchen` are the same.
+    """Return an account with the name that it has in an export: a member's name, or the account's own in lower case.
 
     names: the names of members; None to leave them out.
     kind, name: the account's type, and its name in signed entries.

@@ -197,10 +197,10 @@ def _list_traceable_decisions(caller: CommandContext) -> None:
 
 
 def _read_trace(caller: CommandContext, file: Path, person: str | None) -> tuple[bytes, bool]:
-    """Read a trace (the path from a result down to one vote) from a file, and extend it with this node's logs.
+    """Read a trace (the proof of how one vote led to a result) from a file, and adapt it to the local user.
 
-    Return the encoded trace, and whether the node has made it end at another vote than in the file, that of `person`.
-    If the node cannot be reached, the trace is returned unchanged.
+    If this node has a vote by `person` that led to the same result, it rebuilds the trace for that vote. Return the encoded
+    trace, and whether it was rebuilt for `person`. If the node cannot be reached, the trace is returned unchanged.
     """
     from protocol.light_client.trace import read_trace
 

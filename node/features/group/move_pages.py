@@ -21,8 +21,8 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
     """Yield a home page card for each of the reader's subgroups that is affected by a council's move to a new computer.
 
     Before the move, the card asks whether the subgroup should move too, or says that it will. Afterwards it says that
-    the subgroup needs a new teller (vote-counting computer). It disappears once someone has proposed one, unless the
-    reader's agreement was interrupted.
+    the subgroup needs a new teller (vote-counting computer). That card stays until someone has proposed a new teller,
+    and until the reader has finished any agreement to it that they began.
     """
     move, language = group_moves.find_planned_move(visit.service), get_reader(visit).language
     for group, me in visit.hall.list_device_memberships(visit.device):
