@@ -281,7 +281,7 @@ def _build_election_effect(signer: Signer, question: "BallotQuestion", office: s
     office_name = next((office for office in offices if office.casefold() == office_name.casefold()), office_name)
     if not 0 < len(office_name) <= 80:
         raise Refused(
-            "ballot-election", "The name of the office has to have 1 to 80 characters, such as --elect Treasurer."
+            "ballot-election", "The name of the role must be 1 to 80 characters long, such as --elect Treasurer."
         )
     status_quo_index = question.settings.get("status_quo")
     people: list[bytes | None] = []
@@ -336,7 +336,7 @@ def _check_opener(signer: Signer, charter: CharterAnswer) -> None:
         names = ", ".join(holder.name for holder in holders)
         raise Refused(
             "ballot-opener",
-            f"Under the charter, only the holder of the office '{opener_office}' can start votes: {names}.",
+            f"Under the charter, only someone with the role '{opener_office}' can start votes: {names}.",
         )
 
 

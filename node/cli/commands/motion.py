@@ -410,13 +410,13 @@ def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **p
     offices = {post.office.casefold(): post for post in get_upcoming_state(signer).offices}
     office_name = " ".join(office.split())
     if not 0 < len(office_name) <= 80:
-        raise Refused("office", "The name of the office must have 1 to 80 characters.")
+        raise Refused("office", "The name of the role must be 1 to 80 characters long.")
     existing = offices.get(office_name.casefold())
     chosen = [pick_member(signer.client, signer.council.council, query).membership for query in members]
     if len(set(chosen)) != len(chosen):
         raise Refused("office", "You named a member twice. Name each one once.")
     if chosen == ([] if existing is None else [member.membership for member in existing.members]):
-        reason = "No one holds this office now" if not chosen else "They already hold this office"
+        reason = "No one has this role now" if not chosen else "They already have this role"
         raise Refused("office", f"{reason}, so there is nothing to decide.")
     # Two spellings of one name would make two offices.
     effect = Office(

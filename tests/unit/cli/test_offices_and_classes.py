@@ -47,8 +47,8 @@ def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
     hall.sign("ben", "assent", motion["motion"], *WAIT)
     assert get_office_holders(hall)["Keys"] == ["cleo", "ana"]
     for words, why in (
-        (("keys", "cleo", "ana"), "already hold this office"),
-        (("Chair",), "No one holds this office"),
+        (("keys", "cleo", "ana"), "already have this role"),
+        (("Chair",), "No one has this role"),
         (("Chair", "ana", "ana"), "twice"),
         ((" ",), "1 to 80 characters"),
     ):
@@ -166,12 +166,12 @@ def test_impossible_requests_are_refused_before_signing(hall: Hall, words: tuple
 def test_the_charter_can_restrict_who_opens_ballots(hall: Hall) -> None:
     motion = hall.sign("ana", "motion", "charter", "--openers", "Chair", "--json").json
     hall.sign("ben", "assent", motion["motion"], *WAIT)
-    assert "Only the holder of the office 'Chair' can start votes." in hall.look("council", "charter").out
+    assert "Only someone with the role 'Chair' can start votes." in hall.look("council", "charter").out
     hall.open("ana", "Who is to hold it?", "--in", "1h")  # no one does yet
     office = hall.sign("ana", "motion", "office", "Chair", "ben", "--json").json
     hall.sign("ben", "assent", office["motion"], *WAIT)
     done = hall.moot("ana", "ballot", "open", "Bread?", "--in", "1h")
-    assert (done.code, "only the holder of the office 'Chair' can start votes: ben" in done.err) == (1, True), done.err
+    assert (done.code, "only someone with the role 'Chair' can start votes: ben" in done.err) == (1, True), done.err
     hall.open("ben", "Bread?", "--in", "1h")
     motion = hall.sign("ana", "motion", "charter", "--openers", "", "--json").json
     hall.sign("ben", "assent", motion["motion"], *WAIT)
