@@ -169,4 +169,4 @@ def describe_motion_status(answer: MotionAnswer) -> str:
         return f"Enough members agree: {proposed}. It is decided as soon as the counting computer has recorded it."
     missing = answer.needed - answer.yes
     tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
-    return f"You agree to this: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed."
+    return f"You agreed to this: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed."

@@ -78,7 +78,7 @@ def build_import_command(kind: Literal["hours", "money"]) -> click.Command:
         "others",
         metavar="NAME",
         multiple=True,
-        help="Add a person whom the file does not mention. This person owes a share of every amount that the file divides among the whole group. You can use this option more than once.",
+        help="Add a person whom the file does not mention. If a row in the file applies to the whole group, this person is included too. You can use this option more than once.",
     )
     @click.option("--write", is_flag=True, help="Record the debts, instead of only showing them.")
     @signs_in_council

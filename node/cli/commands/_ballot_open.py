@@ -71,7 +71,7 @@ from node.errors import Refused
     "--parts",
     type=click.IntRange(1, 100_000),
     metavar="N",
-    help="Use this option with --need if the money is for several identical items. N is the number of items. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. A member who takes two boxes makes a single pledge that covers both.",
+    help="Use this option with --need if the money is for several identical items. N is the number of items. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. If a member takes two boxes, their pledge should cover both.",
 )
 @click.option("--openly", is_flag=True, help="With --need, show each pledge to everyone as soon as it is entered.")
 @click.option("--text", metavar="TEXT", help="An explanation that members see before they vote.")

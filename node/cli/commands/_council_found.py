@@ -40,7 +40,7 @@ _TEMPLATES = ("commune", "working-group", "federation")
     "--from",
     "old",
     metavar="COUNCIL",
-    help="Start the new council as a replacement for an old one. COUNCIL is the old council's name or id. Use this if too few people joined the old council, or if its history has split into conflicting versions that cannot be repaired. The new council has the same charter, but none of the old discussions. The command prints an invitation for each member of the old council.",
+    help="Start the new council as a replacement for an old one. COUNCIL is the old council's name or id. Use this to start again with a smaller group, or if the old council's history has split into conflicting versions that cannot be repaired. The new council has the same charter, but none of the old discussions. The command prints an invitation for each member of the old council.",
 )
 @click.option(
     "--tickets",

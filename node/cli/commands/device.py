@@ -156,7 +156,8 @@ def pass_(caller: CommandContext, offer: str) -> None:
 
     \b
     1. Add the new computer to the council, with `moot device enrol OFFER`.
-       If the computer's owner has lost their key, use `moot motion rekey OFFER` instead.
+       If the computer's owner has lost their key, use
+       `moot motion rekey OFFER` instead.
     2. Type `moot device pass OFFER`. It prints the PASS.
     3. On the new computer, type `moot join PASS`.
 

@@ -94,12 +94,12 @@ def take_back(caller: CommandContext, /, matter: str, **params: Any) -> None:
     _propose_matter(caller, matter, params, handed=False)
 
 
-@command.command("certify", short_help="Propose declaring formally that a subject is your own council's business.")
+@command.command("certify", short_help="Propose a formal declaration that a subject is your own council's business.")
 @click.argument("matter")
 @_decision_options
 @pass_command_context
 def certify(caller: CommandContext, /, matter: str, **params: Any) -> None:
-    """Propose declaring formally that a subject is your own council's business.
+    """Propose a formal declaration that a subject is your own council's business.
 
     Use this command if the common council wrongly claims authority over the subject. Once enough of
     your members have agreed, the signed declaration is sent to the common council.

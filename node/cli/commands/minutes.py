@@ -55,13 +55,13 @@ _MAX_ROUND_LINES = 20
     "page",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Save the sheet as a web page that you can print from a browser.",
+    help="Save the record as a web page that you can print from a browser.",
 )
 @click.option(
     "--pdf",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Save the sheet as a PDF file. To create the PDF, Folkmoot needs the Chromium browser.",
+    help="Save the record as a PDF file. To create the PDF, Folkmoot needs the Chromium browser.",
 )
 @click.option(
     "--rules",
@@ -76,14 +76,14 @@ def command(
 ) -> None:
     """Make a one-page record of a decision or a meeting.
 
-    The sheet for a vote does not say who gave which answer.
+    The record of a vote does not say who gave which answer.
 
     Arguments:
         DECISION: The title or id of a vote, a motion or a proposal. For a meeting, enter the date, such as 2027-01-12.
             Without DECISION, the command lists all decisions.
 
     JSON:
-        title: The title of the sheet.
+        title: The title of the record.
         outcome: The result, in words.
         files: The paths of the files that were saved.
     A vote also has these fields:

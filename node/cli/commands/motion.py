@@ -147,7 +147,7 @@ def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None,
 )
 @ballot_terms_options
 @rules_option(
-    "Switch to a newer version of the Folkmoot protocol. For example, folkmoot/5 makes sure that a vote gets a result even if the only counting computer is never running at the deadline."
+    "Switch to a newer version of the Folkmoot protocol. For example, folkmoot/5 makes sure that a vote gets a result even if the only counting computer is often switched off."
 )
 @secret_votes_option
 @class_options

@@ -40,10 +40,13 @@ def command() -> None:
     For example, suppose that a council called Mill wants to join a common council called Valley:
 
     \b
-    1. Someone in Valley types `moot seat invite`, and sends the invitation to Mill.
-    2. Someone in Mill types `moot seat join INVITATION`, and Mill's members agree.
+    1. Someone in Valley types `moot seat invite`,
+       and sends the invitation to Mill.
+    2. Someone in Mill types `moot seat join INVITATION`,
+       and Mill's members agree.
     3. Mill chooses its delegate. See `moot mandate --help`.
-    4. Someone in Valley types `moot seat grant Mill`, and Valley's delegates agree.
+    4. Someone in Valley types `moot seat grant Mill`,
+       and Valley's delegates agree.
 
     After step 3, Mill's application for membership normally reaches Valley automatically. If the two councils'
     computers cannot reach each other, Mill has to send the application as a file. Someone in Mill creates the file with

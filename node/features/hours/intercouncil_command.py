@@ -155,16 +155,16 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Say which member was involved in help between two councils.")
+@click.command("whose", short_help="Add a member's name to an entry that names only your council.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Say which member was involved in help between two councils.
+    """Add a member's name to an entry that names only your council.
 
-    A report from another council names only your council, and not the person who gave or received the help. For
-    example, suppose that a council called Mill reports two hours of help from your council. You know that the helper
-    was Cleo, so you type:
+    When another council records help, its entry names your council, but not the person who gave or received the help.
+    For example, suppose that a council called Mill reports two hours of help from your council. You know that the
+    helper was Cleo, so you type:
 
     \b
       moot hours whose ENTRY cleo

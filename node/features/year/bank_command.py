@@ -91,7 +91,7 @@ def bank(
     \b
       home:flat 07   Contributions from the household "flat 07".
       held:flat 07   A refundable deposit from that household.
-      ours:repairs   The council's own income or spending, under the heading "repairs".
+      ours:repairs   The council's own income or spending on "repairs".
       ana            Payments from or to the member Ana.
       later          Payments that you do not want to record yet.
 

@@ -19,7 +19,7 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
     with found_mill(tmp_path_factory.mktemp("hall")) as hall:
         done = hall.sign("ana", "committee", "form", "Roads", "ana", "ben", "--remit", REMIT, "--reason", "Holes.")
         assert (
-            "You agree to this: form the committee 'Roads' with ana and ben, to decide on: Repairs of the lane"
+            "You agreed to this: form the committee 'Roads' with ana and ben, to decide on: Repairs of the lane"
             in done.out
         )
         decide(hall, "ben")

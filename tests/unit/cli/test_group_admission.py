@@ -57,7 +57,7 @@ def test_a_person_admitted_meanwhile_does_not_block_the_others(hall: Home) -> No
     hall.sign("--as", "ana", "admit", "ben", *WAIT)
     done = hall.sign("--as", "ben", "admit", "ben", "dora")
     assert done.out.splitlines()[0] == "ben is already a member."
-    assert "You agree to this: admit dora" in done.out
+    assert "You agreed to this: admit dora" in done.out
     again = hall.sign("--as", "ben", "admit", "ben", "--json")
     assert (again.json, again.err) == ({"motions": []}, "ben is already a member.\n")
     nobody = hall.moot("--as", "ben", "admit", "zoe", "dora", passphrase=PASSPHRASE)

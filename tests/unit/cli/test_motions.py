@@ -132,7 +132,7 @@ def test_a_text_is_proposed_amended_discussed_and_adopted(hall: Hall) -> None:
     ).json
     assert amended["number"] == 2
     done = hall.sign("ben", "assent", "heat")
-    assert "You agree to this: adopt version 2 of 'Heat the hall'" in done.out
+    assert "You agreed to this: adopt version 2 of 'Heat the hall'" in done.out
     assert "1 of 2 members agrees; 1 more is needed" in done.out
     again = hall.sign("ben", "assent", "heat", "--json").json
     assert (again["yes"], len(again["assents"])) == (1, 1)
