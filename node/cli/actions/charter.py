@@ -130,7 +130,7 @@ def ballot_terms_options(function: _F) -> _F:
         "--supporters",
         type=click.IntRange(1, 41),
         metavar="N",
-        help="A vote can start only when N members have asked for it, including the member who starts it. If N is 2 or more, each question must first be written up with `moot propose`.",
+        help="A vote can start only when N members have asked for it, including the member who starts it. If N is 2 or more, the subject of each vote must first be written up with `moot propose`.",
     )(function)
     function = click.option(
         "--openers",

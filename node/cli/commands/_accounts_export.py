@@ -15,7 +15,7 @@ from node.cli.terminal.output_files import check_new_file, force_option, write_f
 from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import pick_council
 
-_HELP = """Export the {sort} entries to a spreadsheet or an accounting file.
+_HELP = """Export all entries about {sort} to a spreadsheet or an accounting file.
 
 The file leaves out entries that are still waiting for confirmation.
 

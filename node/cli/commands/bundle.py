@@ -35,7 +35,7 @@ def command() -> None:
     """
 
 
-@command.command("have", short_help="Print a text that sums up which data this computer already has.")
+@command.command("have", short_help="Print a summary of the data that is already on this computer.")
 @in_council
 def have(caller: CommandContext) -> None:
     """Print a short summary of the council data that is already on this computer.

@@ -274,7 +274,7 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
 def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, seconds: float | None) -> None:
     """Stop a lost or sold device from acting in your name.
 
-    If the device was used to answer a vote or a motion that is still undecided, that answer is cancelled. The command
+    Answers that were sent from the device are cancelled in all votes and motions that are still undecided. The command
     lists the cancelled answers, and asks whether you want to send them again from this computer. Read the list first,
     because someone else may have used the lost device.
 

@@ -11,7 +11,7 @@ from node.cli.terminal.selection import pick_operation
 _HIDEABLE_KINDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "topic.idea")
 
 
-@click.command("hide", short_help="Ask for a comment to be hidden.")
+@click.command("hide", short_help="Ask that a comment be hidden.")
 @click.argument("words", metavar="COMMENT")
 @click.option("--reason", metavar="TEXT", help="Why you want to hide the comment. Everyone can read this.")
 @click.option(
@@ -21,7 +21,7 @@ _HIDEABLE_KINDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "
 )
 @signs_in_council
 def command(caller: CommandContext, words: str, reason: str | None, show: bool) -> None:
-    """Ask for a comment to be hidden. This also works for ideas added with `moot ideas`.
+    """Ask that a comment be hidden. This also works for ideas added with `moot ideas`.
 
     Give your reason with --reason. One request is enough to hide a comment, but other members can ask to show it again.
     The comment stays hidden as long as requests to hide it outnumber requests to show it.

@@ -299,8 +299,8 @@ def instruct(
     your own members can give, follow these steps:
 
     \b
-    1. Ask your members how much they can give.
-       For TITLE, enter the title of the common council's vote:
+    1. Ask your members how much they can give. In the following commands,
+       TITLE is the title of the common council's vote.
          moot ballot open TITLE --need AMOUNT
     2. When your members have replied, propose the sum of their pledges:
          moot mandate instruct TITLE

@@ -192,7 +192,9 @@ def _print_reminder(reminder: dict[str, Any]) -> None:
     if not missing:
         print_lines(f"{heading}: everyone has voted.")
         return
-    local_note = f" Still to vote on this computer: {join_english_names(reminder['here'])}." if reminder["here"] else ""
+    local_names = reminder["here"]
+    verb = "uses" if len(local_names) == 1 else "use"
+    local_note = f" This includes {join_english_names(local_names)}, who {verb} this computer." if local_names else ""
     print_lines(f"{heading}: {pluralize(len(missing), 'member has', 'members have')} not voted.{local_note}")
     print_lines("  A reminder that you can send:")
     print_lines(indent(reminder["text"], 4))

@@ -57,7 +57,8 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
     decision went on to a common council, the trace also shows how your delegate voted there.
 
     To save the trace, type `moot trace DECISION --file FILE`. To check a saved trace, anyone can type the same command
-    without DECISION. Other members who do so on their own computers also see whether their own votes were counted.
+    without DECISION. If other members check it on their own computers, they also see whether their own votes were
+    counted.
 
     Arguments:
         DECISION: The title of a vote in your council or in a common council. Without DECISION or --file, the command

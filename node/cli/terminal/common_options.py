@@ -62,13 +62,13 @@ def ballot_deadline_options(function: _F) -> _F:
     function = click.option(
         "--deadline",
         metavar="TIME",
-        help='Put the question to a vote in your own council, and end the vote at TIME. Enter your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
+        help='Hold a vote in your own council, and end the vote at TIME. Enter your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
     )(function)
     return click.option(
         "--in",
         "within",
         metavar="SPAN",
-        help="Put the question to a vote in your own council. SPAN is how long the vote lasts, such as 3d.",
+        help="Hold a vote in your own council. SPAN is how long the vote lasts, such as 3d.",
     )(function)
 
 

@@ -43,6 +43,9 @@ def command() -> None:
 
     An entry takes effect when the person who was helped confirms it. If that person does not respond, the entry takes
     effect after three days.
+
+    Councils that belong to the same common council can also help each other. The commands `carry`, `others` and `whose`
+    are only for this case.
     """
 
 

@@ -155,12 +155,12 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Add a member's name to an entry that names only your council.")
+@click.command("whose", short_help="Say which of your members helped another council, or was helped by it.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Add a member's name to an entry that names only your council.
+    """Say which of your members helped another council, or was helped by it.
 
     When another council records help, its entry names your council, but not the person who gave or received the help.
     For example, suppose that a council called Mill reports two hours of help from your council. You know that the

@@ -60,7 +60,7 @@ def share(caller: CommandContext, vote: str, amount: str, since: date | None, un
     1. Members record their hours:
          moot hours gave 2h --for-us cooking
     2. The council votes on how hard each task is.
-       After --seats, enter the number of tasks, so that every task gets a rating:
+       The value of --seats must be the number of tasks:
          moot ballot open "How hard is it?" --rule majority-judgement \\
              --setting best=5 --option cooking --option snow --seats 2
     3. When the vote has ended, calculate the shares:

@@ -371,7 +371,7 @@ def test_members_who_have_not_voted_are_reminded(hall: Hall) -> None:
     assert f"moot ballot cast {ballot[:15]} yes | no | abstain" in reminder["text"]
     assert format_local_time(reminder["deadline"], ZONED_TIME_FORMAT) in reminder["text"]
     shown = hall.home.moot("remind").out
-    assert "2 members have not voted. Still to vote on this computer: ben and cleo." in shown
+    assert "2 members have not voted. This includes ben and cleo, who use this computer." in shown
     for name in ("ben", "cleo"):
         hall.sign(name, "ballot", "cast", ballot, "no")
     assert "everyone has voted" in hall.look("remind").out

@@ -68,7 +68,7 @@ def test_giving_an_already_proposed_mandate_assents_to_it(valley: TwoComputers) 
 def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(valley: TwoComputers) -> None:
     valley.mandate("ben")
     valley.asks("Buy the bus?")
-    assert "not voted. Still to vote on this computer: ben." in valley.mill.moot("remind").out
+    assert "not voted. This includes ben, who uses this computer." in valley.mill.moot("remind").out
     valley.sign("vera", "ballot", "cast", "Buy", "yes", "-c", "valley")
     valley.sign("ben", "ballot", "cast", "Buy", "no", "-c", "valley")
     assert valley.stands("Buy the bus?") == ["ben was free to choose, and voted no"]
