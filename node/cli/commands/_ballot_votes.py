@@ -13,13 +13,13 @@ from node.cli.terminal.selection import pick_council
 from node.errors import Refused
 
 
-@click.command("votes", short_help="Save the answers to a file after a vote has ended.")
+@click.command("votes", short_help="After a vote has ended, save its answers in a file.")
 @click.argument("ballot")
 @click.argument("file", type=click.Path(dir_okay=False))
 @force_option
 @in_council
 def votes(caller: CommandContext, ballot: str, file: str) -> None:
-    """Save the answers to a file after a vote has ended. The voters' names are left out.
+    """After a vote has ended, save its answers in a file. The voters' names are left out.
 
     You can count the saved answers again with `moot count`.
 

@@ -20,7 +20,7 @@ from node.errors import Refused
     invoke_without_command=True,
     short_help="Show or replace the tellers: the computers that count the votes.",
 )
-@wait_for_options("undecided proposals for new counting computers exist")
+@wait_for_options("members have proposed new counting computers")
 @details_option
 @in_council
 @click.pass_context

@@ -341,11 +341,11 @@ def remove(caller: CommandContext, /, seat: str, **params: Any) -> None:
     propose_or_assent(signer, Remove(parse_operation(member.seat)), [], params)
 
 
-@command.command("believe", short_help="Propose trusting a member council after it has lost its counting computer.")
+@command.command("believe", short_help="Propose recognising a member council's replacement counting computer.")
 @click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
 def believe(caller: CommandContext, /, seat: str, **params: Any) -> None:
-    """Propose trusting a member council after it has lost its counting computer.
+    """Propose recognising a member council's replacement counting computer.
 
     When a member council replaces its counting computer, the old computer normally confirms the change to the common
     council. But suppose that the member council Mill has lost its old computer. Then the change stays unconfirmed, and

@@ -32,7 +32,7 @@ def _scope_options(function: click.decorators.FC) -> click.decorators.FC:
     return click.option(
         "--system",
         is_flag=True,
-        help="Install or remove the system-wide service, instead of your personal one. The system-wide service is the usual choice for a computer that serves a council's web pages. With this option, you have to run the command as root.",
+        help="Use the system-wide service, instead of your personal one. The system-wide service is the usual choice for a computer that serves a council's web pages. With this option, you have to run the command as root.",
     )(function)
 
 

@@ -56,9 +56,8 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
     This explanation is called a trace. It shows whether your vote was counted, and what your council decided. If the
     decision went on to a common council, the trace also shows how your delegate voted there.
 
-    To save the trace, type `moot trace DECISION --file FILE`. To check a saved trace, anyone can type the same command
-    without DECISION. If other members check it on their own computers, they also see whether their own votes were
-    counted.
+    To save the trace, type `moot trace DECISION --file FILE`. To check a saved trace, anyone can type `moot trace
+    --file FILE`. If other members check it on their own computers, they also see whether their own votes were counted.
 
     Arguments:
         DECISION: The title of a vote in your council or in a common council. Without DECISION or --file, the command

@@ -17,7 +17,7 @@ may_be_off_option = click.option(
     "--may-be-off",
     type=click.IntRange(min=0),
     metavar="N",
-    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three computers must confirm each result, so a single dishonest computer cannot falsify it. With 1, any two computers are enough, but a dishonest computer could leave some members' votes out of the count. If your council holds secret votes, we recommend 1, because a secret vote can then be counted even if a computer is lost. Without this option, the council keeps its current setting, or uses 0 if it has none yet.",
+    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three computers must confirm each result, so a single dishonest computer cannot falsify it. With 1, any two computers are enough, but a dishonest computer could leave some members' votes out of the count. If your council holds secret votes, we recommend 1, because a secret vote can then be counted even if a computer is lost. The default is 0, unless the council has already chosen 1.",
 )
 
 parent_option = click.option(
@@ -51,7 +51,7 @@ def deciding_options(function: _F) -> _F:
 
     These are `--council`, `--wait`, the signing options and `--json`.
     """
-    function = wait_options("the council has decided. If you are calling a vote, wait only until voting opens")(
+    function = wait_options("the council has decided. With a vote, the command waits only until voting opens")(
         signing_options(json_option(function))
     )
     return council_option(function)

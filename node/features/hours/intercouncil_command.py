@@ -162,7 +162,7 @@ def carry(caller: CommandContext) -> None:
 def whose(caller: CommandContext, entry: str, member: str) -> None:
     """Say which of your members helped another council, or was helped by it.
 
-    When another council records help, its entry names your council, but not the person who gave or received the help.
+    Another council's entry does not say which of your members gave or received the help.
     For example, suppose that a council called Mill reports two hours of help from your council. You know that the
     helper was Cleo, so you type:
 
