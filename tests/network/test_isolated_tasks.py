@@ -34,7 +34,7 @@ _NOT_RUN_HERE: Final = {
     "indoors": "opens a door for the hall's own Wi-Fi where there is a gate: tests/unit/gateway/test_local_phones.py",
     "serve": "comes where a node is a gate: tests/network/test_gateway_server.py",
     "_drop_stranded_phones": "comes where a node is a gate: tests/network/test_gateway_server.py",
-    "miss": "lets phones go whose hall went away: tests/network/test_gateway_server.py",
+    "drop_unless_back": "disconnects the phones of a hall that is gone: tests/network/test_gateway_server.py",
     "post_to_chats": "comes where a hall has pages: tests/pages/test_group_chat.py",
     "notify_phones": "comes where a hall has pages: tests/pages/test_web_push.py",
     "serve_gateway_name": "comes where a hall uses a gate: tests/pages/test_gateway.py",

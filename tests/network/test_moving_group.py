@@ -31,7 +31,7 @@ class GardenGroup:
 
     def __init__(self, move: MoveScenario, world: World) -> None:
         self.move, ben, cleo = move, move.phone(BEN), move.phone(CLEO)
-        request = {"name": "GardenGroup", "people": [format_operation_id(membership(world, CLEO))]}
+        request = {"name": "Garden", "people": [format_operation_id(membership(world, CLEO))]}
         body: Any = decode(bytes.fromhex(ben.ask(f"{move.page}/groups/draft", request)[1]["body"]), 1 << 16)
         body["charter"]["durations"] = world.council.charter.data()["durations"]
         now = ben.ask(f"{move.page}/draft", {"needs": []})[1]["now"]
