@@ -117,7 +117,7 @@ def test_a_trace_from_a_parent_is_continued_with_the_local_logs(held: TraceNodes
     assert held.low.moot("trace", "--file", str(file)).out.startswith(EXPECTED_TRACE)
 
     # Once the town's teller writes the proof into its log, no file is needed.
-    assert held.low.moot("trace").out.startswith("There are no decisions of common councils")
+    assert held.low.moot("trace").out.startswith("There are no decisions of a common council")
     publish_proof(held, b"no trace", legs[:1])
     publish_proof(held, Trace(1, TRACE_FORMAT, legs[:2], None).encode(), legs[:1])
     assert held.low.moot("trace", "--json").json == {"decisions": []}

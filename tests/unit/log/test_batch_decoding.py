@@ -10,7 +10,7 @@ from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.keys import derive_public_key
 from protocol.log.batch_decoding import decode_envelopes, restore_operations
-from protocol.log.operation import Content, Draft, Envelope, decode_envelope
+from protocol.log.operation import MAX_HEADER, Content, Draft, Envelope, decode_envelope
 from tests.table_tests import for_each_row
 
 SEED = bytes(range(32))
@@ -86,6 +86,7 @@ BAD = {
     "a header that is a number": encode([b"\x01", bytes(64), []]),
     "another version": encode_with_field(0, 2),
     "a version that is true": encode_with_field(0, True),
+    "a header that is too long": encode_with_field(7, {"a": bytes(MAX_HEADER)}),
     "a short council": encode_with_field(1, ID[1:]),
     "an author that is a text": encode_with_field(2, "a" * 32),
     "no depth": encode_with_field(3, 0),

@@ -37,7 +37,7 @@ def test_each_connection_state_has_its_message(seen: LookAnswer, state: str, say
     [
         (True, True, "192.168.1.20", "ok", "switch off mobile data"),
         (True, False, "192.168.1.20", "bad", "phones cannot connect to it. Port 443 is taken."),
-        (False, True, "192.168.1.20", "note", "let it resolve mill.gate.test to 192.168.1.20"),
+        (False, True, "192.168.1.20", "note", "set the router to resolve mill.gate.test to 192.168.1.20"),
         (False, True, "", "ok", "through the gate"),
     ],
 )
