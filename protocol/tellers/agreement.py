@@ -101,7 +101,7 @@ class Agreement:
     """
     polka: tuple[int, bytes] | None = None
     """The highest round in which a quorum of tellers prevoted for one value, and that value."""
-    _senders: dict[int, set[bytes]] = field(default_factory=dict)
+    _spoken: dict[int, set[bytes]] = field(default_factory=dict)
     """Round -> the tellers that sent any message in it."""
 
     def proposer(self, round: int) -> bytes:
@@ -167,7 +167,7 @@ class Agreement:
             return refusal
         self.valid[message.id] = message
         self.said.setdefault(message.author, []).append(message)
-        self._senders.setdefault(message.round, set()).add(message.author)
+        self._spoken.setdefault(message.round, set()).add(message.author)
         tables = {"propose": self.proposals, "prevote": self.prevotes, "precommit": self.precommits}
         votes = tables[message.sort].setdefault(message.round, {}).setdefault(message.value, {})
         votes.setdefault(message.author, []).append(message.id)
@@ -204,11 +204,11 @@ class Agreement:
         A round qualifies once more than `f` tellers have sent messages in it, since at most `f` are dishonest.
         """
         f = self.outlook.f
-        return max([r for r, senders in self._senders.items() if r > above and len(senders) > f], default=above)
+        return max([r for r, senders in self._spoken.items() if r > above and len(senders) > f], default=above)
 
     def silent(self, round: int) -> bool:
         """Return whether no teller has sent a valid proposal or vote in this round of the tellers' consensus."""
-        return round not in self._senders
+        return round not in self._spoken
 
     def equivocators(self) -> dict[bytes, tuple[bytes, bytes]]:
         """Return the tellers that proposed, prevoted or precommitted two different values in one consensus round.

@@ -91,9 +91,9 @@ class AgreementProgress:
     lock: tuple[int, bytes] | None = None
     wake: int | None = None
     """The time at which to call `poll` again if nothing arrives before, in ms, or None to wait for an arrival."""
-    _wait_starts: dict[tuple[int, int], int] = field(default_factory=dict)
+    _begun: dict[tuple[int, int], int] = field(default_factory=dict)
     """(step, round) -> when this teller started to wait in it."""
-    _recalled: int = 0
+    _read: int = 0
     """The number of the teller's own messages that `recall` has read."""
 
     def recall(self) -> None:
@@ -102,7 +102,7 @@ class AgreementProgress:
         The lock is the round and the value of its latest final vote (precommit) for a value.
         """
         own_messages = self.agreement.said.get(self.key, [])
-        for message in own_messages[self._recalled :]:
+        for message in own_messages[self._read :]:
             step = {"propose": PROPOSE, "prevote": PREVOTE, "precommit": PRECOMMIT}[message.sort]
             if (message.round, step) > (self.round, self.step):
                 self.round, self.step = message.round, step
@@ -110,7 +110,7 @@ class AgreementProgress:
                 continue
             if self.lock is None or message.round > self.lock[0]:  # lines 38-39: the lock is the teller's own precommit
                 self.lock = (message.round, message.value)
-        self._recalled = len(own_messages)
+        self._read = len(own_messages)
 
     def poll(self, now: int) -> IntendedMessage | None:
         """Return the next message to send, or None if there is nothing to send yet.
@@ -162,7 +162,7 @@ class AgreementProgress:
         step: `PROPOSE`, `PREVOTE` or `PRECOMMIT`.
         now: the teller's clock, ms.
         """
-        start = self._wait_starts.setdefault((step, self.round), now)
+        start = self._begun.setdefault((step, self.round), now)
         if step == PROPOSE:
             start = max(start, self.ripe())
         deadline = start + self.timeouts.of(step, self.round)

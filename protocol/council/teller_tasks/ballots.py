@@ -90,7 +90,7 @@ class BallotTasks:
     """
     astray: bool = False
     wake: int | None = None
-    _progress: dict[tuple[bytes, int], _CloseProgress] = field(default_factory=dict)
+    _runs: dict[tuple[bytes, int], _CloseProgress] = field(default_factory=dict)
     _opened: dict[bytes, Opening | None] = field(default_factory=dict)
     _signed: dict[tuple[bytes, bytes], bool] = field(default_factory=dict)
     """Signatures that were checked before: (operation that revokes a device, person) -> whether that person signed the
@@ -109,7 +109,7 @@ class BallotTasks:
     _answers: AcceptanceTasks = field(init=False)
     _roll: RollChangeTasks = field(init=False)
     _early: EarlyCloseTasks = field(init=False)
-    _timely: VotesInTime = field(init=False)
+    _time: VotesInTime = field(init=False)
     certain: int | None = field(default=None, kw_only=True)
     assemblies: AssemblyTasks = field(init=False)
     """This teller's tasks in general assemblies."""
@@ -120,7 +120,7 @@ class BallotTasks:
         self._answers = AcceptanceTasks(self.council, self.key, self.surroundings, self.opening, self.assemblies)
         self._roll = RollChangeTasks(self.council, self.key, self.surroundings)
         self._early = EarlyCloseTasks(self.council, self.key, self.surroundings)
-        self._timely = VotesInTime(
+        self._time = VotesInTime(
             self.council, self.seed, self.key, self.surroundings, self._roll, self._early, self._opened, self._signed
         )
 
@@ -137,8 +137,8 @@ class BallotTasks:
         running = self.council.box.running
         if self.key not in self.council.head.serving():
             return  # tellers that the members have replaced no longer take part
-        if self._progress:
-            self._progress = {key: run for key, run in self._progress.items() if key[0] in running}
+        if self._runs:
+            self._runs = {key: run for key, run in self._runs.items() if key[0] in running}
         for ballot in self._list_served_ballots(running.values(), now):
             while isinstance(action := self._find_ballot_action(ballot, now), DeferredWork):
                 yield action
@@ -194,7 +194,7 @@ class BallotTasks:
             if ballot.sealed(instance, instance.agreement.decided[1]):
                 return self.opening.deed(ballot, now)
             return self._certify(ballot, instance, now)
-        deadline = self._timely.end(ballot, instance, now)
+        deadline = self._time.end(ballot, instance, now)
         if now < deadline:
             self._watched.add((ballot.id, instance.number))
             self.sleep_until(deadline)
@@ -206,7 +206,7 @@ class BallotTasks:
             if now < close_time:
                 self.sleep_until(close_time)
                 return None
-            if not self._is_attending(ballot) and self._timely.all_voted(ballot, instance) is not None:
+            if not self._is_attending(ballot) and self._time.all_voted(ballot, instance) is not None:
                 # Closing without the other tellers would only extend the ballot by another day.
                 self.sleep_until(min(now + ATTENDANCE_PERIOD, instance.deadline))
                 return None
@@ -257,7 +257,7 @@ class BallotTasks:
 
         That is the original deadline, or earlier if the ballot was withdrawn or ended early because all had voted.
         """
-        return self._timely.deadline(ballot, ballot.instances[0])
+        return self._time.deadline(ballot, ballot.instances[0])
 
     def _is_attending(self, ballot: Ballot) -> bool:
         """Return whether this teller is in contact with enough other tellers to count as online when a ballot ends.
@@ -290,7 +290,7 @@ class BallotTasks:
         return None if request is None else TellerAction("teller.early", {"ballot": ballot.id}, (ballot.id, request))
 
     def _confirm_votes(self, ballot: Ballot, instance: CloseAttempt, now: int) -> TellerAction | DeferredWork | None:
-        casts = self._timely.casts(ballot, instance)
+        casts = self._time.casts(ballot, instance)
         if isinstance(casts, DeferredWork):
             return casts
         unconfirmed = [cast for cast in casts if self.key not in ballot.seen.get(cast, ())]
@@ -320,14 +320,14 @@ class BallotTasks:
         return self._awake.setdefault(key, now) + grace
 
     def _close(self, ballot: Ballot, instance: CloseAttempt, accept: bytes, now: int) -> TellerAction | DeferredWork:
-        casts = self._timely.casts(ballot, instance)
+        casts = self._time.casts(ballot, instance)
         if isinstance(casts, DeferredWork):
             return casts
         # In a secret ballot, a teller that waited first counts as present from when it began to wait.
         on_time = self._awake.get((ballot.id, instance.number), now) < instance.deadline + ATTENDANCE_PERIOD
         # A close with this time shows everyone that the ballot was withdrawn. If all had voted, it shows when that was.
-        latest, withdrawn = instance.deadline - 1, self._timely.called_off(ballot, instance) is not None
-        at = min(now, latest) if on_time and self._timely.deadline(ballot, instance) <= latest else now
+        latest, withdrawn = instance.deadline - 1, self._time.called_off(ballot, instance) is not None
+        at = min(now, latest) if on_time and self._time.deadline(ballot, instance) <= latest else now
         body: dict[str, Any] = {
             "ballot": ballot.id,
             "instance": instance.number,
@@ -337,10 +337,10 @@ class BallotTasks:
             "attended": on_time and self._is_attending(ballot),
         }
         people = self._roll.people(ballot, self._get_first_deadline(ballot), late=self._has_missed_end(ballot, now))
-        proxies = [self._timely.list_proxies(ballot, instance)] if isinstance(ballot, ItemBallot) else []
+        proxies = [self._time.list_proxies(ballot, instance)] if isinstance(ballot, ItemBallot) else []
         parts = [encode(casts if ballot.comings is None else [casts, people, *proxies])]
         if ballot.body.hidden:
-            parts.append(encode([[cast, *(self._timely.opened(ballot, cast) or ())] for cast in casts]))
+            parts.append(encode([[cast, *(self._time.opened(ballot, cast) or ())] for cast in casts]))
             body["openings"] = 1
         deps = [accept]
         if instance.number:
@@ -358,7 +358,7 @@ class BallotTasks:
             progress.quorum_at = now
         if progress.whole_at is None and len(best) == ballot.profile.n:
             progress.whole_at = now
-        deadline = self._timely.end(ballot, instance, now)
+        deadline = self._time.end(ballot, instance, now)
         status = CloseStatus(ballot, instance, deadline, best, progress.quorum_at, progress.whole_at)
         ready_at = status.ripe()
 
@@ -416,7 +416,7 @@ class BallotTasks:
 
     def _get_progress(self, ballot: Ballot, instance: CloseAttempt) -> _CloseProgress:
         key = (ballot.id, instance.number)
-        if key not in self._progress:
+        if key not in self._runs:
             step = AgreementProgress(
                 self.key,
                 instance.agreement,
@@ -426,8 +426,8 @@ class BallotTasks:
                 lambda value: instance.values[value],
                 lambda: 0,
             )
-            self._progress[key] = _CloseProgress(step)
-        return self._progress[key]
+            self._runs[key] = _CloseProgress(step)
+        return self._runs[key]
 
     def _certify(self, ballot: Ballot, instance: CloseAttempt, now: int) -> TellerAction | None:
         agreement, progress = instance.agreement, self._get_progress(ballot, instance)

@@ -39,9 +39,9 @@ class EpochTasks:
     key: bytes
     timeouts: Timeouts
     wake: int | None = None
-    _progress: AgreementProgress | None = None
+    _step: AgreementProgress | None = None
     _due: ComposedEpoch | None = None
-    _composed_from: EpochState | None = None
+    _seen: EpochState | None = None
     """The state from which `_due`, the record of the next epoch (a numbered, signed state of the council), was
     composed.
     """
@@ -82,8 +82,8 @@ class EpochTasks:
         council = self.council
         pending, heads = council.pending(), council.heads()
         heads_merged = self._due is not None and len(self._due.basis) > MAX_DEPS >= len(heads)
-        if pending is not self._composed_from or heads_merged:
-            self._due, self._composed_from = council.compose(heads), pending
+        if pending is not self._seen or heads_merged:
+            self._due, self._seen = council.compose(heads), pending
             if self._due is not None and len(heads) > MAX_DEPS:
                 draft = council.draft(_list_reasons(self._due))
                 assert isinstance(draft, Heads), "what an epoch would take is here"
@@ -94,8 +94,8 @@ class EpochTasks:
         council = self.council
         agreed = council.box.epoch(council.head.number)
         agreement = agreed.agreement
-        if self._progress is None or self._progress.agreement is not agreement:
-            self._progress = AgreementProgress(
+        if self._step is None or self._step.agreement is not agreement:
+            self._step = AgreementProgress(
                 self.key, agreement, self.timeouts, lambda now: None, lambda value, now: False, _list_no_deps, lambda: 0
             )
             self._due_since, self._decided_at = {}, None
@@ -104,7 +104,7 @@ class EpochTasks:
         due = self._compose_epoch()
         reasons = set() if due is None else {effect["reason"] for effect in due.effects if "reason" in effect}
         self._due_since = {reason: self._due_since.get(reason, now) for reason in reasons}
-        step = self._progress
+        step = self._step
         if due is None and self._is_idle(step, agreement):
             return None
         step.fresh = lambda now: None if due is None or self._is_premature(due, now) else (due.digest, due.basis)

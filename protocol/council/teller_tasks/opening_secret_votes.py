@@ -114,11 +114,11 @@ class OpeningTasks:
     key: bytes
     keys: BallotKeys | None
     wake: int | None = None
-    _first_seen: dict[bytes, int] = field(default_factory=dict)
+    _came: dict[bytes, int] = field(default_factory=dict)
     """A value on which the tellers agreed, or a turn in opening the votes (one teller's shuffle) -> when this teller
     first saw it, ms. After a restart all of them are new, so it only waits longer.
     """
-    _new_key: bytes = field(default=b"", init=False)
+    _fresh: bytes = field(default=b"", init=False)
     """The last key that was created, with its proof. No other is created until this one is in the log."""
     _ready: dict[bytes, tuple[TurnPosition, TellerAction]] = field(default_factory=dict, init=False)
     """A value on which the tellers agreed -> this teller's turn in opening the votes (its shuffle), from when it is
@@ -152,10 +152,10 @@ class OpeningTasks:
             if ballots and all(self._is_key_dispensable(ballot, passed) for ballot in ballots):
                 self.keys.forget(key, ballot_ids)
         if head.charter.secret and unused_count < SPARE_KEYS and any(teller.key == self.key for teller in head.tellers):
-            if not self._new_key or any(key == self._new_key[:32] for _, key in register.all.values()):
-                secret, self._new_key = create_ballot_key(self.council.id + self.key, self.keys.chance)
-                self.keys.keep(self._new_key[:32], secret)
-            yield TellerAction("teller.key", {"key": self._new_key[:32], "proof": self._new_key[32:]})
+            if not self._fresh or any(key == self._fresh[:32] for _, key in register.all.values()):
+                secret, self._fresh = create_ballot_key(self.council.id + self.key, self.keys.chance)
+                self.keys.keep(self._fresh[:32], secret)
+            yield TellerAction("teller.key", {"key": self._fresh[:32], "proof": self._fresh[32:]})
 
     def _is_key_dispensable(self, ballot: Ballot, now: int) -> bool:
         """Return whether this teller no longer needs its decryption key for a secret ballot.
@@ -224,7 +224,7 @@ class OpeningTasks:
             return None  # with two agreed values, a teller is dishonest, and decrypting could reveal a vote
         instance, value = agreed
         grace = ballot.charter.durations.grace * 1000
-        start = self._first_seen.setdefault(value, now) + grace
+        start = self._came.setdefault(value, now) + grace
         # If only one quorum can open the votes, no other value can have been opened.
         is_isolated = len(ballot.votes.quorums) > 1 and not self.keys.among_others()
         if now < start or (is_isolated and now < start + MAX_ISOLATED_WAIT):
@@ -232,7 +232,7 @@ class OpeningTasks:
             return None
         checked = _CheckedTurns(ballot, ballot.votes, instance, value)
         turns = [turn.id for turn in ballot.votes.turns.values() if turn.value == value]
-        for at, turn in sorted((self._first_seen.setdefault(turn, now), turn) for turn in turns):
+        for at, turn in sorted((self._came.setdefault(turn, now), turn) for turn in turns):
             work = checked.check_turn(turn, at)
             if work is not None:
                 return work
@@ -313,7 +313,7 @@ class OpeningTasks:
         if len(valid) < votes.q:
             return None
         order = [teller for teller, _ in valid]
-        publish_at = self._first_seen.setdefault(value + last_turn, now) + order.index(self.key) * CERTIFY_STEP
+        publish_at = self._came.setdefault(value + last_turn, now) + order.index(self.key) * CERTIFY_STEP
         if now < publish_at:
             self.sleep_until(publish_at)
             return None

@@ -44,7 +44,7 @@ class RollChangeTasks:
     council: Council
     key: bytes
     surroundings: TellerEnvironment
-    _awaited_since: tuple[int, int] | None = field(default=None, init=False)
+    _since: tuple[int, int] | None = field(default=None, init=False)
     """The number of the latest epoch (a numbered, signed state of the council), and since when the one after it is
     awaited, ms.
     """
@@ -59,11 +59,11 @@ class RollChangeTasks:
         """
         head, upcoming = self.council.head, self.council.coming()
         if _get_electorate_rules(upcoming) == _get_electorate_rules(head):
-            self._awaited_since = None
+            self._since = None
             return 0
-        if self._awaited_since is None or self._awaited_since[0] != head.number:
-            self._awaited_since = head.number, now
-        return self._awaited_since[1] + head.charter.durations.grace * 1000
+        if self._since is None or self._since[0] != head.number:
+            self._since = head.number, now
+        return self._since[1] + head.charter.durations.grace * 1000
 
     def leaving(self, ballot: Ballot, end: int, *, late: bool) -> bool:
         """Return whether a voter left before a ballot ended, but is still in the council's latest signed state (epoch).

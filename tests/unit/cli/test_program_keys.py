@@ -61,7 +61,7 @@ def test_program_that_may_do_everything_votes(hall: Hall, tmp_path: Path) -> Non
     assert clerk.get(f"/ballots/{ballot}")["voted"] == 1
     assert ballot in [one["ballot"] for one in clerk.get("/ballots")]
     for words, mistake in (
-        ("A council has no path /nothing", lambda: clerk.get("/nothing")),
+        ("The API has no path /nothing", lambda: clerk.get("/nothing")),
         ("'A tree' is not an id", lambda: clerk.comment("A tree", "Why?")),
         ("no kind of operation called 'ballot.dance'", lambda: clerk.sign("ballot.dance")),
         ("has no field 'txt'. Its fields are: on, text", lambda: clerk.sign("comment.write", on=ballot, txt="Why?")),
