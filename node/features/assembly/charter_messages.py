@@ -1,6 +1,6 @@
 """The rules for assemblies that the pages suggest to different groups, such as a co-op in Germany.
 
-The numbers follow the laws that are listed in docs/guides/assembly.md. A group's own statutes may ask for more.
+docs/guides/assembly.md has a table of them. They are not legal advice: a group's own statutes may ask for more.
 """
 
 from typing import Any, Final, NamedTuple
