@@ -51,7 +51,8 @@ async def test_closed_hosts_leave_no_files_tasks_or_threads() -> None:
     gc.collect()
     assert open_files() == files
     assert trio.lowlevel.current_statistics().tasks_living == tasks
-    assert set(threading.enumerate()) == threads
+    # An idle worker thread from an earlier test can end at any time.
+    assert set(threading.enumerate()) <= threads
 
 
 async def test_host_ends_quietly_under_load(caplog: pytest.LogCaptureFixture) -> None:
