@@ -158,5 +158,5 @@ def _matches_survey(opening: Envelope, survey: SurveyStatements) -> bool:
     return (
         body.get("effect") is None
         and body.get("question") == build_survey_question(survey)
-        and opening.get_content("title") == survey.title.encode()
+        and opening.find_content("title") == survey.title.encode()
     )

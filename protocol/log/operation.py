@@ -150,15 +150,19 @@ class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
         )
         return Envelope(self.operation, contents)
 
-    def get_content(self, field: str) -> bytes:
+    def find_content(self, field: str) -> bytes | None:
         """Return the bytes of the content to which a field of the body refers, such as an epoch's `record`.
 
-        The author chooses the order of the contents, so a position must never be assumed. The result is empty if the
-        content is absent or the field is no valid position, so the body does not have to be validated first.
+        The author chooses the order of the contents, so a position must never be assumed. The result is None if the
+        content is absent or the field is not a valid position, so the body does not have to be validated first.
         """
         index = self.operation.body.get(field)
         content = self.contents[index] if type(index) is int and 0 <= index < len(self.contents) else None
-        return b"" if content is None else content.data
+        return None if content is None else content.data
+
+    def get_content(self, field: str) -> bytes:
+        """Return the bytes of the content to which a field of the body refers, or empty bytes if there is none."""
+        return self.find_content(field) or b""
 
     def parts(self) -> tuple[bytes, ...]:
         """Return the bytes of the operation's parts (never-erased contents, such as signatures), in order."""

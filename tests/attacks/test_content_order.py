@@ -93,3 +93,5 @@ def test_a_survey_result_whose_title_has_a_negative_position_is_refused() -> Non
         refusal = read_certified_sums(SURVEY, world.council.id, forged)
         assert isinstance(refusal, Refusal)
         assert refusal.rule == "survey-question"
+        untitled = SURVEY._replace(title="")
+        assert read_certified_sums(untitled, world.council.id, forged) == refusal, "a missing title is not an empty one"
