@@ -4,7 +4,7 @@ from protocol.errors import FolkmootError, Refusal
 
 
 class Refused(FolkmootError):
-    """The request cannot be carried out, and nothing was changed.
+    """The request cannot be carried out.
 
     `rule` is a stable short name for programs, `message` one sentence that tells a person what to do. The command
     prints the message and ends with exit code 1.

@@ -103,7 +103,7 @@ REFUSAL_MESSAGES: Final = {
     "erase": gettext_noop("You can only delete what you wrote yourself."),
     "erased": gettext_noop("This file was deleted."),
     "fault": gettext_noop(
-        "Something went wrong on the hall’s computer. Nothing that was saved before is lost. Try again."
+        "Something went wrong on the hall’s computer. Reload the page to see whether this was saved, before you try again."
     ),
     "gate": gettext_noop(
         "The server that lends addresses is not responding. Check whether this computer is connected to the internet, or ask whoever sent you the line."

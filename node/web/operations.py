@@ -5,6 +5,7 @@ changes in the council.
 """
 
 import contextlib
+from collections.abc import Sequence
 from itertools import chain
 from typing import Annotated, Any
 
@@ -20,12 +21,11 @@ from node.api.queries.assent_operations import build_assent_plan
 from node.api.queries.event_stream import stream_changes
 from node.api.queries.matter_motions import MAX_MATTER_LENGTH
 from node.api.routes.log import build_outcome, close_events
-from node.api.routes.signed_operations import submit_signed
+from node.api.routes.signed_operations import check_signed, raise_if_rejected, submit_signed
 from node.api.schemas import Accepted, AgreeingAnswer, DraftAsked, Outcome
 from node.api.schemas.votes import CastDraft
+from node.councils import submission_result
 from node.councils.scheduled_returns import schedule_return
-from node.councils.submission_result import Rejected
-from node.errors import Refused
 from node.i18n.languages import Language
 from node.web.auth.new_phones import NewPhone
 from node.web.council_move import check_move_rules
@@ -142,9 +142,6 @@ async def submit_operation(hall: HallDependency, request: BrowserRequest, body: 
     operation = decode_envelope(body).operation
     if not _can_submit(hall, request, operation):
         raise AccessDenied
-    if hall.space is not None:
-        hall.space.check_operation(operation.kind)
-    check_move_rules(hall, operation)
     council = hall.service.councils[operation.council]
     device = operation.body.get("device")
     if operation.kind == "council.request" and isinstance(device, bytes):
@@ -180,15 +177,12 @@ async def submit_operation(hall: HallDependency, request: BrowserRequest, body: 
             if hall.list_device_memberships(hall.find_device(request))
             else hall.signature_limiter
         ):
-            submitted = await submit_signed(hall.service, body)
-    hall.local.arrival_counts.note_submitted([submitted])
+            (submitted,) = await submit_from_browser(hall, [body])
     outcome = build_outcome(hall.service, submitted)
     me = hall.find_membership(council, hall.find_device(request))
     if outcome.rule in ("standing", "signature") and me is not None and council.head.members[me].seat is not None:
         outcome = structs.replace(outcome, rule="standing-above")
     localized = _localize_outcome(outcome, council, submitted.id, hall.get_language(request))
-    if localized.state == "accepted":
-        _drop_recorded_keys(hall, operation)
     response = Response(SubmissionResult(**{name: getattr(localized, name) for name in localized.__struct_fields__}))
     if operation.kind == "council.request" and localized.state == "accepted":
         response.cookies.append(hall.build_invitation_cookie("", 0))  # The code is used up.
@@ -210,18 +204,25 @@ async def submit_operations(visit: VisitDependency, body: RawBody) -> Accepted:
     operations = [decode_envelope(envelope).operation for envelope in envelopes]
     if any(operation.council != visit.council.id for operation in operations):
         raise AccessDenied
-    if visit.hall.space is not None:
-        for operation in operations:
-            visit.hall.space.check_operation(operation.kind)
-    for operation in operations:
-        check_move_rules(visit.hall, operation)
-    results = await visit.service.submit(envelopes)
-    visit.hall.local.arrival_counts.note_submitted(results)
-    for envelope, result in zip(envelopes, results, strict=True):
-        if isinstance(result, Rejected):
-            raise Refused(result.refusal.rule, result.refusal.message)
-        _drop_recorded_keys(visit.hall, decode_envelope(envelope).operation)
+    raise_if_rejected(*await submit_from_browser(visit.hall, envelopes))
     return Accepted()
+
+
+async def submit_from_browser(hall: Hall, envelopes: Sequence[bytes]) -> list[submission_result.Outcome]:
+    """Check and submit encoded operations that a browser has handed in, and return an outcome for each.
+
+    Raises `Refused` and submits none if a hosted council has no space for one, or if one conflicts with its move.
+    """
+    operations = [decode_envelope(envelope).operation for envelope in envelopes]
+    for operation in operations:
+        if hall.space is not None:
+            hall.space.check_operation(operation.kind)
+        check_move_rules(hall, operation)
+    outcomes = await submit_signed(hall.local, envelopes)
+    for operation, outcome in zip(operations, outcomes, strict=True):
+        if isinstance(outcome, submission_result.Accepted):
+            _drop_recorded_keys(hall, operation)
+    return outcomes
 
 
 @post(f"{_COUNCIL_PATH}/returning", status_code=200, request_max_body_size=MAX_ENVELOPE, sync_to_thread=False)
@@ -238,6 +239,7 @@ def store_return(visit: VisitDependency, body: RawBody) -> Accepted:
         or not operation.deps
     ):
         raise AccessDenied
+    raise_if_rejected(check_signed(visit.service, operation))
     schedule_return(visit.hall.local.service, operation.time, body)
     return Accepted()
 
@@ -283,6 +285,8 @@ def _drop_recorded_keys(hall: Hall, operation: Operation) -> None:
 
     operation: one that was just accepted. Only a `device.enrol`, or a motion for new keys, removes anything.
     """
+    if operation.kind not in ("device.enrol", "motion.move"):
+        return
     council = hall.service.councils[operation.council]
     if operation.id in council.without_effect:
         return

@@ -12,10 +12,11 @@ import msgspec
 from litestar import post
 from litestar.params import RawBody
 
+from node.api.routes.signed_operations import check_signed, raise_if_rejected
 from node.api.schemas import Accepted
 from node.councils import submission_result
-from node.errors import Refused
 from node.web.admin.restored_backup import find_backup_time
+from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import decode
 from protocol.errors import Malformed
@@ -68,9 +69,9 @@ async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
         return RepeatedOperation("here")
     if find_backup_time(visit.hall) is None or not _is_repeatable(visit, envelope):
         return RepeatedOperation("ended")
-    outcome = visit.service.predict_outcome(data)
+    outcome = check_signed(visit.service, operation) or visit.service.predict_outcome(data)
     if outcome is None:
-        await visit.service.submit([data])
+        await submit_from_browser(visit.hall, [data])
         return RepeatedOperation("here")
     if not isinstance(outcome, submission_result.WaitingForDependencies):
         return RepeatedOperation("ended")
@@ -99,9 +100,7 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
         return Accepted()  # Another window of this browser has already replaced it.
     if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
-    (result,) = await visit.service.submit([envelopes[1]])
-    if isinstance(result, submission_result.Rejected):
-        raise Refused(result.refusal.rule, result.refusal.message)
+    raise_if_rejected(*await submit_from_browser(visit.hall, envelopes[1:]))
     updated = _load_replaced(visit) | {old.operation.id.hex(): new.operation.id.hex()}
     visit.hall.local.service.save_fact(_FACT_PREFIX + visit.council.id.hex(), msgspec.json.encode(updated))
     return Accepted()

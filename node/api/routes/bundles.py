@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from node.api.queries.ineffective_operations import reason_without_effect
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, build_outcome, get_cbor_body
+from node.api.routes.signed_operations import submit_signed
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
 from node.api.schemas import Outcome
 from node.api.schemas.maintenance import BundleTaken, HeadsAnswer
@@ -116,12 +117,17 @@ async def take(
     council: FromPath[str],
     body: RawBody,
     prefer: PreferHeader = None,
+    carried: FromQuery[bool] = False,
 ) -> BundleTaken:
     """Submit several signed operations of one council: a list of envelopes as canonical CBOR, in `(depth, id)` order.
 
     New operations are on disk before the response is sent.
 
-    The council's log must be on this node, or the node must have asked to join or fetch the council.
+    The council's log must be on this node, or the node must have asked to join or fetch the council. Each
+    operation is checked as in `POST /v1/operations`.
+
+    carried: whether the operations come from another node's log, as in a bundle. Dates that no calendar has are then
+        accepted, since later operations build on them.
     """
     value = decode(get_cbor_body(request, body), bundles.MAX_BATCH_BYTES + 2 * MAX_ENVELOPE)
     if type(value) is not list or any(type(item) is not bytes for item in value):
@@ -133,8 +139,7 @@ async def take(
             "This node does not belong to that council, and has not asked to join it, so it accepts nothing for it. "
             "Take the file to a member's computer. If you want to join here, first ask with an invitation: moot join TICKET",
         )
-    results = await local.service.submit(value)
-    local.arrival_counts.note_submitted(results)
+    results = await submit_signed(local, value, carried=carried)
     refused = [item for item in results if not isinstance(item, Accepted | AlreadyStored | WaitingForDependencies)]
     if prefers_strict(prefer) and not all(isinstance(item, Accepted | AlreadyStored) for item in results):
         raise _build_strict_refusal(local.service, results)

@@ -8,6 +8,7 @@ from node.api.messages.audience_language import audience_language
 from node.api.queries.join_requests import build_join_answer, check_name
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import build_outcome
+from node.api.routes.signed_operations import check_signed, raise_if_rejected
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
 from node.api.schemas import Accepted, FollowAsked, JoinAnswer, JoinAsked, JoinNode
 from node.api.schemas.joining import NameAnswer, ReturnAsked
@@ -29,7 +30,9 @@ def joining(local: NodeDependency) -> list[JoinAnswer]:
 @post("/v1/joining", status_code=200)
 async def join(local: NodeDependency, data: JSONBody[JoinAsked], prefer: PreferHeader = None) -> JoinAnswer:
     """Send a signed request to join a council to the nodes in an invitation, as soon as one can be reached."""
-    refusal = check_join_request(local.service, decode_envelope(data.envelope).operation)
+    operation = decode_envelope(data.envelope).operation
+    raise_if_rejected(check_signed(local.service, operation))
+    refusal = check_join_request(local.service, operation)
     if refusal is not None:
         raise Refused(refusal.rule, refusal.message)
     result = await local.service.request_join(data.envelope, _parse_nodes(data.nodes))
@@ -39,7 +42,7 @@ async def join(local: NodeDependency, data: JSONBody[JoinAsked], prefer: PreferH
     if outcome.id is None or outcome.state in ("refused", "aside"):
         raise Refused(outcome.rule or "refused", outcome.message or "The request was not accepted.")
     # If a member enrols a node that already has the council's log, there is nothing to wait for.
-    state = "delivered" if decode_envelope(data.envelope).operation.kind == "council.request" else "admitted"
+    state = "delivered" if operation.kind == "council.request" else "admitted"
     return JoinAnswer(request=outcome.id, council=data.council, state=state, message="")
 
 
@@ -83,6 +86,7 @@ def returning(local: NodeDependency, data: JSONBody[ReturnAsked]) -> Accepted:
     if operation.kind != "member.return" or not operation.deps:
         raise Refused("return-kind", "Only a member's return can be scheduled for a later day.")
     local.get_council(format_operation_id(operation.council))
+    raise_if_rejected(check_signed(local.service, operation))
     schedule_return(local.service, data.at, data.envelope)
     return Accepted()
 

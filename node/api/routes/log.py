@@ -16,7 +16,7 @@ from node.api.queries.event_stream import stream_changes, stream_events
 from node.api.queries.redundant_actions import find_redundant_reason, predict_redundant_reason
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.openapi import EVENT_RESPONSE, EVENT_STREAM
-from node.api.routes.signed_operations import submit_signed
+from node.api.routes.signed_operations import check_signed, submit_signed
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
 from node.api.schemas import Accepted, OperationAnswer, Outcome, Resolved
 from node.api.streaming import stream_attachment, stream_in_chunks
@@ -94,8 +94,8 @@ async def submit(
     if dry:
         outcome = _predict_outcome(local.service, envelope)
     else:
-        result = await submit_signed(local.service, envelope)
-        local.arrival_counts.note_submitted([result])
+        decode_envelope(envelope)  # Answer with status 400 if the body is not an operation at all.
+        (result,) = await submit_signed(local, [envelope])
         outcome = build_outcome(local.service, result)
     if prefers_strict(prefer) and outcome.state not in ("accepted", "known"):
         raise Refused(outcome.rule or outcome.state, outcome.message or "")
@@ -103,10 +103,10 @@ async def submit(
 
 
 def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
-    prediction = service.predict_outcome(envelope)
+    operation = decode_envelope(envelope).operation
+    prediction = check_signed(service, operation) or service.predict_outcome(envelope)
     if prediction is not None and not isinstance(prediction, Refusal):
         return build_outcome(service, prediction)
-    operation = decode_envelope(envelope).operation
     reason = None if prediction is None else prediction.message
     if prediction is None and operation.deps:
         reason = predict_redundant_reason(service.get_council(operation.council), operation)

@@ -1,38 +1,93 @@
-"""Check and submit the operations that members' own programs hand in.
+"""Check and submit the operations that are handed in on this node, through the API or the pages.
 
-An operation is refused if its program's key may not sign that kind, or if it names a date too far in the future for
-calendars. Such dates are still accepted from other nodes.
+Every route that takes operations uses this module. The checks are this node's own, so they do not apply to operations
+from other nodes.
 """
 
-from collections.abc import Sequence
-from functools import cache
-from typing import get_args, get_type_hints
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache, partial
+from typing import Any, get_args, get_type_hints
 
+from node.api.context import NodeContext
 from node.calendar_time import LAST_CALENDAR_TIME
 from node.councils.council_service import CouncilService
+from node.councils.decoding import decode_incoming
 from node.councils.program_limits import find_program_limit
 from node.councils.submission_result import Outcome, Rejected
-from protocol.council.operations.base import Time
+from node.errors import Refused
+from protocol.council.operations.base import Body, Time
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.errors import Refusal
-from protocol.log.operation import Operation, decode_envelope
+from protocol.log.operation import Envelope, Operation
 
 
-async def submit_signed(service: CouncilService, envelope: bytes) -> Outcome:
-    """Check and submit an encoded operation that a local member or their program has signed, and return the outcome.
+async def submit_signed(local: NodeContext, envelopes: Sequence[bytes], *, carried: bool = False) -> list[Outcome]:
+    """Submit those of the encoded operations that pass `check_signed`, and return an outcome for each.
 
-    Raises `Malformed` if `envelope` cannot be decoded.
+    carried: whether they come from another node's log, as in a bundle. An operation on which another author's builds
+        counts as carried too.
     """
-    operation = decode_envelope(envelope).operation
-    if _has_impossible_time(operation) and service.find_envelope(operation.council, operation.id) is None:
-        return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
-    allowed = find_program_limit(service, operation.author)
+    service, decoded = local.service, decode_incoming(envelopes)
+    operations = [item.operation for item in decoded if isinstance(item, Envelope)]
+    authors = {operation.id: operation.author for operation in operations}
+    built_upon = {dep for operation in operations for dep in operation.deps if authors.get(dep) != operation.author}
+    find_limit = cache(partial(find_program_limit, service))
+    rejections = [
+        _check(service, item.operation, find_limit, carried=carried or item.operation.id in built_upon)
+        if isinstance(item, Envelope)
+        else item
+        for item in decoded
+    ]
+    passed = [data for data, rejection in zip(envelopes, rejections, strict=True) if rejection is None]
+    submitted = iter(await service.submit(passed) if passed else ())
+    outcomes = [next(submitted) if rejection is None else rejection for rejection in rejections]
+    local.arrival_counts.note_submitted(outcomes)
+    return [
+        _explain_limit(service, item.operation, outcome) if isinstance(item, Envelope) else outcome
+        for item, outcome in zip(decoded, outcomes, strict=True)
+    ]
+
+
+def check_signed(service: CouncilService, operation: Operation) -> Rejected | None:
+    """Return why this node does not take an operation that is handed in here, or None.
+
+    It is refused if its program's key may not sign that kind, or if it names a time that no calendar has. An operation
+    that is already in the log passes.
+    """
+    return _check(service, operation, partial(find_program_limit, service), carried=False)
+
+
+def raise_if_rejected(*outcomes: Outcome | None) -> None:
+    """Raise `Refused` with the reason of the first outcome that is a rejection."""
+    for outcome in outcomes:
+        if isinstance(outcome, Rejected):
+            raise Refused(outcome.refusal.rule, outcome.refusal.message)
+
+
+def _check(
+    service: CouncilService, operation: Operation, find_limit: Callable[[bytes], list[str] | None], *, carried: bool
+) -> Rejected | None:
+    """Apply the checks of `check_signed`.
+
+    find_limit: returns the kinds to which this node limits a key.
+    carried: whether other nodes have accepted the operation. Refusing its date would then block all later operations.
+    """
+    council = service.councils.get(operation.council or operation.id)
+    if council is not None and operation.id in council:
+        return None
+    allowed = find_limit(operation.author)
     if allowed is not None and operation.kind not in allowed:
         return _reject_beyond_limit(operation, allowed)
-    outcome = (await service.submit([envelope]))[0]
-    council = service.councils.get(operation.council)
+    if not carried and any(time > LAST_CALENDAR_TIME for time in _list_times(operation)):
+        return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
+    return None
+
+
+def _explain_limit(service: CouncilService, operation: Operation, outcome: Outcome) -> Outcome:
+    """Return the outcome, with the program's limit as its reason if the council's log refused it for that."""
+    council = service.councils.get(operation.council) if isinstance(outcome, Rejected) else None
     program = None if council is None else council.head.programs.get(operation.author)
-    if isinstance(outcome, Rejected) and program is not None and operation.kind not in program.kinds:
+    if program is not None and operation.kind not in program.kinds:
         return _reject_beyond_limit(operation, program.kinds)
     return outcome
 
@@ -42,14 +97,29 @@ def _reject_beyond_limit(operation: Operation, allowed: Sequence[str]) -> Reject
     return Rejected(operation.id, Refusal("program-limit", message))
 
 
-def _has_impossible_time(operation: Operation) -> bool:
-    times = (operation.body.get(name) for name in _list_time_fields(operation.kind))
-    return any(isinstance(time, int) and time > LAST_CALENDAR_TIME for time in times)
+def _list_times(operation: Operation) -> Iterator[int]:
+    """Yield an operation's own time and all times in its body, such as a deadline or the end of a delegate's term."""
+    yield operation.time
+    if _list_time_fields(OPERATION_KINDS.get(operation.kind)):
+        # The type of a ballot does not say which fields its effect has, so look for the names of all kinds.
+        yield from _list_numbers(operation.body, _list_time_fields(*OPERATION_KINDS.values()))
+
+
+def _list_numbers(value: Any, names: frozenset[str]) -> Iterator[int]:
+    """Yield the integers that have one of these field names, at any depth of a body that is not validated yet."""
+    if isinstance(value, dict):
+        yield from (item for name, item in value.items() if name in names and isinstance(item, int))
+    if isinstance(value, dict | list):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _list_numbers(item, names)
 
 
 @cache
-def _list_time_fields(kind: str) -> tuple[str, ...]:
-    if kind not in OPERATION_KINDS:
-        return ()
-    hints = get_type_hints(OPERATION_KINDS[kind], include_extras=True)
-    return tuple(name for name, hint in hints.items() if Time in (hint, *get_args(hint)))
+def _list_time_fields(*hints: Any) -> frozenset[str]:
+    """Return the names of the fields that hold a time, in all bodies that these types contain."""
+    names = set[str]()
+    for hint in hints:
+        fields = get_type_hints(hint, include_extras=True) if isinstance(hint, type) and issubclass(hint, Body) else {}
+        names |= {name for name, field in fields.items() if Time in (field, *get_args(field))}
+        names |= _list_time_fields(*fields.values(), *get_args(hint))
+    return frozenset(names)

@@ -213,7 +213,7 @@ def _submit_batch(client: Client, outcome: BundleOutcome, batch: list[bytes]) ->
     from protocol.codec import encode
 
     if batch:
-        reply = client.send(f"/v1/councils/{outcome.council}/operations", encode(batch), BundleTaken)
+        reply = client.send(f"/v1/councils/{outcome.council}/operations?carried=true", encode(batch), BundleTaken)
         outcome.accepted += reply.accepted
         outcome.known += reply.known
         outcome.waiting += reply.waiting

@@ -10,12 +10,13 @@ from litestar.params import JSONBody, RawBody
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.seats import is_common_council
+from node.api.routes.signed_operations import raise_if_rejected
 from node.api.schemas import Accepted
-from node.councils.submission_result import Rejected
 from node.errors import Refused
 from node.features import AnswerForm
 from node.features.group import queries
 from node.web.admin.founding_draft import build_founding_body
+from node.web.operations import submit_from_browser
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import decode, encode
@@ -296,11 +297,8 @@ async def submit_group(visit: VisitDependency, body: RawBody) -> FoundedGroup:
     service = visit.hall.local.service
     if founding.id not in service.councils:
         _check_capacity(visit)
-    outcomes = [*await service.submit(signed[:1]), *await service.submit(signed[1:])]
-    visit.hall.local.arrival_counts.note_submitted(outcomes)
-    for outcome in outcomes:
-        if isinstance(outcome, Rejected):
-            raise Refused(outcome.refusal.rule, outcome.refusal.message)
+    for batch in (signed[:1], signed[1:]):
+        raise_if_rejected(*await submit_from_browser(visit.hall, batch))
     return FoundedGroup(format_operation_id(founding.id))
 
 
@@ -357,10 +355,7 @@ async def join_group(visit: VisitDependency, body: RawBody) -> Admission:
     group = service.councils[operation.council]
     if visit.device in group.head.devices_ever:
         raise Refused("group-left", "A device that was removed from a council can never be added again.")
-    outcomes = await service.submit([body])
-    visit.hall.local.arrival_counts.note_submitted(outcomes)
-    if isinstance(outcomes[0], Rejected):
-        raise Refused(outcomes[0].refusal.rule, outcomes[0].refusal.message)
+    raise_if_rejected(*await submit_from_browser(visit.hall, [body]))
     if operation.deps:
         service.save_fact(queries.get_refusal_fact(operation.deps[0]), None)
     with trio.move_on_after(_ADMISSION_TIMEOUT if _is_admitted_at_once(group, operation) else 0):

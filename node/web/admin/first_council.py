@@ -11,14 +11,15 @@ import msgspec
 from litestar import Response, post
 from litestar.params import FromQuery, JSONBody, RawBody
 
+from node.api.routes.signed_operations import raise_if_rejected
 from node.api.schemas import Accepted
 from node.councils.council_service import CouncilService
 from node.councils.founding_rules import create_founding_charter
 from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
-from node.councils.submission_result import Rejected
 from node.errors import Refused
 from node.web.admin.founding_draft import build_founding_draft
 from node.web.auth.local_users import find_request_user, is_person, save_administrator
+from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.operations.kinds import Found, parse_body
@@ -163,10 +164,7 @@ async def submit_founding(
         operation = decode_envelope(body).operation
         if not _is_for_this_node(hall, operation):
             raise AccessDenied
-        results = await hall.service.submit([body])
-    hall.local.arrival_counts.note_submitted(results)
-    if isinstance(results[0], Rejected):
-        raise Refused(results[0].refusal.rule, results[0].refusal.message)
+        raise_if_rejected(*await submit_from_browser(hall, [body]))
     if user is None:
         hall.save_time_zone(zone)
     else:

@@ -13,6 +13,7 @@ from litestar.params import JSONBody
 
 from node.api.queries.councils import list_invitation_addresses
 from node.api.queries.node_key_proofs import build_key_proofs
+from node.api.routes.signed_operations import check_signed, raise_if_rejected
 from node.api.schemas import Accepted
 from node.errors import Refused
 from node.serialization.invitation_ticket import Ticket, TicketNode, format_ticket, get_ticket_version, parse_ticket
@@ -109,6 +110,7 @@ async def submit_join_request(
     operation = decode_envelope(envelope).operation
     if (operation.kind, operation.council, operation.deps) != ("council.request", ticket.council, (ticket.invitation,)):
         raise AccessDenied
+    raise_if_rejected(check_signed(hall.service, operation))
     async with hall.storage.first_council_lock:
         if (refusal := check_no_council(hall, request)) is not None:
             return refusal

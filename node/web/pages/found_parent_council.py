@@ -9,9 +9,10 @@ import msgspec
 from litestar import post
 from litestar.params import JSONBody, RawBody
 
-from node.councils.submission_result import Rejected
+from node.api.routes.signed_operations import raise_if_rejected
 from node.errors import Refused
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
+from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.ids import format_operation_id
@@ -69,10 +70,7 @@ async def submit_founding(visit: VisitDependency, body: RawBody) -> FoundedCounc
         and operation.id not in service.councils
     ):
         raise Refused("councils", "This hall cannot have more councils.")
-    results = await service.submit([body])
-    visit.hall.local.arrival_counts.note_submitted(results)
-    if isinstance(results[0], Rejected):
-        raise Refused(results[0].refusal.rule, results[0].refusal.message)
+    raise_if_rejected(*await submit_from_browser(visit.hall, [body]))
     return FoundedCouncil(format_operation_id(operation.id))
 
 

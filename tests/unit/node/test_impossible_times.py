@@ -40,11 +40,11 @@ async def test_out_of_range_time_is_refused_locally_but_accepted_from_peers(at: 
     async with open_pages(tmp_path, c.world) as hall:
         c.say("Ben", "meet.call", {"at": at})
         envelope = wire(c.world.said[-1])
-        refused = await submit_signed(hall.node.service, envelope)
+        (refused,) = await submit_signed(hall.hall.local, [envelope])
         assert isinstance(refused, Rejected)
         assert refused.refusal.rule == "calendar"
         await hall.hears()
-        assert isinstance(await submit_signed(hall.node.service, envelope), AlreadyStored)
+        assert isinstance((await submit_signed(hall.hall.local, [envelope]))[0], AlreadyStored)
 
 
 def test_out_of_range_deadline_is_refused() -> None:
