@@ -121,7 +121,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     leo.get_by_role("radio", name="Everyone, straight away").check()
     tab_and_press(leo, "Everyone, straight away", "ArrowDown")
     tab_and_press(leo, "Everyone, after the end", "ArrowDown")
-    expect(leo.get_by_role("radio", name="Only the administrator of the counting computer")).to_be_checked()
+    expect(leo.get_by_role("radio", name="Secret: only the administrator of the counting computer")).to_be_checked()
     expect(
         leo.get_by_text("No one sees how you voted, but the administrator of the counting computer could find out.")
     ).to_be_visible()

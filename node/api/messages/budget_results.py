@@ -17,6 +17,8 @@ def describe_wishes(
     choices: the votes that were counted.
     """
     funds = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
+    if _spends_the_rest(question):
+        funds = dict.fromkeys(funds, Fraction(get_money_left(question, result)))
     phrases = {}
     for index, name in enumerate(question.options):
         count = sum(1 for choice in choices for option, points in choice if option == index and points)
@@ -29,6 +31,26 @@ def describe_wishes(
                 "%(wishes)s, %(missing)s missing", wishes=phrases[name], missing=language.number(missing)
             )
     return phrases
+
+
+def _spends_the_rest(question: QuestionAnswer) -> bool:
+    """Return whether a budget vote's rule pays for every wanted option that the remaining money covers."""
+    return "-utilitarian/" in question.rule
+
+
+def describe_completion(question: QuestionAnswer, result: Mapping[str, Any], language: Language) -> list[str]:
+    """Explain how a budget vote spent the money that equal shares would have left. Empty if it did not."""
+    sentences, rounds = [], result["rounds"]
+    if any("by" in round for round in rounds):
+        sentences.append(
+            language.gettext("That would have left money unspent, so everyone’s share was raised by the same amount.")
+        )
+    if added := [question.options[round["project"]] for round in rounds if "left" in round and "value" in round]:
+        text = language.gettext(
+            "Also paid for, from the money that was left: %(options)s.", options=language.format_list(added)
+        )
+        sentences.append(text)
+    return sentences
 
 
 def describe_shares(question: QuestionAnswer, voted: int, language: Language) -> str:

@@ -74,7 +74,7 @@ def find_sole_observer(openers: Sequence[str], needed: int) -> str | None:
 
 
 def format_secrecy_option(openers: Sequence[str], needed: int, language: Language) -> str:
-    """Return a short answer to the question who can see the votes in a secret ballot, as for an option in a form.
+    """Return a short answer to the question who can see the votes in a secret ballot.
 
     An example is `Only Ana, whose computer does the counting`.
 
@@ -87,6 +87,21 @@ def format_secrecy_option(openers: Sequence[str], needed: int, language: Languag
         return language.gettext("Only the administrator of the counting computer")
     return language.gettext(
         "No one, unless %(needed)s of the administrators of the counting computers work together", needed=needed
+    )
+
+
+def format_secret_label(openers: Sequence[str], needed: int, language: Language, host: str | None) -> str:
+    """Return the label of the option for a secret ballot in a form, which also says who could see the votes.
+
+    openers, needed: as in `format_secrecy_option`.
+    host: the name of the people who run the server, if it hosts the council.
+    """
+    if observer := find_sole_observer(openers, needed) or (host if len(openers) == 1 else None):
+        return language.gettext("Secret: only %(who)s could find out", who=observer)
+    if len(openers) == 1:
+        return language.gettext("Secret: only the administrator of the counting computer could find out")
+    return language.gettext(
+        "Secret, unless %(needed)s of the administrators of the counting computers work together", needed=needed
     )
 
 

@@ -22,9 +22,16 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
 _FORM_RULES: Final = frozenset(
-    {"majority-simple/1", "approval/1", "schulze-winning/1", "score/1", "equal-shares-cost/1"}
+    {
+        "majority-simple/1",
+        "approval/1",
+        "schulze-winning/1",
+        "score/1",
+        "equal-shares-cost/1",
+        "equal-shares-cost-add1-utilitarian/1",
+    }
 )
-"""The counting rules that the form for a new vote offers."""
+"""The counting rules that the form for a new vote offers, or offered for budgets before it spent what is left."""
 
 
 class RepeatedFiles(NamedTuple):

@@ -2,7 +2,13 @@
 
 from typing import Any, Final, NamedTuple
 
-from node.api.messages.budget_results import describe_shares, describe_wishes, get_money_left, list_affordable_options
+from node.api.messages.budget_results import (
+    describe_completion,
+    describe_shares,
+    describe_wishes,
+    get_money_left,
+    list_affordable_options,
+)
 from node.api.messages.count_rounds import describe_threshold
 from node.api.messages.effects import describe_effect
 from node.api.messages.reader_context import capitalize
@@ -44,6 +50,7 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
         reasons, wishes = describe_threshold(answer.question, result, language), {}
     else:
         reasons = [describe_shares(answer.question, answer.result.voted, language)]
+        reasons += describe_completion(answer.question, result or {}, language)
         wishes = describe_wishes(answer.question, result or {}, _list_choices(answer), language)
     return {"reasons": reasons, "wishes": wishes, "steps": _list_next_steps(visit, ballot, answer)}
 

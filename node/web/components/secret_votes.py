@@ -12,7 +12,7 @@ from node.api.messages.secret_ballots import (
     describe_opening_quorum,
     find_sole_observer,
     format_administrators,
-    format_secrecy_option,
+    format_secret_label,
 )
 from node.api.queries import councils
 from node.api.queries.secret_ballots import build_secrecy_answer
@@ -61,7 +61,7 @@ class SecrecyOptions(NamedTuple):
     secrecy: SecrecyAnswer | None
     offer: RulesOffer | None
     nobody: str = ""
-    """A few words that say who can see the votes of a secret ballot, to show next to the option for secret votes."""
+    """The label of the option for secret votes, which says who could see them."""
     alone: str | None = None
     """The person who could look at the votes alone, if there is one."""
     at_the_end: str | None = None
@@ -87,7 +87,7 @@ def get_secrecy_options(visit: Visit) -> SecrecyOptions:
     return SecrecyOptions(
         secrecy,
         None,
-        format_secrecy_option(*quorum, language),
+        format_secret_label(*quorum, language, None if visit.hall.room is None else visit.hall.room.host.name),
         find_sole_observer(*quorum),
         describe_opening_quorum(*quorum, language),
     )

@@ -20,6 +20,7 @@ from node.api.messages.secret_ballots import (
     describe_vote_secrecy,
     find_sole_observer,
     format_secrecy_option,
+    format_secret_label,
     list_main_secrecy_notes,
     list_secrecy_notes,
 )
@@ -270,3 +271,16 @@ async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Pat
     assert not status.is_running(listed, listed.deadline + 7 * 86_400_000)
     assert str(status.describe_ballot_status(listed, reader)).startswith("This vote was")
     service.close()
+
+
+@pytest.mark.parametrize(
+    ("openers", "host", "label"),
+    [
+        (["Tom"], None, "Secret: only Tom could"),
+        ([""], "Valley Federation", "Secret: only Valley Federation could"),
+        ([""], None, "Secret: only the administrator"),
+        (["Tom", "Uma"], "Valley Federation", "Secret, unless 2 of"),
+    ],
+)
+def test_the_option_says_secret_and_names_who_could_look(openers: list[str], host: str | None, label: str) -> None:
+    assert format_secret_label(openers, len(openers), LANGUAGE, host).startswith(label)

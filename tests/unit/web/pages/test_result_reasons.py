@@ -31,6 +31,15 @@ CASES: Sequence[tuple[str, str, Sequence[str], Any, Mapping[str, Any], Sequence[
         "Each of the 3 who voted had an equal share of the money: 400.",
         "1,020 is left. Ask what we do with it",
     )),
+    ("What else?", "equal-shares-cost-add1-utilitarian/1", (BENCH, LAMPS, BIKE), WISHES, BUDGET, (
+        "600 of 1,200 is spent, and 600 is left.",
+        "A cargo bike 900 1 wants it, 300 missing",
+        "so everyone’s share was raised by the same amount.",
+    )),
+    ("And then?", "equal-shares-cost-add1-utilitarian/1", (BENCH, LAMPS, BIKE), [(ADA, [[0, 1]]), (BEN, [[1, 1]]), (CLEO, [[2, 1]])], {"budget": 1000, "costs": [100, 600, 600]}, (
+        "700 of 1,000 is spent",
+        "Also paid for, from the money that was left:",
+    )),
     ("Which film?", "majority-judgement/1", ("Alien", "Brazil", "Casablanca"), MARKS, {"best": 5}, (
         "Alien and Brazil have the same middle rating, so the ratings next to it decide.",
         "at least half of the voters gave this one or a better one.",
@@ -71,7 +80,7 @@ async def test_each_result_page_explains_its_outcome(tmp_path: Path) -> None:
         assert "Lamps (420) A cargo bike (900) Keep the money" in rest
         again = await hall.page(BEN, f"/new?what=vote&again={format_operation_id(votes[0])}")
         assert f"{BENCH} = 180\n{LAMPS} = 420" in again
-        assert 'value="equal-shares-cost/1" checked' in again
+        assert 'value="equal-shares-cost-add1-utilitarian/1" checked' in again
         assert 'value="1200"' in again
 
 
