@@ -9,6 +9,8 @@ An *expected* refusal is not an exception but a `Refusal`, a value that names th
 
 from dataclasses import dataclass
 
+from .text import replace_unprintable
+
 __all__ = ["FolkmootError", "Malformed", "Misuse", "Refusal"]
 
 
@@ -28,8 +30,7 @@ class Malformed(FolkmootError):
     """
 
     def __init__(self, rule: str, message: str) -> None:
-        if not message.isprintable():
-            message = "".join([char if char.isprintable() else "\ufffd" for char in message])
+        message = replace_unprintable(message, "\ufffd")
         super().__init__(rule, message)
         self.rule = rule
         self.message = message

@@ -5,11 +5,13 @@ devices, PeerId for nodes.
 """
 
 import base64
+import re
 from functools import lru_cache
 from hashlib import sha256
 from typing import NewType
 
 from .errors import Malformed
+from .text import quote
 
 __all__ = [
     "DeviceKey",
@@ -86,7 +88,7 @@ def b58decode(text: str) -> bytes:
     number = 0
     for letter in text:
         if letter not in _LETTER_VALUES:
-            raise Malformed("base58", f"{letter!r} cannot be part of an id or a key. Copy the text again.")
+            raise Malformed("base58", f"{quote(letter)} cannot be part of an id or a key. Copy the text again.")
         number = number * 58 + _LETTER_VALUES[letter]
     zeros = len(text) - len(text.lstrip("1"))
     return b"\0" * zeros + number.to_bytes((number.bit_length() + 7) // 8, "big")
@@ -113,14 +115,11 @@ def parse_operation_id(text: str) -> OperationId:
 @lru_cache(_CACHE_SIZE)
 def _decode_operation_id(text: str) -> OperationId:
     raw = b""
-    if len(text) == 59 and text[0] == "b" and text == text.lower():
-        try:
-            raw = base64.b32decode(text[1:].upper() + "======")
-        except ValueError:
-            raw = b""
+    if re.fullmatch("b[a-z2-7]{58}", text):
+        raw = base64.b32decode(text[1:] + "======", casefold=True)
     if raw[:4] != _CID_HEAD or format_operation_id(raw[4:]) != text:
         raise Malformed(
-            "operation-text", f"{text[:70]!r} is not an id. Ids have 59 characters and start with 'bafyrei'."
+            "operation-text", f"{quote(text[:70])} is not an id. Ids have 59 characters and start with 'bafyrei'."
         )
     return OperationId(raw[4:])
 
@@ -136,7 +135,9 @@ def parse_did_key(text: str) -> PersonKey:
     if text.startswith("did:key:z") and len(text) <= _MAX_TEXT_LENGTH:
         raw = b58decode(text[9:])
     if raw[:2] != _ED25519_HEAD or len(raw) != 34 or format_did_key(raw[2:]) != text:
-        raise Malformed("person-text", f"{text[:70]!r} is not a person's key. These keys start with 'did:key:z6Mk'.")
+        raise Malformed(
+            "person-text", f"{quote(text[:70])} is not a person's key. These keys start with 'did:key:z6Mk'."
+        )
     return PersonKey(raw[2:])
 
 
@@ -161,7 +162,7 @@ def parse_node_key(text: str) -> NodeKey:
     if len(text) <= _MAX_TEXT_LENGTH:
         raw = _decode_peer_cid(text) if text[:1] in _MULTIBASES else b58decode(text)
     if raw[:6] != _PEER_HEAD or len(raw) != 38:
-        raise Malformed("peer-text", f"{text[:70]!r} is not a node's PeerId. PeerIds start with '12D3KooW'.")
+        raise Malformed("peer-text", f"{quote(text[:70])} is not a node's PeerId. PeerIds start with '12D3KooW'.")
     return NodeKey(raw[6:])
 
 

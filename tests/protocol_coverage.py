@@ -23,10 +23,11 @@ from node.gc_pause import paused_gc
 __all__ = ["CoverageTracker", "summarize_coverage"]
 
 _PACKAGES = ("council", "counting", "documents", "light_client", "log", "parsing", "secret_ballots", "tellers")
+_MODULES = ("codec", "errors", "ids", "keys", "old_module_paths", "text", "vector_files", "vectors")
 MEASURED = (
     "tests/attacks/",
     *(f"tests/unit/{package}/" for package in _PACKAGES),
-    *(f"tests/unit/test_{module}.py" for module in ("codec", "errors", "ids", "keys", "old_module_paths", "vectors")),
+    *(f"tests/unit/test_{module}.py" for module in _MODULES),
 )
 """The tests that together must reach every line and branch of `protocol/`."""
 LANE = "measured"

@@ -208,8 +208,10 @@ def _check_destination(config: Config, file: Path, key_digest: str | None) -> fl
             f"{file} is inside the data folder, and would be lost with it. Choose a file somewhere else.",
         )
     try:
-        if not file.exists() or not file.stat().st_size:
+        if not file.stat().st_size:
             return inf
+    except (FileNotFoundError, NotADirectoryError):
+        return inf
     except OSError as error:  # The folder is not accessible.
         raise _make_unwritable_refusal(file, error) from error
     made = inf

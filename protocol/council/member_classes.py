@@ -13,6 +13,7 @@ import msgspec
 from ..counting.weights import compute_person_weights
 from ..errors import Malformed
 from ..ids import Membership, format_operation_id
+from ..text import is_blank
 
 __all__ = ["Class", "Classes", "Division", "check_classes", "compute_class_weights", "divide_roll"]
 
@@ -55,7 +56,7 @@ def check_classes(classes: Classes) -> None:
     For example, a member is in two classes, or the classes' shares of the votes do not add up to 1.
     """
     names = [group.name for group in classes.of]
-    if names != sorted(set(names)) or any(not name.strip() for name in names):
+    if names != sorted(set(names)) or any(is_blank(name) for name in names):
         raise Malformed("charter-classes", "classes need different names, in alphabetical order.")
     if sum(1 for group in classes.of if not group.members) != 1:
         raise Malformed(

@@ -15,6 +15,7 @@ from itertools import chain, pairwise
 from typing import Generic, TypeAlias, TypeVar
 
 from ..errors import Malformed
+from ..text import quote
 
 __all__ = [
     "Answer",
@@ -316,7 +317,7 @@ def _check_seats(seats: int) -> None:
 
 def _check_weight(weight: Weight) -> None:
     if type(weight) not in (int, Fraction) or weight < 0:
-        raise Malformed("ballot.weight", f"The weight {weight!r} is not a whole number or fraction of 0 or more.")
+        raise Malformed("ballot.weight", f"The weight {quote(weight)} is not a whole number or fraction of 0 or more.")
 
 
 def _check_indices(noun: str, indices: Iterable[int], count: int) -> None:

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from ..errors import Malformed
+from ..text import quote
 from .elections import Answer, QuestionElection, Result, Weight
 from .thresholds import HALF, Threshold
 
@@ -92,7 +93,7 @@ def tally_answers(election: QuestionElection, answers: tuple[Answer, ...]) -> di
     sums: dict[Answer, Weight] = dict.fromkeys(answers, 0)
     for weight, answer in election.ballots:
         if answer not in sums:
-            raise Malformed("ballot.answer", f"{answer!r} is not one of the answers: {', '.join(answers)}.")
+            raise Malformed("ballot.answer", f"{quote(answer)} is not one of the answers: {', '.join(answers)}.")
         sums[answer] += weight
     return sums
 

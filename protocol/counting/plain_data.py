@@ -8,6 +8,7 @@ from fractions import Fraction
 from typing import Final, TypeAlias
 
 from ..errors import Misuse
+from ..text import format_integer
 
 __all__ = ["PlainData", "to_plain_data"]
 
@@ -25,7 +26,9 @@ def to_plain_data(value: object) -> PlainData:
     if value is None or isinstance(value, _SCALAR_TYPES):
         return value
     if isinstance(value, Fraction):
-        return value.numerator if value.denominator == 1 else f"{value.numerator}/{value.denominator}"
+        if value.denominator == 1:
+            return value.numerator
+        return f"{format_integer(value.numerator)}/{format_integer(value.denominator)}"
     if isinstance(value, tuple | list):
         return [to_plain_data(item) for item in value]
     if isinstance(value, set | frozenset):

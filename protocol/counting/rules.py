@@ -13,6 +13,7 @@ from types import MappingProxyType
 from typing import Any, Final
 
 from ..errors import Malformed, Refusal
+from ..text import quote
 from . import consent as consent_rule
 from . import majority
 from .approval import approval, score
@@ -176,7 +177,7 @@ def find_rule(name: str) -> CountingRule | Refusal:
     rule = COUNTING_RULES.get(name)
     if rule is None:
         return Refusal(
-            "counting.rule", f"There is no counting rule {name!r}; the rules are {', '.join(COUNTING_RULES)}."
+            "counting.rule", f"There is no counting rule {quote(name)}; the rules are {', '.join(COUNTING_RULES)}."
         )
     return rule
 
@@ -197,10 +198,10 @@ def count_election(name: str, election: object, **settings: object) -> Result[An
     unknown = sorted(settings.keys() - rule.settings)
     if unknown:
         known = ", ".join(sorted(rule.settings))
-        return Refusal("counting.setting", f"{name} has no setting {unknown[0]!r}; its settings are {known}.")
+        return Refusal("counting.setting", f"{name} has no setting {quote(unknown[0])}; its settings are {known}.")
     missing = sorted(rule.required - settings.keys())
     if missing:
-        return Refusal("counting.setting", f"{name} needs the setting {missing[0]!r}.")
+        return Refusal("counting.setting", f"{name} needs the setting {quote(missing[0])}.")
     try:
         return rule.count(election, **settings)
     except Malformed as fault:

@@ -15,6 +15,7 @@ from fractions import Fraction
 from typing import Final
 
 from ..errors import Malformed
+from ..text import quote
 from .elections import Result
 from .ties import RandomStream
 
@@ -90,7 +91,7 @@ def sortition(pool: Pool, *, seed: bytes) -> Result[ClassDraw]:
         people = [person for person, class_name in enumerate(classes) if class_name == name]
         if len(people) < seats:
             raise Malformed(
-                "sortition.class", f"Class {name!r} has {len(people)} people for {seats} seats; change its share."
+                "sortition.class", f"Class {quote(name)} has {len(people)} people for {seats} seats; change its share."
             )
         remaining = sorted(people, key=pool.people.__getitem__)
         stream = RandomStream(seed, _DRAW_LABEL + name.encode())

@@ -14,6 +14,7 @@ from fractions import Fraction
 from typing import Generic, TypeVar
 
 from ..errors import Malformed
+from ..text import quote
 from .elections import (
     ApprovalElection,
     BudgetElection,
@@ -94,7 +95,7 @@ def compute_person_weights(people: Mapping[str, int], shares: Mapping[str, Fract
     if set(people) != set(shares):
         unmatched = sorted(set(people) ^ set(shares))
         raise Malformed(
-            "classes.names", f"The class {unmatched[0]!r} has people but no share, or a share but no people."
+            "classes.names", f"The class {quote(unmatched[0])} has people but no share, or a share but no people."
         )
     if any(share <= 0 for share in shares.values()) or sum(shares.values()) != 1:
         raise Malformed("classes.shares", "The shares of the classes must be above 0 and add up to exactly 1.")

@@ -19,6 +19,7 @@ from ..keys import DECISION_DOMAIN, verify
 from ..log.operation import MAX_PARTS, Envelope, decode_envelope
 from ..tellers.signatures import epoch_message, unpack_signatures
 from ..tellers.teller_profiles import TELLER_PROFILES
+from ..text import join_lines, quote, replace_unprintable
 from .epoch_link import EpochLink, follow_epoch
 from .epoch_record import Bytes32, EpochRecord, read_record
 from .founding import read_founding_link
@@ -186,8 +187,8 @@ def _advance_link(link: EpochLink, record: EpochRecord) -> EpochLink:
 
 def _read_name(founding: Envelope) -> str:
     """Return the name under which the council was founded, on one line. It may have another name by now."""
-    name = str(founding.operation.body["charter"].get("name", ""))
-    return " ".join("".join([char if char.isprintable() else " " for char in name]).split())[:_MAX_NAME_LENGTH]
+    name = founding.operation.body["charter"].get("name", "")
+    return join_lines(replace_unprintable(name if isinstance(name, str) else quote(name), " "))[:_MAX_NAME_LENGTH]
 
 
 def read_traced_ballot(line: TracedCouncil, shown: TracedBallot) -> tuple[TracedDecision, Envelope, int] | Refusal:

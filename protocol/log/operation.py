@@ -24,6 +24,7 @@ from ..codec import decode, encode
 from ..errors import Malformed, Misuse
 from ..ids import OperationId
 from ..keys import OPERATION_DOMAIN, derive_public_key, sign, verify, verify_many
+from ..text import quote
 
 __all__ = [
     "ATTACHMENT",
@@ -265,7 +266,8 @@ def _read_operation(value: Any, header: bytes, signature: bytes) -> Operation:
     version, council, author, depth, deps, time, kind, body, contents = value
     if type(version) is not int or version != VERSION:
         raise Malformed(
-            "version", f"the operation has format version {version!r:.20}, but this program only supports {VERSION}."
+            "version",
+            f"the operation has format version {quote(version):.20}, but this program only supports {VERSION}.",
         )
     if type(author) is not bytes or len(author) != 32:
         raise Malformed("header", "the operation's author is not 32 bytes.")

@@ -36,6 +36,7 @@ from ..counting.thresholds import at_least, more_than
 from ..counting.ties import ByLot
 from ..errors import Malformed, Refusal
 from ..ids import digest
+from ..text import format_integer, quote
 
 __all__ = ["BallotQuestion", "Vote", "check_choice", "check_question", "is_result_adopted", "tally_votes"]
 
@@ -94,13 +95,14 @@ def _read_settings(question: BallotQuestion, rule: CountingRule, seed: bytes) ->
         elif name in _CHOICE_SETTINGS:
             if value not in _CHOICE_SETTINGS[name]:
                 raise Malformed(
-                    "question-setting", f"the setting {name!r} has to be one of {', '.join(_CHOICE_SETTINGS[name])}."
+                    "question-setting",
+                    f"the setting {quote(name)} has to be one of {', '.join(_CHOICE_SETTINGS[name])}.",
                 )
             settings[name] = value
         elif name == "status_quo":
             settings[name] = _get_whole_number(question.settings, name)
         else:
-            raise Malformed("question-setting", f"a ballot has no setting {name!r}.")
+            raise Malformed("question-setting", f"a ballot has no setting {quote(name)}.")
     if "decider" in rule.settings:
         settings["decider"] = ByLot(seed)
     if "seed" in rule.settings:
@@ -169,7 +171,7 @@ def _build_pool(
         max_seats, people = -(-share * seats // 1), classes.count(name)
         if people < max_seats:
             raise Malformed(
-                "sortition.class", f"the class {name!r} has only {people} people, but could get {max_seats} seats."
+                "sortition.class", f"the class {quote(name)} has only {people} people, but could get {max_seats} seats."
             )
     return pool
 
@@ -223,7 +225,7 @@ def _read_shares(value: Any) -> tuple[tuple[str, Fraction], ...]:
 def _get_whole_number(settings: dict[str, Any], name: str) -> int:
     value = settings.get(name)
     if type(value) is not int:
-        raise Malformed("question-setting", f"this rule needs the setting {name!r}, a whole number.")
+        raise Malformed("question-setting", f"this rule needs the setting {quote(name)}, a whole number.")
     return value
 
 
@@ -273,7 +275,7 @@ def _convert_large_numbers(value: PlainData) -> PlainData:
         return [_convert_large_numbers(item) for item in value]
     if isinstance(value, dict):
         return {name: _convert_large_numbers(item) for name, item in value.items()}
-    return str(value) if isinstance(value, int) and not -(1 << 63) <= value < 1 << 63 else value
+    return format_integer(value) if isinstance(value, int) and not -(1 << 63) <= value < 1 << 63 else value
 
 
 def check_question(question: BallotQuestion, people: int) -> Refusal | None:

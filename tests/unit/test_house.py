@@ -39,14 +39,25 @@ THIRD_PARTY = {"cbor2", "msgspec", "nacl", "sortedcontainers"}
 PURE = {
     "__future__", "abc", "array", "base64", "bisect", "collections", "contextlib", "copy", "dataclasses", "datetime", "decimal", "enum",
     "fractions", "functools", "hashlib", "heapq", "hmac", "itertools", "json", "math", "numbers", "operator", "re", "string",
-    "struct", "types", "typing", "unicodedata", "warnings", "zlib",
+    "struct", "types", "typing", "warnings", "zlib",
 }  # fmt: skip
 LAYERS = {
-    "counting": {"errors"},
-    "log": {"errors", "ids", "keys", "codec"},
-    "council": {"errors", "ids", "keys", "codec", "log", "counting", "tellers", "light_client", "secret_ballots"},
-    "light_client": {"errors", "ids", "keys", "codec", "log", "tellers"},
-    "tellers": {"errors", "ids", "keys", "codec", "log", "counting", "secret_ballots"},
+    "counting": {"errors", "text"},
+    "log": {"errors", "text", "ids", "keys", "codec"},
+    "council": {
+        "errors",
+        "text",
+        "ids",
+        "keys",
+        "codec",
+        "log",
+        "counting",
+        "tellers",
+        "light_client",
+        "secret_ballots",
+    },
+    "light_client": {"errors", "text", "ids", "keys", "codec", "log", "tellers"},
+    "tellers": {"errors", "text", "ids", "keys", "codec", "log", "counting", "secret_ballots"},
     "secret_ballots": {"errors"},
 }
 """The packages that each package of protocol/ may import, apart from itself."""
@@ -115,6 +126,57 @@ def test_protocol_imports_only_pure_modules() -> None:
         and name.split(".")[0] not in THIRD_PARTY | PURE
     ]
     assert not impure, "\n".join(impure)
+
+
+VERSION_DEPENDENT = {
+    "capitalize", "casefold", "isalnum", "isalpha", "isdecimal", "isdigit", "isidentifier", "islower", "isnumeric", "isprintable",
+    "isspace", "istitle", "isupper", "lower", "splitlines", "swapcase", "title", "upper", "fromisoformat", "strftime", "strptime",
+}  # fmt: skip
+"""Methods whose results depend on the version of Python or of its Unicode tables."""
+SPACE_METHODS = {"lstrip", "rsplit", "rstrip", "split", "strip"}
+"""Methods that use these tables unless they are given the characters."""
+
+
+def is_version_dependent(node: ast.AST) -> bool:
+    """Return whether an expression can have another result on another version of Python."""
+    match node:
+        case ast.Call(func=ast.Attribute(attr=method), args=[] | [ast.Constant(value=None), *_]) if (
+            method in SPACE_METHODS
+        ):
+            return True
+        case ast.Call(func=ast.Attribute(attr=method)):
+            return method in VERSION_DEPENDENT
+        case ast.Attribute(value=ast.Name(id="str" | "date" | "datetime"), attr=method):
+            return method in VERSION_DEPENDENT | SPACE_METHODS
+        case ast.Attribute(value=ast.Name(id="re"), attr="I" | "IGNORECASE") | ast.Name(id="repr"):
+            return True
+        case ast.Call(func=ast.Name(id="float" | "hash")):
+            return True
+        case ast.FormattedValue(conversion=conversion):
+            return conversion == ord("r")
+        case ast.Constant(value=str(text)):
+            return re.search(r"\\[bdswBDSW]|\(\?[a-z]*i[a-z]*[:)]", text) is not None
+    return False
+
+
+def test_protocol_does_not_depend_on_the_version_of_python() -> None:
+    uses = [
+        f"{relative_path(path)}:{node.lineno}: {ast.unparse(node)[:60]}"
+        for path in find_files("protocol/**/*.py")
+        for node in ast.walk(parse_file(path))
+        if is_version_dependent(node)
+    ]
+    assert not uses, "\n".join(["Use protocol/text.py, parse_day, or a list of characters such as [0-9]:", *uses])
+
+
+def test_code_that_depends_on_the_version_of_python_is_found() -> None:
+    dependent = [
+        "a.strip()", "a.split(None, 1)", "a.casefold()", "map(str.isalpha, a)", "date.fromisoformat(a)", "f'{a!r}'", "repr(a)",
+        r"Meta(pattern=r'^\d$')", "re.compile('(?i)a')", "re.compile('a', re.I)", "hash(a)",
+    ]  # fmt: skip
+    independent = ["a.strip('1')", "a.split('.')", "a.title", "a.isascii()", "re.compile('(?:[0-9])')"]
+    found = [code for code in dependent + independent if any(map(is_version_dependent, ast.walk(ast.parse(code))))]
+    assert found == dependent
 
 
 def test_layers_import_downwards() -> None:

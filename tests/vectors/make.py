@@ -9,7 +9,6 @@ import json
 import sys
 from collections.abc import Callable
 from dataclasses import replace
-from pathlib import Path
 from random import Random
 from typing import Any
 
@@ -24,6 +23,7 @@ from tests.federation_ballots import FederationBallot
 from tests.federations import decide
 from tests.random_federations import ACTS, run_steps
 from tests.small_councils import Person, World, build_epoch_operation, seed, small_charter
+from tests.vectors import FOLDER
 from tests.vectors.accounts import accounts_vector, unconfirmed_vector
 from tests.vectors.annotations import annotations_history
 from tests.vectors.archives import archives_history
@@ -71,7 +71,7 @@ from tests.vectors.rules_v2 import rules_v2_history
 from tests.vectors.rules_v3 import rules_v3_history
 from tests.vectors.rules_v4 import rules_v4_history
 from tests.vectors.rules_v5 import rules_v5_history
-from tests.vectors.seats import false_records, replacement_epochs, sample_epochs, sample_rolls
+from tests.vectors.seats import light_clients_vector
 from tests.vectors.secret_ballot_proofs import secret_ballot_vector
 from tests.vectors.secret_ballot_rules import secret_rules_vector
 from tests.vectors.secret_ballots import secret_ballots_history
@@ -79,8 +79,6 @@ from tests.vectors.signups import signups_history
 from tests.vectors.traces import traces_vector
 
 __all__ = ["FOLDER", "build_files", "light_clients_vector"]
-
-FOLDER = Path(__file__).parent
 
 
 def codec_vector() -> dict[str, Any]:
@@ -409,15 +407,6 @@ def tickets_vector() -> dict[str, Any]:
         "newer": {"data": newer.encode().hex(), "text": format_ticket(newer)},
         "also": [text.upper(), f"{text[:30]} {text[30:]}", f"{text[:30]}-\n{text[30:]}"],
         "refused": [text[:-1], text + "0", swapped, "moot2" + text[5:], "hello"],
-    }
-
-
-def light_clients_vector() -> dict[str, Any]:
-    """Return the vector of light clients, which follow a council by its epochs alone, with each epoch's outcome."""
-    return {
-        "what": "A light client of a council (chapter 15): its founding, then what is carried to it, in this order, with the roll that comes along, and the rule that refuses it, if one does; `decided` where the one who follows has decided to believe members that replaced the tellers. In the end the epochs that are held, and the rivals. `rolls`: on which other councils sit, with how many people that makes, or null where it is no roll.",
-        "chains": [sample_epochs(), replacement_epochs(), false_records()],
-        "rolls": sample_rolls(),
     }
 
 

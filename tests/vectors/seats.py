@@ -185,3 +185,12 @@ def _take_step(chain: EpochChain, step: Step) -> dict[str, Any]:
     if isinstance(result, Refusal):
         entry["refused"] = result.rule
     return entry
+
+
+def light_clients_vector() -> dict[str, Any]:
+    """Return the vector of light clients, which follow a council by its epochs alone, with each epoch's outcome."""
+    return {
+        "what": "A light client of a council (chapter 15): its founding, then what is carried to it, in this order, with the roll that comes along, and the rule that refuses it, if one does; `decided` where the one who follows has decided to believe members that replaced the tellers. In the end the epochs that are held, and the rivals. `rolls`: on which other councils sit, with how many people that makes, or null where it is no roll.",
+        "chains": [sample_epochs(), replacement_epochs(), false_records()],
+        "rolls": sample_rolls(),
+    }

@@ -3,10 +3,10 @@
 This module also checks whether an entry moves amounts between accounts in a way that this program supports.
 """
 
-import unicodedata
 from functools import lru_cache
 from typing import Final, NamedTuple
 
+from ...text import compose, fold_case, trim
 from ..operations.accounts import Entry
 from .units import MINUTES, is_money
 
@@ -77,7 +77,7 @@ class Account(NamedTuple):
 
 def normalize_name(text: str) -> str:
     """Return a form that is the same for names that differ only in case, or in how their characters are composed."""
-    return unicodedata.normalize("NFC", unicodedata.normalize("NFC", text).casefold())
+    return compose(fold_case(compose(text)))
 
 
 def is_between_members(body: Entry) -> bool:
@@ -125,4 +125,4 @@ def _is_known_account(kind: str, name: bytes) -> bool:
         text = name.decode()
     except UnicodeDecodeError:
         return False
-    return kind in (COMMON_ACCOUNT, PLACE_ACCOUNT, HOUSEHOLD_ACCOUNT) and text != "" and text == text.strip()
+    return kind in (COMMON_ACCOUNT, PLACE_ACCOUNT, HOUSEHOLD_ACCOUNT) and text != "" and text == trim(text)

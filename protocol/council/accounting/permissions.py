@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from ...ids import Membership
 from ...log.dag import NOT_ABSORBED, Dag
+from ...text import fold_case, trim
 from ..charter import TELLER_PROFILES, Charter
 from ..epoch.branch import Branch, BranchEpoch
 from ..epoch.known_at_decision import Precedence
@@ -25,7 +26,7 @@ _ENDING_EFFECTS: Final = ("leave", "remove", "rekey")
 
 def is_treasurer_office(office: str) -> bool:
     """Return whether the name of an office is `treasurer`, ignoring case and surrounding spaces."""
-    return office.strip().casefold() == TREASURER
+    return fold_case(trim(office)) == TREASURER
 
 
 class AccountingRights:

@@ -22,7 +22,7 @@ def is_money(unit: str) -> bool:
 
     The function does not check whether this currency exists.
     """
-    return len(unit) == 3 and unit.isascii() and unit.isalpha() and unit.isupper()
+    return len(unit) == 3 and all("A" <= letter <= "Z" for letter in unit)
 
 
 def get_decimal_places(unit: str) -> int | None:

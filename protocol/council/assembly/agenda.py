@@ -8,6 +8,7 @@ import msgspec
 from ...errors import Refusal
 from ...log.operation import ContentRef
 from ...tellers.ballot_question import BallotQuestion
+from ...text import is_blank, quote
 from ..operations.assemblies import CallAssembly, OpenItem
 from ..operations.kinds import Adopt, Elect
 from .charter_rules import AssemblyRules
@@ -63,14 +64,16 @@ def check_item(item: AgendaItem, rules: AssemblyRules) -> Refusal | None:
         return Refusal("call-titles", f"an item's title has to be 1 to {_MAX_TITLE_BYTES} bytes long.")
     is_majority = rules.find_majority(item.how) is not None
     if not is_majority and item.how not in CHOICE_RULES:
-        return Refusal("call-item", f"an item requires {item.how!r}, which is neither a majority nor a counting rule.")
+        return Refusal(
+            "call-item", f"an item requires {quote(item.how)}, which is neither a majority nor a counting rule."
+        )
     if is_majority and item.office is None and (item.version is not None or not item.changeable):
         return None
     if (
         not is_majority
         and item.version is None
         and not item.changeable
-        and (item.office is None or item.office.strip())
+        and (item.office is None or not is_blank(item.office))
     ):
         return None
     return Refusal("call-item", "texts are adopted by a majority, and offices are filled by a counting rule.")

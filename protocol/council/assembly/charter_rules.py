@@ -5,6 +5,7 @@ from typing import Annotated, Literal
 import msgspec
 
 from ...errors import Malformed
+from ...text import is_blank, quote
 from ..charter_thresholds import Threshold
 
 __all__ = ["AssemblyRules", "Counted", "Majority", "MajoritySettings", "SecondCall", "check_assembly_rules"]
@@ -88,8 +89,10 @@ def check_assembly_rules(rules: AssemblyRules, *, shares: bool) -> None:
     names = [majority.name for majority in rules.majorities]
     if names != sorted(set(names)):  # Code point order equals the order of the UTF-8 bytes.
         raise Malformed("charter-assembly", "the majorities are not sorted by name, or one occurs twice.")
-    if any(not name.strip() or "/" in name for name in names):
+    if any(is_blank(name) or "/" in name for name in names):
         raise Malformed("charter-assembly", "a majority needs a name without '/'.")
     for name, threshold in [(majority.name, majority.settings.threshold) for majority in rules.majorities]:
         if not threshold.possible or not threshold.majority:
-            raise Malformed("charter-assembly", f"the majority {name!r} has to be more than half, and at most 100%.")
+            raise Malformed(
+                "charter-assembly", f"the majority {quote(name)} has to be more than half, and at most 100%."
+            )

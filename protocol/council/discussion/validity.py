@@ -8,6 +8,7 @@ from typing import Final
 
 from ...errors import Refusal
 from ...light_client.instruction import check_instruction
+from ...text import is_blank
 from ..charter import Charter
 from ..epoch.record import GoverningOperation
 from ..federation.carried_epochs import SeatBook
@@ -126,15 +127,13 @@ class ValidityChecker:
             effect.version not in deps or self._talk.proposal_of.get(effect.version) != effect.proposal
         ):
             return Refusal("motion-version", "the motion would adopt a version that does not belong to that proposal.")
-        if isinstance(effect, Office) and (
-            len(set(effect.members)) != len(effect.members) or not effect.office.strip()
-        ):
+        if isinstance(effect, Office) and (len(set(effect.members)) != len(effect.members) or is_blank(effect.office)):
             return Refusal("motion-office", "the office has no name, or someone would hold it twice.")
         if isinstance(effect, Form | Reform):
             return check_committee(effect)
         if isinstance(effect, SetShares):
             return Refusal("motion-shares", "only a motion can change the shares of members.")
-        if isinstance(effect, HandUp | Adopt) and effect.matter and not effect.matter.strip():
+        if isinstance(effect, HandUp | Adopt) and effect.matter and is_blank(effect.matter):
             return Refusal("motion-matter", "the matter has no name.")
         if isinstance(effect, Instruct):
             return check_instruction(effect.split, effect.allowed)

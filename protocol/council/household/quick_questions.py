@@ -5,19 +5,19 @@ They decide nothing, and the order in which responses arrive does not matter.
 
 import re
 from dataclasses import dataclass, field
-from datetime import datetime
 from typing import Final
 
 from ...errors import Refusal
 from ...ids import Membership
 from ..discussion.threads import Threads
+from ..operations.annotations import is_valid_date
 from ..operations.quick_questions import QUICK_BODIES, AnswerChoice, QuickAsk, QuickEnd, QuickSay
 
 __all__ = ["QuickBody", "QuickOperation", "QuickQuestion", "QuickQuestions"]
 
 QuickBody = QuickAsk | QuickSay | QuickEnd
 
-_DAY_PATTERN: Final = re.compile(r"[1-9]\d{3}-\d\d-\d\d( \d\d:\d\d)?", re.ASCII)
+_DAY_PATTERN: Final = re.compile("[1-9][0-9-]{9}( ([01][0-9]|2[0-3]):[0-5][0-9])?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,7 +141,4 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
 
 
 def _is_day(text: str) -> bool:
-    try:
-        return _DAY_PATTERN.fullmatch(text) is not None and bool(datetime.fromisoformat(text))
-    except ValueError:
-        return False
+    return _DAY_PATTERN.fullmatch(text) is not None and is_valid_date(text[:10])

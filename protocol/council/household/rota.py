@@ -13,7 +13,7 @@ from ...ids import Membership
 from ..cached_value import CachedValue
 from ..discussion.proposals import Discussion
 from ..discussion.subject_base import Subject
-from ..operations.annotations import is_valid_date
+from ..operations.annotations import is_valid_date, parse_day
 from ..operations.rota import ROTA_BODIES, TASK_TYPES, Part, Say, ShiftList, Swap, Take, Task, TaskType, Week
 
 __all__ = ["Rota", "RotaBody", "RotaOperation", "RotaPreferences", "Shift"]
@@ -135,7 +135,7 @@ class Rota(Subject[RotaBody]):
     ) -> Refusal | None:
         if body.on not in deps or body.on not in self._talk.proposal_of or owner != author:
             return Refusal("rota-on", "a list has to belong to a text among its deps by the same author.")
-        if not is_valid_date(body.day) or date.fromisoformat(body.day).toordinal() + body.days - 1 > _LAST_DAY:
+        if not is_valid_date(body.day) or parse_day(body.day).toordinal() + body.days - 1 > _LAST_DAY:
             return Refusal("rota-day", "that date does not exist.")
         tasks, people = {task for task, _ in body.tasks}, {person for person, _ in body.people}
         if len(tasks) < len(body.tasks) or len(people) < len(body.people):
@@ -219,7 +219,7 @@ class Rota(Subject[RotaBody]):
                 if operation.body.quarters is not None:
                     own.quarters = operation.body.quarters
                 if operation.body.away is not None:
-                    own.away = tuple((date.fromisoformat(a), date.fromisoformat(b)) for a, b in operation.body.away)
+                    own.away = tuple((parse_day(a), parse_day(b)) for a, b in operation.body.away)
             elif isinstance(operation.body, Week):
                 preferences.setdefault(operation.author, RotaPreferences()).never = frozenset(operation.body.never)
             elif isinstance(operation.body, Say) and operation.body.can is not None:
@@ -248,7 +248,7 @@ class Rota(Subject[RotaBody]):
         """
         plan = self.said[list_].body
         assert isinstance(plan, ShiftList)
-        first = date.fromisoformat(plan.day).toordinal()
+        first = parse_day(plan.day).toordinal()
         shifts = [
             Shift(
                 list_,

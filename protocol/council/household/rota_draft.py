@@ -12,6 +12,7 @@ from typing import Any, Final, NamedTuple
 
 from ...ids import Membership
 from ..council import Council
+from ..operations.annotations import parse_day
 from ..operations.rota import TASK_TYPES, ShiftList, Task, TaskType
 from .rota import RotaOperation, RotaPreferences
 from .rota_fairness import ALL_KINDS_INDEX, SHIFT_UNIT, RotaWorker, ShiftDivision, ShiftGroup, divide_shifts
@@ -111,7 +112,7 @@ def list_task_days(task: Task, first: date, days: int) -> Iterator[int]:
 
     Each is a number from 0 (the date `first`) to `days` - 1.
     """
-    since = 1 if task.since is None else date.fromisoformat(task.since).toordinal()
+    since = 1 if task.since is None else parse_day(task.since).toordinal()
     for day in range(days):
         ordinal = first.toordinal() + day  # The day with the ordinal 1 was a Monday.
         if (

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from datetime import date, timedelta
 
 from ..council import Council
+from ..operations.annotations import parse_day
 from ..operations.rota import ShiftList
 from .rota import RotaOperation, Shift
 
@@ -38,7 +39,7 @@ class ActiveShiftList:
 
 def get_shift_list_period(body: ShiftList) -> tuple[date, date]:
     """Return the first and the last day that a list of shifts covers."""
-    first = date.fromisoformat(body.day)
+    first = parse_day(body.day)
     return first, first + timedelta(days=body.days - 1)
 
 

@@ -6,7 +6,6 @@ each operation when it arrives, and the queue follows the order of their confirm
 
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date
 from math import inf
 from typing import Final, Literal, NamedTuple
 
@@ -16,6 +15,7 @@ from ...log.dag import Dag
 from ..charter import TELLER_PROFILES
 from ..discussion.threads import Threads
 from ..epoch.branch import Branch
+from ..operations.annotations import is_valid_date, parse_day
 from ..operations.signup import SIGNUP_BODIES, SignupAnswer, SignupChange, SignupOffer, SignupsSeen, SignupState
 
 __all__ = ["Entrant", "SignupBody", "SignupList", "SignupOperation", "Signups", "Slot"]
@@ -249,7 +249,4 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
 
 
 def _is_day(text: str) -> bool:
-    try:
-        return date.fromisoformat(text).year < _END_YEAR
-    except ValueError:
-        return False
+    return is_valid_date(text) and parse_day(text).year < _END_YEAR

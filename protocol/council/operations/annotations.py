@@ -4,6 +4,7 @@ Examples are a summary of a proposal, a request to hide a comment, and who carri
 nothing, so they do not affect the state on which nodes have to agree.
 """
 
+import re
 from datetime import date
 from typing import Annotated, Any, Final, Literal
 
@@ -25,16 +26,25 @@ __all__ = [
     "Undertake",
     "is_portable_json",
     "is_valid_date",
+    "parse_day",
 ]
 
 Day = Annotated[str, msgspec.Meta(min_length=10, max_length=10, pattern=r"^[1-9][0-9]{3}-[0-9]{2}-[0-9]{2}$")]
 """A day, such as `2027-03-01`."""
+_DAY_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
+
+
+def parse_day(text: str) -> date:
+    """Return the day that is written exactly like `2027-03-01`. Raises `ValueError` if there is none."""
+    if not _DAY_PATTERN.fullmatch(text):
+        raise ValueError("a day is written like 2027-03-01")
+    return date(int(text[:4]), int(text[5:7]), int(text[8:]))
 
 
 def is_valid_date(text: str) -> bool:
     """Return whether a day such as `2027-03-01` exists."""
     try:
-        date.fromisoformat(text)
+        parse_day(text)
     except ValueError:
         return False
     return True

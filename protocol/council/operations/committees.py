@@ -8,6 +8,7 @@ import msgspec
 
 from ...errors import Refusal
 from ...ids import Membership
+from ...text import is_blank
 from .base import Body, Bytes32
 
 __all__ = [
@@ -68,7 +69,7 @@ def check_committee(effect: Form | Reform) -> Refusal | None:
 
     This does not check whether the listed people are members of the council.
     """
-    if not effect.committee.strip() or (effect.remit is not None and not effect.remit.strip()):
+    if is_blank(effect.committee) or (effect.remit is not None and is_blank(effect.remit)):
         return Refusal("motion-committee", "the committee needs a name, and a remit that says what it can decide.")
     if effect.members is not None and len(set(effect.members)) != len(effect.members):
         return Refusal("motion-committee", "someone would be in the committee twice.")

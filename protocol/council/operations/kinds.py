@@ -13,6 +13,7 @@ from ...codec import encode
 from ...errors import Malformed
 from ...keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, verify
 from ...log.operation import ATTACHMENT, PART, Operation
+from ...text import quote
 from .accounts import ACCOUNTING_KINDS
 from .annotations import ANNOTATION_KINDS
 from .archives import ARCHIVE_KINDS
@@ -546,12 +547,16 @@ def parse_body(operation: Operation) -> Body | None:
     try:
         body = msgspec.convert(operation.body, body_class, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError as error:
-        raise Malformed("body", f"the operation's body does not fit its kind {operation.kind!r}: {error}.") from error
+        raise Malformed(
+            "body", f"the operation's body does not fit its kind {quote(operation.kind)}: {error}."
+        ) from error
     for name, content_type in CONTENT_FIELDS[body_class].items():
         value = getattr(body, name)
         if value is None or value is msgspec.UNSET:
             continue
         for index in value if isinstance(value, list) else [value]:
             if index >= len(operation.contents) or operation.contents[index].sort != content_type:
-                raise Malformed("body", f"the operation's field {name!r} refers to an attachment that does not exist.")
+                raise Malformed(
+                    "body", f"the operation's field {quote(name)} refers to an attachment that does not exist."
+                )
     return body

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from ...errors import Malformed, Refusal
 from ...ids import Membership, digest
+from ...text import quote
 from ..assembly.assemblies import Assemblies, has_result
 from ..assembly.item_ballot import ItemBallot
 from ..charter import Charter
@@ -357,7 +358,7 @@ class BallotBox:
         if petition is None and openers and opener not in openers:
             return Refusal(
                 "ballot-opener",
-                f"under the charter, only members with the office {charter.ballots.openers!r} can open ballots.",
+                f"under the charter, only members with the office {quote(charter.ballots.openers)} can open ballots.",
             )
         supporters = {opener}
         for support in body.supports:

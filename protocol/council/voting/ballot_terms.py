@@ -16,6 +16,7 @@ from ...log.operation import MAX_PARTS
 from ...tellers.ballot_close import compute_cast_limit, compute_proxy_limits
 from ...tellers.ballot_question import check_question
 from ...tellers.secret_votes import MAX_GRADE, compute_turn_size, get_choice_type
+from ...text import is_blank, quote
 from ..assembly.charter_rules import AssemblyRules, Counted, SecondCall
 from ..charter import TELLER_PROFILES, Charter, TellerProfile, Threshold
 from ..member_classes import Classes, Division, check_classes, compute_class_weights, divide_roll
@@ -392,7 +393,7 @@ def _check_election(
         )
     if not people or len(set(people)) != len(people) or not set(people) <= roll.keys():
         return Refusal("ballot-election", "every candidate has to be a member, and can be listed only once.")
-    if not effect.office.strip():
+    if is_blank(effect.office):
         return Refusal("ballot-election", "the office has no name.")
     return None
 
@@ -435,5 +436,5 @@ def _check_division(
         return Refusal("ballot-weights", "the members vote by class, so individual members cannot have weights.")
     empty = [name for name, members in divide_roll(effective, roll).items() if not members]
     if empty and not (in_turn and effective.by == "each"):  # under newer rules a class without members has no say
-        return Refusal("ballot-classes", f"no member is in the class {empty[0]!r}. Choose other classes.")
+        return Refusal("ballot-classes", f"no member is in the class {quote(empty[0])}. Choose other classes.")
     return None

@@ -17,6 +17,7 @@ from ...ids import Membership, digest
 from ...keys import DECISION_DOMAIN, verify
 from ...log.operation import Envelope, decode_envelope
 from ...tellers.ballot_close import CountedCasts
+from ...text import join_lines
 from ..assembly.evidence import build_evidence, check_evidence
 from ..assembly.item_ballot import ItemBallot
 from ..charter import TELLER_PROFILES, Charter, TellerProfile, UnknownRules, parse_charter
@@ -184,7 +185,7 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
     proved = [f"{'A counting computer' if len(certificate.tellers) == 1 else signers} signed this result."]
     if "committee" in fields:
         name, remit = fields["committee"]
-        proved.append(f"The committee '{name}' decided this, not the council. Its remit: {' '.join(remit.split())}")
+        proved.append(f"The committee '{name}' decided this, not the council. Its remit: {join_lines(remit)}")
     if "votes" in fields:
         if certificate.votes is None or digest(encode(certificate.votes)) != fields["votes"]:
             return CertificateFindings(

@@ -82,6 +82,12 @@ def test_a_home_in_another_users_folder_is_refused(tmp_path: Path) -> None:
         os.seteuid(0)
 
 
+def test_a_home_that_cannot_be_looked_up_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "loop").symlink_to("loop")
+    with pytest.raises(Refused, match="Set MOOT_HOME to another folder"):
+        config.load_config(tmp_path / "loop")
+
+
 def test_without_a_file_settings_are_the_defaults(tmp_path: Path) -> None:
     assert config.load_config(tmp_path).settings == Settings()
 

@@ -15,7 +15,7 @@ from protocol.secret_ballots.threshold_encryption import (
     verify_sealed_vote,
     verify_turn,
 )
-from tests.vectors.make import FOLDER
+from tests.vectors import FOLDER
 
 
 def test_secret_ballot_vectors_match() -> None:

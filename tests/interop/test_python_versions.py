@@ -1,0 +1,59 @@
+"""Replay the test vectors on the oldest and the newest Python that the package supports: nodes on both must agree.
+
+A Python that is not installed comes from conda-forge, with micromamba. Only the libraries of `protocol/` are installed.
+"""
+
+import os
+import shutil
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from scripts.libraries import PYTHONS
+
+ROOT = Path(__file__).parents[2]
+TESTS = ("tests/unit/test_vectors.py", "tests/unit/secret_ballots/test_vectors.py", "tests/unit/test_text.py")
+
+
+def run(*command: str | Path, **environment: str) -> str:
+    done = subprocess.run(command, cwd=ROOT, env=os.environ | environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout[-5000:] + done.stderr[-5000:]
+    return done.stdout
+
+
+def find_python(minor: int, folder: Path) -> str | Path:
+    """Return the path of Python 3.`minor`, after installing it in `folder` if necessary. Skip the test without one."""
+    if sys.version_info[:2] == (3, minor):
+        return sys.executable
+    if shutil.which("micromamba"):
+        run("micromamba", "create", "--yes", "--quiet", "--prefix", folder, "-c", "conda-forge", f"python=3.{minor}")
+        return folder / "bin" / "python"
+    return shutil.which(f"python3.{minor}") or pytest.skip(f"needs micromamba or python3.{minor}")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("minor", [min(PYTHONS), max(PYTHONS)])
+def test_vectors_give_the_same_results_on_this_python(minor: int, tmp_path: Path) -> None:
+    run(find_python(minor, tmp_path / "conda"), "-m", "venv", "--without-pip", tmp_path / "venv")
+    python = tmp_path / "venv" / "bin" / "python"
+    libraries = tomllib.loads((ROOT / "protocol" / "pyproject.toml").read_text())["project"]["dependencies"]
+    run(
+        sys.executable,
+        "-m",
+        "pip",
+        "--python",
+        python,
+        "install",
+        "--quiet",
+        *libraries,
+        f"pytest=={pytest.__version__}",
+    )
+    assert run(python, "--version").startswith(f"Python 3.{minor}.")
+    # The lowest limit of digits and another order of sets must not change a result either.
+    run(
+        python, "-m", "pytest", "--quiet", "--noconftest", "-p", "no:cacheprovider", "--basetemp", tmp_path / "tests", *TESTS,
+        PYTHONINTMAXSTRDIGITS="640", PYTHONHASHSEED=str(minor), PYTEST_ADDOPTS="",
+    )  # fmt: skip
