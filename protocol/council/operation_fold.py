@@ -24,6 +24,7 @@ from .discussion.annotations import Annotations
 from .discussion.erasures import Erasures
 from .discussion.proposals import Discussion
 from .discussion.subject_base import Subject
+from .discussion.talks import Talks
 from .discussion.validity import ValidityChecker
 from .epoch.branch import Branch
 from .epoch.known_at_decision import Precedence
@@ -172,7 +173,8 @@ class OperationFold:
         self.signups = Signups(dag, branch)
         self.postings = Postings()
         self.meetings = Meetings(self._get_members_at)
-        self.beside = Annotations(self.talk, self.box, self.meetings)
+        self.talks = Talks()
+        self.beside = Annotations(self.talk, self.box, self.meetings, self.talks)
         self._subjects: tuple[Subject[Any], ...] = (
             self.rota,
             self.orders,
@@ -184,6 +186,7 @@ class OperationFold:
             self.signups,
             self.postings,
             self.meetings,
+            self.talks,
             self.beside,
         )
         self._subject_of: dict[type[Body], Subject[Any]] = {

@@ -18,8 +18,10 @@ from ..operations.annotations import (
     Classify,
     EditComment,
     Hide,
+    Like,
     NameFiles,
     SayInApp,
+    Suggest,
     Summarise,
     Touch,
     Undertake,
@@ -30,13 +32,14 @@ from ..voting.all_ballots import BallotBox
 from ..voting.ballot import Ballot
 from .proposals import Discussion
 from .subject_base import Subject
+from .talks import Talks
 from .threads import Threads
 
 __all__ = ["Annotation", "AnnotationBody", "Annotations", "Assignment", "is_about_people", "tally_hides"]
 
 H = TypeVar("H", bound=Any)
 
-AnnotationBody = Touch | Hide | Summarise | Undertake | Classify | NameFiles | EditComment | SayInApp
+AnnotationBody = Touch | Hide | Summarise | Undertake | Classify | NameFiles | EditComment | SayInApp | Suggest | Like
 
 _EFFECTS_ABOUT_PEOPLE: Final = frozenset(
     {"admit", "remove", "rekey", "office", "elect", "elect-delegates", "mandate", "recall", "seat", "suspend"}
@@ -86,10 +89,13 @@ class Annotations(Subject[AnnotationBody]):
     sorts = ANNOTATION_BODIES
     record = Annotation
 
-    def __init__(self, talk: Discussion, box: BallotBox, meetings: Threads[Any, Any, Any]) -> None:
+    def __init__(
+        self, talk: Discussion, box: BallotBox, meetings: Threads[Any, Any, Any], talks: Talks | None = None
+    ) -> None:
         self._talk = talk
         self._box = box
         self._meetings = meetings
+        self._talks = talks or Talks()
         self.said: dict[bytes, Annotation] = {}
         # Maps an operation to the annotations about it, as `(time, id)`.
         self._by_target: dict[bytes, list[tuple[int, bytes]]] = {}
@@ -99,7 +105,13 @@ class Annotations(Subject[AnnotationBody]):
         """Operation -> the number of annotations about who carries it out, or about its progress."""
         self.classified: Counter[bytes] = Counter()
         """Proposal or ballot -> the number of annotations about whether it is a rule or something to do."""
-        self._counters: dict[type, Counter[bytes]] = {Undertake: self.undertaken, Classify: self.classified}
+        self.suggested: Counter[bytes] = Counter()
+        """Version -> the number of suggestions that are based on it."""
+        self._counters: dict[type, Counter[bytes]] = {
+            Undertake: self.undertaken,
+            Classify: self.classified,
+            Suggest: self.suggested,
+        }
 
     def judge(
         self, body: AnnotationBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None
@@ -120,7 +132,7 @@ class Annotations(Subject[AnnotationBody]):
                     "touch",
                     "you can only say that a text or a vote strongly affects you, and not if it is about people.",
                 )
-            case Hide() if not any(body.on in texts for texts in (self._talk.remarks, self.said, self._meetings.said)):
+            case Hide() if not self._can_hide(body.on):
                 return Refusal("hide", "only comments and similar texts can be hidden.")
             case Hide(hidden=True, reason=None):
                 return Refusal("hide-reason", "give a reason for hiding this.")
@@ -136,6 +148,10 @@ class Annotations(Subject[AnnotationBody]):
                 return Refusal("names", "you can only name files that you attached yourself.")
             case EditComment() if body.on not in self._talk.remarks or owner != author:
                 return Refusal("edit", "you can only edit your own comments.")
+            case Suggest() if not is_version:
+                return Refusal("suggest", "you can only suggest a change to a text of a proposal.")
+            case Like() if body.on not in self._talk.remarks and self.suggestion(body.on) is None:
+                return Refusal("like", "you can only like a comment or a suggestion.")
             case SayInApp() if body.version not in deps or self._talk.proposal_of.get(body.version) != body.on:
                 return Refusal(
                     "app", "an app belongs to a text of a proposal, but this does not refer to one among its deps."
@@ -146,6 +162,11 @@ class Annotations(Subject[AnnotationBody]):
                     "apps can only store whole numbers below 2^53, texts, true, false, null, lists and maps.",
                 )
         return None
+
+    def _can_hide(self, operation: bytes) -> bool:
+        return any(
+            operation in texts for texts in (self._talk.remarks, self.said, self._meetings.said, self._talks.said)
+        )
 
     def _judge_summary(self, body: Summarise, deps: tuple[bytes, ...]) -> Refusal | None:
         if body.on not in self._talk.proposals:
@@ -223,6 +244,21 @@ class Annotations(Subject[AnnotationBody]):
     def summaries(self, proposal: bytes) -> list[Annotation]:
         """Return the summaries of a proposal's discussion, in the order of the log. The last one is current."""
         return [annotation for annotation in self.about(proposal) if isinstance(annotation.body, Summarise)]
+
+    def suggestion(self, operation: bytes) -> Suggest | None:
+        """Return the fields of the suggestion with this id, or None if the operation is no suggestion."""
+        annotation = self.said.get(operation)
+        return annotation.body if annotation is not None and isinstance(annotation.body, Suggest) else None
+
+    def suggestions(self, *versions: bytes) -> list[tuple[Annotation, Suggest]]:
+        """Return the suggestions that are based on any of these versions, each with its fields, in log order."""
+        annotations = self.about(*(version for version in versions if version in self.suggested))
+        return [(annotation, annotation.body) for annotation in annotations if isinstance(annotation.body, Suggest)]
+
+    def likers(self, on: bytes, roll: Collection[Membership]) -> list[Membership]:
+        """Return the members on the `roll` whose last word on a comment or suggestion is that they like it."""
+        last = _list_latest(annotation for annotation in self.about(on) if isinstance(annotation.body, Like))
+        return [like.author for like in last if isinstance(like.body, Like) and like.body.likes and like.author in roll]
 
     def edits(self, comment: bytes) -> list[Annotation]:
         """Return the edits of a comment, in the order of the log. Each contains a whole new text."""

@@ -19,8 +19,10 @@ __all__ = [
     "Day",
     "EditComment",
     "Hide",
+    "Like",
     "NameFiles",
     "SayInApp",
+    "Suggest",
     "Summarise",
     "Touch",
     "Undertake",
@@ -133,6 +135,27 @@ class EditComment(Body, frozen=True):
     text: Index
 
 
+class Suggest(Body, frozen=True):
+    """`proposal.suggest`: a member suggests a change to a proposal. Unlike a version, it cannot be decided.
+
+    on: the id of the version on which it is based.
+    text: the index of the attachment with the whole text, as its author would like it.
+    title, note: the indexes of the attachments with another title, and with the reason.
+    """
+
+    on: Bytes32
+    text: Index
+    title: Index | None = None
+    note: Index | None = None
+
+
+class Like(Body, frozen=True):
+    """`talk.like`: a member says whether she likes the comment or suggestion `on`. It is no agreement."""
+
+    on: Bytes32
+    likes: bool
+
+
 class SayInApp(Body, frozen=True):
     """`app.say`: data that a member enters in an app, which is an HTML file attached to a proposal.
 
@@ -160,9 +183,22 @@ ANNOTATION_KINDS: Final[dict[str, type[Body]]] = {
     "talk.names": NameFiles,
     "talk.edit": EditComment,
     "app.say": SayInApp,
+    "proposal.suggest": Suggest,
+    "talk.like": Like,
 }
 
-ANNOTATION_BODIES: Final = (Touch, Hide, Summarise, Undertake, Classify, NameFiles, EditComment, SayInApp)
+ANNOTATION_BODIES: Final = (
+    Touch,
+    Hide,
+    Summarise,
+    Undertake,
+    Classify,
+    NameFiles,
+    EditComment,
+    SayInApp,
+    Suggest,
+    Like,
+)
 
 
 def is_portable_json(data: Any) -> bool:

@@ -33,6 +33,7 @@ from .rota import ROTA_KINDS
 from .seats import SEAT_KINDS, Believe, HandUp, Instruct, Join, Mandated, Part, Recall, SeatChild, Suspend
 from .signup import SIGNUP_KINDS
 from .surveys import SURVEY_KINDS
+from .talks import TALK_KINDS
 
 __all__ = [
     "CONTENT_FIELDS",
@@ -487,6 +488,7 @@ OPERATION_KINDS: Final[dict[str, type[Body]]] = {
     **SURVEY_KINDS,
     **MEETING_KINDS,
     **SIGNUP_KINDS,
+    **TALK_KINDS,
 }
 """The kinds of operations that version 1 of the rules understands -> the classes of their bodies. Other kinds are
 stored and passed on.

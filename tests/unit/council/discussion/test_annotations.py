@@ -280,3 +280,33 @@ def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytes
     older = build_council()
     assert not older.beside.said
     assert (older.digest(), older.head.digest) == (newer.digest(), newer.head.digest)
+
+
+def suggest(world: World, who: Person, on: bytes) -> bytes:
+    return world.say(who, "proposal.suggest", {"on": on, "text": 0}, (on,), texts=("Buy two stoves.",))
+
+
+def test_only_a_version_can_get_a_suggestion(world: World) -> None:
+    heating = world.proposal(ADA)
+    stoves = suggest(world, BEN, heating)
+    assert [annotation.id for annotation, _ in world.council.beside.suggestions(heating)] == [stoves]
+    assert list(world.council.talk.proposals[heating].versions) == [heating]
+    assert get_broken_rule(world, suggest(world, CYD, stoves)) == "suggest"
+
+
+def test_the_last_like_of_each_present_member_counts(world: World) -> None:
+    heating = world.proposal(ADA)
+    for target in (comment(world, BEN, heating), suggest(world, BEN, heating)):
+        for who, likes in ((CYD, True), (DOV, True), (ADA, True), (DOV, True), (CYD, False)):
+            annotate(world, who, "like", target, likes=likes)
+        roll = {membership(world, who) for who in (CYD, DOV)}
+        assert world.council.beside.likers(target, roll) == [membership(world, DOV)]
+    assert get_broken_rule(world, annotate(world, CYD, "like", heating, likes=True)) == "like"
+
+
+def test_talks_and_suggestions_can_be_hidden(world: World) -> None:
+    slugs = world.say(BEN, "talk.open", {"title": 0}, texts=("Slugs",))
+    assert world.council.talks.said[slugs].author == membership(world, BEN)
+    for target in (slugs, suggest(world, BEN, world.proposal(ADA))):
+        annotate(world, CYD, "hide", target, hidden=True, reason=0, words="Rude.")
+        assert world.council.beside.folding(target, membership(world, BEN), world.council.head.members)[1]

@@ -104,6 +104,9 @@ BODIES: list[tuple[str, dict[str, Any]]] = [
     ("talk.rule", {"on": ID, "rule": True}),
     ("talk.names", {"on": ID, "names": 0}),
     ("talk.edit", {"on": ID, "text": 0}),
+    ("proposal.suggest", {"on": ID, "text": 0, "title": 0, "note": 0}),
+    ("talk.like", {"on": ID, "likes": True}),
+    ("talk.open", {"title": 0, "text": 0, "files": [0]}),
     (
         "book.entry",
         {
