@@ -12,6 +12,7 @@ Each feature has a folder here, and the program finds its parts by their file na
 | `queries.py` | `preload_data(service, council)`: reads what its pages need from the disk, in small steps, before anyone asks |
 | | `list_news(service, council, since)`: what happened after `since` (ms), for the home page, the API and `moot` (`NewsAnswer`) |
 | | `list_own_requests(service, person)`: the ids of questions to a person alone, for notifications |
+| | `find_carried_data(service, council, version)`: True if adopting this version of a proposal puts data of this feature into effect, otherwise None. Such a text gets no suggestions |
 | `calendar.py` | `list_events(service, council, member, language)`: a member's dates, for their calendar |
 | `sheet_command.py` | `build_sheet(client, council, words)`: what `moot minutes` prints of something that is not a decision |
 | `peers.py` | `exchange_with_peers(...)`: runs as long as the node and talks to other nodes; nothing of it is stored |

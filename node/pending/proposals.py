@@ -1,15 +1,19 @@
-"""Build the pending items for proposals, which ask members to agree to a text, and ask again if it is amended."""
+"""Build the pending items for proposals, which ask members to agree to a text, and ask again if it is changed.
+
+A proposal is one item, however many alternatives and suggestions it has.
+"""
 
 from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import list_latest_versions, proposal_title
+from node.api.messages.attachments import proposal_title
 from node.api.messages.comment_texts import comment_text
 from node.api.messages.objections import list_objected_proposals, list_objections, parse_objection
-from node.api.queries.proposal_status import ProposalStatuses, ProposalTally, get_adoption
-from node.api.queries.proposals import is_erased
+from node.api.queries.alternatives import Wording, list_bases
+from node.api.queries.proposal_status import ProposalStatuses, get_adoption
+from node.api.queries.suggestions import list_unanswered_suggestions
 from node.i18n.languages import gettext_noop
 from node.pending.ballots import list_allowed_openers
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, MemberSet, PendingItem
@@ -21,6 +25,12 @@ from protocol.ids import format_operation_id
 
 _CHANGED_SINCE_COMMENT: Final = gettext_noop("%(name)s changed the text after you commented on it. Do you agree now?")
 _CHANGED_SINCE_OBJECTION: Final = gettext_noop("%(name)s changed the text after you disagreed. Do you agree now?")
+_PROPOSES_CHANGE: Final = gettext_noop("%(name)s proposes a change to what we decided.")
+_PROPOSES_COPY: Final = gettext_noop(
+    "%(name)s proposed the same text. Agree to it too, so that your yes counts for both."
+)
+_MIN_SUPPORT: Final = 2
+"""The number of members who have to agree to an alternative before the others are asked, and not only told."""
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -33,23 +43,17 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         adopted = council.head.adopted.get(proposal.id)
         if adopted is None and council.withdrawn(proposal.id):
             continue
-        latest = list_latest_versions(council, proposal)
-        if adopted is not None and any(version.id == adopted.version for version in latest):
+        if adopted is not None and len(proposal.versions) == 1:
             continue
-        if is_erased(council, proposal):
-            own = NO_MEMBERS if adopted is not None else snapshot.members & {proposal.author}
-            # An erased text that was never adopted is in no list, so only its author can still get to it.
-            can = dict.fromkeys(("comment.write", "proposal.amend"), own if adopted is None else snapshot.members)
+        if wordings := statuses.list_open(proposal):
+            yield _build_item(snapshot, statuses, proposal, wordings)
+        elif adopted is None:
+            # An erased text is in no list, so only its author can still get to it.
+            own = snapshot.members & {proposal.author}
+            can = dict.fromkeys(("comment.write", "proposal.amend"), own)
             yield PendingItem(
                 format_operation_id(proposal.id), can=can, undoable={"proposal.open": own}, is_optional=True
             )
-            continue
-        tally = statuses.tally(proposal)
-        item = _build_item(snapshot, statuses, proposal, latest, tally)
-        if tally.ballot is not None:
-            snapshot.has_vote_ended(tally.ballot.current.deadline)
-            item = item._replace(requests=(), is_optional=True)  # Everyone is asked to vote instead.
-        yield item
 
 
 _QUIET_ITEM_CACHE: "WeakKeyDictionary[Council, CachedValue[dict[bytes, PendingItem]]]" = WeakKeyDictionary()
@@ -97,7 +101,7 @@ class _QuietProposals:
         id, council = proposal.id, self._council
         if id in self._erased or id in self._active or len(proposal.versions) > 1 or proposal.withdrawn:
             return None
-        if id not in proposal.versions or council.box.adopting.get(id) or self._needed <= 1:
+        if id in council.beside.suggested or council.box.adopting.get(id) or self._needed <= 1:
             return None
         if id in self._known:
             return self._known[id]
@@ -120,81 +124,125 @@ class _QuietProposals:
 
 
 def _build_item(
-    snapshot: CouncilSnapshot,
-    statuses: ProposalStatuses,
-    proposal: Proposal,
-    latest: Sequence[Version],
-    tally: ProposalTally,
+    snapshot: CouncilSnapshot, statuses: ProposalStatuses, proposal: Proposal, wordings: Sequence[Wording]
 ) -> PendingItem:
-    council, best = snapshot.council, tally.best
-    yes = frozenset[bytes]() if best is None or best.idle else best.yes
-    answered = yes | _list_objectors(snapshot, latest) | _list_ballot_voters(council, latest)
-    awaited = frozenset() if best is not None and best.met else snapshot.members - answered
-    # If the proposal is in force, that is an earlier version of it.
+    """Build the item of a proposal. Its figures are those of the first of the open `wordings`."""
+    council, asked, best = snapshot.council, wordings[0], wordings[0].best
     is_final, is_in_force = _is_final(council, proposal), proposal.id in council.head.adopted
-    # With several versions, members can switch to another one. If one more consent is needed, anyone can give it again.
-    agree = NO_MEMBERS if best is None or best.idle or len(latest) > 1 else best.yes
+    ballot, answered = statuses.find_ballot(proposal, asked), _list_answered(snapshot, asked)
     can = {
-        "motion.assent": NO_MEMBERS if is_final else snapshot.members - agree,
+        "motion.assent": NO_MEMBERS
+        if is_final
+        else snapshot.members - frozenset.intersection(*map(_list_done, wordings)),
         "comment.write": snapshot.members,
         "proposal.amend": snapshot.members,
         "ballot.open": NO_MEMBERS
-        if is_final or is_in_force or tally.ballot or council.head.forming
+        if is_final or is_in_force or ballot or council.head.forming
         else list_allowed_openers(council),
         "talk.deed": snapshot.members if is_in_force else NO_MEMBERS,
     }
+    editors = {
+        one.version.author
+        for one in wordings
+        if one.version.replaces is not None and statuses.find_ballot(proposal, one) is None
+    }
     item = PendingItem(
         format_operation_id(proposal.id),
-        title=proposal_title(snapshot.service, council, proposal),
+        title=proposal_title(snapshot.service, council, proposal)
+        or proposal_title(snapshot.service, council, proposal, asked.version),
         can=can,
         undoable={}
         if is_final
         else {
-            "motion.assent": NO_MEMBERS if best is None else best.yes,
+            "motion.assent": NO_MEMBERS.union(*(one.yes for one in wordings)),
             "proposal.open": NO_MEMBERS if is_in_force else snapshot.members & {proposal.author},
-            "proposal.amend": NO_MEMBERS if tally.ballot else _list_latest_editors(snapshot, latest),
+            "proposal.amend": snapshot.members & editors,
         },
         answered=answered & snapshot.members,
         participants=frozenset() if best is None else best.yes,
-        agree=0 if best is None else len(best.yes),
-        needed=tally.needed,
+        agree=asked.agree,
+        needed=statuses.get_needed(asked),
         idle=best is not None and best.idle,
     )
-    if not awaited and not (best is not None and best.met) and not council.head.forming:
-        return _build_stuck_item(snapshot, item, proposal, latest)
-    if not item.decides:
-        awaited -= _list_silent_authors(council, statuses, proposal, latest)
-    by, time = latest[-1].author, latest[-1].time
-    agreed = awaited & (
-        tally.earlier | (_list_adopters(council, statuses, proposal) - {version.author for version in latest})
-    )
-    if best is not None:
-        agreed -= best.yes
-    comments = {
-        who: text for who, text in _find_earlier_comments(snapshot, proposal, latest).items() if who in awaited - agreed
-    }
-    repeat_requests = [
-        ActionRequest(
-            "changed",
-            [who],
-            time,
-            by,
-            text,
-            says=_CHANGED_SINCE_COMMENT if parse_objection(text) is None else _CHANGED_SINCE_OBJECTION,
+    if ballot is not None:
+        snapshot.has_vote_ended(ballot.current.deadline)
+        return item._replace(is_optional=True)  # Everyone is asked to vote instead.
+    if is_final or (best is not None and best.met):
+        return item._replace(
+            requests=(ActionRequest("proposal", NO_MEMBERS, asked.version.time, asked.version.author),)
         )
-        for who, text in comments.items()
+    is_text = asked is statuses.arrange(proposal).text
+    is_stuck = snapshot.members <= answered and not council.head.forming
+    requests = list[ActionRequest]()
+    if is_stuck:
+        requests.append(_ask_to_withdraw(snapshot, item, asked))
+    elif is_text:
+        requests += _ask_about_text(snapshot, statuses, item, proposal, asked)
+    if is_text and (suggestions := list_unanswered_suggestions(council, proposal)):
+        proposer = snapshot.members & {proposal.author}
+        requests.append(ActionRequest("suggestion", proposer, suggestions[-1].time, suggestions[-1].author))
+    requests += [_ask_about_copy(one) for one in wordings if one.split]
+    requests += [
+        _ask_about_alternative(snapshot, statuses, proposal, one)
+        for one in statuses.list_open_alternatives(proposal)[:1]
     ]
-    fresh = not item.decides  # Members whose consent would decide it are asked until they answer.
-    first_request = ActionRequest("proposal", awaited - agreed - comments.keys(), time, by, fresh=fresh)
-    return item._replace(requests=(first_request, ActionRequest("changed", agreed, time, by), *repeat_requests))
+    return item._replace(
+        requests=tuple(requests),
+        is_optional=not any(request.members for request in requests) and (is_stuck or not is_text),
+    )
 
 
-def _list_latest_editors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -> MemberSet:
-    """Return the members whose amendments are the latest versions of a proposal.
+def _list_done(wording: Wording) -> MemberSet:
+    """Return the members who have nothing left to sign for a wording. If one more agreement is needed, no one is done."""
+    return NO_MEMBERS if wording.best is None or wording.best.idle else wording.yes - wording.split
 
-    They can undo their amendment, which restores the previous text.
-    """
-    return snapshot.members & {version.author for version in latest if version.replaces is not None}
+
+def _list_answered(snapshot: CouncilSnapshot, wording: Wording) -> MemberSet:
+    """Return the members who agree to a wording, objected to it, or voted on it."""
+    box, yes = snapshot.council.box, NO_MEMBERS if wording.best is None or wording.best.idle else wording.yes
+    ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
+    return yes | _list_objectors(snapshot, wording) | {cast.voter for one in ballots for cast in one.casts.values()}
+
+
+def _ask_about_text(
+    snapshot: CouncilSnapshot, statuses: ProposalStatuses, item: PendingItem, proposal: Proposal, text: Wording
+) -> Iterator[ActionRequest]:
+    """Yield the requests to agree to the proposer's text. Members who reacted to an earlier one are told so."""
+    awaited, by, time = snapshot.members - item.answered, text.version.author, text.version.time
+    if not item.decides and _is_author_silent(snapshot.council, statuses, proposal, text.version):
+        awaited -= {by}
+    agreed = (awaited - text.yes) & {member for earlier in statuses.arrange(proposal).earlier for member in earlier.yes}
+    comments = _find_earlier_comments(snapshot, proposal, text.version, awaited - agreed)
+    # Members whose consent would decide it are asked until they answer.
+    yield ActionRequest("proposal", awaited - agreed - comments.keys(), time, by, fresh=not item.decides)
+    yield ActionRequest("changed", agreed, time, by)
+    for who, comment in comments.items():
+        says = _CHANGED_SINCE_COMMENT if parse_objection(comment) is None else _CHANGED_SINCE_OBJECTION
+        yield ActionRequest("changed", [who], time, by, comment, says=says)
+
+
+def _ask_about_copy(wording: Wording) -> ActionRequest:
+    """Ask those who agreed to only some of several equal versions, since that can split a majority."""
+    copy = max((wording.version, *wording.copies), key=lambda version: version.depth)
+    return ActionRequest("proposal", wording.split, copy.time, copy.author, fresh=True, says=_PROPOSES_COPY)
+
+
+def _ask_about_alternative(
+    snapshot: CouncilSnapshot, statuses: ProposalStatuses, proposal: Proposal, wording: Wording
+) -> ActionRequest:
+    """Tell members of an alternative, or ask them about it once it has a second supporter or lacks only one."""
+    council, version, count = snapshot.council, wording.version, wording.best
+    decides = wording.agree + 1 >= statuses.get_needed(wording)
+    awaited = snapshot.members - _list_answered(snapshot, wording)
+    if not decides and _is_author_silent(council, statuses, proposal, version):
+        awaited -= {version.author}
+    says = _PROPOSES_CHANGE if proposal.id in council.head.adopted else None
+    if wording.agree < _MIN_SUPPORT and not decides:
+        return ActionRequest("new-alternative", awaited, version.time, version.author, fresh=True, says=says)
+    times = [] if count is None else sorted(map(council.time_of, count.assents))[:_MIN_SUPPORT]
+    return ActionRequest(
+        "alternative", awaited, max([version.time, *times]), version.author, fresh=not decides, says=says
+    )
 
 
 def _is_final(council: Council, proposal: Proposal) -> bool:
@@ -202,44 +250,27 @@ def _is_final(council: Council, proposal: Proposal) -> bool:
     return council.adopted(proposal.id) != council.head.adopted.get(proposal.id)
 
 
-def _build_stuck_item(
-    snapshot: CouncilSnapshot, item: PendingItem, proposal: Proposal, latest: Sequence[Version]
-) -> PendingItem:
-    """Change a proposal's inbox item (`item`) so that it asks the authors to amend or withdraw the proposal.
+def _ask_to_withdraw(snapshot: CouncilSnapshot, item: PendingItem, wording: Wording) -> ActionRequest:
+    """Ask the author to change or withdraw a wording that everyone has answered and too few support.
 
-    This is for proposals that everyone has answered and too few support. If the authors have left, the returned item
-    asks the supporters.
+    If the author has left, the supporters are asked. If there are none, no one is: it is as good as withdrawn.
     """
-    authors = snapshot.members & {proposal.versions[proposal.id].author, *(version.author for version in latest)}
-    asked = authors or item.answered - _list_objectors(snapshot, latest)
-    # If no current member wrote or supports it, no one is asked: it is as good as withdrawn.
-    return item._replace(
-        requests=(ActionRequest("stuck", asked, latest[-1].time, latest[-1].author),), is_optional=not asked
-    )
+    version = wording.version
+    asked = snapshot.members & {version.author} or item.answered - _list_objectors(snapshot, wording)
+    return ActionRequest("stuck", asked, version.time, version.author)
 
 
-def _list_objectors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -> MemberSet:
-    return frozenset(list_objections(snapshot.service, snapshot.council, [version.id for version in latest]))
+def _list_objectors(snapshot: CouncilSnapshot, wording: Wording) -> MemberSet:
+    return frozenset(list_objections(snapshot.service, snapshot.council, wording.ids))
 
 
-def _list_ballot_voters(council: Council, latest: Sequence[Version]) -> MemberSet:
-    """Return the members who voted, in any way, in a ballot on adopting one of a proposal's `latest` versions."""
-    ballots = (council.box.ballots[id] for version in latest for id in council.box.adopting.get(version.id, ()))
-    return frozenset(cast.voter for ballot in ballots for cast in ballot.casts.values())
-
-
-def _list_silent_authors(
-    council: Council, statuses: ProposalStatuses, proposal: Proposal, latest: Sequence[Version]
-) -> MemberSet:
-    """Return the members who wrote one of a proposal's latest versions, but never signed their consent to any of them.
-
-    These members know the text already.
-    """
-    version_ids, pending = {version.id for version in latest}, council.pending().motions
-    adoptions = [fact for fact in statuses.adoptions.get(proposal.id, ()) if get_adoption(fact).version in version_ids]
+def _is_author_silent(council: Council, statuses: ProposalStatuses, proposal: Proposal, version: Version) -> bool:
+    """Return whether the author of a version never signed their consent to it. They know the text already."""
+    pending = council.pending().motions
+    adoptions = [fact for fact in statuses.adoptions.get(proposal.id, ()) if get_adoption(fact).version == version.id]
     signers = {member for fact in adoptions if fact.id in pending for member, _ in pending[fact.id].assents.values()}
     signers |= {fact.membership for fact in adoptions if fact.membership and _is_motion_void(council, fact)}
-    return frozenset(version.author for version in latest) - signers
+    return version.author not in signers
 
 
 def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
@@ -247,38 +278,24 @@ def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
     return fact.id not in council.settled and fact.id not in council.pending().motions
 
 
-def _list_adopters(council: Council, statuses: ProposalStatuses, proposal: Proposal) -> MemberSet:
-    """Return the members whose consent adopted the version of a proposal that is now in force. Empty if none is."""
-    adopted = council.head.adopted.get(proposal.id)
-    if adopted is None:
-        return frozenset()
-    settled = [council.settled.get(fact.id) for fact in statuses.adoptions.get(proposal.id, ())]
-    effects = [entry[1] for entry in settled if entry is not None and entry[1].get("version") == adopted.version]
-    members = (council.membership_of(assent) for effect in effects for assent in effect.get("assents", ()))
-    return frozenset(member for member in members if member is not None)
-
-
 def _find_earlier_comments(
-    snapshot: CouncilSnapshot, proposal: Proposal, latest: Sequence[Version]
+    snapshot: CouncilSnapshot, proposal: Proposal, text: Version, members: MemberSet
 ) -> dict[bytes, str]:
-    """Map members who commented on earlier versions, but not on the latest ones, to the text of their comment.
+    """Map those `members` who commented on an earlier text, but not on the present one, to the text of their comment.
 
     If they wrote several, that is their objection or else the last one.
-
-    latest: the latest versions.
     """
-    talk, latest_ids = snapshot.council.talk, {version.id for version in latest}
-    up_to_date = {version.author for version in latest}
-    up_to_date |= {talk.remarks[id].author for version_id in latest_ids for id in talk.thread.get(version_id, ())}
+    talk = snapshot.council.talk
+    behind = members - {text.author, *(talk.remarks[id].author for id in talk.thread.get(text.id, ()))}
     comments = dict[bytes, str]()
-    for version in proposal.ordered() if len(proposal.versions) > len(latest_ids) else ():
-        for id in talk.thread.get(version.id, ()) if version.id not in latest_ids else ():
-            remark = talk.remarks[id]
-            text = None if remark.author in up_to_date else comment_text(snapshot.service, snapshot.council, id)
-            if text is not None and (
-                parse_objection(text) is not None or parse_objection(comments.get(remark.author)) is None
+    for version in reversed(list_bases(proposal, text)):
+        for id in talk.thread.get(version.id, ()):
+            author = talk.remarks[id].author
+            comment = comment_text(snapshot.service, snapshot.council, id) if author in behind else None
+            if comment is not None and (
+                parse_objection(comment) is not None or parse_objection(comments.get(author)) is None
             ):
-                comments[remark.author] = text
+                comments[author] = comment
     return comments
 
 
@@ -288,6 +305,9 @@ FEATURE: Final = Feature(
         "proposal": ItemKind(7, gettext_noop("%(name)s proposes this."), ("say", "agree"), "p/{id}", "moot show {id}", section="waiting"),
         "stuck": ItemKind(6, gettext_noop("Everyone has answered, but too few agree. Change it, or withdraw it."), ("see-new",), "", "moot show {id}"),
         "changed": ItemKind(3, gettext_noop("%(name)s changed the text after you agreed. Do you still agree?"), ("see-new", "agree"), "p/{id}", "moot show {id}"),
+        "suggestion": ItemKind(6, gettext_noop("%(name)s suggests a change to your text."), ("look",), "p/{id}", "moot show {id}"),
+        "alternative": ItemKind(7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}", section="waiting"),
+        "new-alternative": ItemKind(7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}"),
     },
     undo_operations={"proposal.open": "proposal.withdraw", "motion.assent": "motion.withdraw", "proposal.amend": "talk.erase"},
 )  # fmt: skip

@@ -5,6 +5,7 @@ from typing import Literal
 from weakref import WeakKeyDictionary
 
 from node.api.messages.audience_language import audience_language
+from node.api.messages.current_text import find_current_text
 from node.api.schemas import FileAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
@@ -81,45 +82,17 @@ def list_ballot_files(service: CouncilService, council: Council, ballot: bytes) 
 def proposal_title(
     service: CouncilService, council: Council, proposal: Proposal, version: Version | None = None
 ) -> str | None:
-    """Return a proposal's title as of `version`, or else as of the adopted or the latest version.
+    """Return a proposal's title as of `version`, or else that of its text.
 
     A version without a title of its own has that of the closest earlier one. None if this node has no title for it.
     """
-    versions = proposal.versions
-    if version is None:
-        adopted = council.head.adopted.get(proposal.id)
-        version = versions.get(adopted.version) if adopted is not None else None
-    if version is None:
-        version = list_latest_versions(council, proposal)[-1]
-    titled = proposal.titled(version.id)
+    titled = proposal.titled((version or find_current_text(council, proposal).version).id)
     while titled is not None:
         title = load_title(service, council, titled.id, titled.body.title)
         if title is not None:
             return title
         titled = proposal.titled(titled.replaces or b"")  # That title was erased, or has not arrived yet.
     return None
-
-
-def list_latest_versions(council: Council, proposal: Proposal) -> list[Version]:
-    """Return the versions of a proposal that no other version replaces.
-
-    Erased versions are ignored, unless nothing else is left.
-    """
-    latest, versions = proposal.latest(), proposal.versions
-    if len(versions) == 1 or not (council.talk.erasures or council.head.erased):
-        return latest
-    adopted = council.head.adopted.get(proposal.id)
-    kept = {None if adopted is None else adopted.version}
-    kept |= {id for id, version in versions.items() if version.body.text not in council.erased(id)}
-    if all(version.id in kept for version in latest):
-        return latest
-    replaced = set[bytes]()
-    for id in versions.keys() & kept:
-        earlier = versions[id].replaces
-        while earlier in versions and earlier not in replaced:
-            replaced.add(earlier)
-            earlier = versions[earlier].replaces
-    return [version for version in proposal.ordered() if version.id in kept - replaced] or latest
 
 
 _TITLE_CACHE: "WeakKeyDictionary[Council, dict[bytes, str]]" = WeakKeyDictionary()

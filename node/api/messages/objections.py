@@ -9,7 +9,8 @@ from collections.abc import Iterable
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text
+from node.api.messages.current_text import find_current_text
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -88,7 +89,7 @@ def find_earlier_objection(
     """
     talk, latest, objections = (
         council.talk,
-        {version.id for version in list_latest_versions(council, proposal)},
+        {find_current_text(council, proposal).version.id},
         _load_objections(service, council),
     )
     if not any(version in objections for version in proposal.versions):

@@ -135,13 +135,8 @@ def _describe_open_proposal(
     changed after the reader agreed.
     """
     language, agree, needed = reader.language, len(status.agree), status.needed
-    latest = [version for version in answer.versions if version.latest] if isinstance(answer, ProposalAnswer) else []
-    if latest and all(version.erased for version in latest):
+    if isinstance(answer, ProposalAnswer) and answer.current is not None and answer.current.why == "erased":
         return StatusText("erased", language.gettext("This was deleted."), ("propose-else",))
-    if len(status.texts) > 1:
-        names = join_names([author.name for author in status.texts], language)
-        text = language.gettext("There are several texts, by %(people)s. You can agree with one of them.", people=names)
-        return StatusText("texts", text, ("compare",))
     if reader.me in status.agreed:
         text = language.gettext("You agreed with an earlier version of this text.")
         return StatusText("changed", text, ("see-new", "agree"))

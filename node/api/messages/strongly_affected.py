@@ -45,7 +45,7 @@ def describe_affected_to_author(answer: ProposalAnswer, reader: Reader) -> Statu
 
     None if the reader is not an author, or if no other member has said so.
     """
-    is_author = answer.standing is not None and reader.me in {author.membership for author in answer.standing.texts}
+    is_author = reader.me == answer.get_text().author.membership
     others = [item for item in answer.touched if item.member.membership != reader.me and not item.earlier]
     if not is_author or not others or answer.state != "open":
         return None

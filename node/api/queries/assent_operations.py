@@ -7,7 +7,8 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from node.api.messages.attachments import list_latest_versions, proposal_title
+from node.api.messages.attachments import proposal_title
+from node.api.messages.current_text import is_version_erased, list_latest_versions
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.json_data import effect_data, is_same_effect
 from node.api.messages.motions import describe_motion
@@ -63,7 +64,7 @@ def build_assent_plan(
         version = (
             _find_latest_version(service, council, proposal) if target == proposal.id and holds is None else target
         )
-        return _build_text_plan(service, council, proposal, version, me, holds, matter)
+        return build_version_plan(service, council, proposal, version, me, holds, matter)
     if target in council.pending().requests:
         motions = [motion for motion in council.motions.values() if _get_effect(motion) == Admit(target)]
         return _build_plan(council, motions, Admit(target), [target], me)
@@ -107,6 +108,25 @@ def _find_latest_version(service: CouncilService, council: Council, proposal: Pr
     return latest[0].id
 
 
+def build_version_plan(
+    service: CouncilService,
+    council: Council,
+    proposal: Proposal,
+    version: bytes,
+    me: bytes,
+    holds: str | None = None,
+    matter: str | None = None,
+) -> AgreeingAnswer:
+    """Return what the member `me` has to sign in order to agree to exactly this version, even if it is the first.
+
+    The other arguments and the errors are those of `build_assent_plan`.
+    """
+    if version not in proposal.versions:
+        raise Refused("motion-version", "That version does not belong to this proposal.")
+    plan = _build_text_plan(service, council, proposal, version, me, holds, matter)
+    return replace(plan, version=format_operation_id(version))
+
+
 def _build_text_plan(
     service: CouncilService,
     council: Council,
@@ -121,7 +141,8 @@ def _build_text_plan(
             "withdrawn",
             f"'{proposal_title(service, council, proposal) or ''}' was withdrawn by its author. If you still want it, propose it again.",
         )
-    if council.erased(version) and council.adopted(proposal.id) is None:
+    decided = council.adopted(proposal.id)
+    if is_version_erased(council, version) and (decided is None or decided.version != version):
         raise Refused(
             "erased", "This text was deleted, so you cannot agree with it. If you still want it, propose it again."
         )
@@ -142,7 +163,6 @@ def _build_text_plan(
         raise Refused("motion-version", "Another text has been adopted in the meantime. Read that one first.")
     # A motion names the version that it replaces, and its matter, which determines the councils that it binds. A
     # version that is decided but still waits for its epoch counts as adopted, or the motion would lapse in that epoch.
-    decided = council.adopted(proposal.id)
     current = adopted if decided is None or decided.version == version else decided
     text_matter = find_proposed_matter(council, proposal, version) if matter is None else matter
     effect = Adopt(proposal.id, version, None if current is None else current.version, text_matter)

@@ -1,6 +1,7 @@
 """Load the full texts of the proposals on which a ballot decides, for the API."""
 
-from node.api.messages.attachments import attachment_text, format_version_title, list_latest_versions
+from node.api.messages.attachments import attachment_text, format_version_title
+from node.api.messages.current_text import find_current_text
 from node.api.schemas.ballots import PinnedText
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
@@ -11,10 +12,10 @@ from protocol.ids import format_operation_id
 def build_pinned_texts(service: CouncilService, council: Council, ballot: Ballot) -> list[PinnedText]:
     """Return the full text of each proposal version that a ballot decides on.
 
-    If the ballot names a proposal but no version, the latest version is used.
+    If the ballot names a proposal but no version, the proposal's text is used.
     """
     talk, proposal = council.talk, council.talk.proposals.get(ballot.body.proposal or b"")
-    ids = ballot.body.pins or ([list_latest_versions(council, proposal)[-1].id] if proposal is not None else [])
+    ids = ballot.body.pins or ([find_current_text(council, proposal).version.id] if proposal is not None else [])
     versions = [(id, talk.proposals[talk.proposal_of[id]].versions[id]) for id in ids if id in talk.proposal_of]
     return [
         PinnedText(

@@ -5,15 +5,19 @@ They are computed once for everyone, until something changes.
 
 from collections.abc import Callable, Iterator
 from functools import wraps
-from typing import Any, Final, TypeVar
+from typing import Any, Final, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
 from node.accounting.derived_values import precompute_values as entries_ahead
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
-from protocol.council.discussion.threads import Threads
 
 T = TypeVar("T")
+
+
+class _Changing(Protocol):
+    changes: int
+
 
 _CACHED_FUNCTIONS: Final = list[Callable[[Council], Any]]()
 _VALUES: "WeakKeyDictionary[Council, dict[Callable[[Council], Any], CachedValue[Any]]]" = WeakKeyDictionary()
@@ -38,7 +42,7 @@ def cached_by_results(compute: Callable[[Council], T]) -> Callable[[Council], T]
 
 
 def cached_by_subject(
-    get_threads: Callable[[Council], Threads[Any, Any, Any]],
+    get_threads: Callable[[Council], _Changing],
 ) -> Callable[[Callable[[Council], T]], Callable[[Council], T]]:
     """Return a decorator that caches a function of a council until its operations on one topic (say, meetings) change.
 

@@ -2,12 +2,12 @@
 
 from typing import NamedTuple
 
-from node.api.messages.attachments import list_latest_versions, proposal_title
+from node.api.messages.attachments import proposal_title
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
+from node.api.queries.proposal_status import ProposalStatuses
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
-from protocol.council.discussion.proposals import Proposal
 from protocol.council.operations.kinds import Adopt
 from protocol.ids import Membership
 
@@ -30,6 +30,7 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
     if member is None or member.seat is not None:
         return []
     lost, names = [], PeopleNames(service, council)
+    statuses = ProposalStatuses(service, council, names)
     for motion in council.pending().motions.values():
         my_devices = [
             device
@@ -40,23 +41,10 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
             continue
         effect = motion.effect
         proposal = council.talk.proposals.get(effect.proposal) if isinstance(effect, Adopt) else None
-        if (
-            isinstance(effect, Adopt)
-            and proposal is not None
-            and not _is_version_open(council, proposal, effect.version)
-        ):
+        if proposal is not None and all(effect.version not in one.ids for one in statuses.list_open(proposal)):
             continue
-        title = None if proposal is None else proposal_title(service, council, proposal)
+        title = (
+            None if proposal is None else proposal_title(service, council, proposal, proposal.versions[effect.version])
+        )
         lost.append(LostAssent(motion.id, title, describe_motion(service, council, names, effect)))
     return lost
-
-
-def _is_version_open(council: Council, proposal: Proposal, version: bytes) -> bool:
-    """Return whether members can still agree to a version of a proposal: it was not replaced, adopted or withdrawn."""
-    latest, adopted = (
-        {item.id for item in list_latest_versions(council, proposal)},
-        council.head.adopted.get(proposal.id),
-    )
-    return (
-        version in latest and not council.withdrawn(proposal.id) and (adopted is None or adopted.version not in latest)
-    )

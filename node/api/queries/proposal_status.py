@@ -1,4 +1,4 @@
-"""The status of proposals: who agrees to the latest version, how many have to, and whether there is a vote about it."""
+"""The status of proposals: who agrees to the text, how many have to, and whether there is a vote about it."""
 
 from bisect import bisect_left
 from collections import defaultdict
@@ -6,34 +6,29 @@ from collections.abc import Iterable, Mapping
 from functools import cached_property
 from typing import NamedTuple
 
-from node.api.messages.attachments import list_latest_versions, signed_at
+from node.api.messages.attachments import signed_at
+from node.api.messages.current_text import list_latest_versions
 from node.api.messages.people import PeopleNames
+from node.api.queries.alternatives import ProposalVersions, Wording, arrange_versions
 from node.api.queries.ballot_results import is_voted_down
 from node.api.schemas import StandingAnswer
 from node.councils.council_service import CouncilService
+from protocol.council.assembly.assemblies import Assembly
 from protocol.council.council import Council
-from protocol.council.discussion.proposals import Proposal, Version
-from protocol.council.epoch.motions import MotionCount, count_assents
+from protocol.council.discussion.proposals import Proposal
+from protocol.council.epoch.motions import count_assents
 from protocol.council.epoch.record import GoverningOperation, Motion
 from protocol.council.operations.kinds import Adopt, Move
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_terms import read_effect
-from protocol.ids import Membership, format_operation_id
+from protocol.ids import format_operation_id
 
 
-class ProposalTally(NamedTuple):
-    """The number of members who support the latest versions of a proposal, and the number needed.
+class VersionBallot(NamedTuple):
+    """A running ballot about a proposal, with the id of the version that it names, if it names one."""
 
-    best: the assents to the best-supported motion to adopt a latest version, if there is such a motion.
-    earlier: the members who agree to earlier versions.
-    needed: how many members have to agree.
-    ballot: the running ballot about the proposal, if any.
-    """
-
-    best: MotionCount | None
-    earlier: frozenset[Membership]
-    needed: int
-    ballot: Ballot | None
+    ballot: Ballot
+    version: bytes | None
 
 
 def group_adoption_motions(council: Council) -> Mapping[bytes, list[GoverningOperation]]:
@@ -110,78 +105,110 @@ class ProposalStatuses:
         self._council = council
         self.names = names
         self.adoptions = group_adoption_motions(council)
-        self._ballots = _map_open_ballots(council, service.earliest_clock())
+        self.ballots = _map_open_ballots(council, service.earliest_clock())
+        """Proposal id -> the running ballots about it."""
         self._texts: dict[bytes, str] = {id: format_operation_id(id) for id in council.head.members}
+        self._arranged: dict[bytes, ProposalVersions] = {}
 
-    def tally(self, proposal: Proposal) -> ProposalTally:
-        """Return who has signed in favour of adopting a proposal, how many have to, and any open ballot about it."""
-        motions = self.adoptions.get(proposal.id, [])
-        latest_ids = {version.id for version in list_latest_versions(self._council, proposal)}
-        best, earlier = self._count_support(proposal, motions, latest_ids)
-        needed = self.needed if best is None else best.needed
-        return ProposalTally(best, earlier, needed, self._ballots.get(proposal.id))
+    @cached_property
+    def _open_motions(self) -> Mapping[bytes, list[Motion]]:
+        motions, pending = defaultdict[bytes, list[Motion]](list), self._council.pending().motions
+        for motion in sorted(pending.values(), key=lambda motion: (motion.time, motion.id)):
+            if isinstance(motion.effect, Adopt):
+                motions[motion.effect.proposal].append(motion)
+        return motions
+
+    @cached_property
+    def agendas(self) -> Mapping[bytes, list[tuple[Assembly, bytes]]]:
+        """Proposal id -> the confirmed assemblies that have yet to decide on it, each with the announced version."""
+        council, now = self._council, self._service.earliest_clock()
+        decided = {item[:2] for item in council.head.items}
+        agendas = defaultdict[bytes, list[tuple[Assembly, bytes]]](list)
+        for assembly in council.assemblies.values():
+            is_off = assembly.cancelled and not any(vote.accepted() for vote in assembly.votes.values())
+            if assembly.confirmed and now < assembly.ends and not is_off:
+                for position, item in enumerate(assembly.agenda):
+                    if item.version and (assembly.id, position) not in decided:
+                        agendas[council.talk.proposal_of[item.version]].append((assembly, item.version))
+        return agendas
+
+    def arrange(self, proposal: Proposal) -> ProposalVersions:
+        """Return the text of a proposal and the versions beside it, each with its supporters."""
+        if proposal.id not in self._arranged:
+            adopted = self._council.head.adopted.get(proposal.id)
+            named = {version for _, version in self.ballots.get(proposal.id, ()) if version is not None}
+            named |= {version for _, version in self.agendas.get(proposal.id, ())}
+            named |= set() if adopted is None else {adopted.version}
+            motions = self._open_motions.get(proposal.id, ())
+            self._arranged[proposal.id] = arrange_versions(self._service, self._council, proposal, motions, named)
+        return self._arranged[proposal.id]
+
+    def list_open(self, proposal: Proposal) -> list[Wording]:
+        """List the wordings to which members can agree: the text, then the alternatives, then the earlier texts."""
+        if self._council.withdrawn(proposal.id):
+            return []
+        versions = self.arrange(proposal)
+        text = [versions.text] if versions.current.why == "proposed" else []
+        return [*text, *self.list_open_alternatives(proposal), *versions.earlier]
+
+    def list_open_alternatives(self, proposal: Proposal) -> list[Wording]:
+        """List the alternatives to which members can agree, the best supported first."""
+        council, adopted = self._council, self._council.head.adopted.get(proposal.id)
+        if council.withdrawn(proposal.id) or is_reserved(council, proposal.id):
+            return []
+        return [one for one in self.arrange(proposal).alternatives if adopted is None or adopted.version not in one.ids]
+
+    def find_asked(self, proposal: Proposal) -> Wording:
+        """Return the wording about which members are asked first.
+
+        It is the text, unless that is decided or erased and an alternative is open.
+        """
+        return next(iter(self.list_open(proposal)), self.arrange(proposal).text)
+
+    def find_ballot(self, proposal: Proposal, wording: Wording) -> Ballot | None:
+        """Return the running ballot about a wording of a proposal, the one that ends first if there are several."""
+        ballots = [ballot for ballot, version in self.ballots.get(proposal.id, ()) if version in (None, *wording.ids)]
+        return min(ballots, key=lambda ballot: (ballot.current.deadline, ballot.id), default=None)
+
+    def get_needed(self, wording: Wording) -> int:
+        """Return how many members have to agree to a wording."""
+        return self.needed if wording.best is None else wording.best.needed
 
     def list_active(self) -> set[bytes]:
         """Return the ids of the proposals for which a motion to adopt them or a ballot is open."""
-        pending = self._council.pending().motions.values()
-        return {motion.effect.proposal for motion in pending if isinstance(motion.effect, Adopt)} | self._ballots.keys()
+        return self._open_motions.keys() | self.ballots.keys()
+
+    def format_members(self, members: Iterable[bytes]) -> list[str]:
+        """Return the ids of current members as sorted text."""
+        return sorted(map(self._texts.__getitem__, members))
 
     def build_standing(self, proposal: Proposal) -> StandingAnswer:
-        """Build the API's answer about how close a proposal is to adoption: who agrees, and how many have to."""
+        """Build the API's answer about how close the text of a proposal is to adoption."""
         council, head = self._council, self._council.head
-        motions = self.adoptions.get(proposal.id, [])
-        latest = list_latest_versions(council, proposal)
-        latest_ids = {version.id for version in latest}
-        best, earlier, needed, ballot = self.tally(proposal)
-        supporters = frozenset[Membership]() if best is None else best.yes
+        motions, versions = self.adoptions.get(proposal.id, []), self.arrange(proposal)
+        text, best, ballot = versions.text, versions.text.best, self.find_ballot(proposal, versions.text)
         adopted = head.adopted.get(proposal.id)
         open_motions = council.pending().motions
-        latest_motions = [fact.id for fact in motions if get_adoption(fact).version in latest_ids]
+        text_motions = [fact.id for fact in motions if get_adoption(fact).version in text.ids]
         return StandingAnswer(
-            agree=sorted(map(self._texts.__getitem__, supporters)),
-            agreed=sorted(map(self._texts.__getitem__, earlier - supporters)),
-            needed=needed,
+            agree=self.format_members(() if best is None else best.yes),
+            agreed=self.format_members({member for earlier in versions.earlier for member in earlier.yes} - text.yes),
+            needed=self.get_needed(text),
             idle=best is not None and best.idle,
-            voted=self._find_rejecting_vote(latest),
+            voted=self.find_rejecting_vote(text),
             people=len(head.members),
             smallest=council.charter.size.min,
             forming=head.forming,
             met=best is not None and best.met,
-            lapsed=bool(latest_motions) and not any(id in open_motions for id in latest_motions),
-            texts=[self.names.person(version.author) for version in latest],
+            lapsed=bool(text_motions) and not any(id in open_motions for id in text_motions),
+            texts=[self.names.person(version.author) for version in list_latest_versions(council, proposal)],
             comments=len(list_comment_ids(council, [*proposal.versions, *(fact.id for fact in motions)])),
             ballot=None if ballot is None else format_operation_id(ballot.id),
             until=None if ballot is None else ballot.get_end(ballot.current, self._service.earliest_clock()),
             settled=self._get_settled_time(proposal),
-            decided=None if adopted is None else self._count_adopters(motions, adopted.version),
+            decided=None if adopted is None else self.count_adopters(proposal, adopted.version),
             final=council.adopted(proposal.id) != adopted,
         )
-
-    def _count_support(
-        self, proposal: Proposal, motions: list[GoverningOperation], latest_versions: set[bytes]
-    ) -> tuple[MotionCount | None, frozenset[Membership]]:
-        """Return the count of the best-supported motion for a latest version, and who supports earlier versions.
-
-        motions: all motions to adopt a version of the proposal.
-        """
-        adopted = self._council.head.adopted.get(proposal.id)
-        adopted_version = None if adopted is None else adopted.version
-        best: MotionCount | None = None
-        earlier = frozenset[Membership]()
-        max_depth = max(proposal.versions[id].depth for id in latest_versions)
-        for fact in motions:
-            motion = self._council.pending().motions.get(fact.id)
-            if motion is None or motion.effect.replaces != adopted_version:
-                continue  # The motion is settled, or changes a text that is no longer in force.
-            version = proposal.versions.get(motion.effect.version)
-            if version is not None and version.depth > max_depth:
-                continue  # The motion is for a later version, which was withdrawn.
-            count = self._council.count(motion)
-            if motion.effect.version not in latest_versions:
-                earlier |= count.yes
-            elif best is None or len(count.yes) > len(best.yes):
-                best = count
-        return best, earlier
 
     @cached_property
     def needed(self) -> int:
@@ -193,10 +220,10 @@ class ProposalStatuses:
         motion = Motion(b"", head.number, Adopt(head.council, head.council), {})
         return count_assents(head, motion).needed
 
-    def _find_rejecting_vote(self, latest: Iterable[Version]) -> str | None:
-        """Return the id of a ballot that voted down one of a proposal's `latest` versions, or None if there is none."""
+    def find_rejecting_vote(self, wording: Wording) -> str | None:
+        """Return the id of a ballot that voted down a wording, or None if there is none."""
         box = self._council.box
-        ids = [id for version in latest for id in box.adopting.get(version.id, ()) if is_voted_down(box.ballots[id])]
+        ids = [id for version in wording.ids for id in box.adopting.get(version, ()) if is_voted_down(box.ballots[id])]
         return format_operation_id(ids[-1]) if ids else None
 
     def _get_settled_time(self, proposal: Proposal) -> int | None:
@@ -205,27 +232,31 @@ class ProposalStatuses:
             return signed_at(self._service, self._council, self._council.branch.links[adopted.epoch].operation)
         return min((signed_at(self._service, self._council, id) for id in proposal.withdrawn), default=None)
 
-    def _count_adopters(self, motions: list[GoverningOperation], version: bytes) -> int | None:
-        """Return how many agreed to the motion that adopted a version. None if a ballot adopted it.
-
-        motions: all motions to adopt a version of the proposal.
-        """
-        for fact in reversed(motions):
+    def count_adopters(self, proposal: Proposal, version: bytes) -> int | None:
+        """Return how many agreed to the motion that adopted a version. None if a ballot adopted it."""
+        for fact in reversed(self.adoptions.get(proposal.id, ())):
             settled = self._council.settled.get(fact.id)
             if settled is not None and settled[1]["kind"] == "adopt" and get_adoption(fact).version == version:
                 return len(settled[1].get("assents", ()))
         return None
 
 
-def _map_open_ballots(council: Council, now: int) -> dict[bytes, Ballot]:
-    """Map the id of each proposal that is being voted on at `now` (ms) to its ballot, the last one of several."""
-    ballots = {}
+def is_reserved(council: Council, proposal: bytes) -> bool:
+    """Return whether only an assembly can change a proposal, because an assembly adopted it."""
+    return proposal in council.head.reserved and council.charter.assembly is not None
+
+
+def _map_open_ballots(council: Council, now: int) -> Mapping[bytes, list[VersionBallot]]:
+    """Map the id of each proposal that is being voted on at `now` (ms) to its ballots."""
+    ballots, proposal_of = defaultdict[bytes, list[VersionBallot]](list), council.talk.proposal_of
     for ballot in council.box.running.values():
         if ballot.refused() or now >= ballot.current.deadline:
             continue
         effect = read_effect(ballot.body.effect)
-        referenced = [ballot.body.proposal, effect.proposal if isinstance(effect, Adopt) else None, *ballot.body.pins]
-        for id in referenced:
-            if id is not None:
-                ballots[council.talk.proposal_of.get(id, id)] = ballot
+        named = [*([effect.version] if isinstance(effect, Adopt) else []), *ballot.body.pins]
+        versions = [id for id in dict.fromkeys(named) if id in proposal_of]
+        for version in versions:
+            ballots[proposal_of[version]].append(VersionBallot(ballot, version))
+        if ballot.body.proposal is not None and ballot.body.proposal not in map(proposal_of.get, versions):
+            ballots[ballot.body.proposal].append(VersionBallot(ballot, None))
     return ballots

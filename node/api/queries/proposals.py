@@ -6,13 +6,8 @@ from functools import partial
 from heapq import nlargest, nsmallest
 from typing import Literal
 
-from node.api.messages.attachments import (
-    attachment_text,
-    list_attached_files,
-    list_latest_versions,
-    proposal_title,
-    version_number,
-)
+from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title, version_number
+from node.api.messages.current_text import find_base_version, is_version_erased, list_latest_versions
 from node.api.messages.people import PeopleNames
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.cache import cached_by_texts
@@ -23,11 +18,14 @@ from node.api.queries.motions import build_motion_answer
 from node.api.queries.proposal_status import ProposalStatuses, get_adoption, list_comment_ids, map_proposed_matters
 from node.api.queries.rules_and_tasks import is_rule
 from node.api.queries.strongly_affected import list_affected_by_proposal
+from node.api.queries.suggestions import build_suggestion_answer, list_suggestions
 from node.api.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.api.schemas.annotations import SummaryAnswer
+from node.api.schemas.decisions import AlternativeAnswer, CurrentAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
+from protocol.council.epoch.motions import MotionCount
 from protocol.council.operations.annotations import SayInApp
 from protocol.ids import format_operation_id
 
@@ -76,10 +74,8 @@ def build_proposal_line(
 
 
 def is_erased(council: Council, proposal: Proposal) -> bool:
-    """Return whether the latest versions of a proposal were all erased, so that no one can agree to it any more."""
-    if not council.talk.erasures and not council.head.erased:
-        return False
-    return all(council.erased(version.id) for version in list_latest_versions(council, proposal))
+    """Return whether every version of a proposal was erased, so that no one can agree to it any more."""
+    return all(is_version_erased(council, version) for version in proposal.versions)
 
 
 def list_open_proposals(council: Council) -> list[Proposal]:
@@ -139,12 +135,12 @@ def build_proposal_answer(
     statuses = ProposalStatuses(service, council, names)
     adoptions = statuses.adoptions.get(proposal.id, [])
     latest = {version.id for version in list_latest_versions(council, proposal)}
-    versions = proposal.ordered()
+    versions, arranged = proposal.ordered(), statuses.arrange(proposal)
     roots = [version.id for version in versions] + [fact.id for fact in adoptions]
     annotations = council.beside.about(*proposal.versions)
     # Members can also reply to annotations, such as a statement by someone who is strongly affected.
     roots += [annotation.id for annotation in annotations if not isinstance(annotation.body, SayInApp)]
-    shown = None if newest is None else _select_newest_comments(council, roots, newest)
+    shown = None if newest is None else select_newest_comments(council, roots, newest)
     matters = map_proposed_matters(council, proposal) if council.head.seats else {}
     motions: dict[bytes, list[str]] = {}
     for fact in adoptions:
@@ -167,7 +163,9 @@ def build_proposal_answer(
         ),
         endorsement=find_proposal_endorsement(service, council, proposal.id),
         versions=[
-            _build_version(service, council, names, version, number, version.id in latest, motions, matters)
+            _build_version(
+                service, council, names, version, number, version.id in latest, motions, matters, arranged.support
+            )
             for number, version in enumerate(versions, start=1)
         ],
         motions=[build_motion_answer(service, council, names, fact) for fact in adoptions],
@@ -186,6 +184,25 @@ def build_proposal_answer(
         ],
         rule=is_rule(council, proposal.id),
         closes=_is_closing_report(council, proposal, None if adopted is None else adopted.version),
+        current=CurrentAnswer(
+            format_operation_id(arranged.current.version.id),
+            arranged.current.why,
+            format_operation_id(find_base_version(council, proposal).id),
+            [format_operation_id(copy.id) for copy in arranged.text.copies],
+        ),
+        alternatives=[
+            AlternativeAnswer(
+                format_operation_id(wording.version.id),
+                [format_operation_id(copy.id) for copy in wording.copies],
+                statuses.format_members(() if wording.best is None else wording.best.yes),
+                statuses.get_needed(wording),
+            )
+            for wording in arranged.alternatives
+        ],
+        suggestions=[
+            build_suggestion_answer(service, council, names, *suggestion)
+            for suggestion in list_suggestions(council, proposal)
+        ],
     )
 
 
@@ -214,6 +231,7 @@ def _build_version(
     latest: bool,
     motions: Mapping[bytes, list[str]],
     matters: Mapping[bytes, str],
+    support: Mapping[bytes, MotionCount],
 ) -> VersionAnswer:
     """Build the API's answer about one version of a proposal, with its title, text, author and attached files.
 
@@ -236,10 +254,11 @@ def _build_version(
         motions=motions.get(version.id, []),
         latest=latest,
         matter=matters.get(version.id) or None,
+        agree=sorted(map(format_operation_id, support[version.id].yes)) if version.id in support else [],
     )
 
 
-def _select_newest_comments(council: Council, roots: list[bytes], limit: int) -> set[bytes]:
+def select_newest_comments(council: Council, roots: list[bytes], limit: int) -> set[bytes]:
     """Return the ids of the `limit` latest comments on a proposal, plus those of the comments that they reply to.
 
     "Latest" refers to the order of the log.

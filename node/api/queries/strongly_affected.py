@@ -2,8 +2,10 @@
 
 from collections.abc import Collection, Iterable
 
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text
+from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
+from node.api.queries.alternatives import list_bases
 from node.api.queries.hidden_comments import build_hiding_answer, is_hidden
 from node.api.schemas.annotations import TouchAnswer
 from node.councils.council_service import CouncilService
@@ -18,10 +20,12 @@ def list_affected_by_proposal(
     service: CouncilService, council: Council, names: PeopleNames, proposal: Proposal
 ) -> list[TouchAnswer]:
     """List the statements in which members declare that a proposal strongly affects them, the earliest first."""
-    latest = {version.id for version in list_latest_versions(council, proposal)}
+    text = find_current_text(council, proposal).version
+    # A statement about an alternative is not outdated either.
+    current = proposal.versions.keys() - {version.id for version in list_bases(proposal, text)}
     annotations = council.beside.touched(*proposal.versions)
     return _build_answers(
-        service, council, names, [item for item in annotations if item.author in council.head.members], latest
+        service, council, names, [item for item in annotations if item.author in council.head.members], current
     )
 
 

@@ -131,6 +131,8 @@ class AgreeingAnswer(Answer, frozen=True):
 
     Under the rules before `folkmoot/3`, they could cause an earlier version to be adopted.
     """
+    version: str | None = None
+    """The version of a proposal to which the member would agree; null if this is not about a proposal."""
 
 
 class FileAnswer(Answer, frozen=True):
@@ -160,9 +162,59 @@ class VersionAnswer(Answer, frozen=True):
     motions: list[str]
     """The motions to adopt this version."""
     latest: bool
-    """True if no other version replaces this one."""
+    """True if no other version replaces this one. That does not make it the proposal's text: see `current`."""
     matter: str | None = None
     """The subject with which a common council adopts this version, unless another is chosen. Null for none."""
+    agree: list[str] = msgspec.field(default_factory=list)
+    """The memberships of those who agree to this version in an open motion."""
+
+
+class CurrentAnswer(Answer, frozen=True):
+    """Says which version is the text of a proposal."""
+
+    version: str
+    why: Literal["decided", "proposed", "erased"]
+    """`decided`: it is in force, or else adopted and waiting for endorsement. `proposed`: it is the proposer's last.
+
+    `erased`: nothing of the proposer's is left, and this is the first version.
+    """
+    base: str
+    """The version on which to base a change. It differs from `version` while a later one waits for endorsement."""
+    copies: list[str] = msgspec.field(default_factory=list)
+    """Other versions with the same title, text and files, to which someone agrees."""
+
+
+class AlternativeAnswer(Answer, frozen=True):
+    """A version that competes with the text of a proposal, and can be adopted in its place."""
+
+    version: str
+    copies: list[str]
+    """Other versions with the same title, text and files, to which someone agrees."""
+    agree: list[str]
+    """The memberships of those whose agreements to it count together."""
+    needed: int
+    """The number of members who have to agree."""
+
+
+class SuggestionAnswer(Answer, frozen=True):
+    """A change that a member suggests to a proposal. It cannot be decided, unless someone makes a version from it."""
+
+    suggestion: str
+    on: str
+    """The version on which it is based."""
+    author: PersonAnswer
+    time: int
+    title: str | None
+    """The title that it suggests; null if it keeps the title."""
+    text: str | None
+    """The whole text as its author would like it; null if it is `erased` or has not arrived on this node yet."""
+    erased: bool
+    """True if its text was erased, or that of the version on which it is based."""
+    note: str | None
+    likes: list[str]
+    """The memberships of those who like it. That is no agreement."""
+    folding: FoldingAnswer | None = None
+    """The members' opinions on hiding it; null if no one gave one."""
 
 
 class AdoptedAnswer(Answer, frozen=True):
@@ -207,9 +259,9 @@ class StandingAnswer(Answer, frozen=True):
     """The members who agree to a proposal, and the conditions that it still has to meet."""
 
     agree: list[str]
-    """The memberships of those who agree to the proposal's latest version."""
+    """The memberships of those who agree to the proposal's text. Empty once it is decided."""
     agreed: list[str]
-    """The memberships of those who agreed to an earlier version, but not to the latest one."""
+    """The memberships of those who agree to an earlier text by the proposer, but not to the present one."""
     needed: int
     """The number of members who have to agree."""
     people: int
@@ -226,7 +278,7 @@ class StandingAnswer(Answer, frozen=True):
     """The authors of the latest versions. There are several if members changed the same one at the same time."""
     comments: int
     ballot: str | None
-    """The open ballot about the proposal; null if there is none."""
+    """The open ballot about the proposal's text; null if there is none."""
     until: int | None
     """The time at which the ballot in `ballot` ends."""
     settled: int | None
@@ -241,7 +293,7 @@ class StandingAnswer(Answer, frozen=True):
     This happens after someone has left, or the rules have changed.
     """
     voted: str | None = None
-    """The ballot in which too few were in favour of its latest version; null if there is none."""
+    """The ballot in which too few were in favour of its text; null if there is none."""
 
 
 class ProposalLine(Answer, frozen=True):
@@ -304,3 +356,18 @@ class ProposalAnswer(Answer, frozen=True):
     """True if a report on the accounts closes its period, or did; null for any other text."""
     rule: bool | None = None
     """True if the proposal is about a rule, false if about something to do; null if no one said which."""
+    current: CurrentAnswer | None = None
+    """The version that is the proposal's text."""
+    alternatives: list[AlternativeAnswer] = msgspec.field(default_factory=list)
+    """The versions that compete with the text, the best supported first."""
+    suggestions: list[SuggestionAnswer] = msgspec.field(default_factory=list)
+    """The suggested changes that were not withdrawn, in the order of the log."""
+
+    def get_version(self, version: str) -> VersionAnswer:
+        """Return the version with this id."""
+        return next(one for one in self.versions if one.version == version)
+
+    def get_text(self) -> VersionAnswer:
+        """Return the version that is the proposal's text."""
+        assert self.current is not None, "a node of this version says which version is the text"
+        return self.get_version(self.current.version)

@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import format_version_title, list_latest_versions
+from node.api.messages.attachments import format_version_title
+from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
 from node.api.schemas import PersonAnswer
@@ -49,11 +50,10 @@ def find_app(
 ) -> App | None:
     """Return the app of a proposal, an HTML file that is attached to it.
 
-    It is the one in `version`, by default in the text in force, or otherwise in the latest. None if there is no app, or
-    if it has not arrived yet.
+    It is the one in `version`, by default in the proposal's text. None if there is no app, or if it has not arrived yet.
     """
     in_force = council.head.in_force(proposal.id)
-    version_id = version or (list_latest_versions(council, proposal)[-1].id if in_force is None else in_force.version)
+    version_id = version or find_current_text(council, proposal).version.id
     stored = proposal.versions.get(version_id)
     if version_id in _TEXTS_WITHOUT_APP:
         return None
@@ -71,6 +71,12 @@ def find_app(
     if stored is not None:
         _TEXTS_WITHOUT_APP.add(version_id)
     return None
+
+
+def find_carried_data(service: CouncilService, council: Council, version: bytes) -> bool | None:
+    """Return True if an app is attached to this version of a proposal, otherwise None."""
+    files = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body.files or ()
+    return any(_is_app(service, council, version, file) for file in files) or None
 
 
 def _is_app(service: CouncilService, council: Council, version: bytes, file: int) -> bool | None:

@@ -7,7 +7,7 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node.api.messages.assembly_rules import describe_majority, format_span
-from node.api.messages.attachments import list_latest_versions
+from node.api.messages.current_text import find_current_text
 from node.api.messages.phrases import TASKS, format_task
 from node.api.messages.reader_context import Reader
 from node.api.queries import councils, proposals
@@ -101,9 +101,8 @@ def _list_texts(visit: Visit, wanted: str) -> list[_ProposedText]:
     lines = [*(line for line in lines if line.proposal == wanted), *(line for line in lines if line.proposal != wanted)]
     texts = []
     for line in lines[:_MAX_TEXTS]:
-        version = list_latest_versions(visit.council, visit.council.talk.proposals[parse_operation_id(line.proposal)])[
-            -1
-        ]
+        proposal = visit.council.talk.proposals[parse_operation_id(line.proposal)]
+        version = find_current_text(visit.council, proposal).version
         texts.append(_ProposedText(line.proposal, format_operation_id(version.id), line.title or ""))
     return texts
 

@@ -9,7 +9,8 @@ from typing import Any, Final, Literal, NamedTuple
 from msgspec import to_builtins
 from msgspec.structs import replace
 
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text
+from node.api.messages.current_text import find_current_text
 from node.api.queries.ballots import is_open
 from node.api.queries.proxies import find_present_member, list_current_votes
 from node.calendar_time import LAST_CALENDAR_TIME
@@ -298,7 +299,7 @@ def _build_adoption(council: Council, version: bytes, *, latest: bool) -> dict[s
     """
     proposal = council.talk.proposals[council.talk.proposal_of[version]]
     adopted = council.adopted(proposal.id)
-    chosen = list_latest_versions(council, proposal)[-1].id if latest else version
+    chosen = find_current_text(council, proposal).version.id if latest else version
     replaces = {} if adopted is None else {"replaces": adopted.version}
     return {"kind": "adopt", "proposal": proposal.id, "version": chosen, **replaces}
 

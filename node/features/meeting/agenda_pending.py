@@ -3,9 +3,10 @@
 from collections.abc import Iterator
 from typing import Final, Literal
 
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.queries.proposal_status import ProposalStatuses
 from node.councils.council_service import CouncilService
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
@@ -29,6 +30,8 @@ _POINT_KINDS: Final[dict[str, Sort]] = {
     "motion": "motion",
     "proposal": "text",
     "changed": "text",
+    "alternative": "text",
+    "new-alternative": "text",
     "again": "again",
 }
 """Maps the kind of an open matter, such as a vote or a request to join, to the kind of point that it is on the agenda
@@ -77,7 +80,7 @@ def _build_point(
     id, language = parse_operation_id(item.id), reader.language
     page = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
     about = (
-        format_operation_id(list_latest_versions(council, council.talk.proposals[id])[-1].id)
+        format_operation_id(ProposalStatuses(service, council, names).find_asked(council.talk.proposals[id]).version.id)
         if page == "p"
         else item.id
     )

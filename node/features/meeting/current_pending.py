@@ -4,7 +4,8 @@ from typing import NamedTuple
 
 from node.api.messages import status
 from node.api.messages.assignments import describe_assignment
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text
+from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.schemas.news import DecidedAnswer
@@ -70,15 +71,15 @@ def build_current_point(
         (entry for entry in list_pending_items(service, council, reader.language.zone) if entry.id == id), None
     )
     proposal, adopted = council.talk.proposals.get(key), council.head.adopted.get(key)
-    latest = [] if proposal is None else list_latest_versions(council, proposal)
     text = None
-    if latest:
-        text = attachment_text(service, council, latest[-1].id, latest[-1].body.text)
+    if proposal is not None:
+        version = proposal.versions[parse_operation_id(point.about)]
+        text = attachment_text(service, council, version.id, version.body.text)
     elif point.sort == "point":
         body = council.meetings.said[key].body
         text = attachment_text(service, council, key, body.text) if isinstance(body, Point) else None
     yes = frozenset[bytes]() if pending is None else pending.participants
-    can_agree = point.sort in ("text", "join", "motion") and len(latest) < 2 and point.page != "communes"
+    can_agree = point.sort in ("text", "join", "motion") and point.page != "communes"
     return CurrentAgendaItem(
         id=id,
         about=point.about,
@@ -111,7 +112,7 @@ def _build_closed_point(
     joined = Membership(key) in council.head.members
     if decision is None and not joined:
         proposal = council.talk.proposals.get(key)
-        about = id if proposal is None else format_operation_id(list_latest_versions(council, proposal)[-1].id)
+        about = id if proposal is None else format_operation_id(find_current_text(council, proposal).version.id)
         title = find_topic_title(service, council, names, parse_operation_id(about)) or ""
         return CurrentAgendaItem(id, about, "over", title, language.gettext("This is no longer open."), over=True)
     if decision is None:

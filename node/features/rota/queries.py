@@ -9,10 +9,12 @@ from typing import Final, Literal
 
 import trio
 
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text
+from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.queries import ballots
+from node.api.queries.cache import cached_by_subject
 from node.api.queries.pledged_hours import find_pledged_hours, list_hours_ballots
 from node.api.queries.task_durations import get_usual_minutes, list_common_hours
 from node.councils.council_service import CouncilService
@@ -257,15 +259,25 @@ def build_next_shifts(names: PeopleNames, draft: RotaDraft, reader: Reader) -> N
 def list_proposed_lists(council: Council) -> list[tuple[RotaOperation, ShiftList]]:
     """Return the proposed lists of shifts that are still open.
 
-    A list is left out if its proposal was decided or withdrawn, or has a newer version.
+    A list is left out if its proposal was decided or withdrawn, or if another version is its text.
     """
     proposed = {}
     for operation, body in council.rota.lists():
         proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
-        latest = {version.id for version in list_latest_versions(council, proposal)}
-        if council.adopted(proposal.id) is None and not proposal.withdrawn and body.on in latest:
+        is_open = council.adopted(proposal.id) is None and not proposal.withdrawn
+        if is_open and body.on == find_current_text(council, proposal).version.id:
             proposed[body.on] = operation, body
     return list(proposed.values())
+
+
+def find_carried_data(service: CouncilService, council: Council, version: bytes) -> bool | None:
+    """Return True if a list of shifts belongs to this version of a proposal, otherwise None."""
+    return version in _list_rota_versions(council) or None
+
+
+@cached_by_subject(lambda council: council.rota)
+def _list_rota_versions(council: Council) -> set[bytes]:
+    return {body.on for _, body in council.rota.lists()}
 
 
 def _build_proposed_list(

@@ -228,6 +228,11 @@ def build_closing(service: CouncilService, council: Council) -> ClosingAnswer:
     )
 
 
+def find_carried_data(service: CouncilService, council: Council, version: bytes) -> bool | None:
+    """Return True if this version of a proposal would close the accounts of a period, otherwise None."""
+    return bool(council.book.closes(version)) or None
+
+
 def _find_title(service: CouncilService, council: Council, version: bytes) -> str | None:
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(version, b""))
     return None if proposal is None else proposal_title(service, council, proposal, proposal.versions[version])

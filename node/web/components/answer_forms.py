@@ -5,7 +5,7 @@ An item gets such a form only if the home page can show everything that the read
 
 from typing import Final
 
-from node.api.messages.attachments import list_ballot_files, list_latest_versions, proposal_title
+from node.api.messages.attachments import list_ballot_files
 from node.api.messages.objections import list_objections
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots, councils
@@ -19,7 +19,7 @@ from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import parse_operation_id
 
 _MAX_TEXT: Final = 300
 """The longest text that the home page shows in full, in characters."""
@@ -79,19 +79,21 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
 def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
     """Return the form for agreeing to a proposal on the home page.
 
-    None unless the proposal has a single short text, and no one has objected.
+    None unless the proposal has a single short version, and no one has objected or suggested a change. So the text
+    cannot change under the reader's thumb.
     """
-    latest = list_latest_versions(visit.council, proposal)
-    if len(latest) > 1 or list_objections(visit.service, visit.council, [latest[0].id]):
+    if len(proposal.versions) > 1 or proposal.id in visit.council.beside.suggested:
+        return None
+    if list_objections(visit.service, visit.council, [proposal.id]):
         return None
     # Only the proposal's own page says to which communes a matter applies.
-    if find_proposed_matter(visit.council, proposal, latest[0].id):
+    if find_proposed_matter(visit.council, proposal, proposal.id):
         return None
     details = build_proposal_answer(visit.service, visit.council, proposal, newest=0)
-    version = next(version for version in details.versions if version.version == format_operation_id(latest[0].id))
+    version = details.get_text()
     if details.touched or version.files or version.text is None or len(version.text) > _MAX_TEXT:
         return None
-    title, standing = proposal_title(visit.service, visit.council, proposal, latest[0]), details.standing
+    title, standing = details.title, details.standing
     if standing is None:
         return None
     is_decisive = not standing.forming and len(standing.agree) + 1 >= standing.needed

@@ -26,7 +26,17 @@ _MAX_FORMS: Final = 10
 """The most cards with buttons on the home page. The others link to the page on which their item is answered."""
 _MAX_ANSWERED: Final = 20
 _VOTES: Final = ("vote", "vote-again", "touched")
-_READ_KINDS: Final = (*_VOTES, "proposal", "changed", "join", "motion", "instruct", "endorse", "question")
+_READ_KINDS: Final = (
+    *_VOTES,
+    "proposal",
+    "changed",
+    "alternative",
+    "join",
+    "motion",
+    "instruct",
+    "endorse",
+    "question",
+)
 """The kinds of cards on which members first read a text or a question, and then answer it.
 
 Cards of other kinds ask members to do something, such as to take a shift.

@@ -3,13 +3,8 @@
 from typing import Final, NamedTuple
 
 from node import features
-from node.api.messages.attachments import (
-    attachment_text,
-    list_attached_files,
-    list_ballot_files,
-    list_latest_versions,
-    proposal_title,
-)
+from node.api.messages.attachments import attachment_text, list_attached_files, list_ballot_files, proposal_title
+from node.api.messages.current_text import find_current_text
 from node.api.queries import ballots
 from node.api.schemas import FileAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
@@ -17,7 +12,6 @@ from node.features import FormDefaults
 from node.pending.ballots import list_allowed_openers
 from node.web.rendering import get_reader
 from node.web.visits import Visit
-from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -75,7 +69,9 @@ def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule:
         or (is_rule and proposal.adopted is not None)
     ):
         return None
-    version = _get_current_version(visit, visit.council.talk.proposals[parse_operation_id(proposal.proposal)])
+    version = find_current_text(
+        visit.council, visit.council.talk.proposals[parse_operation_id(proposal.proposal)]
+    ).version
     link: tuple[str, str] | None = features.find_in_features(faults, "pages", "find_repetition_link", visit, version.id)
     if link is not None:
         return link[0], f"{visit.path}/{link[1]}"
@@ -88,7 +84,7 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
     """Return the initial content of the form that repeats an earlier vote or proposal, whose id is `id`."""
     proposal = visit.council.talk.proposals.get(parse_operation_id(id))
     if proposal is not None:
-        version = _get_current_version(visit, proposal)
+        version = find_current_text(visit.council, proposal).version
         title = proposal_title(visit.service, visit.council, proposal, version) or ""
         text = attachment_text(visit.service, visit.council, version.id, version.body.text) or ""
         return FormDefaults(title, "" if text == title else text)
@@ -106,7 +102,7 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
 def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
     """Return the attachments of an earlier ballot or proposal, for the form with which a member repeats it.
 
-    For a proposal, they are those of the adopted version, or else of the latest one.
+    For a proposal, they are those of its text.
 
     id: the id of that ballot or proposal.
     """
@@ -114,14 +110,6 @@ def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
     if proposal is None:
         ballot = parse_operation_id(id)
         return RepeatedFiles(id, list_ballot_files(visit.service, visit.council, ballot))
-    version = _get_current_version(visit, proposal)
+    version = find_current_text(visit.council, proposal).version
     files = list_attached_files(visit.service, visit.council, version.id, version.body.files or ())
     return RepeatedFiles(format_operation_id(version.id), files)
-
-
-def _get_current_version(visit: Visit, proposal: Proposal) -> Version:
-    """Return the adopted version of a proposal, or else the latest one."""
-    adopted = visit.council.head.adopted.get(proposal.id)
-    if adopted is not None and adopted.version in proposal.versions:
-        return proposal.versions[adopted.version]
-    return list_latest_versions(visit.council, proposal)[-1]

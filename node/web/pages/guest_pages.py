@@ -159,24 +159,15 @@ def _show_decisions(guest: Guest) -> Response[Any]:
 
 
 def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
-    """Show guests the adopted or else the latest version of a proposal. None if they may not see the proposal."""
+    """Show guests the text of a proposal, and no other version. None if they may not see the proposal."""
     proposal = guest.council.talk.proposals.get(id)
     if proposal is None or not is_impersonal_proposal(guest.council, proposal):
         return None
     answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, newest=0)
     if answer.state == "withdrawn" or answer.title is None:
         return None
-    latest = [version for version in answer.versions if version.latest]
-    adopted = (
-        None
-        if answer.adopted is None
-        else next((version for version in latest if version.version == answer.adopted.version), None)
-    )
     return guest.render(
-        "guest_proposal.html",
-        it=answer,
-        state=_describe_proposal(answer, guest),
-        texts=latest if adopted is None else [adopted],
+        "guest_proposal.html", it=answer, state=_describe_proposal(answer, guest), text=answer.get_text()
     )
 
 

@@ -7,8 +7,8 @@ from litestar import Response, get, post
 from litestar.params import FromQuery
 
 from node import features
-from node.api.messages.attachments import list_latest_versions
 from node.api.messages.consequences import list_quorum_warnings
+from node.api.messages.current_text import find_current_text
 from node.api.queries import proposals
 from node.api.queries.discussion_period import build_discussion_end
 from node.api.queries.proposal_status import find_proposed_matter
@@ -87,7 +87,7 @@ def show_form(
     files = None if again is None else find_repeated_files(visit, again)
     defaults = _build_form_defaults(visit, what, after, given, quick, rule, again, rest)
     proposal = None if line is None else visit.council.talk.proposals[parse_operation_id(line.proposal)]
-    version = None if proposal is None else list_latest_versions(visit.council, proposal)[-1].id
+    version = None if proposal is None else find_current_text(visit.council, proposal).version.id
     matter = "" if proposal is None or version is None else find_proposed_matter(visit.council, proposal, version)
     return render_page(
         visit,

@@ -8,10 +8,11 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.attachments import attachment_text, list_latest_versions
+from node.api.messages.attachments import attachment_text, proposal_title
 from node.api.messages.vote_counts import ANSWER_LABELS
 from node.api.queries import ballots
 from node.api.queries.ballots import build_question
+from node.api.queries.proposal_status import ProposalStatuses
 from node.api.schemas.ballots import BallotLine, QuestionAnswer
 from node.api.schemas.pending import TurnAnswer
 from node.parsing.pledges import get_ballot_question
@@ -60,7 +61,7 @@ _RECENT_MS: Final = 30 * 86_400_000
 """The age in ms up to which a proposal that few members support is printed for someone who has not answered it."""
 _MAX_QUESTIONS: Final = 20
 """The highest number of questions, apart from votes and motions, that are printed for someone at a time."""
-_ASSENT_KINDS: Final = ("join", "motion", "proposal", "changed")
+_ASSENT_KINDS: Final = ("join", "motion", "proposal", "changed", "alternative")
 """The kinds of questions that a member answers only by agreeing, such as `motion`."""
 
 
@@ -122,10 +123,14 @@ def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
     proposal = council.talk.proposals.get(id)
     if proposal is None:
         return _PaperAssent(item.id, describe_pending(visit, item, get_reader(visit)).words, None, item.id, None)
-    latest, adopted = list_latest_versions(council, proposal)[-1], council.head.adopted.get(id)
+    statuses, words = ProposalStatuses(visit.service, council, visit.names), item.title or ""
+    asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
+    if item.kind == "alternative":
+        asked = statuses.list_open_alternatives(proposal)[0].version
+        words = f"{proposal_title(visit.service, council, proposal, asked) or ''} ({describe_pending(visit, item, get_reader(visit)).words})"
     in_force = "" if adopted is None else format_operation_id(adopted.version)
-    text = attachment_text(visit.service, council, latest.id, latest.body.text)
-    return _PaperAssent(item.id, item.title or "", text, format_operation_id(latest.id), in_force)
+    text = attachment_text(visit.service, council, asked.id, asked.body.text)
+    return _PaperAssent(item.id, words, text, format_operation_id(asked.id), in_force)
 
 
 def _find_vote_request(visit: Visit, ballot: Ballot, member: Membership) -> str | None:

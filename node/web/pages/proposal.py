@@ -1,7 +1,5 @@
 """The pages of a proposal: its state, its text with the latest changes and comments, and the form for changing it."""
 
-from typing import Final
-
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
@@ -15,7 +13,7 @@ from node.api.queries import proposals
 from node.api.queries.proposal_status import find_proposed_matter
 from node.api.schemas import ProposalAnswer, VersionAnswer
 from node.web.components.assignments import build_assignment_section, build_decision_kind
-from node.web.components.comment_threads import group_comments
+from node.web.components.discussion import build_discussion
 from node.web.components.matters import build_matter_field, describe_scope
 from node.web.components.pending_items import (
     describe_silent_members,
@@ -32,18 +30,10 @@ from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.proposals import Amend
 from protocol.ids import format_operation_id, parse_operation_id
 
-_MAX_COMMENTS: Final = 50
-"""The number of comments that the page of a proposal shows at first. These are the latest ones."""
-_OLDER_COMMENTS: Final = 200
-"""The number of older comments that each press adds."""
-
 
 @get("/c/{council:str}/p/{proposal:str}", sync_to_thread=False)
 def show_proposal(
-    visit: VisitDependency,
-    proposal: FromPath[str],
-    text: FromQuery[str | None] = None,
-    words: FromQuery[int] = _MAX_COMMENTS,
+    visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | None] = None, words: FromQuery[int] = 0
 ) -> Response[str]:
     """Render a proposal's page: its text with the latest changes, who has agreed, and the comments.
 
@@ -51,16 +41,10 @@ def show_proposal(
     words: how many of the latest comments to show.
     """
     record = _get_proposal(visit, proposal)
-    answer = proposals.build_proposal_answer(
-        visit.service, visit.council, record, newest=(comment_limit := max(words, _MAX_COMMENTS))
-    )
+    answer = proposals.build_proposal_answer(visit.service, visit.council, record, newest=0)
     latest = [version for version in answer.versions if version.latest]
-    in_force = (
-        None
-        if answer.adopted is None
-        else next((version for version in latest if version.version == answer.adopted.version), None)
-    )
-    shown = next((version for version in answer.versions if version.version == text), in_force or latest[-1])
+    in_force = None if answer.adopted is None else answer.get_text()
+    shown = next((version for version in answer.versions if version.version == text), answer.get_text())
     reader, me = get_reader(visit), format_operation_id(visit.me)
     objection = find_earlier_objection(visit.service, visit.council, visit.me, record)
     objected_version = (
@@ -76,7 +60,14 @@ def show_proposal(
     if shown.latest and baseline is not None and baseline.text and shown.text and len(shown.text) <= MAX_TEXT_LENGTH:
         diff = diff_texts(baseline.text, shown.text)
     assert answer.standing is not None
-    threads = group_comments(answer.comments)
+    discussion = build_discussion(
+        visit,
+        record.id,
+        parse_operation_id(shown.version),
+        words=words,
+        supporters={*answer.standing.agree, *_list_adopters(answer)},
+    )
+    threads = discussion.threads
     shown_ids = {thread.said.comment for thread in threads}
     objections = list_objections(visit.service, visit.council, [parse_operation_id(shown.version)])
     supporters = {*answer.standing.agree, *_list_adopters(answer)}  # A later agreement cancels an objection.
@@ -86,12 +77,6 @@ def show_proposal(
         for thread in threads
     )
     decided = shown is in_force and is_recently_decided(visit, answer.standing.settled) and me in _list_adopters(answer)
-    replies = {
-        touch.touch: [
-            comment for thread in threads if thread.said.on == touch.touch for comment in (thread.said, *thread.answers)
-        ]
-        for touch in answer.touched
-    }
     return render_page(
         visit,
         "proposal.html",
@@ -141,11 +126,9 @@ def show_proposal(
         ],
         own=_list_own_attachments(visit, answer, record.versions[parse_operation_id(shown.version)]),
         anew=f"{visit.path}/p/{answer.proposal}/change",
-        threads=[thread for thread in threads if thread.said.on not in replies],
-        replies=replies,
+        discussion=discussion,
+        replies=discussion.replies,
         unread=visit.hall.list_muted_suffixes(visit.browser),
-        earlier=max(0, answer.standing.comments - comment_limit),
-        more=comment_limit + _OLDER_COMMENTS,
         # An earlier version has no button for agreeing, since the assent would apply to the latest one.
         asks=shown.latest and "motion.assent" in visit.get_actions(answer.proposal).allowed,
     )

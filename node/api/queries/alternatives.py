@@ -1,0 +1,230 @@
+"""The versions that stand beside the text of a proposal, and who agrees to each."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from hashlib import sha256
+from typing import Final, NamedTuple
+from weakref import WeakKeyDictionary
+
+from node.api.messages.attachments import proposal_title
+from node.api.messages.current_text import CurrentText, find_current_text, is_version_erased
+from node.councils.council_service import CouncilService
+from node.features import find_in_features
+from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal, Version
+from protocol.council.epoch.motions import MotionCount
+from protocol.council.epoch.record import Motion
+from protocol.ids import Membership
+
+_MAX_COPIES: Final = 4
+"""The most copies of a wording that one agreement signs as well, since any member can write any number of them."""
+
+
+class Wording(NamedTuple):
+    """A version, with the others that have the same title, text and files. One agreement signs all of them.
+
+    copies: those of the others to which someone agrees.
+    best: the best-supported open motion to adopt any of them, if there is one.
+    yes: the members who agree to any of them.
+    split: the members who agree to some of the supported ones, but not to all.
+    """
+
+    version: Version
+    copies: tuple[Version, ...] = ()
+    best: MotionCount | None = None
+    yes: frozenset[Membership] = frozenset()
+    split: frozenset[Membership] = frozenset()
+
+    @property
+    def ids(self) -> list[bytes]:
+        """The ids of the version and of its copies."""
+        return [self.version.id, *(copy.id for copy in self.copies)]
+
+    @property
+    def agree(self) -> int:
+        """The number of agreements that count together."""
+        return 0 if self.best is None else len(self.best.yes)
+
+
+class ProposalVersions(NamedTuple):
+    """The versions of a proposal that still matter. All others are history.
+
+    alternatives: the versions that compete with the text, the best supported first.
+    earlier: the proposer's earlier texts to which someone still agrees, the latest first.
+    deleted: erased versions to which someone had agreed.
+    support: version id -> the best-supported open motion to adopt it in place of what is adopted now.
+    """
+
+    current: CurrentText
+    text: Wording
+    alternatives: Sequence[Wording] = ()
+    earlier: Sequence[Wording] = ()
+    deleted: Sequence[Wording] = ()
+    support: Mapping[bytes, MotionCount] = {}
+
+    def find(self, version: bytes) -> Wording | None:
+        """Return the text, alternative or earlier text to which a version belongs. None if it is history."""
+        return next((one for one in (self.text, *self.alternatives, *self.earlier) if version in one.ids), None)
+
+
+def arrange_versions(
+    service: CouncilService, council: Council, proposal: Proposal, motions: Iterable[Motion], named: Collection[bytes]
+) -> ProposalVersions:
+    """Sort the versions of a proposal into its text, alternatives and earlier texts.
+
+    An unerased version is an alternative if it is named, if someone agrees to it, or if it is recent: written since the
+    last adoption, not the basis of the text, and not followed by another version of its author.
+
+    motions: the open motions to adopt one of its versions.
+    named: the ids of the versions that are in a running vote, on an agenda, or waiting for endorsement.
+    """
+    current, support = find_current_text(council, proposal), _map_support(council, proposal, motions)
+    supported = {id for id, count in support.items() if count.yes}
+    others = [version for version in proposal.ordered() if version is not current.version]
+    erased = {version.id for version in others if is_version_erased(council, version.id)}
+    others = [version for version in others if version.id not in erased]
+    recent = _list_recent(council, proposal, current.version, others)
+    shown = [version for version in others if version.id in recent or version.id in supported or version.id in named]
+    earlier = _list_earlier(council, proposal, current, shown)
+    groups = _group_equal(service, council, proposal, current, shown, motions=support)
+    text, *rest = (_build_wording(group, support) for group in groups)
+    rest.sort(key=lambda wording: (-wording.agree, -wording.version.depth, wording.version.id))
+    return ProposalVersions(
+        current,
+        text,
+        [wording for wording in rest if not earlier.issuperset(wording.ids)],
+        sorted((one for one in rest if one.yes and earlier.issuperset(one.ids)), key=lambda one: -one.version.depth),
+        [_build_wording([proposal.versions[id]], support) for id in sorted(erased & supported)],
+        support,
+    )
+
+
+def _map_support(council: Council, proposal: Proposal, motions: Iterable[Motion]) -> dict[bytes, MotionCount]:
+    adopted = council.head.adopted.get(proposal.id)
+    support = dict[bytes, MotionCount]()
+    for motion in motions:
+        version = motion.effect.version
+        if version in proposal.versions and motion.effect.replaces == (None if adopted is None else adopted.version):
+            count = council.count(motion)
+            if version not in support or len(count.yes) > len(support[version].yes):
+                support[version] = count
+    return support
+
+
+def _list_recent(council: Council, proposal: Proposal, text: Version, others: Sequence[Version]) -> set[bytes]:
+    """Return the ids of those `others` that need neither an agreement nor a vote to be an alternative."""
+    dag, adopted = council.dag, council.head.adopted.get(proposal.id)
+    recent = {one.id for one in others if adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch}
+    if recent:
+        recent -= {version.id for version in list_bases(proposal, text)}
+    return recent - _list_followed(council, proposal, [text, *others]) if recent else recent
+
+
+def _list_earlier(council: Council, proposal: Proposal, current: CurrentText, shown: Sequence[Version]) -> set[bytes]:
+    """Return the ids of those `shown` versions that the proposer replaced, as opposed to wrote on another device."""
+    own = [version for version in shown if version.author == proposal.author and current.why == "proposed"]
+    if not own:
+        return set()
+    readable = [version for version in proposal.ordered() if not is_version_erased(council, version.id)]
+    return _list_followed(council, proposal, readable) & {version.id for version in own}
+
+
+def list_bases(proposal: Proposal, version: Version) -> list[Version]:
+    """Return the versions on which `version` is based, directly or not, the nearest first."""
+    bases = list[Version]()
+    while version.replaces is not None:
+        version = proposal.versions[version.replaces]
+        bases.append(version)
+    return bases
+
+
+_FOLLOWED: "WeakKeyDictionary[Council, dict[bytes, tuple[set[bytes], set[bytes]]]]" = WeakKeyDictionary()
+"""For each proposal, the last input and result of `_list_followed`, which may have to walk through years of the log."""
+
+
+def _list_followed(council: Council, proposal: Proposal, versions: Sequence[Version]) -> set[bytes]:
+    """Return the ids of those `versions` that are in the past of another of them by the same author."""
+    cache, ids = _FOLLOWED.setdefault(council, {}), {version.id for version in versions}
+    if proposal.id not in cache or cache[proposal.id][0] != ids:
+        dag, rows_by_author = council.dag, defaultdict[Membership, list[int]](list)
+        for version in versions:
+            rows_by_author[version.author].append(dag.rows[version.id])
+        followed = set[bytes]()
+        for rows in rows_by_author.values():
+            candidates = set(rows) - {max(rows, key=dag.depth.__getitem__)}
+            followed |= {
+                dag.ids[row] for row in dag.past_among({dep for row in rows for dep in dag.deps(row)}, candidates)
+            }
+        cache[proposal.id] = ids, followed
+    return cache[proposal.id][1]
+
+
+def _group_equal(
+    service: CouncilService,
+    council: Council,
+    proposal: Proposal,
+    current: CurrentText,
+    shown: Sequence[Version],
+    motions: Mapping[bytes, MotionCount],
+) -> list[list[Version]]:
+    """Group equal versions. The first group begins with the text, and every other with its best-supported version.
+
+    A decided text has no copies, since no one can agree to it any more.
+    """
+    if not shown:
+        return [[current.version]]
+    matters = {
+        motion.effect.version: motion.effect.matter
+        for motion in (council.pending().motions.values() if council.head.seats else ())
+        if getattr(motion.effect, "proposal", None) == proposal.id
+    }
+
+    def get_key(version: Version) -> object:
+        is_alone = version is current.version and current.why != "proposed"
+        digest = None if is_alone else compute_wording_digest(service, council, proposal, version)
+        return version.id if digest is None else (digest, matters.get(version.id, ""))
+
+    groups = defaultdict[object, list[Version]](list)
+    ranked = sorted(shown, key=lambda version: -len(motions[version.id].yes) if version.id in motions else 0)
+    for version in (current.version, *ranked):
+        groups[get_key(version)].append(version)
+    return list(groups.values())
+
+
+def _build_wording(group: Sequence[Version], support: Mapping[bytes, MotionCount]) -> Wording:
+    first, *rest = group
+    copies = [version for version in rest if version.id in support and support[version.id].yes][:_MAX_COPIES]
+    counts = [support[version.id] for version in (first, *copies) if version.id in support]
+    supporters = [count.yes for count in counts if count.yes]
+    yes = frozenset[Membership]().union(*supporters)
+    best = max(counts, key=lambda count: len(count.yes), default=None)
+    return Wording(first, tuple(copies), best, yes, yes - yes.intersection(*supporters))
+
+
+_BODY_DIGESTS: "WeakKeyDictionary[Council, dict[bytes, bytes]]" = WeakKeyDictionary()
+"""Version id -> the digest of its text and files, which never change."""
+
+
+def compute_wording_digest(
+    service: CouncilService, council: Council, proposal: Proposal, version: Version
+) -> tuple[str, bytes] | None:
+    """Return a value that is equal for versions with the same title, text and files.
+
+    None if a part has not arrived, or if the version carries data, which makes it unlike every other.
+    """
+    digests = _BODY_DIGESTS.setdefault(council, {})
+    if version.id not in digests:
+        digest = sha256()
+        for index in (version.body.text, *(version.body.files or ())):
+            content = service.find_attachment(council.id, version.id, index)
+            if content is None:
+                return None
+            digest.update(sha256(content.data).digest())
+        digests[version.id] = digest.digest()
+    title = proposal_title(service, council, proposal, version)
+    return None if title is None or carries_data(service, council, version.id) else (title, digests[version.id])
+
+
+def carries_data(service: CouncilService, council: Council, version: bytes) -> bool:
+    """Return whether adopting a version puts more than its words into effect, such as a rota or an app."""
+    return bool(find_in_features(service.faults, "queries", "find_carried_data", service, council, version))
