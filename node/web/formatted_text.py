@@ -2,19 +2,36 @@
 
 import contextlib
 import re
-from collections.abc import Callable, Iterable
-from typing import Final
+from collections import deque
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final, Literal, NamedTuple
 from unicodedata import category, normalize
 from urllib.parse import unquote, urlsplit
 
 import nh3
 from markupsafe import Markup, escape
 
-from node.api.messages.text_diff import MAX_TEXT_LENGTH, diff_texts
+from node.texts.changes import Difference, list_differences
+from node.texts.invisible import (
+    build_revealer,
+    differs_only_in_joiners,
+    reveal_controls,
+    reveal_invisible,
+    reveal_passage,
+)
+from node.texts.paragraphs import Paragraph, find_style, list_paragraphs, normalize_line_breaks
+from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
 
-__all__ = ["MAX_TEXT_LENGTH", "diff_texts", "link_addresses", "render_member_text"]
+__all__ = [
+    "MAX_TEXT_LENGTH",
+    "diff_texts",
+    "link_addresses",
+    "render_comparison",
+    "render_marked",
+    "render_member_text",
+    "render_paragraphs",
+]
 
-_EMPTY_LINES: Final = re.compile(r"\n(?:[^\S\n]*\n)+")
 _EMPHASIS: Final = re.compile(r"(?<![\w*])(\*\*?)(?=[^\s*])[^*\n]*[^\s*]\1(?![\w*])")
 """Words between asterisks, which many people use for emphasis."""
 _TAGS: Final = {"*": "em", "**": "strong"}
@@ -27,19 +44,63 @@ _TRAILING_PUNCTUATION: Final = re.compile(r"[.,;:!?'’*_~،؛؟。，、]$")
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
 
 
+class _Mark(NamedTuple):
+    """A difference that is shown in a text.
+
+    kind: added words, or a sign that is not part of the text: removed words, or changed white space.
+    start, end: the offsets of added words. They are equal for a sign, which shows `html` at that place.
+    joiners: whether joiners in the added words are made visible.
+    """
+
+    kind: Literal["words", "sign"]
+    start: int
+    end: int
+    html: str = ""
+    joiners: bool = False
+
+
 def render_member_text(text: str | None, *own_origins: str) -> Markup:
     """Render up to `MAX_TEXT_LENGTH` characters of a member's text as HTML, without scripts, pictures and forms.
 
-    Every character stays visible, since people agree to the text as it was signed: "> 50 €" is no quotation, and "- 50
-    €" is no list item.
+    Formatting only adds style, since people agree to the text as it was signed: the signs of headings, lists and
+    quotations stay as they were typed. Characters that would vanish or reorder digits are shown as `[U+202E]`.
 
     own_origins: the web origins of the council's own pages, to which no link may lead.
     """
-    normalized = "\n".join((text or "")[:MAX_TEXT_LENGTH].splitlines()).strip("\n")
-    return Markup("\n").join(
-        Markup("<p>%s</p>") % _build_html(paragraph, own_origins, _format_plain_text)
-        for paragraph in _EMPTY_LINES.split(normalized)
-    )
+    return Markup("\n").join(render_paragraphs(text, *own_origins))
+
+
+def render_paragraphs(text: str | None, *own_origins: str) -> list[Markup]:
+    """Render a text like `render_member_text`, with one element for each entry of `list_paragraphs`."""
+    normalized = normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH])
+    return [_render_paragraph(normalized, one, [], own_origins) for one in list_paragraphs(normalized)]
+
+
+def render_marked(parts: Sequence[DiffPart]) -> Markup:
+    """Render the parts of a `Change` as the content of a paragraph. `hall.css` isolates each passage's direction."""
+    tags = {"same": "{}", "gone": "<del>{}</del>", "new": "<ins>{}</ins>"}
+    return Markup("".join(tags[kind].format(_escape_lines(text)) for kind, text in parts))
+
+
+def render_comparison(before: str | None, after: str | None, *own_origins: str) -> Markup:
+    """Render `after` like `render_member_text`, and mark what was removed from `before` and what was added."""
+    before, after = (normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH]) for text in (before, after))
+    old, new = list_paragraphs(before), list_paragraphs(after)
+    marks, removed = deque[_Mark](), dict[int, range]()
+    for difference in list_differences(before, after, old, new):
+        if difference.old and not difference.new:
+            removed[difference.new.start] = difference.old
+        else:
+            marks += _list_marks(difference)
+    blocks = list[Markup]()
+    for index in range(len(new) + 1):
+        blocks += [_render_removed(before, old[number]) for number in removed.get(index, ())]
+        if index < len(new):
+            own = _take_marks(marks, new[index], len(after) if index == len(new) - 1 else new[index].end)
+            blocks.append(_render_paragraph(after, new[index], own, own_origins))
+    if not new and marks:
+        blocks.append(Markup(f"<p>{''.join(mark.html for mark in marks)}</p>"))
+    return Markup("\n").join(blocks)
 
 
 def link_addresses(text: str, *own_origins: str) -> Markup:
@@ -47,26 +108,115 @@ def link_addresses(text: str, *own_origins: str) -> Markup:
 
     own_origins: the web origins of the council's own pages, to which no link may lead.
     """
-    return _build_html(text, own_origins, escape)
+    pieces = _split_links(text, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
+    html = "".join(_format_link(target, escape(piece)) if target else escape(piece) for piece, target in pieces)
+    return Markup(_sanitize_html(html, own_origins) if len(pieces) > 1 else html)
 
 
-def _format_plain_text(text: str) -> Markup:
-    """Render a piece of a member's text that contains no links as HTML.
+def _list_marks(difference: Difference) -> Iterator[_Mark]:
+    offset = difference.start
+    for index, (kind, text) in enumerate(difference.parts):
+        if kind != "same":
+            joiners = differs_only_in_joiners(difference.parts, index)
+            if kind == "new" and not text.isspace():
+                yield _Mark("words", offset, offset + len(text), joiners=joiners)
+            else:
+                tag = "<del>{}</del>" if kind == "gone" else '<ins class="blank">{}</ins>'
+                yield _Mark("sign", offset, offset, tag.format(_escape_lines(reveal_passage(text, joiners=joiners))))
+        offset += 0 if kind == "gone" else len(text)
 
-    Line breaks are kept, and words between asterisks are emphasized. The asterisks stay visible.
+
+def _take_marks(marks: deque[_Mark], paragraph: Paragraph, until: int) -> list[_Mark]:
+    """Remove the marks that start at or before `until`, and return them with offsets within the paragraph.
+
+    The part of a mark that goes on in the next paragraph stays in `marks`.
     """
-    emphasized = _EMPHASIS.sub(lambda match: f"<{_TAGS[match[1]]}>{match[0]}</{_TAGS[match[1]]}>", str(escape(text)))
-    return Markup(emphasized.replace("\n", "<br>"))  # The text was escaped above.
+    taken = list[_Mark]()
+    while marks and marks[0].start <= until:
+        mark = marks.popleft()
+        start, end = (min(max(at - paragraph.start, 0), len(paragraph.text)) for at in (mark.start, mark.end))
+        if mark.kind == "sign" or start < end:
+            taken.append(mark._replace(start=start, end=end))
+        if mark.end > until:
+            marks.appendleft(mark._replace(start=until + 1))
+    return taken
 
 
-def _build_html(text: str, own_origins: Iterable[str], format_text: Callable[[str], Markup]) -> Markup:
-    parts = [
-        format_text(piece)
-        if target is None
-        else Markup('<a href="%s">%s</a>%s') % (target, piece, _format_ascii_host(target))
-        for piece, target in _split_links(text, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
-    ]
-    return _sanitize_html(Markup().join(parts), own_origins) if len(parts) > 1 else parts[0]
+def _render_removed(text: str, paragraph: Paragraph) -> Markup:
+    html = f"<del>{_escape_lines(reveal_invisible(paragraph.text))}</del>"
+    return _wrap_paragraph(text, paragraph, html, "removed", has_marks=True)
+
+
+def _render_paragraph(text: str, paragraph: Paragraph, marks: list[_Mark], own_origins: Iterable[str]) -> Markup:
+    """Render one paragraph of the normalized `text`. marks: in reading order, with offsets within the paragraph."""
+    sign, writer = find_style(paragraph.text)[1], _Writer(paragraph.text, marks)
+    html = [writer.write_signs(), f'<span class="sign">{writer.write(len(sign))}</span>'] if sign else []
+    pieces = _split_links(paragraph.text[len(sign) :], _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
+    for piece, target in pieces:
+        start = writer.offset
+        if target is not None:
+            html += [writer.write_signs(), _format_link(target, writer.write(start + len(piece)))]
+            continue
+        for match in _EMPHASIS.finditer(piece):
+            tag = _TAGS[match[1]]
+            html += [writer.write(start + match.start()), f"<{tag}>{writer.write(start + match.end())}</{tag}>"]
+        html.append(writer.write(start + len(piece)))
+    content = "".join(html) + writer.write_signs()
+    return _wrap_paragraph(
+        text, paragraph, _sanitize_html(content, own_origins) if len(pieces) > 1 else content, has_marks=bool(marks)
+    )
+
+
+def _wrap_paragraph(text: str, paragraph: Paragraph, html: str, *classes: str, has_marks: bool) -> Markup:
+    """Put a paragraph's HTML into its element. The class `close` means that no blank line precedes it."""
+    style, start = find_style(paragraph.text)[0], paragraph.start
+    is_close = start > 0 and bool(text[text.rfind("\n", 0, start - 1) + 1 : start].strip())
+    names = " ".join([*[style] * (style != "prose"), *["close"] * is_close, *classes])
+    attributes = (f' class="{names}"' if names else "") + (' dir="auto"' if has_marks or style != "prose" else "")
+    return Markup(f"<p{attributes}>{html}</p>")  # Every character of the text in `html` was escaped.
+
+
+class _Writer:
+    """Escapes a paragraph piece by piece, from its start to its end, and inserts the marks of a comparison."""
+
+    def __init__(self, text: str, marks: Iterable[_Mark]) -> None:
+        self.offset = 0
+        self._text = text
+        self._marks = deque(marks)
+        self._reveal = build_revealer(text)
+
+    def write_signs(self) -> str:
+        """Return the HTML for what was removed at the current place, and for changed white space."""
+        html = ""
+        while self._marks and self._marks[0].kind == "sign" and self._marks[0].start <= self.offset:
+            html += self._marks.popleft().html
+        return html
+
+    def write(self, end: int) -> str:
+        """Return the HTML for the text from the current place to `end`."""
+        html = list[str]()
+        while self.offset < end:
+            html.append(self.write_signs())
+            mark = self._marks[0] if self._marks else None
+            if mark is not None and mark.start <= self.offset:
+                stop = min(mark.end, end)
+                words = reveal_invisible(self._text[self.offset : stop], joiners=mark.joiners)
+                html.append(f"<ins>{_escape_lines(words)}</ins>")
+                if stop == mark.end:
+                    self._marks.popleft()
+            else:
+                stop = end if mark is None else min(mark.start, end)
+                html.append(_escape_lines(self._reveal(self._text[self.offset : stop])))
+            self.offset = stop
+        return "".join(html)
+
+
+def _escape_lines(text: str) -> str:
+    return str(escape(text)).replace("\n", "<br>")
+
+
+def _format_link(target: str, html: str) -> str:
+    return f'<a href="{escape(target)}">{html}</a>{escape(reveal_controls(_format_ascii_host(target)))}'
 
 
 def _split_links(text: str, *patterns: re.Pattern[str]) -> list[tuple[str, str | None]]:
@@ -116,19 +266,18 @@ def _format_ascii_host(address: str) -> str:
     return f" ({'.'.join(labels)})"
 
 
-def _sanitize_html(html: str, own_origins: Iterable[str]) -> Markup:
+def _sanitize_html(html: str, own_origins: Iterable[str]) -> str:
     own_hosts = {_get_host(origin) for origin in own_origins}
-    cleaned = nh3.clean(
+    return nh3.clean(
         html,
-        tags={"a", "br", "em", "strong"},
-        attributes={"a": {"href"}},
+        tags={"a", "br", "em", "strong", "span", "ins", "del"},
+        attributes={"a": {"href"}, "span": {"class"}, "ins": {"class"}},
         attribute_filter=lambda _, name, value: (
             None if name == "href" and (_get_host(value) in own_hosts or not _is_undisguised_url(value)) else value
         ),
         url_schemes={"https", "http", "mailto"},
         url_relative="deny",
     )
-    return Markup(cleaned)  # nh3 has sanitized the HTML.
 
 
 def _strip_punctuation(address: str) -> str:

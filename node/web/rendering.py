@@ -19,8 +19,16 @@ from node.home.start_record import RESTORE_FACT, read_backup_time
 from node.i18n.languages import Language, get_language_name, list_languages, load_language
 from node.isolated_tasks import FaultCounter
 from node.parsing.dates import next_day_start
+from node.texts.invisible import format_code_point
 from node.web.delegate_roles import find_represented_council, list_parent_visits
-from node.web.formatted_text import MAX_TEXT_LENGTH, diff_texts, link_addresses, render_member_text
+from node.web.formatted_text import (
+    MAX_TEXT_LENGTH,
+    link_addresses,
+    render_comparison,
+    render_marked,
+    render_member_text,
+    render_paragraphs,
+)
 from node.web.server.template_cache import TemplateCache
 from node.web.static_files import get_static_path
 from node.web.visits import BrowserRequest, Hall, Visit
@@ -45,7 +53,7 @@ _UNCACHED_TEMPLATES: Final = {"invitations.html", "my_account.html", "paper_vote
 Browsers do not store them for when the web server is offline (`static/worker.js`).
 """
 _BIDI_OVERRIDES: Final = ("\u202d", "\u202e")
-"""Characters that reverse the direction of the text after them. Otherwise someone could sign 50 and show 05."""
+"""Characters that reverse the text after them. Pages show their code points, or someone could sign 50 and show 05."""
 _PUBLIC_FRAME: Final[dict[str, Any]] = {
     "path": None,
     "council": None,
@@ -250,7 +258,7 @@ def _render(hall: Hall, request: BrowserRequest, template: str, status: int, val
     }
     html = _build_environment(language).get_template(template).render(**common, **values)
     for char in _BIDI_OVERRIDES:
-        html = html.replace(char, "")
+        html = html.replace(char, format_code_point(char))
     return Response(html, status_code=status, media_type=MediaType.HTML)
 
 
@@ -273,6 +281,16 @@ def _render_text(
         "And %(number)s more character", "And %(number)s more characters", rest, number=language.number(rest)
     )
     return shown + Markup('<p class="rest">%s</p>') % (Markup('<a href="%s">%s</a>') % (at, label) if at else label)
+
+
+@jinja2.pass_context
+def _render_paragraphs(context: jinja2.runtime.Context, text: str | None) -> list[Markup]:
+    return render_paragraphs(text, *context["halls"])
+
+
+@jinja2.pass_context
+def _render_comparison(context: jinja2.runtime.Context, before: str | None, after: str | None) -> Markup:
+    return render_comparison(before, after, *context["halls"])
 
 
 @jinja2.pass_context
@@ -322,7 +340,9 @@ def _build_environment(language: Language) -> jinja2.Environment:
         "said": _render_text,
         "linked": _render_with_links,
         "against": parse_objection,
-        "changes": diff_texts,
+        "paragraphs": _render_paragraphs,
+        "marked": render_marked,
+        "compared": _render_comparison,
         "begun": partial(capitalize, language=language),
     }
     environment.globals |= {

@@ -8,7 +8,6 @@ from node.api.messages.assignments import describe_assignment
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
-from node.api.messages.text_diff import diff_texts
 from node.api.schemas import CommentAnswer, MemberAnswer, MotionAnswer, OperationAnswer, PersonAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.mandates import VoiceAnswer
@@ -27,6 +26,7 @@ from node.cli.terminal.formatting import (
 )
 from node.cli.terminal.reader_language import terminal_reader
 from node.client import Client
+from node.texts.text_diff import diff_texts
 
 _MAX_COMMENT_DEPTH = 8
 _FILE_STATE_NOTES = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}

@@ -296,7 +296,7 @@ def test_text_that_is_not_an_address_is_not_linked(text: str) -> None:
 
 def test_member_text_keeps_its_line_breaks_and_addresses() -> None:
     assert render_member_text("a\nb\r\n  c\n \n\nd\n") == "<p>a<br>b<br>  c</p>\n<p>d</p>"
-    assert render_member_text("1. Quiet at ten.\n4. No smoke.") == "<p>1. Quiet at ten.<br>4. No smoke.</p>"
+    assert _read_text(render_member_text("1. Quiet at ten.\n4. No smoke.")) == "1. Quiet at ten.\n4. No smoke."
     link = '<a href="https://a.test/x" rel="noopener noreferrer">https://a.test/x</a>'
     assert render_member_text("<https://a.test/x>") == f"<p>&lt;{link}&gt;</p>"
     assert render_member_text("It is *very* **important**, 2*3*4") == (

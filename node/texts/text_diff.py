@@ -2,7 +2,10 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import groupby
+from operator import itemgetter
 from typing import Final, Literal
+from unicodedata import category
 
 MAX_TEXT_LENGTH: Final = 200_000
 """The longest text that a page shows and accepts, in characters. That is a thick booklet."""
@@ -19,35 +22,72 @@ _MAX_WORDS: Final = 100_000
 For longer texts, which are rare, everything between the first and the last difference counts as one change, because a
 complete comparison would block the node.
 """
-_WORD_PATTERN: Final = re.compile(r"\s*\n\s*|\S+[^\S\n]*|[^\S\n]+")
-"""A word with the spaces after it, or the end of a line."""
+_UNSPACED: Final = "\u0e00-\u0eff\u0f00-\u0fff\u1000-\u109f\u1780-\u17ff\u3001-\u30ff\u3400-\u9fff\uf900-\ufaff\uff01-\uff0f\uff1a-\uff9f\U00020000-\U0003ffff"
+"""Scripts without spaces between words: Thai, Lao, Tibetan, Burmese, Khmer, Japanese and Chinese."""
+_COMBINING: Final = "".join(char for char in map(chr, range(0xE00, 0x1800)) if category(char) in ("Mn", "Mc"))
+_WORD_PATTERN: Final = re.compile(
+    rf"(?:(?:[.,;:!?]*+[^\s.,;:!?{_UNSPACED}]++)++|[.,;:!?]++|\S[{_COMBINING}\u3099\u309a]*+|\s)[^\S\n]*+"
+)
+"""A word, the punctuation after it, a character of a script without spaces, or a line break, with the spaces after it.
+
+Amounts such as "-1,000.50" are one word.
+"""
+_KINDS: Final = ("same", "gone", "new")
 DiffPart = tuple[Literal["same", "gone", "new"], str]
 
 
 def diff_texts(before: str, after: str) -> list[DiffPart]:
-    """Compare two texts word by word. Returns what stayed, what is gone and what is new, in reading order."""
-    old, new = (_WORD_PATTERN.findall(text) for text in (before, after))
+    """Compare two texts word by word. Returns what stayed, what is gone and what is new, in reading order.
+
+    The parts that are not new add up to exactly `before`, and those that are not gone to `after`.
+    """
+    old, new = _WORD_PATTERN.findall(before), _WORD_PATTERN.findall(after)
     if len(old) + len(new) > _MAX_WORDS:
         return _diff_ends(old, new)
-    parts: list[DiffPart] = []
-    pending: dict[Literal["same", "gone", "new"], list[str]] = {"same": [], "gone": [], "new": []}
+    parts, same, gone, added = list[DiffPart](), list[str](), list[str](), list[str]()
 
     def flush() -> None:
-        parts.extend((kind, "".join(words)) for kind, words in pending.items() if words)
-        for words in pending.values():
-            words.clear()
+        """Finish the unchanged words and the change after them. A space that ends both wordings is unchanged."""
+        removed, inserted = "".join(gone), "".join(added)
+        space = _find_common_start(*(text[len(text.rstrip()) :][::-1] for text in (removed, inserted)))[::-1]
+        texts = "".join(same), removed.removesuffix(space), inserted.removesuffix(space)
+        parts.extend((kind, text) for kind, text in zip(_KINDS, texts, strict=True) if text)
+        same[:], gone[:], added[:] = [space], [], []
 
-    pairs = list(_align_words([word.strip() for word in old], [word.strip() for word in new]))
+    pairs = list(align_items([word.strip() for word in old], [word.strip() for word in new]))
     for index, (left, right) in enumerate(pairs):
-        if left is None or right is None or _is_isolated(pairs, index, new[right]):
-            pending["gone"] += [] if left is None else [old[left]]
-            pending["new"] += [] if right is None else [new[right]]
-            continue
-        if pending["gone"] or pending["new"]:
-            flush()
-        pending["same"].append(new[right])
+        old_word, new_word = "" if left is None else old[left], "" if right is None else new[right]
+        if old_word and new_word and not _is_isolated(pairs, index, new_word):
+            common = _find_common_start(old_word, new_word)
+            if common and (gone or added):
+                flush()
+            same.append(common)
+            old_word, new_word = old_word[len(common) :], new_word[len(common) :]
+        if old_word or new_word:
+            gone.append(old_word)
+            added.append(new_word)
     flush()
-    return parts
+    flush()  # The first may have left a space.
+    return _join_unchanged(parts)
+
+
+def _find_common_start(old: str, new: str) -> str:
+    return old if old == new else old[: _count_common_words(old, new)]
+
+
+def _join_unchanged(parts: list[DiffPart]) -> list[DiffPart]:
+    return [(kind, "".join(text for _, text in group)) for kind, group in groupby(parts, key=itemgetter(0))]
+
+
+def align_items(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int | None, int | None]]:
+    """Align two lists like `align_sequences`, but quickly if they begin or end alike, and in parts if they are long."""
+    prefix = _count_common_words(old, new)
+    suffix = _count_common_words(old[prefix:][::-1], new[prefix:][::-1])
+    ends = len(old) - suffix, len(new) - suffix
+    yield from zip(range(prefix), range(prefix), strict=True)
+    for left, right in _align_words(old[prefix : ends[0]], new[prefix : ends[1]]):
+        yield None if left is None else prefix + left, None if right is None else prefix + right
+    yield from zip(range(ends[0], len(old)), range(ends[1], len(new)), strict=True)
 
 
 def _align_words(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int | None, int | None]]:
@@ -87,7 +127,7 @@ def _diff_ends(old: list[str], new: list[str]) -> list[DiffPart]:
     return [(kind, words) for kind, words in parts if words]
 
 
-def _count_common_words(old: list[str], new: list[str]) -> int:
+def _count_common_words(old: Sequence[str], new: Sequence[str]) -> int:
     """Return the number of equal words at the beginning of two texts."""
     pairs = enumerate(zip(old, new, strict=False))
     return next((index for index, (left, right) in pairs if left != right), min(len(old), len(new)))

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.api.messages.text_diff import align_sequences, diff_texts
+from node.texts.text_diff import align_sequences, diff_texts
 from node.web.pages.new_ballot_or_proposal import suggest_deadlines
 
 WORDS = st.lists(st.sampled_from("abc"), max_size=9)
@@ -35,7 +35,8 @@ def test_alignment_finds_the_longest_common_subsequence(old: list[str], new: lis
 
 
 @given(st.text("ab \n.", max_size=30), st.text("ab \n.", max_size=30))
-def test_diff_contains_the_whole_new_text(before: str, after: str) -> None:
+def test_diff_contains_both_texts_exactly(before: str, after: str) -> None:
+    assert "".join(words for kind, words in diff_texts(before, after) if kind != "new") == before
     assert "".join(words for kind, words in diff_texts(before, after) if kind != "gone") == after
 
 

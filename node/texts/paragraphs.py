@@ -1,0 +1,116 @@
+"""Split a text into paragraphs and sentences, and quote a paragraph."""
+
+import re
+from collections.abc import Sequence
+from typing import Final, Literal, NamedTuple
+from unicodedata import category
+
+MAX_QUOTE_LENGTH: Final = 200
+"""The most characters of a paragraph that a comment on it quotes."""
+_PARAGRAPH_ENDS: Final = tuple(".!?:;。！？؟।")
+_SIGN: Final = re.compile(
+    r"(?:(?P<heading>#{1,3})|[ \t]*+(?P<item>[-*•]|\d{1,3}[.)]|\(?[a-z]\))|(?P<quote>>)) (?=\s*+(\S))"
+)
+_AMOUNT_CATEGORIES: Final = ("Nd", "No", "Sc", "Sm")
+"""Digits, fractions, currency signs and mathematical signs."""
+_SENTENCE_END: Final = re.compile(r"[.!?؟](?<=[^\W\d_]{4}.)(\s++)(?=[^\W\d_])|[。！？।](\s*+)(?=\w)")
+"""The end of a sentence. A full stop needs four letters before it, so that "1. März" and "Art. Five" stay whole."""
+_QUOTE: Final = re.compile(rf"> (\S[^\n]{{0,{MAX_QUOTE_LENGTH - 1}}})(?:\n\n|\n?\Z)")
+
+Style = Literal["prose", "heading", "item", "quote"]
+
+
+class Paragraph(NamedTuple):
+    """One or more adjacent lines of a text, with their indentation and trailing spaces.
+
+    start, end: its offsets in `normalize_line_breaks(text)`.
+    line: the number of its first line, from 1. Blank lines count.
+    """
+
+    start: int
+    end: int
+    line: int
+    text: str
+
+
+def normalize_line_breaks(text: str) -> str:
+    """Turn CRLF, CR, U+000B, U+2028 and U+2029 into U+000A."""
+    for line_break in ("\r\n", "\r", "\v", "\u2028", "\u2029"):
+        if line_break[0] in text:
+            text = text.replace(line_break, "\n")
+    return text
+
+
+def find_style(paragraph: str) -> tuple[Style, str]:
+    """Return a paragraph's style and the sign with which it begins, including indentation and one space.
+
+    Before an amount, "-", "*" and ">" may be arithmetic, so such a paragraph is prose, which has no sign.
+    """
+    match = _SIGN.match(paragraph.partition("\n")[0])
+    if match is None or (match[0].strip() in ("-", "*", ">") and category(match[4]) in _AMOUNT_CATEGORIES):
+        return "prose", ""
+    return "heading" if match["heading"] else "item" if match["item"] else "quote", match[0]
+
+
+def is_continued(line: str, next_line: str) -> bool:
+    """Return whether two adjacent lines that are not blank belong to one paragraph, as in text pasted from an email."""
+    return not (line.rstrip().endswith(_PARAGRAPH_ENDS) or find_style(next_line)[1] or find_style(line)[0] == "heading")
+
+
+def list_paragraphs(text: str) -> list[Paragraph]:
+    """Return the paragraphs of a text. Only line breaks and blank lines lie between them."""
+    text = normalize_line_breaks(text)
+    spans, offset, previous = list[list[int]](), 0, ""
+    for number, line in enumerate(text.split("\n"), 1):
+        end = offset + len(line)
+        if not line or line.isspace():
+            line = ""
+        elif previous and is_continued(previous, line):
+            spans[-1][1] = end
+        else:
+            spans.append([offset, end, number])
+        offset, previous = end + 1, line
+    return [Paragraph(start, end, number, text[start:end]) for start, end, number in spans]
+
+
+def list_sentence_spans(paragraph: str) -> list[tuple[int, int]]:
+    """Return `(start, end)` for each sentence. If in doubt, two sentences stay together."""
+    spans, start = list[tuple[int, int]](), 0
+    for match in _SENTENCE_END.finditer(paragraph):
+        if not paragraph[match.end()].islower():
+            spans.append((start, match.start() + 1))
+            start = match.end()
+    return [*spans, (start, len(paragraph))]
+
+
+def quote_paragraph(text: str) -> str:
+    """Return the line with which a comment on a paragraph begins. A blank line and the comment follow it."""
+    return f"> {_shorten(text)}"
+
+
+def split_quote(comment: str) -> tuple[str | None, str]:
+    """Return the quotation with which a comment begins, without its sign, and the rest. Without one: `None, comment`.
+
+    "> 50 euros" looks like a quotation too, so show the whole comment unless `find_quoted` finds the paragraph.
+    """
+    normalized = normalize_line_breaks(comment)
+    match = _QUOTE.match(normalized)
+    return (None, comment) if match is None else (match[1].rstrip(), normalized[match.end() :])
+
+
+def find_quoted(quote: str, paragraphs: Sequence[Paragraph]) -> int | None:
+    """Return the index of the first paragraph that begins with `quote`, ignoring the kind and amount of white space.
+
+    A paragraph that is quoted in full comes first, so a comment on "- Tea" does not end up at "- Tea towels".
+    """
+    words = quote.split()
+    if not words:
+        return None
+    wanted, longest = " ".join(words), max(words, key=len)
+    starts = {index: _shorten(one.text) for index, one in enumerate(paragraphs) if longest in one.text}
+    found = [(start != wanted, index) for index, start in starts.items() if start.startswith(wanted)]
+    return min(found)[1] if found else None
+
+
+def _shorten(paragraph: str) -> str:
+    return " ".join(paragraph.split(maxsplit=MAX_QUOTE_LENGTH)[:MAX_QUOTE_LENGTH])[:MAX_QUOTE_LENGTH].rstrip()

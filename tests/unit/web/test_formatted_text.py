@@ -1,0 +1,91 @@
+"""Tests of rendering headings, lists, quotations and comparisons."""
+
+import re
+from html import unescape
+
+import pytest
+from hypothesis import given
+
+from node.texts.changes import list_changes
+from node.texts.paragraphs import list_paragraphs, normalize_line_breaks
+from node.web.formatted_text import render_comparison, render_marked, render_member_text, render_paragraphs
+from tests.unit.texts.samples import ODD_TEXTS, draw_odd_versions
+
+
+def read_text(html: str) -> str:
+    """Return the characters that a browser shows, with those that are shown as code points put back."""
+    text = unescape(re.sub(r"<[^>]*>", "", str(html).replace("<br>", "\n")))
+    return re.sub(r"\[U\+(\w{4})\]", lambda match: chr(int(match[1], 16)), re.sub(r" \([^()]*xn--[^()]*\)", "", text))
+
+
+@given(ODD_TEXTS)
+def test_the_visible_characters_are_the_signed_ones(text: str) -> None:
+    blocks = render_paragraphs(text)
+    assert [read_text(block) for block in blocks] == [paragraph.text for paragraph in list_paragraphs(text)]
+    assert render_member_text(text) == "\n".join(blocks)
+    assert not re.search("<b>|\0|\u202e", re.sub(r'href="[^"]*"', "", "".join(blocks)))
+
+
+def test_headings_lists_and_quotations_keep_their_signs() -> None:
+    assert render_paragraphs("## Plots\n7. *Pay*\n  (a) now\n\n> Yes") == [
+        '<p class="heading" dir="auto"><span class="sign">## </span>Plots</p>',
+        '<p class="item close" dir="auto"><span class="sign">7. </span><em>*Pay*</em></p>',
+        '<p class="item close" dir="auto"><span class="sign">  (a) </span>now</p>',
+        '<p class="quote" dir="auto"><span class="sign">&gt; </span>Yes</p>',
+    ]
+
+
+@pytest.mark.parametrize("text", ["> 50", "- 50", "300*12*2", "[here](there)", "    code", "#### Deep"])
+def test_other_signs_have_no_effect(text: str) -> None:
+    assert render_member_text(text) == f"<p>{text.replace('>', '&gt;')}</p>"
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"),
+    [
+        ("Pay \u202e05", "Pay [U+202E]05"),
+        ("ادفع \u202d05", "ادفع [U+202D]05"),
+        ("Pay \u206720 30", "Pay [U+2067]20 30"),
+        ("Pay \u200f20 30", "Pay [U+200F]20 30"),
+        ("5\x000", "5[U+0000]0"),
+        ("ادفع \u200f20", "ادفع \u200f20"),
+    ],
+)
+def test_characters_that_would_reorder_digits_or_vanish_are_shown(text: str, shown: str) -> None:
+    assert render_member_text(text) == f"<p>{shown}</p>"
+
+
+def test_changed_passages_are_escaped_and_marked() -> None:
+    [change] = list_changes("Use <b> for\nnames.", "Use <i> for\nnames.")
+    assert render_marked(change.parts) == "Use <del>&lt;b&gt;</del><ins>&lt;i&gt;</ins> for<br>names."
+
+
+def test_a_comparison_keeps_the_formatting() -> None:
+    html = render_comparison(
+        "# Plots\nPay **30 euros**.\n- No dogs\n- fires", "# Beds\nPay **just 30 euros**.\n  - fires"
+    )
+    assert html.split("\n") == [
+        '<p class="heading" dir="auto"><span class="sign"># </span><del>Plots</del><ins>Beds</ins></p>',
+        '<p class="close" dir="auto">Pay <strong><del>**30</del><ins>**just 30</ins> euros**</strong>.</p>',
+        '<p class="item close removed" dir="auto"><del>- No dogs</del></p>',
+        '<p class="item close" dir="auto"><ins class="blank">··</ins><span class="sign">  - </span>fires</p>',
+    ]
+
+
+def test_a_comparison_links_only_the_new_address_and_never_the_hall() -> None:
+    html = render_comparison("See https://a.test now", "See https://b.test now https://hall.test", "https://hall.test")
+    assert re.findall(r'href="([^"]*)"', html) == ["https://b.test"]
+    assert "<del>https://a.test now</del><a " in html
+
+
+@given(draw_odd_versions(1))
+def test_a_comparison_shows_the_whole_new_text_and_marks_any_difference(texts: tuple[str, str]) -> None:
+    before, after = texts
+    html = str(render_comparison(before, after))
+    assert bool(re.search("<ins|<del", html)) == (normalize_line_breaks(before) != normalize_line_breaks(after))
+    without_signs = re.sub(r'<del>.*?</del>|<ins class="blank">.*?</ins>', "", html).split("\n")
+    shown = [text for block in without_signs if (text := read_text(block))]
+    assert shown == [paragraph.text for paragraph in list_paragraphs(after)]
+    unmarked = iter(read_text(re.sub(r"<ins.*?</ins>", "", html)))
+    assert all(char in unmarked for char in "".join(before.split()))
+    assert render_comparison(after, after) == render_member_text(after)
