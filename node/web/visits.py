@@ -561,6 +561,12 @@ class Visit:
             id = ballot_id if isinstance(ballot_id, bytes) and ballot_id in ballots else id
         if id in ballots or id in talk.proposals:
             return f"{self.path}/{'b' if id in ballots else 'p'}/{format_operation_id(id)}"
+        if id in talk.proposal_of:
+            return f"{self.get_page_path(talk.proposal_of[id])}?text={format_operation_id(id)}"
+        if (suggestion := self.council.beside.suggestion(id)) is not None:
+            return f"{self.get_page_path(talk.proposal_of[suggestion.on])}/s/{format_operation_id(id)}"
+        if id in self.council.talks.said:
+            return f"{self.path}/t/{format_operation_id(id)}"
         feature_path = features.find_in_features(self.service.faults, "pages", "find_page_path", self.council, id)
         if feature_path is not None:
             return f"{self.path}/{feature_path}"

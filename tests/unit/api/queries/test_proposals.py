@@ -190,7 +190,7 @@ async def test_agreeing_is_refused_where_it_is_impossible(hall: CouncilOnNode) -
         with pytest.raises(Refused) as refused:
             build_assent_plan(hall.service, hall.council, what, ada)
         assert refused.value.rule == rule
-    assert proposal_state(hall, bench, CLEO) == "texts"
+    assert proposal_state(hall, bench, CLEO) == "new"  # The alternatives leave the text as it is.
 
 
 async def test_decisions_are_listed_newest_first(hall: CouncilOnNode) -> None:
@@ -414,6 +414,9 @@ async def test_signed_operations_are_listed_by_device(hall: CouncilOnNode) -> No
     hall.world.say(
         CLEO, "proposal.amend", {"proposal": bench, "replaces": bench, "text": 0}, (bench,), texts=("Of larch.",)
     )
+    await hall.settle()
+    assert len(list_lost_assents(hall.service, hall.council, ben)) == 1  # An alternative does not close the text.
+    hall.world.say(BEN, "proposal.withdraw", {"proposal": bench}, (bench,), device=1)
     await hall.settle()
     assert list_lost_assents(hall.service, hall.council, ben) == []
 
