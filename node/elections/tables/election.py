@@ -7,7 +7,6 @@ below the votes.
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from dataclasses import replace
 
@@ -20,6 +19,7 @@ from ..election_file import ElectionFile
 from .cell_marks import BallotKind, BallotRow, TableBallots
 from .column_groups import is_weight_heading
 from .questions import MAX_SHOWN, TableQuestion, choose_question, list_questions
+from .result_tables import check_not_report, check_not_tally
 from .row_per_candidate import group_by_voter
 from .scanner_exports import merge_scanner_columns
 from .summary_rows import remove_non_ballots, remove_totals
@@ -27,8 +27,6 @@ from .two_row_headings import merge_headings
 from .vocabulary import CANDIDATE_HEADINGS, SHARE_HEADINGS
 from .yes_no_words import is_no_choice, is_no_opinion
 
-_RESULT_LINE = re.compile(r".*[^\W\d_].*(?:[,;]\d[\d.]*(?:[,;]\d[\d.]*\s?%?)+|\s\d[\d.,]*\s\d[\d.,]*\s?%)")
-"""Matches a line of a report of results: a name, the number of votes, and possibly their share: ``Ana,3,50.0%``."""
 _MAX_HEADING_ROWS = 6
 """The number of first rows in which the headings are searched, since titles can be above them."""
 
@@ -40,7 +38,7 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
     what the columns contain, if that is not clear. Raises `Malformed` with the line that cannot be read, and what to
     do.
     """
-    _check_not_results(rows)
+    check_not_report(rows)
     rows = group_by_voter(merge_scanner_columns(rows))
     widths = [sum(map(bool, row)) for _, row in rows[:_MAX_HEADING_ROWS]]
     # A title is narrower than the table below it. A row that is as wide as the one above is a ballot.
@@ -57,7 +55,10 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
         questions = list_questions(heading, below, ballots)
         if question is not None or any(candidate.doubt < 3 for candidate in questions):
             _check_width(heading[1], below)
-            election = _read_question(heading[1], below, choose_question(heading, questions, question), ballots)
+            chosen = choose_question(heading, questions, question)
+            if question is None:
+                check_not_tally(heading, below, [column for column, _ in chosen.columns])
+            election = _read_question(heading[1], below, chosen, ballots)
             return replace(election, notes=(*election.notes, *totals))
     raise_file_error(
         rows[starts[0]][0],
@@ -65,22 +66,6 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
         "no votes were found below these headings. Write the candidates' names there, and places, grades or yes below "
         "them; or 'First choice', 'Second choice' and so on, and names below them.",
     )
-
-
-def _check_not_results(rows: list[Row]) -> None:
-    """Raise `Malformed` if the file is a report of results, with a table for each round, and not a table of ballots.
-
-    Such a report was read as a single column, because its lines have different numbers of cells.
-    """
-    if any(len(row) > 1 and any(row[1:]) for _, row in rows):
-        return
-    matches = [(line, row[0]) for line, row in rows if _RESULT_LINE.fullmatch(row[0])]
-    if len(matches) > 1:
-        raise_file_error(
-            matches[0][0],
-            "table.results",
-            f"'{shorten_text(matches[0][1])}' seems to be a line of a result. Each row must be one voter.",
-        )
 
 
 def _is_ballot_row(headings: list[str], below: list[Row]) -> bool:
