@@ -177,13 +177,11 @@ def _read_price_list(data: bytes, currency: str, choice_number: int | None) -> l
         return parsed.rows
     if choice_number is not None and choice_number <= len(parsed.choices):
         return parsed.choices[choice_number - 1].rows
-    for number, choice in enumerate(parsed.choices, 1):
-        click.echo(
-            f"{number}  {clean_text('; '.join(messages.describe_packs(choice.rows[:3], currency, language)))}", err=True
-        )
+    for number, sample in enumerate(parsed.list_samples(), 1):
+        click.echo(f"{number}  {clean_text('; '.join(messages.describe_packs(sample, currency, language)))}", err=True)
     raise Refused(
         "order-list",
-        "The list does not say whether the prices are per pack or per piece, and whether they include tax. Choose the line above that is right, such as --read-as 1",
+        "The list does not say whether the prices are per pack or per piece, or whether they include tax or a discount. Choose the line above that is right, such as --read-as 1",
     )
 
 

@@ -58,7 +58,10 @@ HEADINGS: Final = {
         lagerbestand | lieferbar | en stock | disponible | disponibilité | disponibilidad | existencias | disponibilità | giacenza | voorraad |
         stok | stok miktarı | المخزون | متوفر
     """),
-    "discount": parse_phrases("discount | rabatt | remise | descuento | dto | sconto | korting | iskonto | indirim | rabat | خصم"),
+    "discount": parse_phrases("""
+        discount | discounts | disc | rebate | reduction | off | rabatt | rabatte | nachlass | preisnachlass | mengenrabatt | remise | rabais |
+        ristourne | descuento | dto | dcto | desconto | sconto | korting | iskonto | indirim | rabat | sleva | خصم | الخصم
+    """),
     "deposit": parse_phrases("""
         deposit | bottle deposit | container deposit | crv | levy | pfand | pfandbetrag | leergut | consigne | éco participation |
         éco contribution | depósito | fianza | cauzione | statiegeld | pant | kaucja | záloha | depozito | التأمين

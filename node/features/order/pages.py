@@ -41,8 +41,6 @@ _PAGE_SIZE: Final = 20
 """The number of orders on one page."""
 _MIN_ARTICLES_FOR_SEARCH: Final = 10
 """The lowest number of articles for which the page has a search field."""
-_SAMPLE_ROWS: Final = 3
-"""The number of articles that are shown as examples of how a list can be read."""
 _MAX_LIST_BYTES: Final = 1 << 20
 """The maximum size of an uploaded price list, in bytes."""
 
@@ -297,8 +295,8 @@ def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
         return _build_refusal(told.describe_article_problem(ArticleProblem("many"), language))
     unit = find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", ""))
     choices = [
-        {"words": told.describe_packs(choice.rows[:_SAMPLE_ROWS], unit, language), "rows": choice.rows}
-        for choice in price_list.choices
+        {"words": told.describe_packs(sample, unit, language), "rows": choice.rows}
+        for choice, sample in zip(price_list.choices, price_list.list_samples(), strict=True)
     ]
     return Response(
         {

@@ -1,7 +1,7 @@
 """Turn a wholesaler's price list into articles: what one pack of each is, and what it costs.
 
-If it is unclear whether the prices are for a pack or a piece, or whether tax has to be added, return each
-interpretation, so that the user can choose.
+If it is unclear whether the prices are for a pack or a piece, whether tax has to be added or a discount subtracted,
+return each interpretation, so that the user can choose.
 """
 
 from collections.abc import Iterable, Sequence
@@ -27,6 +27,7 @@ from protocol.errors import Malformed
 
 _MAX_UNIT: Final = 20
 _MAX_NAME: Final = 100
+_SAMPLE_ROWS: Final = 3
 
 
 class InterpretationOption(NamedTuple):
@@ -53,6 +54,12 @@ class PriceList(NamedTuple):
     rows: list[ArticleInput]
     choices: Sequence[InterpretationOption] = ()
     skipped_lines: Sequence[int] = ()
+
+    def list_samples(self) -> list[list[ArticleInput]]:
+        """Return the same few articles of each choice, preferring those that show how the choices differ."""
+        variants = list(zip(*(choice.rows for choice in self.choices), strict=True))
+        shown = sorted(sorted(range(len(variants)), key=lambda index: -len(set(variants[index])))[:_SAMPLE_ROWS])
+        return [[choice.rows[index] for index in shown] for choice in self.choices]
 
 
 def parse_price_list(data: bytes) -> PriceList:

@@ -10,6 +10,7 @@ from fractions import Fraction
 from typing import Final, NamedTuple
 
 from node.accounting.importers.expense_headings import TOTAL_WORDS
+from node.features.order.discounts import DiscountKind, list_discount_kinds, subtract_discount
 from node.features.order.headings import (
     BULK_UNITS,
     CONTAINER_WORDS,
@@ -125,8 +126,6 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     if "name" not in columns or not prices:
         return False, []
     body = [_map_cells(line, row, columns) for line, row in rows[header_index + 1 :]]
-    if not _has_list_prices(rows[header_index][1], columns, prices):
-        body = [(line, {**row, "discount": ""}) for line, row in body]  # The discount was already subtracted.
     amounts = AmountReader(row[kind] for _, row in body for kind in prices)
     has_stock = any(_parse_stock(row["state"]) for _, row in body)
     articles, skipped = list[tuple[int, Mapping[str, str], PackSize]](), list[int]()
@@ -153,23 +152,40 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     readings = list(_match_price_columns(articles, amounts, prices))
     if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in articles):
         readings = readings[:1]  # Each row describes a pack, so its price is that of a pack.
-    return len(readings) == 1 and not is_net, [
+    header = rows[header_index][1]
+    discounts = list_discount_kinds(
+        header[columns["discount"]] if "discount" in columns else "",
+        [(row["discount"], max(_parse_price(amounts, row[kind]) for kind in prices)) for _, row, _ in articles],
+        [header[columns[kind]] for kind in prices],
+        header,
+    )
+    return len(readings) == len(discounts) == 1 and not is_net, [
         ListInterpretation(
-            [_build_priced_article(amounts, *article, price, basis, taxed) for article in articles],
+            [_build_priced_article(amounts, *article, price, basis, taxed, discount) for article in articles],
             basis,
             taxed,
             skipped,
         )
+        for discount in discounts
         for taxed in ((True, False) if is_net else (False,))
         for price, basis in readings
     ]
 
 
 def _build_priced_article(
-    amounts: AmountReader, line: int, row: Mapping[str, str], size: PackSize, column: str, basis: str, taxed: bool
+    amounts: AmountReader,
+    line: int,
+    row: Mapping[str, str],
+    size: PackSize,
+    column: str,
+    basis: str,
+    taxed: bool,
+    discount: DiscountKind,
 ) -> PricedArticle:
-    pack_price = _get_pack_price(amounts, row, size, column, basis, taxed)
-    cell = "" if _parse_deposit(row) or _parse_discount(row) else row[column]
+    listed = _parse_price(amounts, row[column])
+    discounted = subtract_discount(listed, row["discount"], discount)
+    pack_price = _get_pack_price(discounted, row, size, basis, taxed)
+    cell = "" if _parse_deposit(row) or discounted != listed else row[column]
     return PricedArticle(line, row["name"], size, pack_price, cell, row["number"], row["least"])
 
 
@@ -203,19 +219,15 @@ def _match_price_columns(
             return
 
 
-def _get_pack_price(
-    amounts: AmountReader, row: Mapping[str, str], size: PackSize, column: str, basis: str, taxed: bool
-) -> Fraction:
-    """Return the price of a pack after the discount, including its deposit.
+def _get_pack_price(price: Fraction, row: Mapping[str, str], size: PackSize, basis: str, taxed: bool) -> Fraction:
+    """Return the price of a pack, including its deposit.
 
-    amounts: parses numbers in the list's notation.
+    price: the price in the list, after the discount.
     row: the cells of the article.
-    column: the name of the price column.
     basis: whether that price is for a `pack` or a `piece`.
     taxed: whether tax has to be added.
     """
-    discounted = _parse_price(amounts, row[column]) * (100 - _parse_discount(row)) / 100
-    net_price = (discounted + _parse_deposit(row)) * (size.pieces if basis == "piece" else 1)
+    net_price = (price + _parse_deposit(row)) * (size.pieces if basis == "piece" else 1)
     return net_price * (100 + ((_parse_tax_rate(row) if taxed else None) or Fraction())) / 100
 
 
@@ -224,28 +236,6 @@ def _parse_price(amounts: AmountReader, cell: str) -> Fraction:
         return amounts.read(cell, 0) or Fraction()
     except Malformed:
         return Fraction()
-
-
-def _has_list_prices(header: Sequence[str], columns: Mapping[str, int], prices: Sequence[str]) -> bool:
-    """Return whether all prices are list prices, from which a discount in another column still has to be subtracted.
-
-    header: the headings of all columns.
-    columns: the kind of each column, such as `discount` -> its index.
-    prices: the keys of `columns` that stand for prices.
-    """
-    return (
-        "discount" in columns
-        and "%" in header[columns["discount"]]
-        and all(rank_price_heading(header[columns[kind]], header) < 0 for kind in prices)
-    )
-
-
-def _parse_discount(row: Mapping[str, str]) -> Fraction:
-    """Return the discount on an article in percent, such as 10 for `10 %`.
-
-    row: the article's cells, keyed by the kind of their column, such as `discount`.
-    """
-    return _parse_price(AmountReader(["0.5"]), row["discount"].rstrip("% "))
 
 
 def _parse_deposit(row: Mapping[str, str]) -> Fraction:

@@ -216,12 +216,37 @@ def test_articles_out_of_stock_are_left_out(text: str, names: list[str]) -> None
         ("List price;;", "30.00"),
         ("List price;Discount %;", "27.00"),
         ("Listenpreis;Rabatt in %;", "27.00"),
-        ("Price;Discount %;", "30.00"),
+        ("Your price;Discount %;", "30.00"),
     ],
 )
 def test_price_after_the_discount_is_the_one_to_pay(header: str, price: str) -> None:
     parsed = parse_unambiguous_list(f"Product;Case;{header}\nFlour;25 kg;30.00;10;27.00\n".encode())
     assert parsed == [ArticleInput("Flour", price, "25", "kg")]
+
+
+@for_each_row(
+    ("header", "cell", "prices"),
+    [
+        ("Price;Discount", "20%", ["32.00", "40.00"]),
+        ("Net price;Rebate %", "20", ["32.00", "40.00"]),
+        ("Price;% off", "-12,5 %", ["35.00", "40.00"]),
+        ("Price;Discount", "20% from 5 sacks", ["32.00", "40.00"]),
+        ("Preis;Nachlass EUR", "4.00", ["36.00 EUR", "40.00"]),
+        ("Price;Discount", "5", ["38.00", "35.00", "40.00"]),
+        ("Price;Discount", "0.25", ["30.00", "39.75", "40.00"]),  # A spreadsheet stores 25% like this.
+        ("List price;Discount %", "0.25", ["30.00", "39.90"]),
+        ("List price;Discount", "5", ["38.00", "35.00"]),
+        ("List price;Discount", "20% from 5 sacks", ["32.00", "40.00"]),
+        ("List price;Discount", "20%", ["32.00"]),
+        ("List price;Discount", "€4", ["36.00 EUR"]),
+        ("Price;Discount", "0%", ["40.00"]),
+    ],
+)
+def test_a_discount_is_subtracted_or_asked_about(header: str, cell: str, prices: list[str]) -> None:
+    others = "".join(f"{name};1 kg;2.00;\n" for name in ("Salt", "Rice", "Oats"))
+    parsed = parse_price_list(f"Product;Case;{header}\n{others}Spelt;25 kg;40.00;{cell}\n".encode())
+    shown = parsed.list_samples() or [parsed.rows]
+    assert [sample[-1].price for sample in shown] == prices
 
 
 def test_deposit_is_added_to_the_price() -> None:
