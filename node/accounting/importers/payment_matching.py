@@ -12,10 +12,16 @@ from typing import Final, NamedTuple
 
 from node.accounting.importers.bank_headings import INCOMING_WORDS, OUTGOING_WORDS
 from node.accounting.importers.bank_statement import Payment
-from node.spreadsheets.word_matching import normalize_words
+from node.spreadsheets.word_matching import normalize_words, parse_phrases
 
 _MAX_DAYS_APART: Final = 10
 """The greatest difference, in days, between the date of an entry that was written by hand and the bank's date."""
+_HOME_WORDS: Final = parse_phrases("""
+    flat | apartment | apt | unit | home | household | house | plot | wohnung | whg | we | haus | haushalt | parzelle | top | appartement |
+    appt | logement | lot | maison | piso | vivienda | puerta | apto | casa | daire | hane | interno | woning | mieszkanie | شقة | الشقة | منزل
+""")
+"""Words that show that the word after them is the name of a household."""
+_NUMBER_WORDS: Final = parse_phrases("no | nr | n | num | number | nummer | numéro | رقم")
 
 
 class CounterAccount(NamedTuple):
@@ -82,8 +88,8 @@ def match_payments(
     accounts: a name that people write on their payments, such as `flat 07` -> its account.
     bank_entries: the existing entries about the bank account.
     sums: hash of a payment -> the total that the bank booked for it and others.
-    due: a name in `accounts` -> its monthly contribution. A payment that names a household and has exactly this amount
-        counts as that household's.
+    due: a name in `accounts` -> its monthly contribution. A payment that clearly names a household and has exactly this
+        amount counts as that household's.
     """
     lines = list(lines)
     entry_ids = _match_entries([payment for payment, _ in lines], bank_entries)
@@ -101,7 +107,7 @@ def match_payments(
         has_conflict = (
             chosen is not None and named is not None and named.sort == chosen.sort and named.name != chosen.name
         )
-        if named is not None and payment.amount > 0 and due.get(name) == payment.amount:
+        if named is not None and payment.amount > 0 and due.get(name) == payment.amount and _is_clear(name, payment):
             chosen, has_conflict = named, False
         is_sure = chosen is not None and not has_conflict
         matches.append(
@@ -179,6 +185,22 @@ def _find_named_account(payment: Payment, accounts: Mapping[str, CounterAccount]
     named = [name for name in accounts if name and f" {name} " in words]
     longest = [name for name in named if not any(name != other and f" {name} " in f" {other} " for other in named)]
     return (longest[0], accounts[longest[0]]) if len(longest) == 1 else ("", None)
+
+
+def _is_clear(name: str, payment: Payment) -> bool:
+    """Return whether a household's name that occurs in a payment cannot be there by chance, as in `for 6 days`.
+
+    A number or a single word has to be the whole text, or to follow a word such as `flat`. A word can also be part of the
+    counterparty.
+
+    name: as `normalize_words` returns it.
+    """
+    parts, text = name.split(), normalize_words(payment.text)
+    has_word = any(sum(map(str.isalpha, part)) > 1 for part in parts)
+    if name == text or (has_word and (len(parts) > 1 or name in normalize_words(payment.who).split())):
+        return True
+    words = " ".join(word for word in f"{text} {normalize_words(payment.who)}".split() if word not in _NUMBER_WORDS)
+    return any(f" {home} {name} " in f" {words} " for home in _HOME_WORDS)
 
 
 def _count_days_between(first: str, second: str) -> int:

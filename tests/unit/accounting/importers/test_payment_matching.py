@@ -4,6 +4,7 @@ from node.accounting.importers.bank_file import mark_payments
 from node.accounting.importers.bank_statement import Payment
 from node.accounting.importers.payment_matching import BankEntry, CounterAccount, MatchedPayment, match_payments
 from node.spreadsheets.word_matching import normalize_words
+from tests.table_tests import for_each_row
 
 FLAT, ATTIC, HOUSE = (
     CounterAccount("home", b"flat 07"),
@@ -116,6 +117,29 @@ def test_named_household_that_paid_its_exact_charge_is_matched() -> None:
     assert match_rent(5000, "flat 07 May").side == FLAT
     assert (match_rent(6000, "flat 07 May").side, match_rent(6000, "flat 07 May").guess) == (None, FLAT)
     assert match_rent(-5000, "repair in flat 07").side is None
+
+
+@for_each_row(
+    "name, who, text, is_clear",
+    [
+        ["4", "P. Quist", "workshop for 4 evenings", False],
+        ["4", "P. Quist", "invoice of 4.11.2027", False],
+        ["4", "Studio 4", "hall hire", False],
+        ["2 1", "P. Quist", "party on 2.1.2027", False],
+        ["a", "P. Quist", "for a ladder", False],
+        ["4 b", "P. Quist", "seat 4 B", False],
+        ["garden", "P. Quist", "garden party", False],
+        ["4", "P. Quist", "4", True],
+        ["4", "P. Quist", "Whg. Nr. 4, Mai", True],
+        ["a", "P. Quist", "May, flat A", True],
+        ["quist", "P. Quist", "May", True],
+        ["4 left", "P. Quist", "May, 4 left", True],
+    ],
+)
+def test_a_short_name_of_a_household_has_to_be_clear(name: str, who: str, text: str, is_clear: bool) -> None:
+    home = CounterAccount("home", name.encode())
+    (match,) = match_payments([(make_payment(5000, who, text), b"1")], {}, {name: home}, [], {}, {name: 5000})
+    assert (match.side, match.guess) == ((home, None) if is_clear else (None, home))
 
 
 def test_sum_and_its_payments_are_recorded_once() -> None:
