@@ -8,7 +8,7 @@ from functools import cache
 from typing import Final
 
 from node import features
-from node.api.messages.attachments import attachment_text, proposal_title
+from node.api.messages.attachments import attachment_text, load_title, proposal_title
 from node.api.messages.ballot_events import describe_ballot, describe_ballot_operation
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
@@ -29,6 +29,7 @@ from protocol.council.operations.kinds import (
     WithdrawProposal,
     parse_body,
 )
+from protocol.council.operations.talks import OpenTalk
 from protocol.errors import Malformed
 
 _CORE_TEXTS: Final = {
@@ -154,7 +155,20 @@ def describe_operation(
     def get_title(operation: bytes) -> str:
         proposal = talk.proposals.get(talk.proposal_of.get(operation, b""))
         title = None if proposal is None else proposal_title(service, council, proposal)
+        if (opened := council.talks.said.get(operation)) is not None:
+            title = load_title(service, council, operation, opened.body.title)
         return "something" if title is None else f"'{title}'"
+
+    def describe_commented(target: bytes) -> str:
+        if target in talk.proposal_of or target in council.talks.said:
+            return get_title(target)
+        if (suggestion := council.beside.suggestion(target)) is not None:
+            return f"a suggestion for {get_title(suggestion.on)}"
+        if target in council.box.ballots:
+            return describe_ballot(service, council, council.box.ballots[target])
+        if target in council.motions:
+            return f"this: {describe_motion_by_id(target)}"
+        return "the council" if target == council.id else "a comment"
 
     def describe_motion_by_id(operation: bytes) -> str:
         motion = council.motions.get(operation)
@@ -166,19 +180,20 @@ def describe_operation(
         case Open(title=title_index):
             return f"{name} proposed '{attachment_text(service, council, id, title_index) or 'something'}'"
         case Amend(proposal=proposal):
-            return f"{name} changed the text of {get_title(proposal)}"
+            stored = talk.proposals.get(proposal)
+            if (
+                stored is not None
+                and stored.author == council.membership_of(id)
+                and proposal not in council.head.adopted
+            ):
+                return f"{name} changed the text of {get_title(proposal)}"
+            return f"{name} proposed another text for {get_title(proposal)}"
+        case OpenTalk():
+            return f"{name} began a talk about {get_title(id)}"
         case WithdrawProposal(proposal):
             return f"{name} withdrew the proposal {get_title(proposal)}"
         case Comment(on=target):
-            fallback = "the council" if target == council.id else "a comment"
-            subject = (
-                get_title(target)
-                if target in talk.proposal_of
-                else describe_motion_by_id(target)
-                if target in council.motions
-                else fallback
-            )
-            return f"{name} commented on {'this: ' if target in council.motions else ''}{subject}"
+            return f"{name} commented on {describe_commented(target)}"
         case Move(effect=effect):
             return f"{name} asked the others to agree: {describe_motion(service, council, names, effect)}"
         case Assent(motion):

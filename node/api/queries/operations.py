@@ -106,9 +106,10 @@ def resolve_operation(
 
     A copied id is looked up as an id. Any other text is compared with the titles of proposals and ballots, first as in
     `find_by_name`, then as a substring. Items that were not withdrawn take precedence, and "last" means the latest
-    operation. If no title matches, the text is read as an id without the prefix that all ids share.
+    operation. The titles of talks come after these, so that a talk never takes a name from a proposal or a ballot. If
+    no title matches, the text is read as an id without the prefix that all ids share.
 
-    kind: `ballot` or `proposal`, to match only their titles.
+    kind: `ballot` or `proposal`, to match only their titles, and those of talks if `kinds` has `talk.open`.
     kinds: the kinds of operations that "last" can mean.
     """
     matches = [] if is_copied_id(query) else _find_by_title(service, council, query, kind, kinds)
@@ -170,7 +171,28 @@ def _find_by_title(
     all_titles = _TITLE_CACHE.setdefault(council, CachedValue()).of(
         (service.changed, len(council)), lambda: list(_list_titles(service, council))
     )
-    titles = [pair for pair in all_titles if kind is None or (pair[0] in council.box.ballots) == (kind == "ballot")]
+    talks = [pair for pair in all_titles if pair[0] in council.talks.said and (kind is None or "talk.open" in kinds)]
+    titles = [
+        (id, title)
+        for id, title in all_titles
+        if id not in council.talks.said and (kind is None or (id in council.box.ballots) == (kind == "ballot"))
+    ]
+    matches = _match_titles(titles, query)
+    if not matches and normalized_name(query) in LATEST_WORDS:
+        pending = council.pending()
+        untitled = {
+            "motion.move": pending.motions,
+            "council.request": pending.requests,
+            "council.invite": pending.invitations,
+        }
+        candidates = [id for id, _ in titles + talks if not kinds or _get_titled_kind(council, id) in kinds]
+        candidates += [id for name in kinds if name in untitled for id in untitled[name]]
+        matches = {max(candidates, key=lambda id: _get_signing_time(service, council, id))} if candidates else set()
+    withdrawn = {id for id in matches if id in council.talk.proposals and council.withdrawn(id)}
+    return sorted(matches - withdrawn or matches or _match_titles(talks, query))
+
+
+def _match_titles(titles: list[tuple[bytes, str]], query: str) -> set[bytes]:
     wanted = normalized_name(query)
     containing = [pair for pair in titles if wanted in normalized_name(pair[1])]
     # If a word in a title starts with the query, only titles that contain it are searched. Otherwise all titles are,
@@ -179,22 +201,11 @@ def _find_by_title(
     matches = {id for id, _ in find_by_name(containing if is_prefix else titles, query, lambda pair: [pair[1]])}
     if not matches and len(wanted) >= _MIN_TITLE_PART:
         matches = {id for id, _ in containing}
-    if not matches and wanted in LATEST_WORDS:
-        pending = council.pending()
-        untitled = {
-            "motion.move": pending.motions,
-            "council.request": pending.requests,
-            "council.invite": pending.invitations,
-        }
-        candidates = [id for id, _ in titles if not kinds or _get_titled_kind(council, id) in kinds]
-        candidates += [id for name in kinds if name in untitled for id in untitled[name]]
-        matches = {max(candidates, key=lambda id: _get_signing_time(service, council, id))} if candidates else set()
-    withdrawn = {id for id in matches if id in council.talk.proposals and council.withdrawn(id)}
-    return sorted(matches - withdrawn or matches)
+    return matches
 
 
 def _get_titled_kind(council: Council, id: bytes) -> str:
-    return "ballot.open" if id in council.box.ballots else "proposal.open"
+    return "ballot.open" if id in council.box.ballots else "talk.open" if id in council.talks.said else "proposal.open"
 
 
 def _get_signing_time(service: CouncilService, council: Council, id: bytes) -> int:
@@ -204,12 +215,16 @@ def _get_signing_time(service: CouncilService, council: Council, id: bytes) -> i
 
 
 def find_title(service: CouncilService, council: Council, id: bytes) -> str | None:
-    """Return the title of a ballot or a proposal. None if it has none here, or if `id` is neither.
+    """Return the title of a ballot, a talk or a proposal. None if it has none here, or if `id` is none of these.
 
-    id: that of the ballot, the proposal or one of its versions.
+    id: that of the ballot, the talk, the proposal, or one of its versions or suggestions.
     """
     if (ballot := council.box.ballots.get(id)) is not None:
         return find_ballot_title(service, council, ballot)
+    if (talk := council.talks.said.get(id)) is not None:
+        return load_title(service, council, id, talk.body.title)
+    if (suggestion := council.beside.suggestion(id)) is not None:
+        id = suggestion.on
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
     return None if proposal is None else proposal_title(service, council, proposal)
 
@@ -219,9 +234,11 @@ _TITLE_CACHE: "WeakKeyDictionary[Council, CachedValue[list[tuple[bytes, str]]]]"
 
 
 def _list_titles(service: CouncilService, council: Council) -> Iterator[tuple[bytes, str]]:
-    """Yield the id of each proposal and ballot with its title, once for each title that it has had."""
+    """Yield the id of each proposal, ballot and talk with its title, once for each title that it has had."""
     for proposal in council.talk.proposals.values():
         for version in proposal.versions.values():
             yield proposal.id, load_title(service, council, version.id, version.body.title) or ""
     for ballot in council.box.ballots.values():
         yield ballot.id, find_ballot_title(service, council, ballot) or ""
+    for talk in council.talks.said.values():
+        yield talk.id, load_title(service, council, talk.id, talk.body.title) or ""

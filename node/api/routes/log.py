@@ -157,7 +157,7 @@ def resolve(
 ) -> list[Resolved]:
     """Find operations whose id begins with `what` or, if there are none, proposals and ballots with such a title.
 
-    Returns at most 20.
+    Talks are found by title only if nothing else is. Returns at most 20.
 
     what: the beginning of an id, a title or a part of one, or `last` for the latest operation.
     kind: `proposal` or `ballot`, to find only those; `proposal.open` and `ballot.open` mean the same.
@@ -171,7 +171,7 @@ def resolve(
         for target in councils
         for match in operations.resolve_operation(local.service, target, what, title_kind, last_kinds)
     ]
-    return matches[: operations.MAX_MATCHES]
+    return ([match for match in matches if match.kind != "talk.open"] or matches)[: operations.MAX_MATCHES]
 
 
 @get("/v1/councils/{council:str}/operations")

@@ -95,7 +95,7 @@ class Resolved(Answer, frozen=True):
     council: str
     kind: str
     title: str | None = None
-    """The title of a proposal or a ballot."""
+    """The title of a proposal, a ballot or a talk. For a suggestion, that of its proposal."""
     author: str = ""
     """The name of the operation's author."""
     time: int = 0

@@ -1,0 +1,48 @@
+"""API routes for talks, and for the comments on anything else."""
+
+from litestar import get
+from litestar.params import FromPath, FromQuery
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.comments import is_withdrawn_question, list_comments
+from node.api.queries.talk_answers import build_talk_answer, list_talk_lines
+from node.api.routes.dependencies import NodeDependency
+from node.api.schemas import CommentAnswer
+from node.api.schemas.talks import TalkAnswer, TalkLine
+from node.errors import Refused
+from protocol.ids import parse_operation_id
+
+_BASE = "/v1/councils/{council:str}"
+
+
+@get(f"{_BASE}/talks", sync_to_thread=False)
+def talks(local: NodeDependency, council: FromPath[str], most: FromQuery[int | None] = None) -> list[TalkLine]:
+    """List the council's talks (discussions without a proposal), the latest first.
+
+    most: the maximum number to return.
+    """
+    return list_talk_lines(local.service, local.get_council(council), most)
+
+
+@get(f"{_BASE}/talks/{{talk:str}}", sync_to_thread=False)
+def one_talk(local: NodeDependency, council: FromPath[str], talk: FromPath[str]) -> TalkAnswer:
+    """Return a talk with its comments."""
+    target = local.get_council(council)
+    stored = target.talks.said.get(parse_operation_id(talk))
+    if stored is None:
+        raise Refused("unknown-operation", f"There is no talk {talk} in this council's log on this computer.")
+    return build_talk_answer(local.service, target, stored)
+
+
+@get(f"{_BASE}/comments/{{operation:str}}", sync_to_thread=False)
+def comments_on(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> list[CommentAnswer]:
+    """List the comments on an operation, such as a ballot or a suggestion. Each is followed by its replies."""
+    target, id = local.get_council(council), parse_operation_id(operation)
+    if id not in target.dag.rows:
+        raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
+    if is_withdrawn_question(target, id):
+        return []
+    return list_comments(local.service, target, PeopleNames(local.service, target), id)
+
+
+ROUTES = [comments_on, one_talk, talks]
