@@ -4,6 +4,7 @@ Only the phone can read them. Slow to import.
 """
 
 import json
+import re
 import secrets
 from base64 import urlsafe_b64encode
 from hashlib import blake2b
@@ -21,6 +22,12 @@ _RECORD_BYTES: Final = 4096
 """The size of an encrypted message that every push service has to accept, in bytes (RFC 8030, 7.2)."""
 _SIGNATURE_SECONDS: Final = 12 * 3600
 """How long a signature is valid, in seconds. Push services accept a day at most."""
+_NO_CONTACT: Final = "mailto:noreply@example.com"
+"""The contact of a web server that has no public address. Apple refuses all messages without one."""
+_PRIVATE_CONTACT: Final = re.compile(
+    r"(?:[@/][^.@/]*|\.(?:localhost|local|internal|invalid|home\.arpa)(?::\d+)?)$", re.IGNORECASE
+)
+"""Matches the end of a contact whose host exists only in a local network. Apple refuses such contacts too."""
 _CURVE: Final = ec.SECP256R1()
 _POINT_BYTES: Final = 65
 """The length of an uncompressed public key in bytes. Browsers use no other form."""
@@ -81,9 +88,8 @@ class PushSender:
         now: seconds since 1970.
         """
         url = urlsplit(address)
-        claims = {"aud": f"{url.scheme}://{url.netloc}", "exp": int(now) + _SIGNATURE_SECONDS}
-        if contact:
-            claims["sub"] = contact
+        subject = contact if contact and not _PRIVATE_CONTACT.search(contact) else _NO_CONTACT
+        claims = {"aud": f"{url.scheme}://{url.netloc}", "exp": int(now) + _SIGNATURE_SECONDS, "sub": subject}
         parts = [
             _encode_base64(json.dumps(part, separators=(",", ":")).encode())
             for part in ({"typ": "JWT", "alg": "ES256"}, claims)

@@ -119,8 +119,17 @@ def test_vapid_token_is_valid_for_one_service_and_12_hours() -> None:
     proof = encode_dss_signature(int.from_bytes(raw[:32]), int.from_bytes(raw[32:]))
     key = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), decode_base64(public_key))
     key.verify(proof, f"{head}.{claims}".encode(), ec.ECDSA(hashes.SHA256()))  # Raises if the signature is invalid.
-    local_claims = decode_base64(sender.sign_header("https://web.push.apple.com/abc", "", 0).split(".")[1])
-    assert "sub" not in json.loads(local_claims)
+
+
+def test_vapid_token_always_has_a_contact_that_apple_accepts() -> None:
+    def read_subject(contact: str) -> str:
+        header = PushSender(b"seed").sign_header("https://web.push.apple.com/abc", contact, 0)
+        return json.loads(decode_base64(header.split(".")[1]))["sub"]
+
+    private = ["", "https://localhost:8443", "https://hall.local", "mailto:hall@localhost", "mailto:a@pi.home.arpa"]
+    assert set(map(read_subject, private)) == {"mailto:noreply@example.com"}
+    public = ["https://local.example.org:8443", "mailto:hall@example.org"]
+    assert list(map(read_subject, public)) == public
 
 
 @pytest.mark.parametrize(
