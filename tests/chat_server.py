@@ -2,6 +2,7 @@
 
 import json
 import re
+import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -10,9 +11,26 @@ from threading import Thread
 from typing import Any
 from urllib.parse import unquote
 
-__all__ = ["GROUP", "HOOK", "ROOM", "TOKEN", "ChatServer", "run_chat_server"]
+__all__ = ["GROUP", "HOOK", "PASSWORD", "ROOM", "TOKEN", "ChatServer", "change_status", "run_chat_server", "write_in"]
 
 TOKEN, HOOK, ROOM, GROUP = "4711:AAE-mill_lane_0123456789", "/hooks/x7f3kq", "!mill:chat.test", -1001234
+PASSWORD = " the hall’s password "
+_TITLES = {GROUP: "Mill Lane", GROUP - 1: "Mill Lane", -20: "Kitchen team"}
+
+
+def _describe_chat(id: int) -> dict[str, Any]:
+    return {"id": id, "title": _TITLES[id], "type": "group"} if id < 0 else {"id": id, "type": "private"}
+
+
+def change_status(chat: int, old: str, new: str, **more: object) -> dict[str, Any]:
+    """Return the update in which Telegram tells a bot that Ada has changed its status in a group."""
+    change = {"old_chat_member": {"status": old}, "new_chat_member": {"status": new, **more}}
+    return {"my_chat_member": {"chat": _describe_chat(chat), "from": {"id": 7, "first_name": "Ada"}, **change}}
+
+
+def write_in(chat: int, **fields: object) -> dict[str, Any]:
+    """Return the update in which Telegram passes a message on to a bot."""
+    return {"message": {"chat": _describe_chat(chat), **fields}}
 
 
 @dataclass
@@ -26,9 +44,19 @@ class ChatServer:
     """Responses to the next messages, in place of the usual ones."""
     seen: set[str] = field(default_factory=set)
     """The transaction ids of messages on Matrix."""
+    sessions: set[str] = field(default_factory=lambda: {TOKEN})
+    """The tokens that are valid on Matrix."""
+    updates: list[dict[str, Any]] = field(
+        default_factory=lambda: [change_status(GROUP, "left", "member"), write_in(7, text="/start")]
+    )
+    """What the Telegram bot has heard of, the oldest first."""
+    confirmed: int = 0
+    """The number of updates that Telegram has deleted, because later ones were requested."""
 
     def answer(self, method: str, path: str, headers: Any, body: Any) -> tuple[int, object]:
         """Return the status and the response to a request, as the documentation of each service describes it."""
+        if not headers["user-agent"]:
+            return 403, "Just a moment..."  # as Cloudflare answers
         if path.startswith("/_matrix/client/v3/"):
             return self._answer_matrix(method, unquote(path.removeprefix("/_matrix/client/v3/")), headers, body)
         if path.startswith("/bot"):
@@ -38,8 +66,14 @@ class ChatServer:
         return self._receive(body, "ok")
 
     def _answer_matrix(self, method: str, path: str, headers: Any, body: Any) -> tuple[int, object]:
-        if headers["authorization"] != f"Bearer {TOKEN}":
+        if (method, path) == ("POST", "login"):
+            return self._sign_in(body)
+        token = headers.get("authorization", "").removeprefix("Bearer ")
+        if token not in self.sessions:
             return 401, {"errcode": "M_UNKNOWN_TOKEN", "error": "Invalid access token"}
+        if (method, path) == ("POST", "logout"):
+            self.sessions.remove(token)
+            return 200, {}
         if method == "POST" and path.startswith("join/"):
             is_known = path.removeprefix("join/") in ("#mill:chat.test", ROOM)
             return (200, {"room_id": ROOM}) if is_known else (404, {"errcode": "M_NOT_FOUND", "error": "No such room"})
@@ -52,19 +86,28 @@ class ChatServer:
         self.seen |= {match[1]} if status == 200 else set()
         return status, response
 
+    def _sign_in(self, body: Any) -> tuple[int, object]:
+        if body["type"] != "m.login.password" or body["identifier"]["type"] != "m.id.user":
+            return 400, {"errcode": "M_UNKNOWN", "error": "Unknown login type"}
+        if body["identifier"]["user"] not in ("hall", "@hall:chat.test") or body["password"] != PASSWORD:
+            return 403, {"errcode": "M_FORBIDDEN", "error": "Invalid username or password"}
+        token = f"mct_{secrets.token_hex()}"
+        if not body.get("refresh_token"):  # Otherwise the token expires, here at once.
+            self.sessions.add(token)
+        return 200, {"access_token": token, "user_id": "@hall:chat.test", "device_id": "A"}
+
     def _answer_telegram(self, path: str, body: Any) -> tuple[int, object]:
         if not path.startswith(f"/bot{TOKEN}/"):
             return 401, {"ok": False, "error_code": 401, "description": "Unauthorized"}
         if path.endswith("/getUpdates"):
-            added = {"chat": {"id": GROUP, "title": "Mill Lane", "type": "group"}, "date": 1}
-            private = {"chat": {"id": 7, "type": "private"}, "text": "/start"}
-            return 200, {
-                "ok": True,
-                "result": [{"update_id": 1, "my_chat_member": added}, {"update_id": 2, "message": private}],
-            }
-        if body["chat_id"] not in (str(GROUP), str(GROUP - 1)) or body["parse_mode"] != "HTML":
+            self.confirmed = max(self.confirmed, body.get("offset", 1) - 1)
+            updates = [{"update_id": id, **update} for id, update in enumerate(self.updates, 1)]
+            return 200, {"ok": True, "result": updates[self.confirmed :][:100]}
+        if int(body["chat_id"]) not in _TITLES or body["parse_mode"] != "HTML":
             return 400, {"ok": False, "error_code": 400, "description": "Bad Request: chat not found"}
-        return self._receive(body, {"ok": True, "result": {"message_id": len(self.posted)}})
+        return self._receive(
+            body, {"ok": True, "result": {"message_id": len(self.posted), "chat": _describe_chat(int(body["chat_id"]))}}
+        )
 
     def _receive(self, body: Any, default: object) -> tuple[int, object]:
         if self.answers:

@@ -174,7 +174,7 @@ class SignInInterface(Protocol):
 
     @property
     def unreachable_chats(self) -> Callable[[], list[str]]:
-        """A function that returns the chats to which nothing could be posted for a week, each with the reason."""
+        """A function that returns the chats that reject messages or have been unreachable for a week, with reasons."""
 
     def open(self, person: bytes, name: str, again: str | None = None) -> str:
         """Create a short-lived URL at which a browser can sign in as a person whose key is on this node.

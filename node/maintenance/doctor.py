@@ -334,7 +334,7 @@ def _examine_pages(client: Client) -> Iterator[Finding]:
     for chat in hall.chats:
         yield build_note_finding(
             "chat",
-            f"The hall could not post to a council's chat for a week. {chat.rstrip('.')}.",
+            f"The hall cannot post to a council's chat. {chat.rstrip('.')}.",
             "Ask a member to connect the chat again: Us, Post to our chat. If the chat is in your own network, list it in chat_servers in settings.toml.",
         )
 

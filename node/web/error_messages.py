@@ -86,7 +86,14 @@ REFUSAL_MESSAGES: Final = {
     "chat-address": gettext_noop(
         "This address does not work. It has to begin with https:// and lead to a chat on the internet. If the chat is in your own network, ask the administrator of the hall’s computer to allow it."
     ),
-    "chat-matrix-room": gettext_noop("Check the address of the room, which begins with # or !, and the access token."),
+    "chat-matrix-account": gettext_noop("Check the name and the password of the account."),
+    "chat-matrix-expires": gettext_noop(
+        "This token would stop working within hours. Enter the name and the password of the account instead."
+    ),
+    "chat-matrix-login": gettext_noop(
+        "This server does not let us sign in with a password. Check the homeserver’s address, or ask its administrator for an access token that does not expire."
+    ),
+    "chat-matrix-room": gettext_noop("Check the address of the room, which begins with # or !."),
     "chat-often": gettext_noop("You have tried this too often today. Try again tomorrow."),
     "chat-refused": gettext_noop(
         "The chat did not accept a message from us. Check what you have entered, and whether we may write there."
@@ -94,8 +101,15 @@ REFUSAL_MESSAGES: Final = {
     "chat-telegram-group": gettext_noop(
         "Your bot is not in a group yet. Add it to your group now. If it is there already, remove it and add it again."
     ),
+    "chat-telegram-topic": gettext_noop(
+        "This topic of your group is closed. Write /start@ and the bot’s username in an open topic, and try again."
+    ),
+    "chat-telegram-used": gettext_noop(
+        "This bot seems to be used for something else. Create a new one with @BotFather."
+    ),
     "chat-token": gettext_noop("This token does not work. Copy all of it from @BotFather again."),
     "chat-unreachable": gettext_noop("The chat cannot be reached. Check its address, or try again later."),
+    "chat-webhook": gettext_noop("This is not the whole address of a webhook. Copy it from your chat again."),
     "choice": _CHOICE_MISMATCH,
     "comment": PAGE_OUTDATED,
     "contents": _TOO_LARGE,

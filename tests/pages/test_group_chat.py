@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.chat_server import HOOK, ChatServer, run_chat_server
+from tests.chat_server import HOOK, TOKEN, ChatServer, change_status, run_chat_server
 from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall
 
 
@@ -46,3 +46,14 @@ def test_members_connect_their_chat_and_disconnect_it(
         cleo.goto(f"{chatting.path}/chat")
         cleo.get_by_role("button", name="Disconnect").click()
         expect(cleo.get_by_role("heading", name="Which chat do you use?")).to_be_visible()
+        server.updates.append(change_status(-20, "left", "member"))
+        cleo.get_by_text("Telegram", exact=True).click()
+        cleo.get_by_label("Token", exact=True).fill(TOKEN)
+        cleo.locator("#telegram-server").fill(server.origin)
+        cleo.get_by_role("button", name="Connect").locator("visible=true").click()
+        cleo.get_by_role("radio", name="Kitchen team").check()
+        assert find_barriers(cleo) == []
+        assert len(server.posted) == 1
+        cleo.get_by_role("button", name="Connect").locator("visible=true").click()
+        expect(cleo.get_by_role("region", name="Connected")).to_contain_text("Kitchen team")
+        assert server.posted[1]["chat_id"] == "-20"

@@ -15,7 +15,7 @@ class HallAnswer(Answer, frozen=True):
     mail: str = ""
     """Why the mail server rejects mail, in its own words; empty if it does not, or if there is none."""
     chats: list[str] = msgspec.field(default_factory=list)
-    """The councils to whose chats nothing could be posted for a week, each with the reason."""
+    """The councils whose chats reject messages or have been unreachable for a week, each with the reason."""
 
 
 class DoorAsked(Answer, frozen=True):

@@ -75,7 +75,7 @@ class SignInLinks:
         Empty if it does, or if there is no mail server.
         """
         self.unreachable_chats: Callable[[], list[str]] = list
-        """A function that returns the chats to which nothing could be posted for a week, each with the reason."""
+        """A function that returns the chats that reject messages or have been unreachable for a week, with reasons."""
 
     def open(self, person: bytes, name: str, again: str | None = None) -> str:
         """Create a one-time link that signs a browser in as `person`, and return its URL, which ends in a 9-digit code.

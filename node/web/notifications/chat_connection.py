@@ -7,6 +7,7 @@ can list exceptions in the setting `chat_servers`.
 
 import http.client
 import json
+import re
 import socket
 import ssl
 from collections.abc import Collection, Mapping
@@ -24,6 +25,9 @@ _STEP_TIMEOUT: Final = 20.0
 _TOTAL_TIMEOUT: Final = 60.0
 _MAX_RESPONSE_BYTES: Final = 1 << 20
 _HTTPS_PORT: Final = 443
+_HOST: Final = re.compile(r"[\w.-]+|[0-9a-f:.]+", re.ASCII)
+_HEADERS: Final = {"Content-Type": "application/json", "Accept": "application/json", "User-Agent": "folkmoot"}
+"""The headers of every request. Cloudflare, which many chat servers use, blocks requests without a `User-Agent`."""
 
 
 class ChatResponse(NamedTuple):
@@ -73,6 +77,10 @@ def parse_origin(address: str, allowed: Collection[str]) -> str:
         host, port = (parts.hostname or "").encode("idna").decode(), parts.port
     except ValueError:  # includes UnicodeError
         host, port, parts = "", None, urlsplit("")
+    if not _HOST.fullmatch(host):
+        host = ""
+    elif ":" in host:
+        host = f"[{host}]"
     origin = f"{parts.scheme}://{host}" + ("" if port is None else f":{port}")
     if host and parts.username is None and origin in allowed:
         return origin
@@ -130,11 +138,10 @@ class ChatConnector:
 
     def _open(self, origin: str) -> http.client.HTTPConnection:
         parts = urlsplit(origin)
-        host = parts.hostname or ""
         if origin not in self.listed:
-            return _PublicConnection(host, _HTTPS_PORT, timeout=_STEP_TIMEOUT)
+            return _PublicConnection(parts.hostname or "", _HTTPS_PORT, timeout=_STEP_TIMEOUT)
         connection_class = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
-        return connection_class(host, parts.port, timeout=_STEP_TIMEOUT)
+        return connection_class(parts.netloc, timeout=_STEP_TIMEOUT)
 
 
 def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) -> ChatResponse:
@@ -142,7 +149,7 @@ def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) 
 
     Redirections are not followed.
     """
-    headers = {"Content-Type": "application/json", "Accept": "application/json", **request.headers}
+    headers = {**_HEADERS, **request.headers}
     with closing(connection):
         try:
             connection.request(request.method, request.path, json.dumps(request.body).encode(), headers)

@@ -6,6 +6,7 @@ chat are not signed, so they never count.
 
 import logging
 import math
+import secrets
 from collections.abc import Iterator
 from datetime import timedelta
 from hashlib import sha256
@@ -32,7 +33,7 @@ from node.pending.registry import list_pending_items, load_item_kinds
 from node.web.notifications.chat_connection import DeliveryUnconfirmed
 from node.web.notifications.chat_rooms import ChatRoom
 from node.web.notifications.chat_services import ChatRefusal, Message, MessageLine, format_plain, post_message
-from node.web.notifications.email_delivery import build_email
+from node.web.notifications.email_delivery import UndeliveredMail, build_email
 from node.web.notifications.feeds import plain_line
 from node.web.visits import Hall
 from protocol.council.council import Council
@@ -133,7 +134,7 @@ def build_news(hall: Hall, council: Council, room: ChatRoom) -> ChatNews | None:
 
 
 def list_unreachable_chats(hall: Hall) -> list[str]:
-    """Return a line `council name: last error` for each chat to which posting has failed for a week."""
+    """Return a line `council name: last error` for each chat that needs someone to act (`is_unreachable`)."""
     now = hall.local.clock() / 1000
     return [
         f"{' '.join(hall.service.councils[id].charter.name.split())}: {room.error}"
@@ -310,22 +311,22 @@ def _build_farewell(hall: Hall, council: Council, room: ChatRoom) -> Message:
 
 
 async def deliver_message(hall: Hall, council: Council, room: ChatRoom, message: Message) -> ChatRoom:
-    """Send a message to a council's chat or mailing list, and return `room` with the chat's current address.
+    """Send a message to a council's chat or mailing list, and return `room` as it is afterwards.
 
     Raise `Refused` if it is not accepted. The errors of `ChatConnector.send` are passed on.
 
-    room: the stored settings of the chat. Its address may change when a message is posted.
+    room: the stored settings of the chat. Its nonce changes when a message is posted, and its address may.
     """
     if room.address is not None:
-        key = sha256(repr(message).encode()).hexdigest()[:32]
+        key = sha256(repr((room.nonce, message)).encode()).hexdigest()[:32]
         address = await post_message(room.address, message, key, hall.chat_connector)
-        return replace(room, address=address)
+        return replace(room, address=address, nonce=secrets.token_hex())
     mailbox, server = hall.storage.mailing_lists.find_mailbox(council.id), hall.mail_server
     if server is None or mailbox is None or not mailbox.address or mailbox.digits:
         raise Refused("mail-server", "The hall cannot send email.")
     title = hall.load_language(room.language).gettext("What there is to decide")
     subject = f"{plain_line(message.name)}: {title}"
-    await server.send(build_email(server.sender, mailbox.address, subject, format_plain(message)))
+    await server.send(build_email(server.sender, mailbox.address, subject, format_plain(message)), to_list=True)
     return room
 
 
@@ -349,7 +350,9 @@ async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
     try:
         updated = await deliver_message(hall, council, room, message)
     except ChatRefusal as refusal:
-        rooms.record_failure(id, room, now, refusal.message, refusal.pause)
+        rooms.record_failure(id, room, now, refusal.message, refusal.pause, is_lasting=refusal.is_lasting)
+    except UndeliveredMail as refusal:
+        rooms.record_failure(id, room, now, refusal.message, is_lasting=refusal.for_good)
     except Refused as refusal:
         rooms.record_failure(id, room, now, refusal.message)
     except DeliveryUnconfirmed:
@@ -360,8 +363,14 @@ async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
     else:
         times = {} if news is None else {"urgent" if news.is_urgent else "sent": now}
         announced = room.told if news is None else news.told
-        fields = {"address": updated.address, "told": announced, "is_orphaned": is_orphaned, **times}
-        rooms.update(id, room, failing=0.0, pause=0.0, error="", **fields)
+        fields = {
+            "address": updated.address,
+            "nonce": updated.nonce,
+            "told": announced,
+            "is_orphaned": is_orphaned,
+            **times,
+        }
+        rooms.update(id, room, failing=0.0, pause=0.0, error="", is_rejected=False, **fields)
         return
     log.info("Could not post to a council's chat. Trying again later.")
 

@@ -1,5 +1,6 @@
 """The chat rooms to which the web server posts, one for each council, stored in a file on its computer."""
 
+import secrets
 from collections import defaultdict
 from pathlib import Path
 from typing import Final
@@ -53,17 +54,21 @@ class ChatRoom(msgspec.Struct, frozen=True):
     """The reason for the latest failure, in the chat's own words."""
     is_orphaned: bool = False
     """True if the person who connected the chat has left, and the chat was told. Another member can continue."""
+    is_rejected: bool = False
+    """True if one of the failures since `failing` will not go away by itself, such as that of an expired token."""
+    nonce: str = msgspec.field(default_factory=secrets.token_hex)
+    """Tells the next message from earlier ones with the same words. It changes once a message has been posted."""
 
     def is_paused(self, now: float) -> bool:
         """Return whether posting is paused after a failed attempt. `now` is in seconds since 1970."""
         return self.failing > 0 and abs(now - self.tried) < self.pause
 
     def is_unreachable(self, now: float) -> bool:
-        """Return whether nothing could be posted for a week.
+        """Return whether someone has to act: the chat rejects the messages, or nothing could be posted for a week.
 
         now: the present time (s).
         """
-        return self.failing > 0 and now - self.failing >= _WEEK
+        return self.failing > 0 and (self.is_rejected or now - self.failing >= _WEEK)
 
 
 class ChatRooms:
@@ -115,11 +120,22 @@ class ChatRooms:
         if room is not None and (room.since, room.member) == (before.since, before.member):
             self._file.put(council.hex(), structs.replace(room, **fields))
 
-    def record_failure(self, council: bytes, room: ChatRoom, now: float, error: str, pause: float = 0.0) -> None:
+    def record_failure(
+        self, council: bytes, room: ChatRoom, now: float, error: str, pause: float = 0.0, *, is_lasting: bool = False
+    ) -> None:
         """Record that posting a council's news to its chat room failed with `error`, and pause further attempts.
 
         pause: for how many seconds the chat server asks to wait. If 0, the previous pause is doubled, to at least half
             an hour and at most a day.
+        is_lasting: whether the failure will not go away by itself.
         """
         delay = pause or min(max(2 * room.pause, _FIRST_PAUSE), _DAY)
-        self.update(council, room, tried=now, pause=delay, failing=room.failing or now, error=error)
+        self.update(
+            council,
+            room,
+            tried=now,
+            pause=delay,
+            failing=room.failing or now,
+            error=error,
+            is_rejected=room.is_rejected or is_lasting,
+        )

@@ -23,14 +23,15 @@ from node.web.notifications.chat_connection import ChatConnector, ChatRequest, C
 from node.web.notifications.feeds import plain_line
 
 Service = Literal["matrix", "telegram", "webhook"]
-_TELEGRAM_ORIGIN: Final = "https://api.telegram.org"
 _SLACK_ORIGIN: Final = "https://hooks.slack.com"
-_MATRIX_API: Final = "/_matrix/client/v3"
+MATRIX_API: Final = "/_matrix/client/v3"
 _MAX_TITLE: Final = 150
 _MAX_PAUSE: Final = 86_400
-_TELEGRAM_TOKEN: Final = re.compile(r"\d{1,20}:[\w-]{10,100}", re.ASCII)
-_MATRIX_ROOM: Final = re.compile(r"[#!][^\s/?#]{1,250}")
-_MARKDOWN_SPECIALS: Final = re.compile(r"([\\`*_{}\[\]()#+!|~<>:-])")
+_TEMPORARY_STATUSES: Final = (408, 425, 429)
+"""The HTTP statuses below 500 after which the same request may succeed later."""
+_WEBHOOK_PATH: Final = re.compile(r"[\x21-\x7e]{2,1000}")
+_MARKDOWN_SPECIALS: Final = re.compile(r"([\\`*_{}\[\]()#+!|~<>:&-])")
+"""These include `&`, because Mattermost decodes references such as `&commat;` before it looks for mentions."""
 _SLACK_SPECIALS: Final = re.compile(r"([*_~`])")
 
 
@@ -62,12 +63,19 @@ class ChatAddress(msgspec.Struct, frozen=True):
     origin: the server.
     room: the room's id; for a webhook, the path of its address.
     token: the bot's secret.
+    title: the room's name, to show to members. Empty if it is not known.
+    topic, topic_name: the id and the name of a topic in a Telegram group, or 0 and empty for the main one.
+    is_own_session: whether the hall has signed in to get `token`, so that nothing else uses it.
     """
 
     service: Service
     origin: str
     room: str
     token: str = ""
+    title: str = ""
+    topic: int = 0
+    topic_name: str = ""
+    is_own_session: bool = False
 
     @property
     def host(self) -> str:
@@ -78,7 +86,7 @@ class ChatAddress(msgspec.Struct, frozen=True):
 class ChatRefusal(Refused):
     """Raised if a chat server rejects a message.
 
-    status: the HTTP status of its response.
+    is_lasting: whether further attempts will fail too until someone acts, as after a token has expired.
     pause: how long to wait before the next attempt, in seconds.
     """
 
@@ -90,8 +98,9 @@ class ChatRefusal(Refused):
             or body.get("message")
             or response.body.decode(errors="replace")
         )
-        super().__init__("chat-refused", f"{response.status} {plain_line(str(reason))[:200]}".strip())
-        self.status: Final = response.status
+        rule = "chat-telegram-topic" if "TOPIC_CLOSED" in str(reason) else "chat-refused"
+        super().__init__(rule, f"{response.status} {plain_line(str(reason))[:200]}".strip())
+        self.is_lasting: Final = response.status < 500 and response.status not in _TEMPORARY_STATUSES
         self.pause: Final = min(_parse_retry_delay(response, body), _MAX_PAUSE)
 
 
@@ -112,70 +121,30 @@ def _parse_retry_delay(response: ChatResponse, body: dict[str, Any]) -> float:
 # --- connecting -------------------------------------------------------------------------------
 
 
-async def find_webhook(address: str, connector: ChatConnector) -> ChatAddress:
+def parse_webhook(address: str, connector: ChatConnector) -> ChatAddress:
     """Parse the URL of an incoming webhook (an address that posts to a chat room) into a `ChatAddress`.
 
-    Raise `Refused` if it has no path or more than 1,000 characters. It also has to use https on the usual port, unless
-    the setting `chat_servers` lists its server.
+    Raise `Refused` if it has no path, if its path has spaces or characters outside ASCII, or if that is longer than
+    1,000 characters. It also has to use https on the usual port, unless the setting `chat_servers` lists its server.
     """
-    parts = urlsplit(address.strip())
     origin = parse_origin(address.strip(), connector.listed)
-    if len(parts.path) < 2 or len(address) > 1000:
-        raise Refused("chat-address", "This is not the address of a webhook.")
-    return ChatAddress("webhook", origin, parts.path + (f"?{parts.query}" if parts.query else ""))
+    parts = urlsplit(address.strip())
+    path = parts.path + (f"?{parts.query}" if parts.query else "")
+    if len(parts.path) < 2 or not _WEBHOOK_PATH.fullmatch(path):
+        raise Refused("chat-webhook", "This is not the address of a webhook.")
+    return ChatAddress("webhook", origin, path)
 
 
-async def find_telegram_group(token: str, connector: ChatConnector, server: str = "") -> ChatAddress:
-    """Return the Telegram group to which the bot with this token was most recently added.
-
-    Raise `Refused` if the token is wrong, or if the bot is in no group that it knows of.
-
-    server: the address of a server for bots that the council runs itself; empty for Telegram's own.
-    """
-    if not _TELEGRAM_TOKEN.fullmatch(token.strip()):
-        raise Refused("chat-token", "This is not the token of a Telegram bot.")
-    bot = ChatAddress("telegram", parse_origin(server.strip() or _TELEGRAM_ORIGIN, connector.listed), "", token.strip())
-    response = await connector.send(_build_telegram_request(bot, "getUpdates", {"timeout": 0}))
-    if response.status != 200:
-        raise Refused("chat-token", str(ChatRefusal(response)))
-    updates = response.read_json().get("result")
-    groups = [chat for update in updates for chat in _list_groups(update)] if isinstance(updates, list) else []
-    if not groups:
-        raise Refused("chat-telegram-group", "The bot is not in any group yet. Add it to your Telegram group.")
-    return msgspec.structs.replace(bot, room=str(groups[-1]))
-
-
-def _list_groups(update: Any) -> Iterator[int]:
-    """Yield the ids of the groups and channels in one update from Telegram's `getUpdates`."""
-    for part in update.values() if isinstance(update, dict) else ():
-        chat = part.get("chat") if isinstance(part, dict) else None
-        if isinstance(chat, dict) and chat.get("type") != "private" and isinstance(chat.get("id"), int):
-            yield chat["id"]
-
-
-async def find_matrix_room(server: str, room: str, token: str, connector: ChatConnector) -> ChatAddress:
-    """Join a room on Matrix with an account's access token, and return it.
-
-    room: its address or id.
-    """
-    address = server.strip() if "://" in server else f"https://{server.strip()}"
-    origin = parse_origin(address, connector.listed)
-    if not _MATRIX_ROOM.fullmatch(room.strip()) or not re.fullmatch(r"[\x21-\x7e]{1,1000}", token.strip()):
-        raise Refused("chat-matrix-room", "This is not the address of a room on Matrix.")
-    target = ChatAddress("matrix", origin, room.strip(), token.strip())
-    path = f"{_MATRIX_API}/join/{quote(target.room, safe='')}"
-    response = await connector.send(ChatRequest("POST", origin, path, {}, _build_matrix_headers(target)))
-    id = response.read_json().get("room_id")
-    if response.status != 200 or not isinstance(id, str):
-        raise ChatRefusal(response)
-    return msgspec.structs.replace(target, room=id)
+def clean_name(text: str) -> str:
+    """Return the name of a room, a topic or a person in a chat on one line, and shortened."""
+    return plain_line(text).replace("\u200b", "")[:_MAX_TITLE]
 
 
 # --- sending ----------------------------------------------------------------------------------
 
 
 async def post_message(room: ChatAddress, message: Message, key: str, connector: ChatConnector) -> ChatAddress:
-    """Post a message, and return the address of the room, which may have changed.
+    """Post a message, and return the address of the room, whose id or title may have changed.
 
     Raise `ChatRefusal` if the chat does not accept it. The errors of `ChatConnector.send` are passed on.
 
@@ -191,6 +160,9 @@ async def post_message(room: ChatAddress, message: Message, key: str, connector:
         response = await connector.send(build_request(room, message, key))
     if not 200 <= response.status < 300:
         raise ChatRefusal(response)
+    match response.read_json():
+        case {"result": {"chat": {"title": str(title)}}} if room.service == "telegram":
+            return msgspec.structs.replace(room, title=clean_name(title))
     return room
 
 
@@ -200,15 +172,15 @@ def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
     key: identifies the message, so that Matrix shows it only once if it is sent again.
     """
     if room.service == "matrix":
-        path = f"{_MATRIX_API}/rooms/{quote(room.room, safe='')}/send/m.room.message/{quote(key, safe='')}"
+        path = f"rooms/{quote(room.room, safe='')}/send/m.room.message/{quote(key, safe='')}"
         body = {
-            "msgtype": "m.notice",  # Other bots do not reply to notices.
+            "msgtype": "m.text",  # By default, an `m.notice` notifies no one.
             "body": format_plain(message),
             "format": "org.matrix.custom.html",
             "formatted_body": "<br>".join(_format_lines(message, _link_html, _bold_html, html.escape)),
             "m.mentions": {},
         }
-        return ChatRequest("PUT", room.origin, path, body, _build_matrix_headers(room))
+        return build_matrix_request(room, "PUT", path, body)
     if room.service == "telegram":
         text = "\n".join(_format_lines(message, _link_html, _bold_html, html.escape))
         payload = {
@@ -216,8 +188,9 @@ def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
             "text": text,
             "parse_mode": "HTML",
             "link_preview_options": {"is_disabled": True},
+            **({"message_thread_id": room.topic} if room.topic else {}),
         }
-        return _build_telegram_request(room, "sendMessage", payload)
+        return build_telegram_request(room, "sendMessage", payload)
     if room.origin == _SLACK_ORIGIN:
         text = "\n".join(_format_lines(message, _link_slack, lambda content: f"*{content}*", _escape_slack))
         return ChatRequest("POST", room.origin, room.room, {"text": text, "unfurl_links": False})
@@ -225,12 +198,14 @@ def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
     return ChatRequest("POST", room.origin, room.room, {"text": text})
 
 
-def _build_telegram_request(room: ChatAddress, method: str, payload: dict[str, Any]) -> ChatRequest:
+def build_telegram_request(room: ChatAddress, method: str, payload: dict[str, Any]) -> ChatRequest:
+    """Return the request that calls a method of Telegram's API as the bot of `room`."""
     return ChatRequest("POST", room.origin, f"/bot{room.token}/{method}", payload)
 
 
-def _build_matrix_headers(room: ChatAddress) -> dict[str, str]:
-    return {"Authorization": f"Bearer {room.token}"}
+def build_matrix_request(room: ChatAddress, method: str, path: str, body: dict[str, Any]) -> ChatRequest:
+    """Return a request to `path` below Matrix's API, with the token of `room`."""
+    return ChatRequest(method, room.origin, f"{MATRIX_API}/{path}", body, {"Authorization": f"Bearer {room.token}"})
 
 
 def format_plain(message: Message) -> str:

@@ -213,12 +213,17 @@ class MailServer:
         """True if sending is paused after an error."""
         return self._pause_seconds > 0 and self._steady() < self._paused_until
 
-    async def send(self, message: EmailMessage) -> None:
+    async def send(self, message: EmailMessage, *, to_list: bool = False) -> None:
         """Send one email.
 
         Raises `UndeliveredMail` if the server refuses it for this address, and another `Refused` if it accepts no email
         at all.
+
+        to_list: whether it goes to a mailing list. Other emails are marked as automatic, which prevents automatic
+            replies (RFC 3834). The list server Sympa would discard such an email without a reply.
         """
+        if not to_list and "Auto-Submitted" not in message:
+            message["Auto-Submitted"] = "auto-generated"
         # Send one email at a time, so that a wrong password is only tried once.
         async with self._send_lock:
             if self.is_paused:
@@ -304,6 +309,5 @@ def build_email(sender: str, to: str, subject: str, body: str) -> EmailMessage:
     message = EmailMessage(_HeaderPolicy(cte_type="7bit"))  # Not every server accepts 8bit (RFC 6152).
     message["From"], message["To"], message["Subject"] = sender, to, subject
     message["Date"], message["Message-ID"] = formatdate(), make_msgid(domain=sender.rpartition("@")[2].rstrip(">"))
-    message["Auto-Submitted"] = "auto-generated"  # prevents automatic replies
     message.set_content(body)
     return message

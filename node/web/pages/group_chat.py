@@ -4,7 +4,7 @@ Any member can connect a chat or disconnect it, and all members see who did. The
 server's computer: no page shows it again.
 """
 
-from typing import Final, Literal
+from typing import Literal
 
 import msgspec
 from litestar import Response, get, post
@@ -13,15 +13,14 @@ from litestar.params import JSONBody
 from node.api.schemas import Accepted
 from node.errors import Refused
 from node.i18n.languages import get_language_name, list_languages
+from node.web.notifications import chat_matrix, chat_telegram
 from node.web.notifications.chat_connection import DeliveryUnconfirmed
 from node.web.notifications.chat_messages import connect_chat_room
 from node.web.notifications.chat_rooms import ChatRoom
-from node.web.notifications.chat_services import ChatAddress, find_matrix_room, find_telegram_group, find_webhook
+from node.web.notifications.chat_services import ChatAddress, parse_webhook
 from node.web.notifications.email_digests import build_verification_email
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
-
-_UNREACHABLE: Final = Refused("chat-unreachable", "The chat cannot be reached.")
 
 
 class ChatForm(msgspec.Struct, frozen=True):
@@ -29,8 +28,9 @@ class ChatForm(msgspec.Struct, frozen=True):
 
     language: the code of the messages' language.
     address: the address of the webhook, the server or the mailing list.
-    room: the room, for Matrix.
+    room: for Matrix, the room. For Telegram, the `choice` of a `GroupOption`, once the member has chosen one.
     token: the secret of the bot or account.
+    user, password: the account on Matrix, in place of a token. They are not stored.
     """
 
     service: Literal["matrix", "telegram", "webhook", "mail"]
@@ -38,6 +38,26 @@ class ChatForm(msgspec.Struct, frozen=True):
     address: str = ""
     room: str = ""
     token: str = ""
+    user: str = ""
+    password: str = ""
+
+
+class GroupOption(msgspec.Struct, frozen=True):
+    """A Telegram group that a member can choose.
+
+    note: what helps to tell it from others, such as who added the bot. It may be empty.
+    """
+
+    choice: str
+    title: str
+    note: str
+
+
+class GroupQuestion(msgspec.Struct, frozen=True):
+    """The answer to a `ChatForm` if nothing was connected yet, because the member has to choose a Telegram group."""
+
+    groups: list[GroupOption]
+    done: bool = False
 
 
 class ListVerificationCode(msgspec.Struct, frozen=True):
@@ -57,10 +77,11 @@ def show_chat(visit: VisitDependency) -> Response[str]:
         "us",
         room=room,
         place=None if room is None else _describe_destination(visit, room),
+        title="" if room is None or room.address is None else _format_title(room.address),
         connected_by=None if room is None else visit.names.person(room.member),
         is_unreachable=room is not None and room.is_unreachable(reader.now / 1000),
         has_own_servers=bool(visit.hall.chat_connector.listed),
-        has_mail=visit.hall.mail_server is not None,
+        sender=None if visit.hall.mail_server is None else visit.hall.mail_server.sender,
         unverified=mailbox.address if mailbox is not None and mailbox.digits else None,
         spoken=[(code, get_language_name(code), code == reader.language.code) for code in list_languages()],
     )
@@ -74,11 +95,19 @@ def _describe_destination(visit: Visit, room: ChatRoom) -> str:
     return "" if mailbox is None else mailbox.address
 
 
+def _format_title(address: ChatAddress) -> str:
+    """Return the name of a room, followed by its topic if it has one. Empty if the name is not known."""
+    return (
+        f"{address.title} / {address.topic_name or address.topic}" if address.title and address.topic else address.title
+    )
+
+
 @post("/c/{council:str}/chat", status_code=200)
-async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Accepted:
+async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Accepted | GroupQuestion:
     """Start posting the council's votes and decisions to the group chat in the form, beginning with an introduction.
 
-    A mailing list only gets an email with a verification code, which a member has to enter first.
+    A mailing list only gets an email with a verification code, which a member has to enter first. If it is not
+    clear which Telegram group is meant, nothing is posted, and the answer lists the groups.
     """
     storage, connector = visit.hall.storage, visit.hall.chat_connector
     language = data.language if data.language in list_languages() else get_reader(visit).language.code
@@ -88,15 +117,56 @@ async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Acce
         return Accepted()
     try:
         if data.service == "matrix":
-            address = await find_matrix_room(data.address, data.room, data.token, connector)
+            await _connect_matrix(visit, data, language)
         elif data.service == "telegram":
-            address = await find_telegram_group(data.token, connector, data.address)
+            return await _connect_telegram(visit, data, language)
         else:
-            address = await find_webhook(data.address, connector)
+            await _start_posting(visit, parse_webhook(data.address, connector), language)
     except (OSError, DeliveryUnconfirmed) as error:
-        raise _UNREACHABLE from error
-    await _start_posting(visit, address, language)
+        raise Refused("chat-unreachable", "The chat cannot be reached.") from error
     return Accepted()
+
+
+async def _connect_matrix(visit: Visit, data: ChatForm, language: str) -> None:
+    connector = visit.hall.chat_connector
+    room = chat_matrix.parse_room(data.address, data.room, connector)
+    if data.user.strip() and data.password:
+        room = await chat_matrix.sign_in(room, data.user, data.password, connector)
+    else:
+        room = chat_matrix.add_token(room, data.token)
+    try:
+        await _start_posting(visit, await chat_matrix.join_room(room, connector), language)
+    except (Refused, OSError, DeliveryUnconfirmed):
+        await chat_matrix.sign_out(room, connector)
+        raise
+
+
+async def _connect_telegram(visit: Visit, data: ChatForm, language: str) -> Accepted | GroupQuestion:
+    """Connect the group that the member has chosen, or ask for one.
+
+    No question is needed if the bot has just been added to the only group that it knows of, and serves no other chat.
+    """
+    bot = chat_telegram.parse_bot(data.token, data.address, visit.hall.chat_connector)
+    if data.room:
+        await _start_posting(visit, chat_telegram.parse_choice(bot, data.room), language)
+        return Accepted()
+    groups = await chat_telegram.fetch_groups(bot, visit.hall.chat_connector)
+    rooms = visit.hall.storage.chat_rooms.list_all()
+    is_in_use = any(room.address is not None and room.address.token == bot.token for _, room in rooms)
+    if len(groups) == 1 and groups[0].is_new and not is_in_use:
+        await _start_posting(visit, groups[0].address, language)
+        return Accepted()
+    words = get_reader(visit).language
+    return GroupQuestion(
+        [
+            GroupOption(
+                group.choice,
+                _format_title(group.address) or group.address.room,
+                words.gettext("%(name)s added the bot", name=group.added_by) if group.added_by else "",
+            )
+            for group in reversed(groups)
+        ]
+    )
 
 
 async def _send_verification_code(visit: Visit, address: str, language: str) -> None:
@@ -105,7 +175,7 @@ async def _send_verification_code(visit: Visit, address: str, language: str) -> 
     if server is None:
         raise AccessDenied
     mailbox = visit.hall.storage.mailing_lists.start_verification(council.id, council.id, address, language)
-    await server.send(build_verification_email(visit.hall, server.sender, mailbox, council.charter.name))
+    await server.send(build_verification_email(visit.hall, server.sender, mailbox, council.charter.name), to_list=True)
 
 
 @post("/c/{council:str}/chat/digits", status_code=200)
@@ -125,17 +195,20 @@ async def _start_posting(visit: Visit, address: ChatAddress | None, language: st
     address: None for the mailing list.
     """
     room = ChatRoom(address, language, visit.me, visit.hall.local.clock() / 1000)
-    try:
-        await connect_chat_room(visit.hall, visit.council, room)
-    except (OSError, DeliveryUnconfirmed) as error:
-        raise _UNREACHABLE from error
+    previous = visit.hall.storage.chat_rooms.find(visit.council.id)
+    await connect_chat_room(visit.hall, visit.council, room)
+    if previous is not None:
+        await chat_matrix.sign_out(previous.address, visit.hall.chat_connector)
 
 
-@post("/c/{council:str}/chat/end", status_code=200, sync_to_thread=False)
-def disconnect_chat(visit: VisitDependency) -> Accepted:
+@post("/c/{council:str}/chat/end", status_code=200)
+async def disconnect_chat(visit: VisitDependency) -> Accepted:
     """Stop posting to the council's group chat, and delete the stored access token."""
+    room = visit.hall.storage.chat_rooms.find(visit.council.id)
     visit.hall.storage.chat_rooms.disconnect(visit.council.id)
     visit.hall.storage.mailing_lists.remove_address(visit.council.id)
+    if room is not None:
+        await chat_matrix.sign_out(room.address, visit.hall.chat_connector)
     return Accepted()
 
 

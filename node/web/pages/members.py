@@ -56,6 +56,8 @@ def _describe_chat(visit: Visit) -> str:
         return ""
     if room.is_orphaned:
         return reader.language.gettext("It waits for one of you: the person who connected it has left.")
+    if room.is_rejected:
+        return reader.language.gettext("It no longer accepts our messages. One of you has to connect it again.")
     if room.is_unreachable(reader.now / 1000):
         return reader.language.gettext("It has accepted nothing for a week.")
     return reader.language.gettext("Connected")

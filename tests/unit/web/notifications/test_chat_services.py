@@ -27,6 +27,7 @@ SPECIAL_TEXTS = [
     "<!channel>",
     "@all",
     "@room",
+    "&commat;all",
     "https://evil.example",
     "</a>",
     "](",
@@ -73,7 +74,7 @@ def test_titles_never_become_links_mentions_or_formatting() -> None:
         assert re.search(r"@(?!\u200b)|<!", slack) is None
         (line,) = (one for one in render_message("mattermost", title).split("\n") if one.startswith("•"))
         text = line.removeprefix("• [").removesuffix(f"]({VOTE_URL}) (until noon)")
-        assert re.search(r"(?<!\\)(?:\\\\)*[\[\]()<>*_`~]", text) is None, "every sign is escaped"
+        assert re.search(r"(?<!\\)(?:\\\\)*[\[\]()<>*_`~&]", text) is None, "every sign is escaped"
 
 
 def test_an_ordinary_title_stays_readable() -> None:
@@ -93,6 +94,9 @@ def test_an_ordinary_title_stays_readable() -> None:
         "ftp://chat.example",
         "https://",
         "https://[::1",
+        "https://chat example/hooks/x",
+        "https://chat\0.example/hooks/x",
+        "https://<chat.example>/hooks/x",
         "https://chat.example:port/",
         "file:///etc/passwd",
         "chat.example",
@@ -106,6 +110,7 @@ def test_only_https_on_the_usual_port_is_accepted(address: str) -> None:
 
 def test_the_administrator_can_allow_a_server_on_the_local_network() -> None:
     assert parse_origin("https://Chat.Example:443/hooks/x", []) == "https://chat.example"
+    assert parse_origin("http://[::1]:8065/hooks/x", ["http://[::1]:8065"]) == "http://[::1]:8065"
     listed = ["http://chat.home.arpa:8065"]
     assert parse_origin("http://chat.home.arpa:8065/hooks/x", listed) == listed[0]
     with pytest.raises(Refused):

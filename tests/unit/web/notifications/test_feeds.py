@@ -86,7 +86,7 @@ def test_a_feed_is_dated_by_its_latest_entry() -> None:
 def test_a_title_cannot_add_email_headers(title: str) -> None:
     message = build_email("hall@mill.example", "ben@home.example", f"{plain_line(title)}: one thing", plain_line(title))
     assert {name.lower() for name in message} == {
-        "from", "to", "subject", "date", "message-id", "auto-submitted", "content-type", "content-transfer-encoding", "mime-version",
+        "from", "to", "subject", "date", "message-id", "content-type", "content-transfer-encoding", "mime-version",
     }  # fmt: skip
 
 
