@@ -1,5 +1,6 @@
 """Read the councils of a node: their state in memory, and their logs on disk."""
 
+from bisect import bisect_right
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
@@ -79,6 +80,17 @@ class CouncilReader:
         """
         stored = self._stored.get(council)
         return None if stored is None else stored.find_envelope(operation)
+
+    def get_rows(self, council: bytes) -> Sequence[int]:
+        """Return the database row of each operation of a council, in the order of `dag.ids`. The rows ascend.
+
+        Unlike a position in the log, a row stays the same when the node restarts.
+        """
+        return self._stored[council].rows
+
+    def count_until_row(self, council: bytes, row: int) -> int:
+        """Return the position in a council's log of the first operation that was saved after the database row `row`."""
+        return bisect_right(self.get_rows(council), row)
 
     def get_epoch_parts(self, council: bytes, operation: bytes) -> tuple[bytes, bytes]:
         """Return the encoded record of an epoch (a signed state of the council) and its encoded signatures.

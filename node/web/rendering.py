@@ -186,8 +186,10 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         **_build_parent_links(visit, spot),
     }
     response = _render(visit.hall, visit.browser, template, 200, {**frame, **values})
-    if _is_opened_by_reader(visit):
+    if visit.is_navigation and visit.browser.url.path != visit.path:
         response.cookies.append(visit.hall.build_opened_cookie(visit.browser, visit.browser.url.path))
+    if visit.is_navigation or visit.shown_discussions:
+        _save_read_marks(visit, response)
     if template not in _UNCACHED_TEMPLATES and visit.hall.can_store_pages(visit.browser):
         response.headers["whose"] = visit.device.hex()
         # Phones compare this in order to detect stored pages from before a decision (static/worker.js).
@@ -195,13 +197,13 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
     return response
 
 
-def _is_opened_by_reader(visit: Visit) -> bool:
-    """Return whether a person navigated to this page, as opposed to a fetch by a script or the service worker.
-
-    Always false for the council's home page.
-    """
-    is_navigation = visit.browser.headers.get("sec-fetch-mode", "navigate") == "navigate"
-    return is_navigation and visit.browser.url.path != visit.path
+def _save_read_marks(visit: Visit, response: Response[str]) -> None:
+    """Set the cookie that says how far each discussion was read, if this page shows one or is the browser's first."""
+    marks = visit.read_marks
+    for key in visit.shown_discussions:
+        marks = marks.mark_read(key, visit.position, visit.hall.local.clock())
+    if marks != visit.hall.get_read_marks(visit.browser):
+        response.cookies.append(visit.hall.build_read_marks_cookie(marks))
 
 
 def render_public_page(

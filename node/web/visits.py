@@ -7,7 +7,7 @@ People and devices are given by their public keys.
 """
 
 from collections.abc import Awaitable, Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Final
 from zoneinfo import ZoneInfo, available_timezones
@@ -19,6 +19,7 @@ from litestar.di import NamedDependency
 from node import features
 from node.api.context import NodeContext
 from node.api.messages.audience_language import without_petnames
+from node.api.messages.mentions import MentionFinder, build_mention_finder
 from node.api.messages.people import PeopleNames
 from node.api.schemas.people import PersonAnswer
 from node.api.token_auth import Scope
@@ -36,6 +37,7 @@ from node.web.hosted_space import HostedSpace
 from node.web.notifications.chat_connection import ChatConnector
 from node.web.notifications.email_delivery import MailServer
 from node.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
+from node.web.read_marks import Position, ReadMarks, build_position, format_read_marks, parse_read_marks
 from node.web.server.address import HallAddress
 from node.web.storage import HallStorage
 from protocol.council.council import Council
@@ -121,7 +123,7 @@ class Hall:
         self.mail_server: Final = self.storage.mail_server
         self.chat_connector: Final = ChatConnector(settings.chat_servers)
         # Cookies are not separated by port, and a computer may run several halls, so local names include the port.
-        names = ("moot", "letter", "seen", "unread", "language", "homes", "seen-pages")
+        names = ("moot", "letter", "seen", "unread", "language", "homes", "seen-pages", "read")
         # Safari and GNOME Web reject `Secure` cookies from http://localhost, and cookies with the prefix `__Host-` have
         # to be `Secure` (RFC 6265bis, 4.1.3).
         name_format = "__Host-{}" if place.secure else f"{{}}{place.host.partition(':')[2]}"
@@ -133,6 +135,7 @@ class Hall:
             self._language,
             self._households_cookie,
             self._opened_cookie,
+            self._read_marks_cookie,
         ) = map(name_format.format, names)
         self._device_cache: dict[bytes, tuple[EpochState, dict[bytes, Membership]]] = {}
 
@@ -331,6 +334,20 @@ class Hall:
         opened = {**self.get_opened_pages(browser), get_page_key(path): self.local.clock()}
         return self._build_cookie(self._opened_cookie, format_opened_pages(opened), _YEAR_SECONDS)
 
+    def get_read_marks(self, browser: BrowserRequest) -> ReadMarks | None:
+        """Return how far a browser has read each discussion, from its cookie. None on its first visit."""
+        return parse_read_marks(self._read_cookie(browser, self._read_marks_cookie))
+
+    def build_read_marks_cookie(self, marks: ReadMarks) -> Cookie:
+        """Return the cookie that stores how far a browser has read each discussion."""
+        return self._build_cookie(self._read_marks_cookie, format_read_marks(marks), _YEAR_SECONDS)
+
+    def find_position(self, council: Council, row: int | None = None) -> Position:
+        """Return the position of the last operation that a council has in the database, up to `row` if it is given."""
+        rows = self.service.get_rows(council.id)
+        index = max(0, (len(rows) if row is None else self.service.count_until_row(council.id, row)) - 1)
+        return build_position(rows[index], council.dag.ids[index])
+
     def list_muted_suffixes(self, browser: BrowserRequest) -> list[str]:
         """List the people whose comments a browser hides, by the ends of their membership ids.
 
@@ -475,6 +492,7 @@ class Visit:
 
     me: the member's membership id.
     device: the public key of the member's browser.
+    shown_discussions: the keys of the discussions that the response shows, which it marks as read.
     """
 
     hall: Hall
@@ -482,6 +500,7 @@ class Visit:
     council: Council
     me: Membership
     device: bytes
+    shown_discussions: set[str] = field(default_factory=set, compare=False)
 
     @cached_property
     def names(self) -> PeopleNames:
@@ -507,6 +526,44 @@ class Visit:
         """
         people = [self.names.person(membership) for membership in self.council.head.members]
         return sorted(people, key=lambda person: person.name.casefold())
+
+    @cached_property
+    def mentions(self) -> MentionFinder:
+        """The finder for mentions of this council's members."""
+        return build_mention_finder(self.council, self.names)
+
+    @cached_property
+    def position(self) -> Position:
+        """The operation that arrived last in any of the reader's councils."""
+        return max(map(self.hall.find_position, self._councils))
+
+    @cached_property
+    def _councils(self) -> list[Council]:
+        return [self.council, *(council for council, _ in self.hall.list_device_memberships(self.device))]
+
+    @cached_property
+    def read_marks(self) -> ReadMarks:
+        """How far this browser had read each discussion before this request. On its first visit, nothing is new.
+
+        After a restore, the cookie's rows may belong to other operations. It then starts again, from the first comment
+        that was signed after the cookie was written.
+        """
+        hall, marks, now = self.hall, self.hall.get_read_marks(self.browser), self.hall.local.clock()
+        councils = hall.service.councils.values()
+        if marks is not None and any(hall.find_position(council, marks.top.row) == marks.top for council in councils):
+            return marks
+        later = [
+            hall.service.get_rows(council.id)[council.dag.rows[id]] - 1
+            for council in self._councils
+            for id in ([] if marks is None else council.talk.since(marks.time))
+            if council.talk.remarks[id].time <= now
+        ]
+        return ReadMarks(self.position, now, min(later, default=self.position.row), {})
+
+    @property
+    def is_navigation(self) -> bool:
+        """Whether a person opened this page, as opposed to a fetch by a script or the service worker."""
+        return self.browser.headers.get("sec-fetch-mode", "navigate") == "navigate"
 
     @property
     def is_for_download(self) -> bool:

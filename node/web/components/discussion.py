@@ -8,6 +8,7 @@ from node.api.queries.proposal_status import group_adoption_motions, list_commen
 from node.api.queries.proposals import select_newest_comments
 from node.api.schemas import CommentAnswer
 from node.web.components.comment_threads import Thread, group_comments
+from node.web.components.unread_comments import get_reading
 from node.web.visits import Visit
 from protocol.council.operations.annotations import Touch
 from protocol.ids import format_operation_id
@@ -36,10 +37,17 @@ class Discussion(NamedTuple):
     muted: Sequence[str]
     earlier: int
     more: int
+    affected: bool
 
 
 def build_discussion(
-    visit: Visit, subject: bytes, on: bytes, *, words: int = 0, supporters: Collection[str | None] = ()
+    visit: Visit,
+    subject: bytes,
+    on: bytes,
+    *,
+    words: int = 0,
+    supporters: Collection[str | None] = (),
+    affected: bool = False,
 ) -> Discussion:
     """Return the discussion of a proposal, with the comments on all its versions, or that of another operation.
 
@@ -47,6 +55,8 @@ def build_discussion(
     words: how many of the latest comments to show, if more than usual.
     """
     council, limit = visit.council, max(words, MAX_COMMENTS)
+    if (reading := get_reading(visit, subject)).is_shown:
+        visit.shown_discussions.add(reading.key)
     roots = [subject]
     if (proposal := council.talk.proposals.get(subject)) is not None:
         roots = [version.id for version in proposal.ordered()]
@@ -62,4 +72,5 @@ def build_discussion(
         visit.hall.list_muted_suffixes(visit.browser),
         max(0, len(list_comment_ids(council, roots)) - len(shown)),
         limit + _OLDER_COMMENTS,
+        affected,
     )

@@ -2,6 +2,7 @@
 import { cast, ready } from "./cast_vote.js";
 import { write } from "./drafts.js";
 import { keep, kept } from "./browser_storage.js";
+import { labelOf } from "./form_submit.js";
 import { parseOperation } from "./ids.js";
 import { call } from "./submit_operation.js";
 
@@ -11,6 +12,10 @@ export function touch({ say }, { on }, formData) {
   const text = formData.get("text").trim();
   return say("talk.touch", { on: parseOperation(on), touched: true, ...(text && { text: 0 }) }, { needs: [on], texts: text ? [text] : [] });
 }
+
+// Like a comment or a suggestion, or undo that. likes: "true" or "false", what the press says.
+export const like = ({ say }, { on, likes }, _, form) =>
+  say("talk.like", { on: parseOperation(on), likes: likes === "true" }, { needs: [on], shown: labelOf(form.querySelector("button")).trim() });
 
 export const untouch = ({ say }, { on }) => say("talk.touch", { on: parseOperation(on), touched: false }, { needs: [on] });
 

@@ -23,7 +23,7 @@ const PREFIX = "later ", TEXT_KINDS = ["comment.write", "talk.edit", "topic.idea
 // identified by id, since others may add or replace ideas meanwhile.
 // page: the part of the address that leads to the question.
 const ANSWER_KINDS = { "quick.say": { list: "says", page: "quick" }, "topic.mark": { list: "marks", page: "ideas" } };
-const QUEUEABLE_KINDS = [...Object.keys(ANSWER_KINDS), ...TEXT_KINDS, "list.add", "list.mark", "signup.answer"];
+const QUEUEABLE_KINDS = [...Object.keys(ANSWER_KINDS), ...TEXT_KINDS, "list.add", "list.mark", "signup.answer", "talk.like", "talk.touch"];
 const answersOf = ({ kind, body }) => body[ANSWER_KINDS[kind].list];
 const optionKey = (option) => (typeof option === "number" ? String(option) : operationText(option));
 const ascending = ([a], [b]) => (typeof a === "number" ? a - b : hex(a) < hex(b) ? -1 : 1);
@@ -39,7 +39,7 @@ export async function wait(council, owner, { unsaid, also }, form) {
   const item = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, at: Date.now() };
   if (item.kind in ANSWER_KINDS) await replaceQueued(item, several !== undefined || item.kind === "topic.mark");
   if (item.kind === "signup.answer") await replaceQueued(item);
-  if (item.kind === "list.mark" && (await replaceQueued(item))) return true;  // pressed twice, so nothing has changed
+  if (["list.mark", "talk.like"].includes(item.kind) && (await replaceQueued(item))) return true;  // pressed twice, so nothing has changed
   await keep(`${PREFIX}${item.at} ${hex(crypto.getRandomValues(new Uint8Array(4)))}`, item);
   return also ? wait(council, owner, { unsaid: also }, form) : true;
 }
@@ -75,6 +75,7 @@ const needsConfirmation = (item) => TEXT_KINDS.includes(item.kind) && !item.sure
 const formOf = ({ kind, needs: [on], text, body }) =>
   [...document.querySelectorAll("#main form[data-act]")].find(({ dataset }) => {
     if (kind === "list.mark") return dataset.item === on;
+    if (kind === "talk.like") return dataset.act === "like" && dataset.on === on;
     if (kind === "signup.answer") return dataset.on === on && dataset.slot === String(body.slot);
     if (kind === "quick.say") return dataset.ask === on && dataset.places.split(" ").includes(String(body.says[0][0]));
     if (kind === "topic.mark") return dataset.ask === on && dataset.act === "markIdeas";
