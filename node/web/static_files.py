@@ -1,6 +1,8 @@
 """The scripts and styles of the pages. They are compressed once, and browsers keep them permanently."""
 
 import gzip
+import json
+import re
 from dataclasses import dataclass
 from functools import cache
 from hashlib import sha256
@@ -12,6 +14,7 @@ from node import features as node_features
 from node.web.server.script_bundle import bundle_script
 
 _FOLDER: Final = Path(__file__).parent / "static"
+_VENDOR_IMPORT: Final = re.compile(r'import\("\./(vendor/[\w-]+\.js)"\)')
 _MEDIA_TYPES: Final = {
     ".js": "text/javascript",
     ".css": "text/css",
@@ -68,8 +71,17 @@ def find_static_file(name: str) -> StaticFile | None:
 
 
 def load_static_text(name: str) -> str:
-    """Return a script or style sheet as text, for a page that people save as a single file."""
-    return _load_files()[name].decode()
+    """Return a script or style sheet as text, for a page that people save as a single file.
+
+    A script contains the files from `vendor/` that it loads when it needs them.
+    """
+    text = _load_files()[name].decode()
+    sources = {path: _load_files()[path].decode() for path in _VENDOR_IMPORT.findall(text)}
+    if not sources:
+        return text
+    table = json.dumps(sources).replace("<", "\\u003c")
+    loader = f"const $vendor = (path) => import(`data:text/javascript,${{encodeURIComponent({table}[path])}}`);\n"
+    return loader + _VENDOR_IMPORT.sub(r'$vendor("\1")', text)
 
 
 @cache

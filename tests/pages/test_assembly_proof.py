@@ -106,3 +106,15 @@ def test_proof_page_recounts_votes_by_shares(browser: Browser, tmp_path: Path) -
     expect(report).to_contain_text(f"Rejected. {figures}")
     expect(report).to_contain_text("This page added up the votes again, and got the same totals.")
     page.close()
+
+
+def test_the_saved_page_checks_signatures_in_a_browser_without_ed25519(browser: Browser, tmp_path: Path) -> None:
+    trio.run(save_proof_files, tmp_path, "heads")
+    page = browser.new_page(offline=True)
+    page.add_init_script("crypto.subtle.importKey = crypto.subtle.verify = () => Promise.reject(new Error('unknown'))")
+    page.goto((tmp_path / "check.html").as_uri())
+    page.get_by_label("The file").set_input_files(tmp_path / "proof.cbor")
+    expect(page.locator("#found")).to_contain_text("The signatures are valid.")
+    page.get_by_label("The file").set_input_files(tmp_path / "changed.cbor")
+    expect(page.get_by_role("status")).to_contain_text("This file proves nothing")
+    page.close()
