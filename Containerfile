@@ -6,11 +6,14 @@ FROM docker.io/library/python:3.11-slim AS build
 # fastecdsa, which libp2p needs, comes as source; what it links to at run time is in every Debian.
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev libgmp-dev
 WORKDIR /src
+# The same libraries as in the Debian package, each checked against its hash.
+COPY scripts/package/libraries.txt ./
+RUN python -m venv /opt/folkmoot && /opt/folkmoot/bin/pip install --no-cache-dir --no-deps --require-hashes -r libraries.txt
 COPY pyproject.toml README.md LICENSE cli.py ./
 COPY node ./node
 COPY protocol ./protocol
 COPY docs/protocol.md ./docs/protocol.md
-RUN python -m venv /opt/folkmoot && /opt/folkmoot/bin/pip install --no-cache-dir . && /opt/folkmoot/bin/python -P -m node.web.rendering
+RUN /opt/folkmoot/bin/pip install --no-cache-dir --no-deps . && /opt/folkmoot/bin/python -P -m node.web.rendering
 
 FROM docker.io/library/python:3.11-slim
 RUN useradd --create-home --uid 4747 folkmoot && install -d -m 700 -o folkmoot -g folkmoot /home/folkmoot/keep

@@ -3,6 +3,7 @@
 import base64
 import http.client
 import json
+import logging
 import time
 import urllib.error
 import urllib.request
@@ -17,6 +18,7 @@ from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
 
 from node.errors import Refused
 
+log: Final = logging.getLogger("folkmoot.gate")
 CertificateKey = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 """A private key that authorities accept for certificates."""
 _TIMEOUT_SECONDS: Final = 30.0
@@ -58,18 +60,19 @@ class AcmeClient:
             else ""
         )
 
-    def request_certificate(self, name: str, key: CertificateKey, prove: Callable[[str], None]) -> str:
+    def request_certificate(
+        self, name: str, key: CertificateKey, prove: Callable[[str], None], replaces: str = ""
+    ) -> str:
         """Request a certificate for the host name `name`, and return its chain in PEM.
 
         prove: called with the key authorization of a TLS-ALPN-01 challenge. From then on, the web server has to present
             it to connections that use `acme-tls/1`.
+        replaces: the id of the certificate that is renewed (RFC 9773), or empty.
         """
         thumbprint = _encode_base64(
             sha256(json.dumps(self._jwk, separators=(",", ":"), sort_keys=True).encode()).digest()
         )
-        order, order_url = self._post_signed(
-            self._get_endpoint("newOrder"), {"identifiers": [{"type": "dns", "value": name}]}
-        )
+        order, order_url = self._place_order(name, replaces)
         for url in _parse_object(order).get("authorizations", []):
             authorization = _parse_object(self._post_signed(url)[0])
             if authorization.get("status") == "valid":
@@ -87,6 +90,20 @@ class AcmeClient:
         der = request.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
         self._post_signed(_parse_object(order)["finalize"], {"csr": _encode_base64(der)})
         return self._post_signed(self._wait_until_valid(order_url)["certificate"])[0].decode()
+
+    def _place_order(self, name: str, replaces: str) -> tuple[bytes, str]:
+        """Order a certificate, and return the order and its URL.
+
+        An order that names the certificate that it replaces is exempt from rate limits. The authority refuses such an
+        order if that certificate has another account or name, or was replaced before. An ordinary order follows then.
+        """
+        url, order = self._get_endpoint("newOrder"), {"identifiers": [{"type": "dns", "value": name}]}
+        if replaces and "renewalInfo" in self._directory:
+            try:
+                return self._post_signed(url, {**order, "replaces": replaces})
+            except Refused as refused:
+                log.info("The authority does not accept the order as a renewal: %s", refused.message)
+        return self._post_signed(url, order)
 
     def _wait_until_valid(self, url: str) -> dict[str, Any]:
         """Poll the ACME order or authorization at `url` until it is valid, and return it.

@@ -7,6 +7,7 @@ certificate, and no one is notified by mail. This module is slow to import and i
 import base64
 import json
 import logging
+import sys
 import time
 import urllib.error
 import urllib.request
@@ -46,7 +47,7 @@ def get_requested_renewal(folder: Path, certificate: x509.Certificate) -> float:
     The time is from the authority's latest answer, which is stored in `folder`. 0 if it requests no time.
     """
     info = _load_renewal_info(folder)
-    return info.at if info is not None and info.certificate == _get_certificate_id(certificate) else 0.0
+    return info.at if info is not None and info.certificate == get_certificate_id(certificate) else 0.0
 
 
 def update_renewal_time(folder: Path, directory: str, now: float | None = None) -> None:
@@ -57,11 +58,9 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
     directory: the URL of its ACME directory.
     """
     now = time.time() if now is None else now
-    try:
-        certificate = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
-    except (OSError, ValueError):
+    if (certificate := load_certificate(folder)) is None:
         return
-    certificate_id, previous = _get_certificate_id(certificate), _load_renewal_info(folder)
+    certificate_id, previous = get_certificate_id(certificate), _load_renewal_info(folder)
     if not certificate_id or (
         previous is not None and previous.certificate == certificate_id and abs(now - previous.asked) < _DAY
     ):
@@ -88,7 +87,7 @@ def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
         return None
 
 
-def _get_certificate_id(certificate: x509.Certificate) -> str:
+def get_certificate_id(certificate: x509.Certificate) -> str:
     """Return the id by which the issuing authority knows a certificate (RFC 9773, 4.1).
 
     Empty if it is self-signed, or does not name the authority's key.
@@ -113,3 +112,25 @@ def _fetch_json(url: str) -> dict[str, Any]:
     if not isinstance(value, dict):
         raise ValueError("the authority sent an invalid answer")
     return value
+
+
+def is_renewal_requested(folder: Path, directory: str) -> bool:
+    """Return whether the authority wants the certificate in `folder` to be renewed now. False if there is none.
+
+    directory: the URL of its ACME directory.
+    """
+    update_renewal_time(folder, directory)
+    certificate = load_certificate(folder)
+    return certificate is not None and 0 < get_requested_renewal(folder, certificate) <= time.time()
+
+
+def load_certificate(folder: Path) -> x509.Certificate | None:
+    """Return the certificate in `folder`, or None if there is no valid file."""
+    try:
+        return x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
+    except (OSError, ValueError):
+        return None
+
+
+if __name__ == "__main__":  # Installed systemd units run this module by its name, with a folder and a directory.
+    sys.exit(0 if is_renewal_requested(Path(sys.argv[1]), sys.argv[2]) else 1)

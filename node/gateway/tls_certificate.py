@@ -25,7 +25,7 @@ from node import private_files
 from node.errors import Refused
 from node.gateway.acme_account import AcmeAccount
 from node.gateway.acme_client import AcmeClient, CertificateKey
-from node.gateway.renewal_info import get_requested_renewal
+from node.gateway.renewal_info import get_certificate_id, get_requested_renewal, load_certificate
 from node.gateway.tls_client_hello import ACME_PROTOCOL
 
 _CAA_RECORD_FILE: Final = "certificate.caa"
@@ -137,8 +137,12 @@ def obtain_certificate(
         try:
             authority = AcmeClient(account.directory, account.derive_key())
             private_files.write(folder / _CAA_RECORD_FILE, authority.caa_record.encode())
+            previous = load_certificate(folder)
             chain = authority.request_certificate(
-                name, key, lambda proof: set_challenge(_build_challenge_context(name, proof))
+                name,
+                key,
+                lambda proof: set_challenge(_build_challenge_context(name, proof)),
+                replaces="" if previous is None else get_certificate_id(previous),
             )
         except Refused as refused:
             message = f"There is no certificate for {name} yet. The authority's reason: {refused.message}."

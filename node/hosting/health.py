@@ -12,10 +12,11 @@ from node.home.config import Config
 from node.hosting.room_registry import RoomRegistry
 
 _DAY: Final = 86_400
-_MIN_CERTIFICATE_DAYS: Final = 14
-"""A problem is reported if the certificate is valid for fewer days than this.
+RENEWAL_DIVISOR: Final = 4
+"""The divisor of a certificate's lifetime. If less than a quarter of it is left, the certificate is a problem.
 
-Certificates are renewed a month before they expire, so by then the renewal has failed.
+Programs renew a certificate when a third of its lifetime is left, or earlier, so by then the renewal has failed for
+days.
 """
 _MAX_BACKUP_DAYS: Final = 7
 FULL_DISK: Final = 0.8
@@ -35,15 +36,15 @@ def find_certificate_problem(folder: Path, now: float) -> str:
 
     now: in s since 1970.
     """
-    from node.gateway.tls_certificate import get_expiry_time  # This module is slow to import.
+    from node.gateway.renewal_info import load_certificate  # This module is slow to import.
 
-    try:
-        days = int((get_expiry_time(folder) - now) // _DAY)
-    except (OSError, ValueError):
+    if (certificate := load_certificate(folder)) is None:
         return "There is no certificate, so no one can open a page."
+    start, end = certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()
+    days = int((end - now) // _DAY)
     if days < 0:
         return "The certificate has expired, so no one can open a page."
-    if days < _MIN_CERTIFICATE_DAYS:
+    if end - now < (end - start) / RENEWAL_DIVISOR:
         return f"The certificate was not renewed, and expires in {days} {'day' if days == 1 else 'days'}."
     return ""
 

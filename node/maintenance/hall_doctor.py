@@ -6,19 +6,12 @@ A hall is the web server with a group's pages.
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from ipaddress import ip_address
-from typing import Final
 
 from node.api.schemas.maintenance import Finding
 from node.home.config import Config
+from node.hosting.health import RENEWAL_DIVISOR
 from node.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
 from node.peer_addresses import is_own_ip, resolve_name
-
-_RENEWAL_DIVISOR: Final = 4
-"""The divisor of the certificate's lifetime. If less than a quarter of it is left, the certificate is a problem.
-
-Programs renew a certificate when a third of its lifetime is left, or earlier, so by then the renewal has failed for
-days.
-"""
 
 
 def examine_hall_address(
@@ -70,7 +63,7 @@ def _examine_certificate(config: Config, name: str, now: datetime) -> Finding:
             "Replace it with one for that name.",
         )
     expiry = certificate.not_valid_after_utc
-    if expiry - now >= (expiry - certificate.not_valid_before_utc) / _RENEWAL_DIVISOR:
+    if expiry - now >= (expiry - certificate.not_valid_before_utc) / RENEWAL_DIVISOR:
         return build_ok_finding("hall", f"The certificate of {name} is valid until {expiry:%d %B %Y}.")
     advice = f"To see why it was not renewed: journalctl -u folkmoot-hall. If lego has been updated since then, type as root: moot service hall {name} --mail ADDRESS"
     if expiry <= now:

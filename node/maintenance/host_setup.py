@@ -11,6 +11,7 @@ from node.errors import Refused
 from node.home.config import Config, Settings, is_mail_address
 from node.maintenance import gate_setup
 from node.maintenance.lego_certificate_renewal import TOKEN_FILE, LegoCertificate
+from node.maintenance.lego_providers import check_provider
 from node.maintenance.save_settings import save_settings
 from node.maintenance.systemd import UNIT_NAME, find_shared_unit
 
@@ -36,9 +37,10 @@ class HostSetup:
     def check(self) -> None:
         """Raise `Refused` if the DNS token, the program `lego`, or the operators' name or email address is missing.
 
-        The token for the DNS service is checked first, since getting one takes longest.
+        A DNS service that `lego` cannot use is refused first. Its token is next, since getting one takes longest.
         """
         domain, service = self.certificate.name, self.certificate.service
+        check_provider(service)
         if not TOKEN_FILE.exists():
             line = "DESEC_TOKEN=..." if service == "desec" else f"that 'lego dnshelp -c {service}' describes"
             raise Refused(

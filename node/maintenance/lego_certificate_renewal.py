@@ -6,6 +6,7 @@ access token for the DNS service.
 
 import re
 import shlex
+import sys
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -13,7 +14,7 @@ from typing import Final
 import msgspec
 
 from node.errors import Refused
-from node.home.config import Config
+from node.home.config import Config, Settings
 from node.maintenance.save_settings import save_settings
 from node.maintenance.systemd import UNIT_NAME as NODE
 
@@ -21,6 +22,8 @@ _SYSTEM: Final = Path("/etc/systemd/system")
 TOKEN_FILE: Final = Path("/etc/folkmoot/dns")
 """The file with the access token for the DNS service, in the form that `lego` reads."""
 _KEPT: Final = "/var/lib/folkmoot-certificate"
+_DESEC_WAIT: Final = "Environment=DESEC_PROPAGATION_TIMEOUT=300\n"
+"""deSEC often needs more than the minute for which Debian's `lego` waits. A line in `TOKEN_FILE` overrides this."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +76,14 @@ class LegoCertificate:
         # lego 4 has an account for each mail address, and creates one only with `run`. The computer may have a new
         # administrator by now.
         account = f"{_KEPT}/accounts/*/{shlex.quote(self.mail)}/account.json"
-        run_v4 = f'set -- {account}; if [ -e {source}.crt ] && [ -e "$1" ]; then lego {options} renew --days 30; else lego {options} run; fi'
+        # Debian's lego does not ask whether the authority wants an early renewal, as it does after a revocation. The
+        # node's user asks instead, because root must not run code that this user may be able to change. That user
+        # must not see the token in the environment either.
+        directory = self.authority or Settings().hall_authority
+        module = [sys.executable, "-P", "-m", "node.gateway.renewal_info", str(self.folder), directory]
+        ask = 'env -i PATH="$PATH" ' + shlex.join(["runuser", "-u", self.user, "--", *module])
+        renew = f"days=30; if {ask}; then days=9999; fi; lego {options} renew --days $days"
+        run_v4 = f'set -- {account}; if [ -e {source}.crt ] && [ -e "$1" ]; then {renew}; else lego {options} run; fi'
         # lego 5 does both with `run`, once the files of lego 4 have been migrated. The migration asks for
         # confirmation, and leaves a note in the working directory.
         migrate = f'set -- {_KEPT}/accounts/*/*/keys; if [ -e "$1" ]; then (cd {_KEPT}; echo | lego migrate --path {_KEPT}); fi'
@@ -93,10 +103,11 @@ class LegoCertificate:
         """
         quoted = self.build_script().replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
         subject = "hosted councils" if self.wildcard else "the hall's pages"
+        wait = _DESEC_WAIT if self.service == "desec" else ""
         files = {
             _SYSTEM / f"{self.unit}.service": f"[Unit]\nDescription=Certificate of {subject}\n"
             "Wants=network-online.target\nAfter=network-online.target\n\n"
-            f'[Service]\nType=oneshot\nEnvironmentFile={TOKEN_FILE}\nExecStart=/bin/sh -c "{quoted}"\n',
+            f'[Service]\nType=oneshot\n{wait}EnvironmentFile={TOKEN_FILE}\nExecStart=/bin/sh -c "{quoted}"\n',
             _SYSTEM / f"{self.unit}.timer": f"[Unit]\nDescription=Renew the certificate of {subject}\n\n"
             "[Timer]\nOnCalendar=daily\nRandomizedDelaySec=6h\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n",
         }

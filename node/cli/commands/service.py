@@ -176,6 +176,7 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
     from node.home.config import load_config as load
     from node.maintenance import systemd as units
     from node.maintenance.lego_certificate_renewal import LegoCertificate, check_hall_name, set_hall_name
+    from node.maintenance.lego_providers import check_provider
 
     home = Path("/var/lib/folkmoot") if "MOOT_HOME" not in os.environ else caller.config().home
     certificate = LegoCertificate(name, home, user, service, mail)
@@ -188,6 +189,7 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
         raise Refused("unit-root", "Only root can change what the system starts. Use sudo.")
     config = load(home)
     check_hall_name(config, name)
+    check_provider(service)
     for path, text in certificate.list_systemd_files().items():
         units.write_unit_file(path, text)
     has_systemd = units.is_systemd_running()

@@ -17,6 +17,7 @@ import pytest
 from node.client import stop
 from node.home.config import Settings, load_config
 from node.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
+from scripts.libraries import PINNED
 from tests.homes import Home
 from tests.warm_moot import PreloadedMoot
 
@@ -202,6 +203,18 @@ def test_a_server_is_set_up_as_a_gateway(tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("lego") is None, reason="lego is missing: sudo apt-get install lego")
+def test_an_unknown_dns_provider_is_refused_before_anything_is_changed(tmp_path: Path) -> None:
+    script = """
+        moot service hall hall.example.org --mail ana@example.org --user root --dns dessec && exit 1
+        moot service gate valley.example --rooms 50 --dns dessec && exit 1
+        ! ls /etc/systemd/system/folkmoot-h*
+    """
+    done = run_with_fake_systemd(tmp_path, script, "exit 1")
+    assert done.returncode == 0, done.stderr
+    assert done.stderr.count("does not support the DNS provider 'dessec'") == 2
+
+
+@pytest.mark.skipif(shutil.which("lego") is None, reason="lego is missing: sudo apt-get install lego")
 def test_a_server_hosts_councils_once_it_has_a_token_and_a_certificate(tmp_path: Path) -> None:
     calls, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
     host = "moot service gate valley.example --rooms 50"
@@ -352,6 +365,16 @@ def test_the_container_runs_without_root_and_keeps_its_home_in_a_volume() -> Non
     assert names.index("USER") < names.index("ENTRYPOINT")
     assert (last["ENTRYPOINT"], last["CMD"]) == ('["moot"]', '["node", "run"]')
     assert last["HEALTHCHECK"].endswith('CMD ["moot", "node", "health"]')
+
+
+def test_the_container_installs_only_the_pinned_libraries() -> None:
+    commands = [part for name, rest in read_instructions() if name == "RUN" for part in rest.split("&&")]
+    installs = [command.partition("pip install")[2].split() for command in commands if "pip install" in command]
+    assert [options[1:] for options in installs] == [
+        ["--no-deps", "--require-hashes", "-r", PINNED.name],
+        ["--no-deps", "."],
+    ]
+    assert ("COPY", f"{PINNED.relative_to(ROOT)} ./") in read_instructions()
 
 
 def test_the_containerfile_copies_every_packaged_file() -> None:

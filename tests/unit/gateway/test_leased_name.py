@@ -1,5 +1,6 @@
 """Tests: the certificate for a name leased from a gateway is renewed in time, despite sleep, revocation or new keys."""
 
+import base64
 import json
 import subprocess
 import time
@@ -21,7 +22,7 @@ from node.gateway.acme_account import AcmeAccount
 from node.gateway.lease import NameLease
 from node.gateway.leased_name import LeasedName
 from node.gateway.renewal_info import update_renewal_time
-from node.gateway.tls_certificate import find_renewal_time, format_caa_record
+from node.gateway.tls_certificate import find_renewal_time, format_caa_record, obtain_certificate
 from tests.tls_certificates import create_certificate
 
 NAME, DAY = "hall.mill.test", 86_400
@@ -33,6 +34,7 @@ class FakeAuthority:
 
     def __init__(self, url: str) -> None:
         self.url, self.asked = url, list[str]()
+        self.orders = list[dict[str, Any]]()
         self.says: dict[str, Any] = {
             "/dir": {
                 **{name: f"{url}/{name}" for name in ("newNonce", "newAccount", "newOrder", "renewalInfo")},
@@ -45,15 +47,17 @@ class FakeAuthority:
 
 @pytest.fixture
 def ours() -> Iterator[FakeAuthority]:
-    with _serve_authority() as made:
+    with serve_authority() as made:
         yield made
 
 
 @contextmanager
-def _serve_authority() -> Iterator[FakeAuthority]:
+def serve_authority() -> Iterator[FakeAuthority]:
     class Answer(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            if self.path == "/newOrder":
+                authority.orders.append(json.loads(base64.urlsafe_b64decode(json.loads(body)["payload"] + "==")))
             authority.asked.append(self.path)
             reply = authority.says.get(self.path, {})
             self.send_response(403 if "type" in reply else 200)
@@ -115,6 +119,24 @@ def test_revoked_certificate_is_due_at_once(ours: FakeAuthority, tmp_path: Path)
     (tmp_path / "new" / "certificate.pem").replace(folder / "certificate.pem")
     (tmp_path / "new" / "certificate.key").replace(folder / "certificate.key")
     assert find_renewal_time(folder, NAME) > now, "the next one is another one"
+
+
+def test_an_order_names_the_certificate_that_it_replaces_unless_that_is_refused(
+    ours: FakeAuthority, tmp_path: Path
+) -> None:
+    write_signed_certificate(tmp_path)
+    (tmp_path / "hall" / "certificate.key").chmod(0o600)
+    ours.says["/newOrder"] = {"type": "urn:ietf:params:acme:error:alreadyReplaced"}
+
+    def list_replaced() -> list[str]:
+        ours.orders.clear()
+        with pytest.raises(Refused):
+            obtain_certificate(NAME, tmp_path / "hall", AcmeAccount(f"{ours.url}/dir", b""), lambda _: None)
+        return [order.get("replaces", "").partition(".")[2] for order in ours.orders]
+
+    assert list_replaced() == ["AIdlQyE", ""]
+    del ours.says["/dir"]["renewalInfo"]
+    assert list_replaced() == [""]
 
 
 def test_a_certificate_that_no_authority_issued_causes_no_request(ours: FakeAuthority, tmp_path: Path) -> None:

@@ -26,8 +26,8 @@ def test_a_certificate_that_was_not_renewed_is_reported(tmp_path: Path) -> None:
     assert "no certificate" in health.find_certificate_problem(tmp_path / "none", time.time())
     create_certificate(tmp_path / "made", "valley.test")  # for 9 days
     now = time.time()
-    assert health.find_certificate_problem(tmp_path / "made", now - 20 * DAY) == ""
-    assert health.find_certificate_problem(tmp_path / "made", now).endswith("expires in 8 days.")
+    assert health.find_certificate_problem(tmp_path / "made", now + 6.5 * DAY) == "", "its renewal has just become due"
+    assert health.find_certificate_problem(tmp_path / "made", now + 6.9 * DAY).endswith("expires in 2 days.")
     assert "has expired" in health.find_certificate_problem(tmp_path / "made", now + 10 * DAY)
 
 

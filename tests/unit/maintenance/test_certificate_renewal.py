@@ -16,14 +16,17 @@ from cryptography import x509
 
 from node.demo.village import free_ports
 from node.errors import Refused
+from node.gateway.renewal_info import get_certificate_id, load_certificate
 from node.home.config import Config, Settings, load_config
 from node.maintenance import lego_certificate_renewal as tls_certificate_renewal
 from node.maintenance.hall_doctor import examine_hall_address
 from node.maintenance.lego_certificate_renewal import LegoCertificate, set_hall_name
+from node.maintenance.lego_providers import SUGGESTED_PROVIDERS, check_provider
 from node.peer_addresses import is_own_ip
 from node.run import serve
 from node.web import web_server as server
 from tests.certificate_authority import count_issued, run_authority
+from tests.unit.gateway.test_leased_name import serve_authority, write_signed_certificate
 
 LEGO_4 = """#!/bin/sh
 if [ "$*" = --help ]; then echo "   renew    Renew a certificate"; exit; fi
@@ -84,6 +87,49 @@ def test_the_script_gets_a_certificate_and_later_renews_it(tmp_path: Path, monke
     with pytest.raises(subprocess.CalledProcessError):
         renew(LEGO_5, "ben")
     assert (home / "hall" / "certificate.key").read_text() == "key\n", "a full disk leaves what was there"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can run a program as the node's user")
+def test_the_script_renews_at_once_if_the_authority_asks_for_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    kept, lego = tmp_path / "kept", tmp_path / "lego"
+    monkeypatch.setattr(tls_certificate_renewal, "_KEPT", str(kept))
+    lego.write_text((LEGO_4 + WRITES).replace("KEPT", str(kept)))
+    lego.chmod(0o755)
+    with serve_authority() as authority:
+        made = LegoCertificate(
+            "hall.test", tmp_path, "root", "desec", "ana@example.org", authority=f"{authority.url}/dir"
+        )
+
+        def run_script() -> str:
+            subprocess.run(["sh", "-c", f"PATH={tmp_path}:$PATH; {made.build_script()}"], check=True)
+            return made.chain.read_text()
+
+        assert run_script().endswith(" run\n")
+        shutil.rmtree(made.folder)
+        write_signed_certificate(tmp_path)
+        window = {"start": "2020-01-01T00:00:00Z", "end": "2020-01-02T00:00:00Z"}
+        authority.says[f"/renewalInfo/{get_certificate_id(load_certificate(made.folder))}"] = {
+            "suggestedWindow": window
+        }
+        assert run_script().endswith(" renew --days 9999\n")
+
+
+def test_lego_waits_five_minutes_for_desec(tmp_path: Path) -> None:
+    files = LegoCertificate("hall.test", tmp_path, "root", "desec", "ana@example.org").list_systemd_files()
+    assert "\nEnvironment=DESEC_PROPAGATION_TIMEOUT=300\n" in files[Path("/etc/systemd/system/folkmoot-hall.service")]
+
+
+@pytest.mark.skipif(shutil.which("lego") is None, reason="lego is missing: sudo apt-get install lego")
+def test_providers_that_debians_lego_lists_but_cannot_use_are_refused() -> None:
+    if b"version dev" not in subprocess.check_output(["lego", "--version"]):
+        pytest.skip("this lego is not Debian's")
+    for name in SUGGESTED_PROVIDERS:
+        check_provider(name)
+    for name, reason in (("cloudflare", "does not support"), ("porkbun", "does not support"), ("hetzner", "4.27")):
+        with pytest.raises(Refused, match=reason):
+            check_provider(name)
 
 
 @pytest.mark.long
