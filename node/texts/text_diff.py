@@ -32,7 +32,7 @@ _WORD_PATTERN: Final = re.compile(
 
 Amounts such as "-1,000.50" are one word.
 """
-_KINDS: Final = ("same", "gone", "new")
+_KINDS: Final[tuple[Literal["same", "gone", "new"], ...]] = ("same", "gone", "new")
 DiffPart = tuple[Literal["same", "gone", "new"], str]
 
 

@@ -100,7 +100,12 @@ def _merge_sentences(conflict: Conflict) -> _Part:
     if max(len(base), len(ours), len(theirs)) > MAX_LINES:
         return conflict
     parts = _merge(base, ours, theirs, lambda inner: inner)
-    for sentences in (_resolve(parts, lambda inner: inner.ours), _resolve(parts, lambda inner: inner.theirs)):
+    choices: list[Choose] = [
+        lambda one: one.ours,
+        lambda one: one.theirs,
+        lambda one: one.ours + one.theirs * (not one.base),
+    ]
+    for sentences in (_resolve(parts, choose) for choose in choices):
         # Without a full stop between them, two sentences would read as one that no one wrote.
         if _get_words(_split_sentences(join_pieces(sentences))) != _get_words(sentences):
             return conflict

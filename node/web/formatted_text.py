@@ -226,6 +226,8 @@ def _split_links(text: str, *patterns: re.Pattern[str]) -> list[tuple[str, str |
 
     patterns: patterns that match addresses.
     """
+    if "@" not in text and "://" not in text and "www." not in text.lower():  # Much faster than the patterns.
+        return [(text, None)]
     pieces, offset = list[tuple[str, str | None]](), 0
     for match in re.finditer("|".join(f"(?:{pattern.pattern})" for pattern in patterns), text, re.IGNORECASE):
         address = _strip_punctuation(match[0])

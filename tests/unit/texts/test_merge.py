@@ -81,6 +81,7 @@ def test_one_change_alone_is_taken_exactly(texts: Triple) -> None:
 
 
 @given(draw_triples())
+@example(("Dogs may stay here.", "Dogs may stay here. Not there", "Dogs may stay here. Guests pay."))
 def test_no_sentence_is_invented(texts: Triple) -> None:
     written = list_sentences(texts[1]) | list_sentences(texts[2])
     for answer in (None, lambda question: question.both or question.theirs):

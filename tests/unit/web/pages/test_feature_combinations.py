@@ -43,6 +43,16 @@ def list_inbox_kinds(hall: CouncilOnNode, who: Person) -> list[str]:
     return [turn.kind for turn in list_inbox_items(hall.service, hall.council, membership(hall, who))]
 
 
+async def test_a_character_that_reverses_digits_is_shown_in_title_and_text(tmp_path: Path) -> None:
+    world, _ = make_council()
+    proposal = world.proposal(FARMERS[0], "Spend \u202e50 euros", "Each of us pays \u202e10 euros.")
+    async with open_pages(tmp_path, world) as pages:
+        html = await pages.page(FARMERS[1], f"/p/{format_operation_id(proposal)}")
+    assert "Spend [U+202E]50 euros" in html
+    assert "pays [U+202E]10 euros" in html
+    assert "\u202e" not in html
+
+
 async def test_commenters_see_the_later_changes_to_the_text(tmp_path: Path) -> None:
     world, _ = make_council()
     first = world.proposal(FARMERS[0], "Quiet hours", "No music after ten.")
