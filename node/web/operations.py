@@ -17,7 +17,7 @@ from litestar.response import ServerSentEvent
 from msgspec import structs
 
 from node.api.queries import ballots
-from node.api.queries.assent_operations import build_assent_plan
+from node.api.queries.assent_operations import build_assent_plan, build_version_plan
 from node.api.queries.event_stream import stream_changes
 from node.api.queries.matter_motions import MAX_MATTER_LENGTH
 from node.api.routes.log import build_outcome, close_events
@@ -114,9 +114,11 @@ def draft_assent(visit: VisitDependency, what: FromPath[str], data: JSONBody[Ass
     what: the id of the text, request or motion.
     """
     member = visit.me if data.voter is None else Membership(parse_operation_id(data.voter))
-    return build_assent_plan(
-        visit.service, visit.council, parse_operation_id(what), member, holds=data.holds, matter=data.matter
-    )
+    id, talk = parse_operation_id(what), visit.council.talk
+    if id in talk.proposal_of:  # The id of a proposal is that of its first version, and pages mean exactly that one.
+        proposal = talk.proposals[talk.proposal_of[id]]
+        return build_version_plan(visit.service, visit.council, proposal, id, member, data.holds, data.matter)
+    return build_assent_plan(visit.service, visit.council, id, member)
 
 
 @post(f"{_COUNCIL_PATH}/b/{{ballot:str}}/draft", status_code=200, sync_to_thread=False)

@@ -19,7 +19,7 @@ from node.home.start_record import RESTORE_FACT, read_backup_time
 from node.i18n.languages import Language, get_language_name, list_languages, load_language
 from node.isolated_tasks import FaultCounter
 from node.parsing.dates import next_day_start
-from node.texts.invisible import format_code_point
+from node.texts.invisible import format_code_point, reveal_invisible
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.formatted_text import (
     MAX_TEXT_LENGTH,
@@ -344,6 +344,7 @@ def _build_environment(language: Language) -> jinja2.Environment:
         "against": parse_objection,
         "paragraphs": _render_paragraphs,
         "marked": render_marked,
+        "revealed": reveal_invisible,
         "compared": _render_comparison,
         "begun": partial(capitalize, language=language),
     }

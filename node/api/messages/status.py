@@ -86,6 +86,17 @@ def _describe_adopted(
     answer: ProposalAnswer | ProposalLine, standing: StandingAnswer, day: str, language: Language
 ) -> StatusText:
     endorsement = answer.endorsement if isinstance(answer, ProposalAnswer) else None
+    if (
+        isinstance(answer, ProposalAnswer)
+        and answer.current
+        and answer.adopted
+        and answer.current.version != answer.adopted.version
+    ):
+        if endorsement is not None and endorsement.state == "returned":
+            text = language.gettext("This text is in force. Too few of our member councils agreed to a later change.")
+            return StatusText("returned", text, ("read-why",))
+        text = language.gettext("This text is in force. A change that we decided %(day)s is not in force yet.", day=day)
+        return StatusText("endorsed", text, ("answer",))
     if endorsement is not None and endorsement.state == "returned":
         text = language.gettext("We decided this, but it is not in force: too few of our member councils agreed.")
         return StatusText("returned", text, ("read-why",))

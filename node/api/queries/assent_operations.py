@@ -28,27 +28,16 @@ _SHORT_ID_LENGTH = 15
 """The number of characters of an id that people see."""
 
 
-def build_assent_plan(
-    service: CouncilService,
-    council: Council,
-    target: bytes,
-    me: bytes,
-    *,
-    holds: str | None = None,
-    matter: str | None = None,
-) -> AgreeingAnswer:
+def build_assent_plan(service: CouncilService, council: Council, target: bytes, me: bytes) -> AgreeingAnswer:
     """Return the operations that the member `me` has to sign in order to agree to something.
 
     If several people start the same motion at the same time, support would be split between the copies. So the member
     agrees to all of them, and starts a motion if there is none.
 
-    Raises `Refused` if there is nothing to agree to, or if `target` is ambiguous. Also raises it if the version in
-    force is no longer `holds`, because agreeing would undo that newer decision.
+    Raises `Refused` if there is nothing to agree to, or if `target` is ambiguous.
 
-    target: the id of a motion, a request to join, a proposal or a version of a proposal.
-    holds: the version of the proposal that was in force when the member read `target`, or an empty string if none was.
-        None skips this check, and the id of a proposal then stands for its latest version.
-    matter: the subject that the author of a text chose for it, empty for none; None keeps the subject that it has.
+    target: the id of a motion, a request to join, or a version of a proposal. For scripts that name no version, the id
+        of a proposal stands for the last version that anyone wrote.
     """
     if target in council.motions:
         settled = council.settled.get(target)
@@ -61,10 +50,8 @@ def build_assent_plan(
     if target in council.talk.proposal_of:
         proposal = council.talk.proposals[council.talk.proposal_of[target]]
         # The first version has the proposal's own id.
-        version = (
-            _find_latest_version(service, council, proposal) if target == proposal.id and holds is None else target
-        )
-        return build_version_plan(service, council, proposal, version, me, holds, matter)
+        version = _find_latest_version(service, council, proposal) if target == proposal.id else target
+        return build_version_plan(service, council, proposal, version, me)
     if target in council.pending().requests:
         motions = [motion for motion in council.motions.values() if _get_effect(motion) == Admit(target)]
         return _build_plan(council, motions, Admit(target), [target], me)
@@ -119,7 +106,11 @@ def build_version_plan(
 ) -> AgreeingAnswer:
     """Return what the member `me` has to sign in order to agree to exactly this version, even if it is the first.
 
-    The other arguments and the errors are those of `build_assent_plan`.
+    Raises `Refused` if no one can agree to it, or if the adopted version is no longer `holds`: agreeing would undo that
+    newer decision.
+
+    holds: the version that was adopted when the member read this one, empty if none was. None skips this check.
+    matter: the subject that the author of a text chose for it, empty for none; None keeps the subject that it has.
     """
     if version not in proposal.versions:
         raise Refused("motion-version", "That version does not belong to this proposal.")

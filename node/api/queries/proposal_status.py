@@ -182,17 +182,22 @@ class ProposalStatuses:
         """Return the ids of current members as sorted text."""
         return sorted(map(self._texts.__getitem__, members))
 
-    def build_standing(self, proposal: Proposal) -> StandingAnswer:
-        """Build the API's answer about how close the text of a proposal is to adoption."""
+    def build_standing(self, proposal: Proposal, wording: Wording | None = None) -> StandingAnswer:
+        """Build the API's answer about how close the text of a proposal, or another wording, is to adoption."""
         council, head = self._council, self._council.head
         motions, versions = self.adoptions.get(proposal.id, []), self.arrange(proposal)
-        text, best, ballot = versions.text, versions.text.best, self.find_ballot(proposal, versions.text)
+        text = wording or versions.text
+        best, ballot, earlier = (
+            text.best,
+            self.find_ballot(proposal, text),
+            versions.earlier if text is versions.text else (),
+        )
         adopted = head.adopted.get(proposal.id)
         open_motions = council.pending().motions
         text_motions = [fact.id for fact in motions if get_adoption(fact).version in text.ids]
         return StandingAnswer(
             agree=self.format_members(() if best is None else best.yes),
-            agreed=self.format_members({member for earlier in versions.earlier for member in earlier.yes} - text.yes),
+            agreed=self.format_members({member for one in earlier for member in one.yes} - text.yes),
             needed=self.get_needed(text),
             idle=best is not None and best.idle,
             voted=self.find_rejecting_vote(text),

@@ -124,15 +124,22 @@ def _describe_state(service: CouncilService, council: Council, proposal: Proposa
 
 
 def build_proposal_answer(
-    service: CouncilService, council: Council, proposal: Proposal, newest: int | None = None
+    service: CouncilService,
+    council: Council,
+    proposal: Proposal,
+    newest: int | None = None,
+    *,
+    statuses: ProposalStatuses | None = None,
+    suggestions: bool = True,
 ) -> ProposalAnswer:
     """Build the API's full answer about a proposal: its state, versions and comments, and who agrees to it.
 
     newest: include only so many of the latest comments, and those that they reply to.
+    statuses: to reuse, if the caller has them.
+    suggestions: False to leave them out, since each has a copy of the whole text.
     """
-    names = PeopleNames(service, council)
-    adopted = council.head.adopted.get(proposal.id)
-    statuses = ProposalStatuses(service, council, names)
+    statuses = statuses or ProposalStatuses(service, council, PeopleNames(service, council))
+    names, adopted = statuses.names, council.head.adopted.get(proposal.id)
     adoptions = statuses.adoptions.get(proposal.id, [])
     latest = {version.id for version in list_latest_versions(council, proposal)}
     versions, arranged = proposal.ordered(), statuses.arrange(proposal)
@@ -201,7 +208,7 @@ def build_proposal_answer(
         ],
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)
-            for suggestion in list_suggestions(council, proposal)
+            for suggestion in (list_suggestions(council, proposal) if suggestions else ())
         ],
     )
 

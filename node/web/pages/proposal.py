@@ -1,153 +1,258 @@
-"""The pages of a proposal: its state, its text with the latest changes and comments, and the form for changing it."""
+"""The page of a proposal: its text or another version, the reader's answer, the cards beside the text, the discussion."""
+
+from typing import Any, Literal, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
+from msgspec.structs import replace
 
 from node import features
 from node.api.messages import status
+from node.api.messages.attachments import load_title, proposal_title
 from node.api.messages.consequences import list_withdrawal_consequences
-from node.api.messages.objections import find_earlier_objection, list_objections
-from node.api.messages.reader_context import remove_final_note
+from node.api.messages.current_text import is_version_erased
+from node.api.messages.objections import list_objections
+from node.api.messages.reader_context import StatusText, remove_final_note
 from node.api.messages.strongly_affected import describe_affected_to_author
-from node.api.queries import proposals
-from node.api.queries.proposal_status import find_proposed_matter
+from node.api.queries.alternatives import Wording, carries_data
+from node.api.queries.proposal_status import ProposalStatuses, is_reserved
+from node.api.queries.proposals import build_proposal_answer
 from node.api.schemas import ProposalAnswer, VersionAnswer
 from node.web.components.assignments import build_assignment_section, build_decision_kind
 from node.web.components.discussion import build_discussion
-from node.web.components.matters import build_matter_field, describe_scope
+from node.web.components.matters import describe_scope
+from node.web.components.own_answer import build_own_answer
+from node.web.components.paragraph_notes import build_paragraph_notes
 from node.web.components.pending_items import (
     describe_silent_members,
     find_next_item,
     is_recently_decided,
     list_status_notes,
 )
+from node.web.components.proposal_cards import MAX_CARDS, Cards, build_alternative_cards, build_suggestion_cards
+from node.web.components.proposal_editing import build_editing, build_erasure, get_proposal, get_version
+from node.web.components.proposal_notices import list_notices
 from node.web.components.repetitions import find_proposal_repetition
 from node.web.components.strongly_affected import build_affected_section
-from node.web.formatted_text import MAX_TEXT_LENGTH, diff_texts
+from node.web.components.text_comparisons import Comparison, build_differences
+from node.web.components.unread_comments import list_new
 from node.web.rendering import get_reader, render_page
-from node.web.visits import AccessDenied, Visit, VisitDependency
+from node.web.visits import Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
-from protocol.council.operations.proposals import Amend
 from protocol.ids import format_operation_id, parse_operation_id
 
+Role = Literal["text", "alternative", "earlier", "adopted", "history"]
+"""What a version is to its proposal. `adopted`: it is decided, but an earlier one is still in force."""
 
-@get("/c/{council:str}/p/{proposal:str}", sync_to_thread=False)
-def show_proposal(
-    visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | None] = None, words: FromQuery[int] = 0
-) -> Response[str]:
-    """Render a proposal's page: its text with the latest changes, who has agreed, and the comments.
 
-    text: the id of the version to show, by default the latest.
-    words: how many of the latest comments to show.
+class _View(NamedTuple):
+    """The version that the page shows.
+
+    wording: None if the version is only history.
+    is_open: whether members can agree to it.
     """
-    record = _get_proposal(visit, proposal)
-    answer = proposals.build_proposal_answer(visit.service, visit.council, record, newest=0)
-    latest = [version for version in answer.versions if version.latest]
-    in_force = None if answer.adopted is None else answer.get_text()
-    shown = next((version for version in answer.versions if version.version == text), answer.get_text())
-    reader, me = get_reader(visit), format_operation_id(visit.me)
-    objection = find_earlier_objection(visit.service, visit.council, visit.me, record)
-    objected_version = (
-        None
-        if objection is None
-        else next(
-            (version for version in answer.versions if version.version == format_operation_id(objection[0])), None
-        )
+
+    version: Version
+    role: Role
+    wording: Wording | None
+    is_open: bool
+
+
+@get("/c/{council:str}/p/{proposal:str}")
+async def show_proposal(
+    visit: VisitDependency,
+    proposal: FromPath[str],
+    text: FromQuery[str | None] = None,
+    words: FromQuery[int] = 0,
+    cards: FromQuery[int] = MAX_CARDS,
+) -> Response[str]:
+    """Render a proposal's page.
+
+    An open page that updates itself names its version in the header `reads`, and keeps it. So a text never changes
+    between reading it and agreeing to it.
+
+    text: the id of the version to show, by default the proposal's text.
+    words: how many of the latest comments to show, if more than usual.
+    cards: how many alternatives and suggestions to show, if more than usual.
+    """
+    record, most = get_proposal(visit, proposal), max(cards, MAX_CARDS)
+    statuses = ProposalStatuses(visit.service, visit.council, visit.names)
+    view = _choose_view(visit, statuses, record, text or visit.browser.headers.get("reads"))
+    answer = build_proposal_answer(visit.service, visit.council, record, newest=0, statuses=statuses, suggestions=False)
+    current, shown = statuses.arrange(record).current.version, answer.get_version(format_operation_id(view.version.id))
+    values = {
+        **_describe_version(visit, statuses, record, answer, view),
+        **_describe_decision(visit, statuses, record, answer, view),
+        **_describe_reactions(visit, record, answer, view, words),
+    }
+    alternatives = suggestions = Cards()
+    if view.role == "text":
+        alternatives = await build_alternative_cards(visit, statuses, record, most)
+        if not carries_data(visit.service, visit.council, current.id):
+            is_editor = record.author == visit.me and answer.state == "open"
+            suggestions = await build_suggestion_cards(visit, record, current, most, unfold=is_editor)
+    own = (
+        await build_own_answer(visit, statuses, record, view.version, view.wording)
+        if view.wording and view.is_open
+        else None
     )
-    baseline = _find_earlier_text(answer, me) or objected_version or _find_commented_text(visit, record, answer)
-    diff = None
-    # Texts that are too long to be shown in full are not compared. The page then says how much is missing.
-    if shown.latest and baseline is not None and baseline.text and shown.text and len(shown.text) <= MAX_TEXT_LENGTH:
-        diff = diff_texts(baseline.text, shown.text)
-    assert answer.standing is not None
-    discussion = build_discussion(
-        visit,
-        record.id,
-        parse_operation_id(shown.version),
-        words=words,
-        supporters={*answer.standing.agree, *_list_adopters(answer)},
-    )
-    threads = discussion.threads
-    shown_ids = {thread.said.comment for thread in threads}
-    objections = list_objections(visit.service, visit.council, [parse_operation_id(shown.version)])
-    supporters = {*answer.standing.agree, *_list_adopters(answer)}  # A later agreement cancels an objection.
-    objectors = {member: id for member, id in objections.items() if format_operation_id(member) not in supporters}
-    awaits_reply = any(
-        thread.waits and thread.said.on == latest[-1].version and thread.said.author.membership == me
-        for thread in threads
-    )
-    decided = shown is in_force and is_recently_decided(visit, answer.standing.settled) and me in _list_adopters(answer)
     return render_page(
         visit,
         "proposal.html",
         "proposals",
         it=answer,
-        visibility=visit.council.charter.visibility,
-        assemblies=visit.council.charter.assembly is not None,
-        state=remove_final_note(status.describe_proposal_status(answer, reader), reader.language),
         text=shown,
-        scope=describe_scope(visit, find_proposed_matter(visit.council, record, parse_operation_id(shown.version))),
-        opens=_find_file_pages(visit, shown),
-        whole=f"{visit.path}/operations/{shown.version}/contents/{record.versions[parse_operation_id(shown.version)].body.text}",
-        latest=latest,
-        others=[version for version in reversed(answer.versions) if version is not shown],
-        before=baseline,
-        noes=[
-            (visit.names.person(member).name, f"#{id}" if id in shown_ids else f"{visit.path}/w/{id}")
-            for member, id in ((member, format_operation_id(id)) for member, id in objectors.items())
-        ],
-        refused=visit.me in objectors,
-        yes=supporters,
-        waits=awaits_reply and latest[-1].author.membership != me,
-        decided=decided,
-        after=find_next_item(visit, answer.proposal)
-        if awaits_reply or decided or visit.me in objectors or me in answer.standing.agree
-        else None,
-        given=[version.version for version in answer.versions if _has_assented(answer, version, me)],
-        marked=diff,
-        names=[visit.names.person(parse_operation_id(member)).name for member in answer.standing.agree],
-        notes=list_status_notes(visit, answer.proposal),
-        unheard=describe_silent_members(visit, answer.proposal),
-        heard=build_affected_section(answer.touched, latest[-1].version if answer.state == "open" else None, reader),
-        wrote=describe_affected_to_author(answer, reader),
-        doing=None
-        if answer.adopted is None
-        else build_assignment_section(visit, answer.proposal, answer.adopted.version, answer.deed),
-        kind=build_decision_kind(visit, record.id),
-        repeat=find_proposal_repetition(visit, answer, is_rule=bool(build_decision_kind(visit, record.id).rule)),
-        effect=None
-        if answer.adopted is None
-        else features.find_in_features(
-            visit.service.faults, "pages", "find_effect_link", visit, parse_operation_id(answer.adopted.version)
-        ),
-        undone=[
-            consequence.words
-            for consequence in list_withdrawal_consequences(visit.service, visit.council, visit.names, record.id)
-        ],
-        own=_list_own_attachments(visit, answer, record.versions[parse_operation_id(shown.version)]),
-        anew=f"{visit.path}/p/{answer.proposal}/change",
-        discussion=discussion,
-        replies=discussion.replies,
-        unread=visit.hall.list_muted_suffixes(visit.browser),
-        # An earlier version has no button for agreeing, since the assent would apply to the latest one.
-        asks=shown.latest and "motion.assent" in visit.get_actions(answer.proposal).allowed,
+        was_changed=text is None and view.role != "text",
+        own=own,
+        after=find_next_item(visit, answer.proposal) if values["decided"] or (own and own.state != "asked") else None,
+        alternatives=alternatives,
+        suggestions=suggestions,
+        more_cards=most + MAX_CARDS,
+        new={format_operation_id(id) for id in list_new(visit, record.id)} if suggestions.open else (),
+        notes=build_paragraph_notes(visit, record, shown.text, suggestions.open) if view.role == "text" else None,
+        editing=build_editing(visit, record),
+        **values,
     )
 
 
-def _list_own_attachments(visit: Visit, proposal: ProposalAnswer, version: Version) -> str:
-    """Return the attachment indexes of a proposal version's texts and files that the reader, as its author, can erase.
+def _choose_view(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, wanted: str | None) -> _View:
+    versions, adopted = statuses.arrange(proposal), visit.council.head.adopted.get(proposal.id)
+    version = get_version(proposal, wanted) or versions.current.version
+    wording = versions.find(version.id)
+    role: Role = "history"
+    if version is versions.current.version:
+        role = "text"
+    elif adopted is not None and adopted.version == version.id:
+        role = "adopted"
+    elif wording is not None:
+        role = "earlier" if any(wording is one for one in versions.earlier) else "alternative"
+    return _View(version, role, wording, any(wording is one for one in statuses.list_open(proposal)))
 
-    The result is the value of a form field, such as "0 1 3". Empty if the reader can erase nothing.
-    """
-    body = version.body
-    if (
-        not isinstance(body, Amend)
-        or version.author != visit.me
-        or "proposal.amend" not in visit.get_actions(proposal.proposal).undoable
-    ):
-        return ""
-    indexes = {body.text, body.title, body.note, *(body.files or ())} - visit.council.erased(version.id)
-    return " ".join(str(index) for index in sorted(index for index in indexes if index is not None))
+
+def _describe_version(
+    visit: Visit, statuses: ProposalStatuses, proposal: Proposal, answer: ProposalAnswer, view: _View
+) -> dict[str, Any]:
+    """Return the template's values about the version itself, and how it differs from the text."""
+    service, council, version = visit.service, visit.council, view.version
+    versions, shown = statuses.arrange(proposal), answer.get_version(format_operation_id(version.id))
+    titled = proposal.titled(version.id) or version
+    is_title_late = load_title(service, council, titled.id, titled.body.title) is None and not council.erased(titled.id)
+    standing = answer.standing if view.wording is None else statuses.build_standing(proposal, view.wording)
+    is_compared = view.role in ("alternative", "adopted", "earlier")
+    return {
+        "role": view.role,
+        "title": None if is_title_late else proposal_title(service, council, proposal, version),
+        "is_here": shown.text is not None and not is_title_late,
+        "is_erased": is_version_erased(council, version.id)
+        and view.role != "adopted"
+        and not (view.role == "text" and answer.adopted),
+        "is_open": view.is_open,
+        "standing": standing,
+        "state": _describe_state(visit, replace(answer, standing=standing), shown, view),
+        "current": answer.get_text(),
+        "differences": build_differences(visit, proposal, versions.current.version, version, Comparison())
+        if is_compared
+        else None,
+        "scope": describe_scope(visit, shown.matter or ""),
+        "opens": _find_file_pages(visit, shown),
+        "whole": f"{visit.path}/operations/{shown.version}/contents/{version.body.text}",
+        "notices": list_notices(visit, statuses, proposal, version),
+        "warnings": list_status_notes(visit, answer.proposal),
+        "earlier": [
+            (format_operation_id(one.version.id), len(one.yes), visit.me in one.yes) for one in versions.earlier
+        ],
+        "rivals": [
+            answer.get_version(format_operation_id(one.version.id))
+            for one in (statuses.list_open(proposal) if council.charter.in_turn else ())
+            if one is not view.wording and visit.me not in one.yes and all(one is not old for old in versions.earlier)
+        ],
+        "is_reserved": is_reserved(council, proposal.id),
+        "erasure": build_erasure(visit, statuses, proposal, version),
+    }
+
+
+def _describe_state(visit: Visit, answer: ProposalAnswer, shown: VersionAnswer, view: _View) -> StatusText:
+    """Return the sentence that says how far the shown version is. answer: with the standing of that version."""
+    assert answer.current is not None
+    if view.role == "adopted":
+        answer = replace(answer, current=replace(answer.current, version=shown.version))
+    elif view.role != "text" and answer.state != "withdrawn":
+        answer = replace(answer, state="open", current=None, author=shown.author)
+    reader = get_reader(visit)
+    return remove_final_note(status.describe_proposal_status(answer, reader), reader.language)
+
+
+def _describe_decision(
+    visit: Visit, statuses: ProposalStatuses, proposal: Proposal, answer: ProposalAnswer, view: _View
+) -> dict[str, Any]:
+    """Return the template's values about the decision: whether it was just made, who carries it out, and how to end it."""
+    adopted = (
+        None if answer.adopted is None or view.role not in ("text", "adopted") else format_operation_id(view.version.id)
+    )
+    is_last = answer.adopted is not None and answer.adopted.version == adopted
+    kind, faults = build_decision_kind(visit, proposal.id), visit.service.faults
+    assert answer.standing is not None
+    can_withdraw = "proposal.open" in visit.get_actions(answer.proposal).undoable
+    consequences = (
+        list_withdrawal_consequences(visit.service, visit.council, visit.names, proposal.id) if can_withdraw else []
+    )
+    stopped = {one.version.author for one in statuses.list_open_alternatives(proposal)} - {visit.me}
+    return {
+        "visibility": visit.council.charter.visibility,
+        "assemblies": visit.council.charter.assembly is not None,
+        "kind": kind,
+        "decided": is_last
+        and is_recently_decided(visit, answer.standing.settled)
+        and format_operation_id(visit.me) in _list_adopters(answer, view),
+        "doing": build_assignment_section(visit, answer.proposal, adopted, answer.deed)
+        if adopted and is_last
+        else None,
+        "effect": None
+        if adopted is None
+        else features.find_in_features(faults, "pages", "find_effect_link", visit, view.version.id),
+        "repeat": find_proposal_repetition(visit, answer, is_rule=bool(kind.rule)),
+        "undone": [consequence.words for consequence in consequences],
+        "stopped": sorted(visit.names.person(member).name for member in stopped),
+        "unheard": describe_silent_members(visit, answer.proposal)
+        if view.wording is statuses.find_asked(proposal)
+        else None,
+    }
+
+
+def _describe_reactions(
+    visit: Visit, proposal: Proposal, answer: ProposalAnswer, view: _View, words: int
+) -> dict[str, Any]:
+    """Return the template's values about who agrees to the shown version, who objects, and the discussion."""
+    reader, wording, shown = get_reader(visit), view.wording, format_operation_id(view.version.id)
+    agree = [] if wording is None else list(map(format_operation_id, wording.yes))
+    supporters = {*agree, *_list_adopters(answer, view)}  # A later agreement cancels an objection.
+    discussion = build_discussion(
+        visit, proposal.id, view.version.id, words=words, supporters=supporters, affected=view.is_open
+    )
+    on_page = {thread.said.comment for thread in discussion.threads}
+    objections = list_objections(visit.service, visit.council, [view.version.id] if wording is None else wording.ids)
+    return {
+        "discussion": discussion,
+        "replies": discussion.replies,
+        "unread": discussion.muted,
+        "names": sorted(visit.names.person(parse_operation_id(member)).name for member in supporters),
+        "noes": [
+            (visit.names.person(member).name, f"#{id}" if id in on_page else f"{visit.path}/w/{id}")
+            for member, id in ((member, format_operation_id(id)) for member, id in objections.items())
+            if format_operation_id(member) not in supporters
+        ],
+        "heard": build_affected_section(answer.touched, shown if view.is_open else None, reader),
+        "wrote": describe_affected_to_author(answer, reader),
+    }
+
+
+def _list_adopters(proposal: ProposalAnswer, view: _View) -> set[str]:
+    """Return the membership ids of those whose agreement adopted the shown version."""
+    motions = proposal.get_version(format_operation_id(view.version.id)).motions
+    adopted = [motion for motion in proposal.motions if motion.state == "effective" and motion.motion in motions]
+    return {
+        one.member.membership for motion in adopted for one in motion.assents if one.counts and one.member.membership
+    }
 
 
 def _find_file_pages(visit: Visit, version: VersionAnswer) -> dict[int, str]:
@@ -161,84 +266,4 @@ def _find_file_pages(visit: Visit, version: VersionAnswer) -> dict[int, str]:
     return dict(features.collect_from_features(visit.service.faults, "pages", "list_openable_files", visit, version_id))
 
 
-@get("/c/{council:str}/p/{proposal:str}/change", sync_to_thread=False)
-def show_proposal_editor(
-    visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | None] = None
-) -> Response[str]:
-    """Show the form for changing the text of a proposal.
-
-    text: the id of the version from which the member starts, by default the latest.
-    """
-    record = _get_proposal(visit, proposal)
-    answer = proposals.build_proposal_answer(visit.service, visit.council, record, newest=0)
-    latest = [version for version in answer.versions if version.latest][-1]
-    shown = next((version for version in answer.versions if version.version == text), latest)
-    return render_page(
-        visit,
-        "edit_proposal.html",
-        "proposals",
-        it=answer,
-        text=shown,
-        matters=build_matter_field(
-            visit, find_proposed_matter(visit.council, record, parse_operation_id(shown.version))
-        ),
-    )
-
-
-def _get_proposal(visit: Visit, id: str) -> Proposal:
-    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
-    if proposal is None:
-        raise AccessDenied
-    return proposal
-
-
-def _has_assented(proposal: ProposalAnswer, version: VersionAnswer, me: str) -> bool:
-    """Return whether the membership `me` has agreed to an open motion to adopt this version of a proposal.
-
-    An agreement is ignored if it was withdrawn, or if its member or device no longer belongs to the council.
-    """
-    motions = [motion for motion in proposal.motions if motion.motion in version.motions and motion.state == "open"]
-    return any(assent.counts and assent.member.membership == me for motion in motions for assent in motion.assents)
-
-
-def _list_adopters(proposal: ProposalAnswer) -> set[str | None]:
-    """Return the membership ids of those whose agreement adopted a version of the proposal."""
-    adopted = [motion for motion in proposal.motions if motion.state == "effective"]
-    return {assent.member.membership for motion in adopted for assent in motion.assents if assent.counts}
-
-
-def _find_earlier_text(proposal: ProposalAnswer, me: str) -> VersionAnswer | None:
-    """Return the version that a member should compare the latest version with.
-
-    This is the last version that they agreed to, or otherwise the version in force. None if that is the latest version,
-    or if there is none.
-
-    me: the id of the membership.
-    """
-    assented = {
-        motion.motion for motion in proposal.motions if any(assent.member.membership == me for assent in motion.assents)
-    }
-    agreed = [version for version in proposal.versions if not assented.isdisjoint(version.motions)]
-    if agreed:
-        return None if agreed[-1].latest else agreed[-1]
-    in_force = None if proposal.adopted is None else proposal.adopted.version
-    return next((version for version in proposal.versions if version.version == in_force and not version.latest), None)
-
-
-def _find_commented_text(visit: Visit, proposal: Proposal, answer: ProposalAnswer) -> VersionAnswer | None:
-    """Return the version of a proposal on which the reader last commented.
-
-    None if there is none, or if the reader has written or commented on the latest version.
-    """
-    talk, latest = visit.council.talk, {entry.version for entry in answer.versions if entry.latest}
-    for version in reversed(proposal.ordered()):
-        id = format_operation_id(version.id)
-        has_commented = any(talk.remarks[remark].author == visit.me for remark in talk.thread.get(version.id, ()))
-        if id in latest and (has_commented or version.author == visit.me):
-            return None
-        if has_commented:
-            return next((entry for entry in answer.versions if entry.version == id), None)
-    return None
-
-
-ROUTES = [show_proposal_editor, show_proposal]
+ROUTES = [show_proposal]

@@ -20,8 +20,14 @@ async function planAgreement({ path }, { what, holds = null, voter = null, matte
   return [...steps, ["motion.move", { effect: Object.fromEntries(moved) }, { needs }]];
 }
 
+// about.what: one id, or those of several equal texts, which are signed together: the first may decide the matter.
+// about.instead: the earlier texts from which the member withdraws.
 export async function agree(context, about) {
-  for (const step of await planAgreement(context, about)) await context.say(...step);
+  const [first, ...copies] = about.what.split(" "), steps = await planAgreement(context, { ...about, what: first });
+  for (const what of copies) steps.push(...(await planAgreement(context, { ...about, what })));
+  if (about.instead) await disagree(context, { what: about.instead, holds: about.holds });
+  if (copies.length && steps.length) await sayAll(context.device, context.council, steps);
+  else for (const step of steps) await context.say(...step);
 }
 
 // Admit several applicants. One assent is enough while the founder is the only member, but not afterwards, so all
@@ -34,7 +40,7 @@ export async function gather(context, { requests }) {
 
 // what: one id or several, for example if the person also agreed with an earlier text.
 export async function disagree({ path, say }, { what, holds = null }) {
-  for (const id of what.split(" ")) {
+  for (const id of what.split(" ").filter(Boolean)) {
     const { given } = await call(`${path}/agree/${id}`, { holds });
     for (const assent of given) await say("motion.withdraw", { assent: parseOperation(assent) }, { needs: [assent] });
   }

@@ -2,6 +2,7 @@
 // removed from videos too.
 import { isFilm, withoutPlace } from "./video_metadata.js";
 import { kept as here } from "./browser_storage.js";
+import { parseOperation } from "./ids.js";
 import { signIn } from "./submit_operation.js";
 
 const MAX_SIDE = 1600;
@@ -63,6 +64,11 @@ export async function chosen(form, tooLarge) {
   if (all.some(({ data }) => data.size > MAX_BYTES)) throw new Error(tooLarge);
   return Promise.all(all.map(async ({ name, data }) => ({ name: name.replace(/\s+/g, " ").slice(0, 200), data: stripLocation(new Uint8Array(await data.arrayBuffer())) })));
 }
+
+// Files come after the texts, and their names are in an operation of their own.
+export const attached = (texts, files) => (files.length ? { files: files.map((_, index) => texts.length + index) } : {});
+export const publishFileNames = async ({ say }, on, files) =>
+  files.length && say("talk.names", { on: parseOperation(on), names: 0 }, { needs: [on], texts: [files.map((file) => file.name).join("\n")] });
 
 // Return a table or a statement unchanged. The hall reads it and does not store it. The messages for errors are in the
 // form's `data-large` and `data-changed`.

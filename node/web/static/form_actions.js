@@ -2,7 +2,7 @@
 // the form's `data-` attributes, its FormData, the form and the button. It signs operations, and returns {go: address}
 // if another page follows. The exports of the scripts in node/features/ are added when this file is served
 // (node/web/static_files.py).
-import { agree } from "./agreement.js";
+import { disagree } from "./agreement.js";
 import { cast, ready } from "./cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "./ballot_choice.js";
 import { createInvitation } from "./invitations.js";
@@ -22,6 +22,7 @@ export * from "./matters.js";
 export * from "./motions.js";
 export * from "./new_pledge_round.js";
 export * from "./new_ballot_or_proposal.js";
+export * from "./proposal_changes.js";
 export * from "./comments.js";
 export * from "./join_parent_council.js";
 export * from "./notifications.js";
@@ -32,16 +33,10 @@ const writeComment = ({ say }, on, text) => say("comment.write", { on: parseOper
 export const comment = (context, { on }, formData) => writeComment(context, on, formData.get("text"));
 
 // A refusal is a comment that begins with this sign (node/api/messages/objections.py).
-export const refuse = (context, { on }, formData) => writeComment(context, on, `✗ ${formData.get("text").trim()}`.trim());
-
-// Respond to a text: agree, object, or add a comment that does not block it.
-export async function answer(context, { version, holds, asked }, formData) {
-  const choice = formData.get("say");
-  if (choice === "not") await refuse(context, { on: version }, formData);
-  else if (formData.get("text").trim()) await comment(context, { on: version }, formData);
-  // If there are several texts, the answer names one of them.
-  if (!["not", "ask"].includes(choice)) await agree(context, { what: choice === "agree" ? version : choice, holds });
-  return { told: choice === "ask" && asked };
+// earlier: the earlier texts to which the member agrees, and may no longer want to.
+export async function refuse(context, { on, holds, earlier }, formData) {
+  if (formData.get("earlier") === "withdraw") await disagree(context, { what: earlier, holds });
+  await writeComment(context, on, `✗ ${formData.get("text").trim()}`.trim());
 }
 
 export async function vote(context, { ballot }, formData, form) {

@@ -17,6 +17,9 @@ export const load = (address) =>
     request.onerror = reject;
     request.open("GET", address);
     if (answered.size) request.setRequestHeader("answered", [...answered].join(" "));
+    // The page of a proposal keeps the version that it shows, so that no one agrees to a text that slipped in.
+    const reads = address === location.href && document.querySelector("[data-reads]")?.dataset.reads;
+    if (reads) request.setRequestHeader("reads", reads);
     request.send();
   });
 
@@ -63,10 +66,6 @@ function needsFullUpdate(main, next) {
   return partIds(main) !== partIds(next) && !begun(main) && !main.querySelector("form[data-shape]");
 }
 
-// A text is not updated while the member is answering it. Otherwise, they would agree to a different text than the one
-// that they read.
-const isBeingAnswered = ({ dataset }) => dataset.answer && begun(document.getElementById(dataset.answer));
-
 // The page no longer exists, or its reader is no longer a member. The page that replaces it says so.
 function reloadIfIdle() {
   if (!begun(document.getElementById("main"))) reload();
@@ -88,7 +87,7 @@ async function updatePage() {
     if (needsFullUpdate(main, nextMain)) return exchange(main, nextMain);
     for (const part of document.querySelectorAll("[data-live]")) {
       const next = latest.getElementById(part.id);
-      if (next && !begun(part) && !isBeingAnswered(part)) exchange(part, next);
+      if (next && !begun(part)) exchange(part, next);
     }
   });
   for (const name of ["night", "out", "restored"]) document.body.dataset[name] = latest.body.dataset[name];

@@ -1,15 +1,10 @@
 // The actions that open, amend and withdraw proposals and ballots. form_actions.js passes them on to the pages.
 import { agree } from "./agreement.js";
 import { decode } from "./codec.js";
-import { chosen } from "./files.js";
+import { attached, chosen, publishFileNames } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { ends, settled } from "./new_pledge_round.js";
 import { call } from "./submit_operation.js";
-
-// Files come after the texts, and their names are in an operation of their own.
-const attached = (texts, files) => (files.length ? { files: files.map((_, index) => texts.length + index) } : {});
-const publishFileNames = async ({ say }, on, files) =>
-  files.length && say("talk.names", { on: parseOperation(on), names: 0 }, { needs: [on], texts: [files.map((file) => file.name).join("\n")] });
 
 const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 // sources: the ids of the operations from which the form was filled in, so that their page can link to the result.
@@ -27,23 +22,6 @@ export async function propose(context, { large, sources }, formData, form, butto
   if (button.value) await classify(context, { on: proposal }, formData, form, button);
   await publishFileNames(context, proposal, files);
   await agree(context, { what: proposal, matter: formData.get("matter") });
-  return { go: `${context.path}/p/${proposal}` };
-}
-
-// titled: set if the text also serves as the title, which then changes with it.
-export async function amend(context, { proposal, replaces, titled, large }, formData, form) {
-  // Refuse a version without changes, since everyone who agreed would be asked again.
-  const { value, defaultValue } = form.elements.text, picked = [...form.querySelectorAll("[type=file], [name=keep]")];
-  const { matter } = form.elements, sameMatter = !matter || matter.value === matter.dataset.before;
-  if (value.trim() === defaultValue.trim() && sameMatter && picked.every((input) => (input.type === "file" ? !input.files.length : input.checked))) throw new Error("idle");
-  const files = await chosen(form, large);
-  const text = formData.get("text").trim(), note = formData.get("note").trim(), title = titled === undefined ? "" : oneLine(text.split("\n")[0]);
-  const texts = [text, note, title.length <= 200 && title].filter(Boolean);
-  const named = { ...(note && { note: 1 }), ...(texts.length > (note ? 2 : 1) && { title: texts.length - 1 }) };
-  const body = { proposal: parseOperation(proposal), replaces: parseOperation(replaces), text: 0, ...named };
-  const version = await context.say("proposal.amend", { ...body, ...attached(texts, files) }, { needs: [proposal, replaces], texts, files: files.map(({ data }) => data) });
-  await publishFileNames(context, version, files);
-  await agree(context, { what: version, matter: formData.get("matter") });
   return { go: `${context.path}/p/${proposal}` };
 }
 

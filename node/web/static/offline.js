@@ -4,7 +4,7 @@ import { write, written } from "./drafts.js";
 import { forget, keep, kept, names } from "./browser_storage.js";
 import { hex, operationText } from "./ids.js";
 import { note } from "./repeated_operations.js";
-import { Away, call, place, prepared } from "./submit_operation.js";
+import { Away, call, place, prepared, sendLater } from "./submit_operation.js";
 
 // Register the service worker. There is none over http, in some private windows, or inside other apps. The hall's
 // content security policy allows only this address.
@@ -17,7 +17,7 @@ export async function watchOver() {
 }
 
 // The kinds of operations that can be queued: they do not depend on the council's current state, and stay valid.
-const PREFIX = "later ", TEXT_KINDS = ["comment.write", "talk.edit", "topic.idea"];
+const PREFIX = "later ", TEXT_KINDS = ["comment.write", "proposal.suggest", "talk.edit", "topic.idea"];
 // Answers to questions, of which only the last one counts.
 // list: the body's field with the answers, as pairs. Quick questions identify an option by its position, and ideas are
 // identified by id, since others may add or replace ideas meanwhile.
@@ -36,7 +36,7 @@ export async function wait(council, owner, { unsaid, also }, form) {
   if (!unsaid || !QUEUEABLE_KINDS.includes(unsaid.kind) || owner.until) return false;
   const text = written(form), { several, words } = form.dataset;
   const shown = unsaid.shown ?? words ?? (text?.texts[0][1] || unsaid.texts[0]);
-  const item = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, at: Date.now() };
+  const item = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, paragraph: form.elements.index?.value, at: Date.now() };
   if (item.kind in ANSWER_KINDS) await replaceQueued(item, several !== undefined || item.kind === "topic.mark");
   if (item.kind === "signup.answer") await replaceQueued(item);
   if (["list.mark", "talk.like"].includes(item.kind) && (await replaceQueued(item))) return true;  // pressed twice, so nothing has changed
@@ -82,6 +82,12 @@ const formOf = ({ kind, needs: [on], text, body }) =>
     return dataset.act === text?.act && dataset.on === on && dataset.to === body.to;
   });
 
+// What is written in the dialog of a paragraph is shown below that paragraph.
+function paragraphOf({ needs: [on], paragraph }) {
+  const text = document.querySelector(`#text[data-on="${on}"]`);
+  return text && (text.querySelector(`.at[data-paragraph="${paragraph}"]`)?.parentElement ?? text.querySelector(".said"));
+}
+
 // Show queued texts where they were written, with a button to withdraw them. Those that need confirmation are shown on
 // every page.
 export async function show(device, onChange) {
@@ -89,7 +95,7 @@ export async function show(device, onChange) {
   for (const old of document.querySelectorAll("#main .unsent")) old.remove();
   let ticked = null;
   for (const [name, item] of queued) {
-    const form = formOf(item), tick = item.kind === "list.mark" && form?.querySelector("[aria-pressed]");
+    const form = formOf(item) ?? paragraphOf(item), tick = item.kind === "list.mark" && form?.querySelector("[aria-pressed]");
     if (!form && !needsConfirmation(item)) continue;
     if (tick) {
       setPressed(tick, item.body.state === "taken");  // pressed again, it is as before
@@ -109,7 +115,7 @@ export async function show(device, onChange) {
     } else if (item.kind === "topic.mark") {
       for (const [idea, answer] of item.body.marks) showChecked(form, operationText(idea), answer);
       form.after(box);
-    } else if (form) form.before(box);
+    } else if (form) form[form.tagName === "FORM" ? "before" : "after"](box);
     else document.getElementById("main").prepend(box);
   }
   if (!ticked) return;
@@ -211,12 +217,14 @@ async function send(device) {
         continue;
       }
       if (!item.bytes) {
-        item.bytes = (await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts })).bytes;
+        const { bytes, later } = await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts });
+        Object.assign(item, { bytes, later });
         await keep(name, item);
       }
       const outcome = await call("/operations", item.bytes, "application/cbor");
       if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message);
       await note(item.council, [item.bytes]).catch(() => {});
+      await sendLater(item.council, outcome.id, item.later ?? []);
     } catch (error) {
       if (error instanceof Away || error.status >= 500) break;
       if (item.text) await write(device, item.text);  // a refused text goes back into its field, and is not lost

@@ -79,8 +79,13 @@ export async function handIn(council, operation) {
   if (!["accepted", "known"].includes(outcome.state) || outcome.without_effect) throw Object.assign(new Error(outcome.message ?? outcome.without_effect ?? outcome.state), { rule: outcome.rule, id: outcome.id });
   const id = operationText(operation.id);
   await note(council, [operation.bytes]).catch(() => {});  // a phone may refuse to store anything
-  for (const [index, content] of operation.later) await call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
+  await sendLater(council, id, operation.later);
   return id;
+}
+
+// Send the attachments of an operation that were too large for its envelope.
+export async function sendLater(council, id, later) {
+  for (const [index, content] of later) await call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
 }
 
 // Return the functions with which a page publishes operations. An operation may have arrived although the connection
@@ -111,7 +116,7 @@ export function voice(device, council) {
     const at = await place(council, needs).catch(rethrow);
     const operation = await prepared(device, council, kind, bodyAt(at), at, contents);
     signed.push({ at, made: operation, sum: await checksum(at) });
-    if (unsaid) unsaid.bytes = operation.bytes;
+    if (unsaid) Object.assign(unsaid, { bytes: operation.bytes, later: operation.later });
     return { id: await handIn(council, operation).catch(rethrow), depth: at.depth };
   }
   return { said: publish, say: async (...args) => (await publish(...args)).id, done: () => (signed = []) };

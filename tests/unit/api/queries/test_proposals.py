@@ -10,7 +10,7 @@ from node.api.messages.audience_language import without_petnames
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import Reader
 from node.api.queries import proposals
-from node.api.queries.assent_operations import build_assent_plan
+from node.api.queries.assent_operations import build_assent_plan, build_version_plan
 from node.api.queries.decisions import list_decisions
 from node.api.queries.lost_assents import list_lost_assents
 from node.api.queries.news import list_news
@@ -150,15 +150,16 @@ async def test_assent_applies_to_the_version_that_the_member_read(hall: CouncilO
     body = {"proposal": bench, "replaces": bench, "text": 0}
     larch = hall.world.say(CLEO, "proposal.amend", body, (bench,), texts=("Of larch.",))
     await hall.settle()
-    for holds, version in (("", bench), (None, larch)):
-        effect = build_assent_plan(hall.service, hall.council, bench, ada, holds=holds).effect
-        assert effect is not None
-        assert effect["version"] == version.hex()
+    proposal = hall.council.talk.proposals[bench]
+    assert build_version_plan(hall.service, hall.council, proposal, bench, ada).effect["version"] == bench.hex()
+    assert build_assent_plan(hall.service, hall.council, bench, ada).version == format_operation_id(larch)
     hall.world.assent(BEN, move_adoption(hall, CLEO, bench, larch))
     await hall.settle()
     with pytest.raises(Refused, match="Another text has been adopted in the meantime"):
-        build_assent_plan(hall.service, hall.council, bench, ada, holds="")
-    replacement = build_assent_plan(hall.service, hall.council, bench, ada, holds=format_operation_id(larch)).effect
+        build_version_plan(hall.service, hall.council, hall.council.talk.proposals[bench], bench, ada, holds="")
+    replacement = build_version_plan(
+        hall.service, hall.council, hall.council.talk.proposals[bench], bench, ada, holds=format_operation_id(larch)
+    ).effect
     assert replacement is not None
     assert replacement["replaces"] == larch.hex()
 

@@ -1,0 +1,99 @@
+"""The lines above the text of a proposal: votes, agendas and deleted texts. None of them changes which text is shown."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from node.api.queries.cache import cached_by_proposals_and_ballots
+from node.api.queries.proposal_status import ProposalStatuses
+from node.web.components.proposal_cards import get_version_path
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal, Version
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+
+class Notice(NamedTuple):
+    """A sentence, and the link after it, if there is one."""
+
+    words: str
+    link: str = ""
+    address: str = ""
+
+
+def list_notices(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> list[Notice]:
+    """List what a reader of the version `shown` has to know about the proposal, the most urgent first."""
+    language, versions = get_reader(visit).language, statuses.arrange(proposal)
+    notices = [*_list_votes(visit, statuses, proposal, shown), *_list_agendas(visit, statuses, proposal, shown)]
+    for ballot, version in _map_committee_ballots(visit.council).get(proposal.id, ()):
+        if ballot.certified and not ballot.withdrawn():
+            words = language.gettext("A committee has voted on %(text)s.", text=_name(visit, proposal, version, shown))
+            notices.append(Notice(words, language.gettext("See the count"), visit.get_page_path(ballot.id)))
+    for deleted in versions.deleted:
+        if deleted.yes != {deleted.version.author}:
+            words = language.ngettext(
+                "A text by %(name)s was deleted. %(number)s of us had agreed to it.",
+                "A text by %(name)s was deleted. %(number)s of us had agreed to it.",
+                deleted.agree,
+                name=visit.names.person(deleted.version.author).name,
+                number=language.number(deleted.agree),
+            )
+            notices.append(Notice(words))
+    if (
+        versions.current.why != "decided"
+        and proposal.author not in visit.council.head.members
+        and not proposal.withdrawn
+    ):
+        name = visit.names.person(proposal.author).name
+        notices.append(Notice(language.gettext("%(name)s has left. Anyone can propose a changed text.", name=name)))
+    return notices
+
+
+def _list_votes(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> Iterator[Notice]:
+    reader, text = get_reader(visit), statuses.arrange(proposal).current.version
+    for ballot, version in sorted(statuses.ballots.get(proposal.id, ()), key=lambda one: one.ballot.current.deadline):
+        words = reader.language.gettext(
+            "We are voting on %(text)s %(until)s.",
+            text=_name(visit, proposal, version or text.id, shown),
+            until=reader.language.until(ballot.get_end(ballot.current, visit.service.earliest_clock()), reader.now),
+        )
+        yield Notice(words, reader.language.gettext("Go to the vote"), visit.get_page_path(ballot.id))
+
+
+def _list_agendas(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> Iterator[Notice]:
+    reader = get_reader(visit)
+    for assembly, version in sorted(statuses.agendas.get(proposal.id, ()), key=lambda one: one[0].body.begins):
+        words = reader.language.gettext(
+            "The assembly on %(date)s is to decide on %(text)s. If enough of us agree here, it is decided without it.",
+            date=reader.language.date(assembly.body.begins, reader.now),
+            text=_name(visit, proposal, version, shown),
+        )
+        if version == shown.id:
+            address = f"{visit.path}/assembly/{format_operation_id(assembly.id)}"
+            yield Notice(words, reader.language.gettext("See the agenda"), address)
+        else:
+            yield Notice(words, reader.language.gettext("Read it"), get_version_path(visit, version))
+
+
+def _name(visit: Visit, proposal: Proposal, version: bytes, shown: Version) -> str:
+    """Return the words for a version within a sentence on the page of the version `shown`."""
+    language, author = get_reader(visit).language, proposal.versions[version].author
+    if version == shown.id:
+        return language.gettext("this text")
+    name = visit.names.person(author).name
+    if author == shown.author:
+        return language.gettext("another text by %(name)s", name=name)
+    return language.gettext("the text by %(name)s", name=name)
+
+
+@cached_by_proposals_and_ballots
+def _map_committee_ballots(council: Council) -> Mapping[bytes, list[tuple[Ballot, bytes]]]:
+    """Map each proposal to the ballots of committees about it, each with the version that it names."""
+    ballots = defaultdict[bytes, list[tuple[Ballot, bytes]]](list)
+    for ballot in council.box.ballots.values():
+        for pin in ballot.body.pins if ballot.body.committee is not None else ():
+            if pin in council.talk.proposal_of:
+                ballots[council.talk.proposal_of[pin]].append((ballot, pin))
+    return ballots

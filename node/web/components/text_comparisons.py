@@ -1,0 +1,147 @@
+"""Compare versions and suggestions with the text of their proposal, outside the event loop, and remember the results."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from hashlib import sha256
+from itertools import accumulate
+from typing import Final, NamedTuple
+from weakref import WeakKeyDictionary
+
+import trio
+
+from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title
+from node.api.queries.suggestions import read_suggested_text
+from node.texts.changes import Change, list_changes
+from node.texts.merge import merge_changes
+from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal, Version
+
+_MAX_EXCERPT: Final = 2_000
+"""The most characters of changed sentences that a card shows."""
+_MAX_CACHED: Final = 1_000
+"""The number of comparisons that are remembered for each council."""
+
+
+class Compared(NamedTuple):
+    """The ids of three texts: `changed` is based on `base`, and is to be applied to `text`."""
+
+    base: bytes
+    text: bytes
+    changed: bytes
+
+
+class Comparison(NamedTuple):
+    """How a suggestion or version differs from its base, and what applying it to the text would do.
+
+    changes: the first differences, as many as a card has room for.
+    more: the number of further differences.
+    places: the indexes of the paragraphs of the text that it would change.
+    is_known: False if a text is missing, erased, or too long to compare.
+    """
+
+    changes: Sequence[Change] = ()
+    more: int = 0
+    places: frozenset[int] = frozenset()
+    is_contained: bool = False
+    has_conflict: bool = False
+    is_known: bool = True
+
+
+class Differences(NamedTuple):
+    """Everything in which two versions differ.
+
+    title: the old and the new title, word by word. Empty if they are equal.
+    added, removed: the names of files. A file without a name has an empty one.
+    """
+
+    text: Comparison
+    title: Sequence[DiffPart] = ()
+    added: Sequence[str] = ()
+    removed: Sequence[str] = ()
+
+    @property
+    def total(self) -> int:
+        """The number of differences."""
+        return len(self.text.changes) + self.text.more + bool(self.title) + len(self.added) + len(self.removed)
+
+
+_UNKNOWN: Final = Comparison(is_known=False)
+_COMPARISONS: "WeakKeyDictionary[Council, dict[Compared, Comparison]]" = WeakKeyDictionary()
+_FILE_DIGESTS: "WeakKeyDictionary[Council, dict[tuple[bytes, int], bytes]]" = WeakKeyDictionary()
+
+
+def read_text(visit: Visit, id: bytes) -> str | None:
+    """Return the text of a version or suggestion. None if it was erased, or has not arrived."""
+    talk = visit.council.talk
+    if id not in talk.proposal_of:
+        return read_suggested_text(visit.service, visit.council, id)
+    return attachment_text(
+        visit.service, visit.council, id, talk.proposals[talk.proposal_of[id]].versions[id].body.text
+    )
+
+
+async def compare_for_cards(visit: Visit, wanted: Iterable[Compared]) -> Mapping[Compared, Comparison]:
+    """Return the comparison of each triple. Do not ask for an erased text, whose words may still be remembered."""
+    cache = _COMPARISONS.setdefault(visit.council, {})
+    results = {ids: cache.get(ids, _UNKNOWN) for ids in wanted}
+    for ids in [ids for ids, result in results.items() if result is _UNKNOWN]:
+        base, text, changed = (read_text(visit, id) for id in ids)
+        if base is not None and text is not None and changed is not None:
+            results[ids] = cache[ids] = await trio.to_thread.run_sync(_compare, base, text, changed, _MAX_EXCERPT)
+    while len(cache) > _MAX_CACHED:
+        del cache[next(iter(cache))]
+    return results
+
+
+async def compare_in_full(visit: Visit, ids: Compared) -> Comparison:
+    """Return a comparison that has all differences."""
+    base, text, changed = (read_text(visit, id) for id in ids)
+    if base is None or changed is None:
+        return _UNKNOWN
+    return await trio.to_thread.run_sync(_compare, base, base if text is None else text, changed, None)
+
+
+def _compare(base: str, text: str, changed: str, most: int | None) -> Comparison:
+    """Compare three texts. most: the number of characters after which differences are only counted."""
+    if max(len(base), len(text), len(changed)) > MAX_TEXT_LENGTH:
+        return Comparison(is_known=False)
+    changes = applied = list_changes(base, changed)
+    has_conflict = False
+    if base != text:
+        draft = merge_changes(text, [(base, changed)])
+        if has_conflict := bool(draft.questions):
+            draft = merge_changes(text, [(base, changed)], {one.key: one.theirs for one in draft.questions})
+        applied = list_changes(text, draft.text)
+    places = frozenset(index for change in applied for index in change.old or [max(change.old.start - 1, 0)])
+    sizes = accumulate(sum(len(words) for _, words in change.parts) for change in changes)
+    shown = changes if most is None else changes[: sum(size <= most for size in sizes)]
+    return Comparison(shown, len(changes) - len(shown), places, not applied and not has_conflict, has_conflict)
+
+
+def build_differences(visit: Visit, proposal: Proposal, old: Version, new: Version, text: Comparison) -> Differences:
+    """Add the differences of two versions' titles and files to the comparison of their texts."""
+    titles = [proposal_title(visit.service, visit.council, proposal, version) or "" for version in (old, new)]
+    before, after = _map_files(visit, old), _map_files(visit, new)
+    return Differences(
+        text,
+        compare_titles(*titles),
+        [name for digest, name in after.items() if digest not in before],
+        [name for digest, name in before.items() if digest not in after],
+    )
+
+
+def compare_titles(old: str, new: str) -> list[DiffPart]:
+    """Return the differences between two titles, word by word. Empty if they are equal."""
+    return [] if old == new else diff_texts(old[:_MAX_EXCERPT], new[:_MAX_EXCERPT])
+
+
+def _map_files(visit: Visit, version: Version) -> dict[object, str]:
+    """Map the digest of each file of a version to its name. A file that is not here is unlike every other."""
+    digests, files = _FILE_DIGESTS.setdefault(visit.council, {}), dict[object, str]()
+    for file in list_attached_files(visit.service, visit.council, version.id, version.body.files or ()):
+        key = version.id, file.index
+        if key not in digests and (content := visit.service.find_attachment(visit.council.id, *key)) is not None:
+            digests[key] = sha256(content.data).digest()
+        files[digests.get(key, key)] = file.name or ""
+    return files
