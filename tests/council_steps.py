@@ -76,6 +76,22 @@ def _amend(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     v.write(at, v.author(at, who), "proposal.amend", body, (version,), old=how, contents=(attachment("more"),))
 
 
+def _suggest(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
+    on = v.one("version" if how % 7 else "remark", what)
+    body = {"on": on, "text": 0}
+    v.write(at, v.author(at, who), "proposal.suggest", body, (on,), old=how, contents=(attachment("better"),))
+
+
+def _open_talk(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
+    v.write(at, v.author(at, who), "talk.open", {"title": 0}, old=how, contents=(attachment(f"talk {what % 3}"),))
+
+
+def _like_or_hide(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
+    on, yes = v.one("remark", what), how % 3 > 0
+    kind, body = ("talk.like", {"likes": yes}) if how % 5 < 3 else ("talk.hide", {"hidden": yes, "reason": 0})
+    v.write(at, v.author(at, who), kind, {"on": on, **body}, (on,), old=how, contents=(attachment("rude"),))
+
+
 def _withdraw_proposal(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     proposal = v.one("proposal", what)
     author = v.devices.get(v.pool[proposal].operation.author) if proposal in v.pool and who % 3 else None
@@ -543,6 +559,9 @@ STEPS: Final[tuple[Deed, ...]] = (
     _poll,
     _cast,
     run_tellers,
+    _suggest,
+    _open_talk,
+    _like_or_hide,
 )
 """Every step that a random council, a village, can take.
 

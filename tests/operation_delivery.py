@@ -153,6 +153,8 @@ def comparable_state(council: Council) -> dict[str, Any]:
         "settled": council.settled,
         "motions": sorted(council.motions),
         "proposals": council.talk.data(),
+        "annotations": (council.beside.said, council.beside.suggested),
+        "talks": council.talks.said,
         "ballot keys": council.box.keys.all,
         "ballots": {id: _describe_ballot(ballot) for id, ballot in council.box.ballots.items()},
         "without effect": {id: council.without_effect[id] for id in kept if id in council.without_effect},

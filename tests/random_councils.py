@@ -67,6 +67,9 @@ _KINDS: Final = {
     "proposal.open": "proposal",
     "ballot.open": "ballot",
     "ballot.cast": "cast",
+    "comment.write": "remark",
+    "proposal.suggest": "remark",
+    "talk.open": "remark",
 }
 _LISTS: Final = (*_KINDS.values(), "version")
 

@@ -21,8 +21,8 @@ TEXTS: Final = (
     "http://[::1", "=1+1", "٣", "e\u0301" * 50, "👩‍👩‍👧",
 )  # fmt: skip
 NAMED: Final = {
-    "app": "proposal.open", "archive": "archive.open", "ballot": "ballot.open proposal.open", "book": "book.entry", "list": "list.add", "meet": "meet.call meet.hold", "motion": "motion.move",
-    "order": "order.open", "proposal": "proposal.open", "quick": "quick.ask", "rota": "proposal.open rota.list rota.swap", "survey": "survey.ask", "talk": "proposal.open comment.write",
+    "app": "proposal.open", "archive": "archive.open", "ballot": "ballot.open proposal.open", "book": "book.entry", "comment": "ballot.open comment.write proposal.open proposal.suggest talk.open", "list": "list.add", "meet": "meet.call meet.hold", "motion": "motion.move",
+    "order": "order.open", "proposal": "proposal.open proposal.amend", "quick": "quick.ask", "rota": "proposal.open rota.list rota.swap", "survey": "survey.ask", "talk": "proposal.open proposal.suggest comment.write talk.open",
     "signup": "signup.offer", "topic": "topic.ask topic.idea",
 }  # fmt: skip
 """Group of operations, the first part of their kind -> the kinds of operation that they usually refer to."""

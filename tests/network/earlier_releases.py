@@ -6,14 +6,30 @@ import subprocess
 import sys
 import tarfile
 from pathlib import Path
+from threading import Event
 from typing import Any
 
 import pytest
 
+from protocol.ids import format_operation_id
 from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home
-from tests.node_processes import ROOT
+from tests.node_processes import ROOT, NodeProcess
+from tests.small_councils import World
 
-__all__ = ["FIRST", "LAST", "SECOND", "WAIT", "Installation", "extract_release", "found_mill", "wait_until_in_sync"]
+from .councils import GUARD
+
+__all__ = [
+    "FIRST",
+    "LAST",
+    "SECOND",
+    "WAIT",
+    "WITHOUT_SUGGESTIONS",
+    "Installation",
+    "extract_release",
+    "found_mill",
+    "wait_for_agreement",
+    "wait_until_in_sync",
+]
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 LAST = {"9f56899": "folkmoot/1", "3744216": "folkmoot/2"}
@@ -21,6 +37,8 @@ LAST = {"9f56899": "folkmoot/1", "3744216": "folkmoot/2"}
 version.
 """
 FIRST, SECOND = LAST
+WITHOUT_SUGGESTIONS = "510cb3dd"
+"""The commit of a program that supports `folkmoot/5`, but knows no suggestions, likes or talks."""
 
 
 def extract_release(commit: str, folder: Path) -> Path:
@@ -108,3 +126,16 @@ def wait_until_in_sync(*households: Installation) -> None:
         if len(states) == 1:
             return
     raise AssertionError([one.council() for one in households])
+
+
+def wait_for_agreement(world: World, epoch: int, *nodes: NodeProcess) -> int:
+    """Wait until all nodes have reached this epoch and hold the same operations; return the number of operations."""
+    timer, states = Event(), []
+    for _ in range(10 * GUARD):
+        states = [node.ask("GET", f"/v1/councils/{format_operation_id(world.council.id)}") for node in nodes]
+        if all(state["epoch"] == epoch for state in states) and len({state["state_digest"] for state in states}) == 1:
+            operations = states[0]["operations"]
+            assert isinstance(operations, int)
+            return operations
+        timer.wait(0.1)
+    raise AssertionError(f"they do not agree: {states}")

@@ -6,18 +6,27 @@ import signal
 import time
 from collections.abc import Iterator
 from pathlib import Path
-from threading import Event
 
 import pytest
 
 from node.storage import database
-from protocol.ids import format_node_key, format_operation_id
+from protocol.ids import format_node_key
 from tests.homes import PATIENCE
 from tests.node_processes import ROOT, NodeProcess
 from tests.small_councils import World, small_charter
 
-from .councils import GUARD, HALL, all_envelopes, keys_of, make_people
-from .earlier_releases import FIRST, LAST, SECOND, WAIT, Installation, extract_release, found_mill, wait_until_in_sync
+from .councils import HALL, all_envelopes, keys_of, make_people
+from .earlier_releases import (
+    FIRST,
+    LAST,
+    SECOND,
+    WAIT,
+    Installation,
+    extract_release,
+    found_mill,
+    wait_for_agreement,
+    wait_until_in_sync,
+)
 
 ADA, BEN = make_people(2)
 EARLIEST = "3bca4c87"
@@ -58,19 +67,6 @@ def start_nodes(hall: NodeProcess, ada: NodeProcess) -> None:
     )
     ada.begin()
     ada.ready()
-
-
-def wait_for_agreement(world: World, epoch: int, *nodes: NodeProcess) -> int:
-    """Wait until all nodes have reached this epoch and hold the same operations; return the number of operations."""
-    timer, states = Event(), []
-    for _ in range(10 * GUARD):
-        states = [node.ask("GET", f"/v1/councils/{format_operation_id(world.council.id)}") for node in nodes]
-        if all(state["epoch"] == epoch for state in states) and len({state["state_digest"] for state in states}) == 1:
-            operations = states[0]["operations"]
-            assert isinstance(operations, int)
-            return operations
-        timer.wait(0.1)
-    raise AssertionError(f"they do not agree: {states}")
 
 
 @pytest.mark.slow

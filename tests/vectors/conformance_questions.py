@@ -19,7 +19,7 @@ _CHAPTERS = {
     16: "committees",
     15: "federation",
     10: "ballot divisions early invalid members openings withdrawals",
-    5: "archives beside book ideas lists meetings orders quick references rota signups silence surveys",
+    5: "archives beside book ideas lists meetings orders quick references rota signups silence suggestions surveys",
     4: "group programs records refused",
 }
 """For each chapter, the words that assign a council's vector to it by file name. The first match counts."""

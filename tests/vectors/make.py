@@ -76,6 +76,7 @@ from tests.vectors.secret_ballot_proofs import secret_ballot_vector
 from tests.vectors.secret_ballot_rules import secret_rules_vector
 from tests.vectors.secret_ballots import secret_ballots_history
 from tests.vectors.signups import signups_history
+from tests.vectors.suggestions import suggestions_history
 from tests.vectors.traces import traces_vector
 
 __all__ = ["FOLDER", "build_files", "light_clients_vector"]
@@ -351,6 +352,7 @@ def history_vectors() -> dict[str, dict[str, Any]]:
         "signups": ("Sign-up lists (chapter 5), with and without effect.", signups_history),
         "surveys": ("Surveys (chapter 5), with and without effect.", surveys_history),
         "beside": ("What is said beside the state (chapter 5), with and without effect; a ballot that it changes nothing in. `beside` is what came of it.", annotations_history),
+        "suggestions": ("Suggestions, likes and talks (chapter 5), with and without effect, hidden and erased. `beside` is what came of them.", suggestions_history),
         "divisions": ("Ballots with classes, in each of which there must be a majority or which have shares; elections to offices; lots (chapters 7 and 10).", member_classes_history),
         "committees": ("Committees (chapter 16): formed, changed, asked, overruled, dissolved, and what they cannot do.", committees_history),
         "floor": ("A council with the rules `folkmoot/2` (chapter 7.2), most of whose members are absent: each matter that has a floor, just below it and at it.", rules_v2_history),

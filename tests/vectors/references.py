@@ -13,7 +13,7 @@ from tests.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases
 
-__all__ = ["references_vector"]
+__all__ = ["references_vector", "suggestion_references_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _SEEDS = {who.device(): who.device_seed() for who in (ADA, BEN, CYD, DAN)} | {one.key: one.seed for one in FOUR_TELLERS}
@@ -119,6 +119,21 @@ def references_vector() -> dict[str, Any]:
     return cases.vector(
         "Operations that name another one which is not among their deps (chapter 3), is of the wrong kind, or has no effect. Each follows the valid operation of which it is a copy."
     )
+
+
+def suggestion_references_vector() -> dict[str, Any]:
+    """Return the same as `references_vector` for suggestions, likes and talks."""
+    charter = small_charter(tellers="4", rules=["folkmoot/5", "folkmoot/secret/1"])
+    cases = _ReferenceCases(charter=charter, tellers=FOUR_TELLERS)
+    cases.start()
+    suggestion = cases.refer(CYD, "proposal.suggest", {"text": 0}, on=cases.proposal(BEN))
+    talk = cases.refer(BEN, "talk.open", {"title": 0})
+    comment = cases.refer(CYD, "comment.write", {"text": 0}, "on", on=talk)
+    for liked in (suggestion, comment):
+        cases.refer(BEN, "talk.like", {"likes": True}, on=liked)
+    for hidden in (suggestion, talk):
+        cases.refer(DAN, "talk.hide", {"hidden": True, "reason": 0}, on=hidden)
+    return cases.vector("The same as `rules-references.json`, for suggestions, likes and talks (chapter 5).")
 
 
 def _add_motion_cases(cases: _ReferenceCases) -> None:

@@ -15,7 +15,7 @@ from tests.vectors.limits import (
 from tests.vectors.newer_rules import newer_rules_vector
 from tests.vectors.opening_rules import opening_rules_vector
 from tests.vectors.record_rules import record_rules_vector
-from tests.vectors.references import references_vector
+from tests.vectors.references import references_vector, suggestion_references_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.turn_rules import turn_rules_vector
 
@@ -23,6 +23,7 @@ __all__ = ["RULE_COUNCILS"]
 
 RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-references": references_vector,
+    "rules-references-suggestions": suggestion_references_vector,
     "rules-records": record_rules_vector,
     "rules-decisions": decision_rules_vector,
     "rules-order": turn_rules_vector,

@@ -137,7 +137,8 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
     }
     authors = {id: remark.author for id, remark in talk.remarks.items()}
     authors |= {
-        id: annotation.author for id, annotation in (beside.said | council.meetings.said | council.ideas.said).items()
+        id: said.author
+        for id, said in (beside.said | council.meetings.said | council.ideas.said | council.talks.said).items()
     }
     deeds = {}
     for on in [*talk.proposal_of, *council.box.ballots]:
@@ -153,7 +154,12 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
     files = {on.hex(): annotation.id.hex() for on in council.dag.ids if (annotation := beside.names(on)) is not None}
     entries = {app.hex(): _format_ids(annotation.id for annotation, _ in beside.entries(app)) for app in talk.proposals}
     edits = {on.hex(): _format_ids(one.id for one in beside.edits(on)) for on in talk.remarks if beside.edits(on)}
+    suggestions = {on.hex(): _format_ids(one.id for one, _ in beside.suggestions(on)) for on in beside.suggested}
+    likes = {on.hex(): sorted(_format_ids(beside.likers(on, roll))) for on in authors}
     return {
+        "talks": sorted(_format_ids(council.talks.said)),
+        "suggestions": suggestions,
+        "likes": {on: who for on, who in likes.items() if who},
         "touched": {on: who for on, who in touched.items() if who},
         "folded": sorted(
             id.hex()

@@ -21,7 +21,7 @@ export class Beside {
   }
 
   static judges(kind) {
-    return /^talk\.(touch|hide|summary|deed|rule|names|edit)$|^app\.say$/.test(kind);
+    return /^talk\.(touch|hide|summary|deed|rule|names|edit|like)$|^proposal\.suggest$|^app\.say$/.test(kind);
   }
 
   /** Record an operation. Return the name of the rule that denies it an effect, or null. */
@@ -39,7 +39,7 @@ export class Beside {
   }
 
   hide(on, { hidden, reason = null }) {
-    if (![this.judge.remarks, this.said, this.judge.meetings.said].some((operations) => operations.has(on))) return "hide";
+    if (![this.judge.remarks, this.judge.talks, this.said, this.judge.meetings.said].some((operations) => operations.has(on))) return "hide";
     return hidden && reason === null ? "hide-reason" : null;
   }
 
@@ -66,6 +66,14 @@ export class Beside {
 
   edit(on, _, who) {
     return this.judge.remarks.has(on) && this.judge.council.membershipOf(on) === who ? null : "edit";
+  }
+
+  suggest(on) {
+    return this.judge.proposalOf.has(on) ? null : "suggest";
+  }
+
+  like(on) {
+    return this.judge.remarks.has(on) || this.said.get(on)?.kind === "proposal.suggest" ? null : "like";
   }
 
   names(on, _, who) {

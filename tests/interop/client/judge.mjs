@@ -33,6 +33,7 @@ export class Judge {
     this.proposals = new Map(); // proposal -> its author's membership
     this.proposalOf = new Map(); // version -> proposal
     this.remarks = new Set();
+    this.talks = new Set();
     this.box = new BallotBox(council, (...moved) => this.effect(...moved));
     this.beside = new Beside(this);
     this.rota = new Rota(this);
@@ -149,6 +150,7 @@ export class Judge {
   remember({ id, kind, body, who }) {
     if (kind === "motion.move") this.motions.add(id);
     if (kind === "comment.write") this.remarks.add(id);
+    if (kind === "talk.open") this.talks.add(id);
     if (kind === "proposal.open") {
       this.proposals.set(id, who);
       this.proposalOf.set(id, id);

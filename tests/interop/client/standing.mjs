@@ -76,7 +76,7 @@ const meeting = (call, factsOf) => {
   };
 };
 
-/** Derive who is affected by what, hidden comments, rules, assignments, file names, edits and app entries. */
+/** Derive who is affected by what, hidden comments, rules, assignments, file names, edits, app entries, talks, suggestions and likes. */
 const talk = (council, factsOf) => {
   const { proposalOf, box } = council.judge;
   const { members } = council.head;
@@ -98,7 +98,11 @@ const talk = (council, factsOf) => {
   };
   const affected = (marks) => [...new Map(marks)].filter(([, yes]) => yes).map(([who]) => who).sort();
   const isAboutPeople = (on) => box.ballots.has(on) && (box.ballots.get(on).drawn || PEOPLE.includes(box.ballots.get(on).body.effect?.kind));
+  const likes = groupBy("talk.like", ({ body }) => hex(body.on), ({ who, body }) => [who, body.likes && members.has(who)]);
   return {
+    talks: factsOf("talk.open").map((fact) => fact.id).sort(),
+    suggestions: byKey(groupBy("proposal.suggest", ({ body }) => hex(body.on), (fact) => fact.id)),
+    likes: byKey([...likes].map(([on, marks]) => [on, affected(marks)]).filter(([, who]) => who.length)),
     touched: byKey([...touched].map(([on, marks]) => [on, affected(marks)]).filter(([on, who]) => who.length && !isAboutPeople(on))),
     folded: [...hides].filter(isFolded).map(([on]) => on).sort(),
     deeds: byKey([...done].map(([on, facts]) => [on, deed(facts, members)])),

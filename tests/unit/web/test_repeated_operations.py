@@ -141,3 +141,21 @@ async def test_nothing_is_repeated_in_a_hall_that_was_not_restored(hall: PageCli
     hall.node.store.save_fact(RESTORE_FACT, None)
     envelope = write_lost_operation(hall, ADA, "proposal.open", {"title": 0, "text": 1}, "Bread", "Bake it on Friday.")
     assert [one["state"] for one in await resubmit(hall, ADA, envelope)] == ["ended"]
+
+
+async def test_talks_suggestions_and_likes_are_signed_again_with_the_new_ids(hall: PageClient) -> None:
+    text = write_lost_operation(hall, ADA, "proposal.open", {"title": 0, "text": 1}, "Bread", "Bake it on Friday.")
+    on = text.operation.id
+    suggestion = write_lost_operation(hall, BEN, "proposal.suggest", {"on": on, "text": 0}, "On Monday.", needs=(on,))
+    on = suggestion.operation.id
+    like = write_lost_operation(hall, ADA, "talk.like", {"on": on, "likes": True}, needs=(on,))
+    talk = write_lost_operation(hall, BEN, "talk.open", {"title": 0}, "Yeast")
+    signed = [await sign_again(hall, *lost) for lost in ((ADA, text), (BEN, suggestion), (ADA, like), (BEN, talk))]
+    assert [status for status, _ in signed] == [200] * 4
+    council, (new_text, new_suggestion, _, new_talk) = (
+        hall.node.service.get_council(hall.world.council.id),
+        (id for _, id in signed),
+    )
+    assert [one.id for one, _ in council.beside.suggestions(new_text)] == [new_suggestion]
+    assert council.beside.likers(new_suggestion, council.head.members) == [council.id]
+    assert list(council.talks.said) == [new_talk]

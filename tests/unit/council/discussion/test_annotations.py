@@ -11,12 +11,15 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations import kinds
 from protocol.council.operations.annotations import ANNOTATION_KINDS
+from protocol.council.operations.talks import TALK_KINDS
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership
+from protocol.log.operation import Envelope
 from tests.attacks.councils import copy_council, found_with_members, membership, remove
 from tests.small_councils import Person, World
 from tests.vectors.annotations import annotations_history
 from tests.vectors.council_histories import PunctualWitness, open_ballot
+from tests.vectors.suggestions import suggestions_history
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 
@@ -264,22 +267,26 @@ def test_dropped_annotations_return_when_an_operation_refers_to_them(world: Worl
 
 
 def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytest.MonkeyPatch) -> None:
-    founding, envelopes = annotations_history()
+    histories = annotations_history(), suggestions_history()
 
-    def build_council() -> Council:
+    def build_council(founding: Envelope, envelopes: list[Envelope]) -> Council:
         council = Council.found(founding)
         assert isinstance(council, Council)
         for envelope in envelopes:
             council.insert(envelope)
         return council
 
-    newer = build_council()
-    assert {type(one.body) for one in newer.beside.said.values()} == set(ANNOTATION_KINDS.values())
-    for kind in ANNOTATION_KINDS:
+    newer = [build_council(*history) for history in histories]
+    assert {type(one.body) for council in newer for one in council.beside.said.values()} == set(
+        ANNOTATION_KINDS.values()
+    )
+    for kind in (*ANNOTATION_KINDS, *TALK_KINDS):
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
-    older = build_council()
-    assert not older.beside.said
-    assert (older.digest(), older.head.digest) == (newer.digest(), newer.head.digest)
+    for council, history in zip(newer, histories, strict=True):
+        older = build_council(*history)
+        assert not older.beside.said
+        assert not older.talks.said
+        assert (older.digest(), older.head.digest) == (council.digest(), council.head.digest)
 
 
 def suggest(world: World, who: Person, on: bytes) -> bytes:
@@ -310,3 +317,18 @@ def test_talks_and_suggestions_can_be_hidden(world: World) -> None:
     for target in (slugs, suggest(world, BEN, world.proposal(ADA))):
         annotate(world, CYD, "hide", target, hidden=True, reason=0, words="Rude.")
         assert world.council.beside.folding(target, membership(world, BEN), world.council.head.members)[1]
+
+
+def test_talk_and_suggestion_are_forgotten_when_the_log_no_longer_keeps_them(world: World) -> None:
+    heating = world.proposal(ADA)
+    before = tuple(world.council.heads())
+    remove(world, BEN, ADA, CYD, DOV)
+    basis = tuple(world.council.heads())
+    world.say(BEN, "talk.open", {"title": 0}, deps=before, texts=("Slugs",))
+    world.say(BEN, "proposal.suggest", {"on": heating, "text": 0}, deps=(heating,), texts=("Two stoves.",))
+    talks, beside = world.council.talks, world.council.beside
+    assert (len(talks.said), talks.changes, beside.suggested) == (1, 1, {heating: 1})
+    record = world.council.compose(basis)
+    assert record is not None
+    assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
+    assert (talks.said, talks.changes, beside.suggestions(heating)) == ({}, 2, [])

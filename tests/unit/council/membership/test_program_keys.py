@@ -202,3 +202,26 @@ def test_programs_need_the_newest_rules_and_kinds_that_decide_nothing(street: tu
 )
 def test_program_may_write_but_not_decide(kinds: list[str], allowed: bool) -> None:
     assert are_program_kinds(kinds) is allowed
+
+
+def test_program_that_may_suggest_cannot_write_a_version(street: tuple[World, list[Person]]) -> None:
+    world, (ada, ben, _) = street
+    proposal, words = world.proposal(ada), (attachment("Two stoves."),)
+    enrol(world, ben, ["proposal.suggest", "talk.like", "talk.open"])
+    world.epoch()
+
+    def write(kind: str, body: dict[str, object], *needs: bytes) -> bytes:
+        envelope = world.draft(BOT, kind, body, needs, contents=words)
+        assert isinstance(world.insert(envelope), InsertedOperation)
+        return envelope.operation.id
+
+    suggestion, talk = (
+        write("proposal.suggest", {"on": proposal, "text": 0}, proposal),
+        write("talk.open", {"title": 0}),
+    )
+    write("talk.like", {"on": suggestion, "likes": True}, suggestion)
+    council, owner = world.council, membership(world, ben)
+    assert (council.beside.said[suggestion].author, council.talks.said[talk].author) == (owner, owner)
+    assert council.beside.likers(suggestion, council.head.members) == [owner]
+    version = {"proposal": proposal, "replaces": proposal, "text": 0}
+    assert broken_rule(world.insert(world.draft(BOT, "proposal.amend", version, (proposal,), contents=words)))
