@@ -98,11 +98,17 @@ class StreetStory:
             self._narrate(
                 "The network breaks in two: the hall and Ana are on one side, and Ben, Cleo and Dan on the other."
             )
-            village["Ana"].moot(
-                "amend", proposal, "--text", "Let us buy a wood stove for the workshop.", "--note", "no oil"
-            )
+            suggestion = village["Ana"].moot(
+                "amend",
+                proposal,
+                "--suggest",
+                "--text",
+                "Let us buy a wood stove for the workshop.",
+                "--note",
+                "no oil",
+            )["suggestion"]
             village["Dan"].moot("comment", proposal, "--text", "Oil is dear, and it smells.")
-            self._narrate("Ana changes the text, and Dan writes a comment. Neither can see what the other did.")
+            self._narrate("Ana suggests a wood stove, and Dan writes a comment. Neither can see what the other did.")
             self._kill_and_restart(proposal)
             village["Ben"].moot("comment", proposal, "--text", "Wood would do as well. Who saws it?")
             sides = [village.wait_until_synced(self.council, side) for side in ([HALL, "Ana"], ["Ben", "Cleo", "Dan"])]
@@ -114,6 +120,9 @@ class StreetStory:
         self._narrate(
             f"The network is back, and all five nodes have the same data again (fingerprint {digest[:12]}...)."
         )
+        village["Ben"].moot("amend", proposal, "--take", suggestion, "--yes")
+        village.wait_until_synced(self.council)
+        self._narrate("Ben puts Ana's suggestion into his text.")
         self.facts["proposal"] = proposal
 
     def _kill_and_restart(self, proposal: str) -> None:
@@ -133,7 +142,7 @@ class StreetStory:
         for name in ("Ana", "Cleo"):
             village[name].moot("assent", TITLE)
         self._narrate(
-            "Ana and Cleo agree with the latest version. Two of four are not enough: the rules require more than half."
+            "Ana and Cleo agree with the new text. Two of four are not enough: the rules require more than half."
         )
         motion = village["Dan"].moot("assent", TITLE, "--wait", "--seconds", _WAIT_SECONDS)
         self._narrate(

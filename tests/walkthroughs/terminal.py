@@ -102,6 +102,8 @@ class Terminal:
         self._passphrases = passphrases
         self._copied = {} if copied is None else copied
         self.home = home
+        self.screen = ""
+        """All that the last command left on the screen."""
         self._warm = warm
         self._environment = {
             **os.environ,
@@ -111,8 +113,8 @@ class Terminal:
             "TERM": "dumb",
         }
 
-    def run(self, step: Step) -> str:
-        """Type the command, which must succeed, and return its entire output."""
+    def run(self, step: Step, expected_code: int = 0) -> str:
+        """Type the command, which must end with this exit code, and return its output without the secret prompts."""
         process, terminal = self._type(step.command)
         output = b""
         answered = 0
@@ -129,8 +131,8 @@ class Terminal:
                 os.write(terminal, f"{votes.pop(0)}\n".encode())
         os.close(terminal)
         code = process.wait()
-        text = _render_screen(output)
-        assert code == 0, text
+        text = self.screen = _render_screen(output)
+        assert code == expected_code, text
         for copied in _COPIED.finditer(text):
             self._copied[copied[1] or copied[2]] = copied[0]
         if len(words := _WORDS.findall(text)) == 24:

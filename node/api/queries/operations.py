@@ -9,6 +9,7 @@ from node.api.messages.json_data import effect_data
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.ineffective_operations import reason_without_effect
+from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import ContentAnswer, OperationAnswer, Resolved
 from node.councils.council_service import CouncilService
 from node.errors import Refused
@@ -38,10 +39,11 @@ def build_operation_answer(service: CouncilService, council: Council, id: bytes)
     if envelope is None or row is None:
         return None
     op = envelope.operation
-    contents = []
+    suggestion, contents = council.beside.suggestion(id), []
+    erased_copy = suggestion.text if suggestion is not None and is_base_erased(council, suggestion) else None
     for index, reference in enumerate(op.contents):
         is_attachment = reference.sort == ATTACHMENT
-        is_short = is_attachment and reference.size <= _MAX_SHOWN_TEXT
+        is_short = is_attachment and reference.size <= _MAX_SHOWN_TEXT and index != erased_copy
         contents.append(
             ContentAnswer(
                 index=index,

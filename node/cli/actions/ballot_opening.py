@@ -76,10 +76,10 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
     else:
         question = parse_question(asked["rule"], options, asked["seats"], settings, len(roll))
     deadline = asked.get("at") or _compute_deadline(asked, 0)
-    proposal = find_proposal(signer, asked["proposal"])
+    proposal, version = find_proposal(signer, asked["proposal"], adopts=bool(asked["adopt"]))
     if proposal is not None:
         check_discussion(charter, proposal)
-    effect, needed_ids, pins = build_ballot_effect(signer, proposal, asked)
+    effect, needed_ids, pins = build_ballot_effect(signer, proposal, version, asked)
     if asked["elect"] is not None:
         if effect is not None:
             raise Refused("ballot-effect", "A vote can have only one effect. Start a second vote for the other.")

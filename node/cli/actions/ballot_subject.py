@@ -7,20 +7,33 @@ from typing import Any
 
 from node.api.schemas import CharterAnswer, MotionAnswer, ProposalAnswer
 from node.api.schemas.ballots import SupportAnswer
-from node.cli.actions.proposals import build_adoption, describe_vote_start, get_latest_version
+from node.cli.actions.proposals import build_adoption, describe_vote_start, get_latest_version, get_named_version
 from node.cli.actions.signing import Signer
-from node.cli.terminal.formatting import short_id
+from node.cli.actions.version_output import describe_author, format_for_signing
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.formatting import print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_member, pick_operation, pick_request
 from node.errors import Refused
 from node.parsing.durations import format_duration
 
 
-def find_proposal(signer: Signer, query: str | None) -> ProposalAnswer | None:
+def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[ProposalAnswer, str] | tuple[None, None]:
+    """Return the proposal that `query` names, and the id of the version to vote on.
 
+    That is the version that `query` names, or else the proposal's text. Once a text is adopted, a ballot that `adopts`
+    is about the latest change to it.
+    """
     if query is None:
-        return None
+        return None, None
     picked = pick_operation(signer.client, query, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
-    return signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
+    proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
+    wants_change = adopts and picked.id == proposal.proposal and proposal.adopted is not None
+    version = get_latest_version(proposal) if wants_change else get_named_version(proposal, picked.id)
+    if is_at_terminal(signer.caller):
+        print_notes(format_for_signing(proposal, version))
+    elif len(proposal.versions) > 1:
+        print_notes([f"The vote is on version {describe_author(version)}."])
+    return proposal, version.version
 
 
 def check_discussion(charter: CharterAnswer, proposal: ProposalAnswer) -> None:
@@ -32,7 +45,7 @@ def check_discussion(charter: CharterAnswer, proposal: ProposalAnswer) -> None:
 
 
 def build_ballot_effect(
-    signer: Signer, proposal: ProposalAnswer | None, params: dict[str, Any]
+    signer: Signer, proposal: ProposalAnswer | None, version: str | None, params: dict[str, Any]
 ) -> tuple[dict[str, Any] | None, list[str], list[str]]:
     """Return `(effect, needed ids, version ids)` for the ballot that the command's options describe.
 
@@ -45,13 +58,12 @@ def build_ballot_effect(
 
     pins = []
     effects: list[tuple[dict[str, Any], list[str]]] = []
-    if proposal is not None:
-        version = get_latest_version(proposal).version
+    if proposal is not None and version is not None:
         pins = [version]
         if params["adopt"]:
             adopted = None if proposal.adopted is None else proposal.adopted.version
             if adopted == version:
-                raise Refused("ballot-adopted", "The latest version of that proposal has already been adopted.")
+                raise Refused("ballot-adopted", "That version of the proposal has already been adopted.")
             effects.append((build_adoption(proposal, version).data(), [proposal.proposal, version]))
     elif params["adopt"]:
         raise Refused("ballot-adopt", "Name the proposal to adopt: --proposal PROPOSAL --adopt")

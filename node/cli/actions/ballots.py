@@ -5,8 +5,10 @@ import click
 from node.api.messages import status
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
+from node.api.schemas import CommentAnswer
 from node.api.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, ResultAnswer, VoterAnswer
 from node.api.schemas.hall import HallAnswer
+from node.cli.actions.comment_output import show_comments
 from node.cli.actions.endorsement_output import describe_answer_command, show_endorsing_councils
 from node.cli.actions.reviews import describe_review
 from node.cli.actions.strongly_affected import show_affected_by_ballot
@@ -226,6 +228,11 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
                 print_lines(f"{clean_text(vote.voter.name)}: {clean_text(remark)}.")
     for proof in answer.equivocations:
         print_lines(f"Warning: {clean_text(proof.words)} ({', '.join(short_id(id) for id in proof.operations)}).")
+
+
+def show_ballot_comments(client: Client, answer: BallotAnswer) -> None:
+    """Print the discussion under a ballot."""
+    show_comments(client.get(f"/v1/councils/{answer.council}/comments/{answer.ballot}", list[CommentAnswer]))
 
 
 def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:

@@ -18,15 +18,18 @@ from node.cli.actions.endorsement_output import describe_answer_command
 from node.cli.actions.instructions import instruct_seat
 from node.cli.actions.mandates import find_own_council, put_to_ballot
 from node.cli.actions.signing import AttachmentList, Signer, connect_to_node, unlock_signer
+from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
     clean_text,
     format_deadline,
     format_time_left,
+    indent,
     now_ms,
     pluralize,
     print_json,
     print_lines,
+    print_notes,
     short_id,
 )
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
@@ -343,6 +346,8 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
         print_lines(
             f"{clean_text(endorsement.council_name)} asks for an answer by {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
         )
+    if is_at_terminal(caller):
+        print_notes([indent(endorsement.text)] if endorsement.text else [])
     params = {**params, "reason": reason or None}
     if params["within"] is not None or params["deadline"] is not None:
         because = f", because: {reason}" if reason else ""

@@ -1,36 +1,19 @@
-"""Print proposals, motions and single operations as readable text in the terminal."""
+"""Print motions and single operations as readable text in the terminal."""
 
 from collections.abc import Iterable
 from typing import Any, Final
 
 from node.api.messages import status
-from node.api.messages.assignments import describe_assignment
 from node.api.messages.failure_reasons import describe_failure
-from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
-from node.api.schemas import CommentAnswer, MemberAnswer, MotionAnswer, OperationAnswer, PersonAnswer, ProposalAnswer
+from node.api.schemas import MemberAnswer, MotionAnswer, OperationAnswer, PersonAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.mandates import VoiceAnswer
-from node.cli.actions.reviews import describe_review
-from node.cli.actions.strongly_affected import show_strongly_affected
+from node.cli.actions.comment_output import show_comment
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import (
-    clean_text,
-    format_size,
-    format_time,
-    indent,
-    one_line,
-    pluralize,
-    print_lines,
-    short_id,
-)
+from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, pluralize, print_lines, short_id
 from node.cli.terminal.reader_language import terminal_reader
 from node.client import Client
-from node.texts.text_diff import diff_texts
-
-_MAX_COMMENT_DEPTH = 8
-_FILE_STATE_NOTES = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}
-"""The note for a file that cannot be read, by its state."""
 
 
 def get_reader(caller: CommandContext, people: Iterable[PersonAnswer | MemberAnswer]) -> Reader:
@@ -98,7 +81,7 @@ def show_motion(answer: MotionAnswer, reader: Reader, details: bool = False) -> 
         verb = "agrees" if assent.counts else _VOID_ASSENT_LABELS[assent.ended]
         print_lines(f"  {clean_text(assent.member.name)} {verb}, {format_time(assent.time)}")
     for comment in answer.comments:
-        _show_comment(comment)
+        show_comment(comment)
 
 
 def describe_motion_details(motion: MotionAnswer) -> str:
@@ -117,135 +100,6 @@ def describe_motion_details(motion: MotionAnswer) -> str:
         else f"{motion.needed} are needed ({motion.threshold})"
     )
     return f"{motion.yes} of {motion.of} members agree; {detail}."
-
-
-def show_proposal(
-    answer: ProposalAnswer,
-    reader: Reader,
-    all_versions: bool,
-    requested_id: str | None = None,
-    details: bool = False,
-    label: str | None = None,
-) -> None:
-    """Print a proposal: its adopted and proposed texts, versions, motions and comments.
-
-    all_versions: whether to print the texts of earlier versions too.
-    requested_id: the id that was asked for; if it is a later version, its text is printed too.
-    details: whether to print technical facts too.
-    label: the name for the proposal in suggested commands.
-    """
-    label = label or short_id(answer.proposal)
-    open_ids = {motion.motion for motion in answer.motions if motion.state == "open"}
-    print_lines(f"{one_line(answer.title or '(title missing)', 200)}")
-    if details:
-        print_lines(f"  {answer.proposal}")
-    print_lines(f"  {clean_text(str(status.describe_proposal_status(answer, reader)))}")
-    if answer.adopted is not None:
-        if answer.deed is not None:
-            print_lines(f"  {clean_text(describe_assignment(answer.deed, reader))}")
-        if details:
-            print_lines(f"  Adopted: version {answer.adopted.number}, in epoch {answer.adopted.epoch}.")
-        if answer.adopted.matter is not None:
-            bound = ", ".join(map(clean_text, answer.adopted.binds)) or "no one"
-            print_lines(
-                f"  About '{one_line(answer.adopted.matter)}', so it applies to the councils that have handed up this matter: {bound}."
-            )
-        if answer.endorsement is not None:
-            print_lines(f"  It {clean_text(answer.endorsement.words)}.")
-            if answer.endorsement.before is not None:
-                print_lines(f"  In force until then: {clean_text(answer.endorsement.before)}.")
-            for line in describe_review(answer.endorsement.review):
-                print_lines(f"  {line}")
-    for version in answer.versions:
-        adopted = answer.adopted is not None and version.version == answer.adopted.version
-        print_lines("")
-        byline = f"by {clean_text(version.author.name)}, {format_time(version.time)}"
-        if len(answer.versions) > 1 or details:
-            byline = f"version {version.number} {byline}{', adopted' if adopted else ''}  {short_id(version.version)}"
-        print_lines(capitalize(byline))
-        if version.note:
-            print_lines(f"  Note: {one_line(version.note, 200)}")
-        is_relevant = version.version == requested_id != answer.proposal or not open_ids.isdisjoint(version.motions)
-        if all_versions or adopted or version.latest or is_relevant or version.text is None:
-            text = version.text
-            placeholder = "(deleted)" if version.erased else "(not received yet)"
-            print_lines(indent(placeholder if text is None else text))
-        else:
-            print_lines(indent(f"(an earlier version; to read it: moot show {label} --all)"))
-        for file in version.files:
-            name = f"'{one_line(file.name)}', " if file.name else ""
-            print_lines(
-                f"    attached file {file.index}: {name}{format_size(file.size)}{_FILE_STATE_NOTES[file.state]}"
-            )
-    for summary in answer.summaries[-1:]:
-        print_lines("")
-        print_lines(
-            f"For and against, summed up by {clean_text(summary.author.name)}, {format_time(summary.time)}  {short_id(summary.summary)}"
-        )
-        print_lines(indent(summary.text or "(text missing)"))
-    show_strongly_affected(answer.touched, reader, label if answer.state == "open" else None)
-    open_motions = [motion for motion in answer.motions if motion.state == "open"]
-    # The state of a single open motion is that of the proposal, which has been printed already.
-    for motion in answer.motions if details else open_motions if len(open_motions) > 1 else ():
-        print_lines("")
-        print_lines(f"To {clean_text(motion.words)}  {short_id(motion.motion)}")
-        print_lines(f"  {clean_text(str(status.describe_motion_status(motion, reader)))}")
-        if details:
-            print_lines(f"  {describe_motion_details(motion)}")
-    if answer.comments:
-        print_lines("")
-        print_lines("Comments:")
-    for comment in answer.comments:
-        _show_comment(comment)
-
-
-def show_changes(answer: ProposalAnswer, version_id: str) -> None:
-    """Print word by word how a version of a proposal differs from the version that it replaces.
-
-    version_id: the id of the version, or the proposal's own id for its latest version.
-    """
-    by_id = {version.version: version for version in answer.versions}
-    latest = [version for version in answer.versions if version.latest][-1]
-    after = latest if version_id == answer.proposal else by_id[version_id]
-    before = None if after.replaces is None else by_id.get(after.replaces)
-    if before is None:
-        return print_lines(
-            f"'{one_line(answer.title or '')}' has only one version so far. To read it: moot show {short_id(answer.proposal)}"
-        )
-    if before.text is None or after.text is None:
-        return print_lines("One of the two versions has been deleted, or has not arrived here yet.")
-    print_lines(
-        f"Version {before.number} by {clean_text(before.author.name)} -> version {after.number} by {clean_text(after.author.name)}"
-    )
-    print_lines("  [-gone-] {+new+}")
-    print_lines("")
-    marks = {"same": ("", ""), "gone": ("[-", "-]"), "new": ("{+", "+}")}
-    marked = ""
-    for kind, segment in diff_texts(before.text, after.text):
-        stripped = segment.strip()
-        start, end = marks[kind] if stripped else ("", "")
-        # Keep spaces outside the marks.
-        marked += segment.replace(stripped, f"{start}{stripped}{end}", 1) if stripped else segment
-    return print_lines(indent(marked.replace("-]{+", "-] {+")))
-
-
-def _show_comment(comment: CommentAnswer) -> None:
-    margin = 2 + 2 * min(comment.level, _MAX_COMMENT_DEPTH)
-    print_lines(
-        " " * margin
-        + f"{clean_text(comment.author.name)}, {format_time(comment.time)}  {short_id(comment.comment)}"
-        + (f"  (edited {format_time(comment.edited)})" if comment.edited is not None else "")
-        + ("  (before the edit)" if comment.to_earlier else "")
-    )
-    if comment.folding is not None and comment.folding.folded:
-        reasons = "; ".join(
-            one_line(annotation.reason or "", 80) for annotation in comment.folding.words if annotation.hidden
-        )
-        return print_lines(
-            indent(f"(hidden: {reasons}. To read it: moot show {short_id(comment.comment)})", margin + 2)
-        )
-    placeholder = "(deleted)" if comment.erased else "(not received yet)"
-    print_lines(indent(placeholder if comment.text is None else comment.text, margin + 2))
 
 
 def show_operation(answer: OperationAnswer) -> None:

@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from node.api.schemas import ProposalAnswer, VersionAnswer
+from node.api.schemas.decisions import CurrentAnswer, SuggestionAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import format_deadline, now_ms, one_line, short_id
 from node.errors import Refused
@@ -13,6 +14,7 @@ if TYPE_CHECKING:
     from protocol.council.operations.kinds import Adopt
 
 _MINUTE_MS = 60_000
+_ID_PREFIX = "bafyrei"
 
 
 def check_not_withdrawn(proposal: ProposalAnswer) -> None:
@@ -35,22 +37,74 @@ def describe_vote_start(proposal: ProposalAnswer) -> str | None:
     return format_deadline(-(-earliest.at // _MINUTE_MS) * _MINUTE_MS) + caveat
 
 
-def get_latest_version(proposal: ProposalAnswer) -> VersionAnswer:
-    """Return the latest version of a proposal. Raise `Refused` if concurrent amendments have left several."""
+def get_current(proposal: ProposalAnswer) -> CurrentAnswer:
+    """Return which version is the proposal's text, and why."""
+    assert proposal.current is not None, "a node of this version says which version is the text"
+    return proposal.current
 
+
+def get_named_version(proposal: ProposalAnswer, picked: str) -> VersionAnswer:
+    """Return the version with the id `picked`, or the proposal's text if that is the id of the proposal itself."""
+    return proposal.get_text() if picked == proposal.proposal else proposal.get_version(picked)
+
+
+def find_latest_version(proposal: ProposalAnswer) -> VersionAnswer | None:
+    """Return the version that a title stands for in a script: the last one by anyone. None if there are several."""
     latest = [version for version in proposal.versions if version.latest]
-    if len(latest) > 1:
-        listed = ", ".join(f"{short_id(version.version)} by {one_line(version.author.name, 30)}" for version in latest)
-        raise Refused(
-            "several-versions",
-            f"'{one_line(proposal.title or '')}' has {len(latest)} versions that were written at the same time: {listed}. Name the one you mean by its id.",
+    return latest[0] if len(latest) == 1 else None
+
+
+def get_latest_version(proposal: ProposalAnswer) -> VersionAnswer:
+    """Return the result of `find_latest_version`. Raise `Refused` if there are several."""
+    if (version := find_latest_version(proposal)) is not None:
+        return version
+    latest = [version for version in proposal.versions if version.latest]
+    listed = ", ".join(f"{short_id(version.version)} by {one_line(version.author.name, 30)}" for version in latest)
+    raise Refused(
+        "several-versions",
+        f"'{one_line(proposal.title or '')}' has {len(latest)} latest versions: {listed}. Name the one that you mean by its id.",
+    )
+
+
+def pick_change(proposal: ProposalAnswer, query: str) -> VersionAnswer | SuggestionAnswer:
+    """Return the version or suggestion whose id begins with `query`. Raise `Refused` unless there is exactly one."""
+    items: dict[str, VersionAnswer | SuggestionAnswer] = {one.version: one for one in proposal.versions}
+    items |= {one.suggestion: one for one in proposal.suggestions}
+    typed = query.strip().removeprefix(_ID_PREFIX)
+    matches = [item for id, item in items.items() if typed and id.removeprefix(_ID_PREFIX).startswith(typed)]
+    if len(matches) > 1:
+        raise Refused("ambiguous", f"{query!r} matches several ids. Enter more of the id, which --json prints in full.")
+    if not matches:
+        cause = (
+            "The number of a version can change when another one arrives, so enter its id."
+            if typed.isdigit()
+            else f"'{one_line(proposal.title or '')}' has no version or suggestion with the id {query!r}."
         )
-    return latest[0]
+        raise Refused("id-unknown", f"{cause} To see the ids: moot show {short_id(proposal.proposal)} --all --details")
+    return matches[0]
 
 
-def get_version(proposal: ProposalAnswer, version: str) -> VersionAnswer:
-    """Return the version of a proposal's text that has the id `version`. The proposal must have such a version."""
-    return next(other for other in proposal.versions if other.version == version)
+def pick_version(proposal: ProposalAnswer, query: str) -> VersionAnswer:
+    """Return the version whose id begins with `query`. Raise `Refused` unless there is exactly one."""
+    item = pick_change(proposal, query)
+    if isinstance(item, SuggestionAnswer):
+        command = f"moot amend {short_id(proposal.proposal)} --take {short_id(item.suggestion)}"
+        raise Refused("id-kind", f"{query!r} is a suggestion, not a version. To make a version from it: {command}")
+    return item
+
+
+def list_bases(proposal: ProposalAnswer, version: VersionAnswer) -> list[VersionAnswer]:
+    """Return a version, followed by those on which it is based, the nearest first."""
+    by_id, bases = {one.version: one for one in proposal.versions}, [version]
+    while (replaces := bases[-1].replaces) is not None:
+        bases.append(by_id[replaces])
+    return bases
+
+
+def get_title(proposal: ProposalAnswer, version: VersionAnswer) -> str | None:
+    """Return the title of a version on one line. Without one of its own, it has that of its nearest base."""
+    versions = [version] if version.title is not None else list_bases(proposal, version)
+    return next((" ".join(one.title.split()) for one in versions if one.title is not None), None)
 
 
 def build_adoption(proposal: ProposalAnswer, version: str, matter: str | None = None) -> "Adopt":
@@ -65,7 +119,7 @@ def build_adoption(proposal: ProposalAnswer, version: str, matter: str | None = 
     adopted = proposal.adopted
     replaces = None if adopted is None else parse_operation_id(adopted.version)
     # Another matter, or none, would bind other councils.
-    old_matter = get_version(proposal, version).matter or (adopted.matter if adopted is not None else None)
+    old_matter = proposal.get_version(version).matter or (adopted.matter if adopted is not None else None)
     new_matter = (old_matter or "") if matter is None else matter
     return Adopt(parse_operation_id(proposal.proposal), parse_operation_id(version), replaces, new_matter)
 

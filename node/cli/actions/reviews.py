@@ -9,7 +9,7 @@ from typing import Any
 from node.api.schemas import CouncilLine, MemberAnswer, ProposalAnswer
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
 from node.api.schemas.seats import ParentAnswer
-from node.cli.actions.proposals import get_latest_version
+from node.cli.actions.proposals import get_current
 from node.cli.actions.seats import get_seats, pick_parent
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_until
@@ -171,7 +171,7 @@ def find_subject(signer: Signer, parent: ParentAnswer, query: str) -> tuple[byte
     version = picked.id
     proposal = signer.client.get(f"/v1/councils/{parent.council}/proposals/{version}", ProposalAnswer)
     if version == proposal.proposal:
-        version = get_latest_version(proposal).version if proposal.adopted is None else proposal.adopted.version
+        version = get_current(proposal).base
     match = next((review for review in parent_reviews if review.subject == version), None)
     if match is not None and match.state == "in force":
         raise Refused(

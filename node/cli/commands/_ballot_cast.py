@@ -10,6 +10,7 @@ from node.api.schemas.nodes import NodeAnswer
 from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots import describe_pledge_needs, pick_ballot, quoted_title
 from node.cli.actions.delegates import describe_ignored_vote
+from node.cli.actions.signed_texts import show_voted_texts
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.actions.voting import cast_vote
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
@@ -52,7 +53,7 @@ def cast(
     \b
       moot ballot cast "Buy a stove?" yes
 
-    Your last answer before the deadline is the one that counts.
+    At a terminal, you first see the text that the vote is about. Your last answer before the deadline is the one that counts.
 
     In a secret vote, leave out CHOICE. You then type your answer at a prompt, which keeps it out of your shell's
     history.
@@ -81,6 +82,7 @@ def cast(
     answer = signer.client.get(path, BallotAnswer)
     raw_question = answer.question
     question = restore_question(raw_question)
+    show_voted_texts(signer, answer)
     if choice is None:
         for text in [*map(clean_text, answer.secrecy), *describe_pledge_needs(answer, terminal_reader())]:
             click.echo(text, err=True)

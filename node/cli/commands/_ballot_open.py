@@ -76,7 +76,9 @@ from node.errors import Refused
 @click.option("--openly", is_flag=True, help="With --need, show each pledge to everyone as soon as it is entered.")
 @click.option("--text", metavar="TEXT", help="An explanation that members see before they vote.")
 @click.option(
-    "--proposal", metavar="PROPOSAL", help="Vote on the latest version of a proposal. PROPOSAL is the proposal's title."
+    "--proposal",
+    metavar="PROPOSAL",
+    help="Vote on the text of a proposal. PROPOSAL is the proposal's title. To vote on an alternative, enter the id of that version instead.",
 )
 @click.option("--adopt", is_flag=True, help="If the vote passes, adopt the proposal that you named with --proposal.")
 @click.option(

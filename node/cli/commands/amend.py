@@ -1,19 +1,54 @@
-"""`moot amend`: suggest a new version of a proposal, or withdraw a proposal."""
+"""`moot amend`: write a new version of a proposal, suggest a change to it, or withdraw it."""
+
+import sys
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 
 import click
 
-from node.api.schemas import ProposalAnswer
+from node.api.schemas import ProposalAnswer, VersionAnswer
 from node.cli.actions.consequences import confirm_consequences
-from node.cli.actions.proposals import check_not_withdrawn, file_name, get_latest_version, get_version, sign_file_names
-from node.cli.actions.signing import unlock_signer
+from node.cli.actions.proposals import (
+    check_not_withdrawn,
+    file_name,
+    get_current,
+    get_latest_version,
+    get_title,
+    pick_version,
+    sign_file_names,
+)
+from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.actions.taken_changes import merge_into, pick_changes
+from node.cli.actions.version_output import (
+    describe_author,
+    format_assent_command,
+    format_text_changes,
+    format_title_change,
+)
 from node.cli.terminal.common_options import signs_in_council
-from node.cli.terminal.confirmation import yes_option
+from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import one_line, print_json, print_lines, short_id
+from node.cli.terminal.editor import can_open_editor, edit_text
+from node.cli.terminal.formatting import clean_text, indent, one_line, print_json, print_notes, reveal_text, short_id
 from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
+from node.texts.paragraphs import normalize_line_breaks
+
+
+class _Amendment(NamedTuple):
+    """All of a new version or suggestion except its text.
+
+    files: the path and the content of each file to attach.
+    """
+
+    proposal: ProposalAnswer
+    base: VersionAnswer
+    title: str | None
+    note: str | None
+    files: Sequence[tuple[str, bytes]]
+    without_files: bool
 
 
 @click.command("amend", short_help="Suggest a new version of a proposal.")
@@ -21,6 +56,18 @@ from node.errors import Refused
 @text_options
 @click.option("--title", metavar="TITLE", help="A new title for the proposal.")
 @click.option("--note", metavar="TEXT", help="A note that says what you changed, and why.")
+@click.option(
+    "--suggest",
+    is_flag=True,
+    help="Only suggest the change. Members cannot agree to a suggestion until someone uses it with --take.",
+)
+@click.option(
+    "--take",
+    multiple=True,
+    metavar="ID",
+    help="Merge a suggestion or another version into the text. You can use this option more than once.",
+)
+@click.option("--version", metavar="ID", help="Base your change on this version.")
 @click.option(
     "--attach",
     "files",
@@ -35,27 +82,26 @@ from node.errors import Refused
     is_flag=True,
     help="Withdraw the proposal, instead of changing it. Only the proposal's author can do this.",
 )
-@yes_option("Do not ask for confirmation, even if withdrawing the proposal would stop a vote that is in progress.")
+@yes_option(
+    "Do not ask for confirmation: sign the result of --take unread, or withdraw the proposal even if that stops a vote."
+)
 @signs_in_council
-def command(
-    caller: CommandContext,
-    proposal: str,
-    text: str | None,
-    file: str | None,
-    title: str | None,
-    note: str | None,
-    files: tuple[str, ...],
-    without_files: bool,
-    withdraw: bool,
-    yes: bool,
-) -> None:
+def command(caller: CommandContext, /, proposal: str, text: str | None, file: str | None, **params: Any) -> None:
     """Suggest a new version of a proposal.
 
-    Enter the whole new text with --text or --file. Your version becomes the one under discussion. Members who agreed to
-    an earlier version have to agree again.
+    Enter the whole new text with --text or --file. Without these, the command opens the editor that VISUAL or EDITOR
+    names.
 
-    The proposal keeps its attached files. If you attach a file with the same name as an old one, the new file replaces
-    the old one.
+    If you made the proposal and it is not decided yet, your version becomes its text. Members who agreed to the earlier
+    text are asked again. Otherwise your version is an alternative: it is shown under your name, and is adopted if enough
+    members agree to it. To leave the choice to the proposer instead, add --suggest.
+
+    With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless you
+    add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
+
+    Your change is based on the proposal's text. In a script without --suggest and --take, it is based on the latest
+    version by anyone. The new version keeps the attached files. If you attach a file with the same name as an old one,
+    the new file replaces the old one.
 
     Arguments:
         PROPOSAL: The title of the proposal, or the first characters of its id.
@@ -64,60 +110,212 @@ def command(
         proposal: The id of the proposal.
         version: The id of the new version.
         number: The number of the new version.
+        current: True if the new version is the proposal's text, and false if it is an alternative.
+    With --suggest, the fields are:
+        proposal: The id of the proposal.
+        suggestion: The id of the suggestion.
+        on: The id of the version on which it is based.
+    If --take only prints the draft, the fields are:
+        proposal: The id of the proposal.
+        on: The id of the version into which the changes were merged.
+        title: The merged title.
+        draft: The merged text.
     With --withdraw, the fields are:
         proposal: The id of the proposal.
         operation: The id under which this action was recorded.
     """
-    new_text = None if withdraw else read_text_option(text, file)
-    attachments = [read_attachment(path) for path in files]
+    suggest, take, yes = params["suggest"], params["take"], params["yes"]
+    if params["withdraw"] and (suggest or take or params["version"]):
+        raise click.UsageError("Use --withdraw without --suggest, --take and --version.")
+    if suggest and (take or params["files"] or params["without_files"]):
+        raise click.UsageError("A suggestion only changes words. Leave out --take, --attach and --without-files.")
+    has_source = take or can_open_editor(caller, yes=yes)
+    is_read = not params["withdraw"] and (text is not None or file is not None or not has_source)
+    new_text = read_text_option(text, file) if is_read else None
+    files = [(path, read_attachment(path)) for path in params["files"]]
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
-    answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    old_title = one_line(answer.title or "(no title)")
+    answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer, newest=0)
     check_not_withdrawn(answer)
-    if new_text is None:
-        if answer.author.membership != signer.me.membership:
-            raise Refused("withdraw-others", f"'{old_title}' is not yours. Only its author can withdraw it.")
-        if answer.adopted is not None:
-            raise Refused(
-                "adopted",
-                f"'{old_title}' has been adopted, so it cannot be withdrawn. To change it, suggest a new version.",
-            )
-        if answer.standing is not None and answer.standing.final:
-            raise Refused(
-                "adopted",
-                f"Enough members have agreed to '{old_title}', so it can no longer be withdrawn. To change it, suggest a new version.",
-            )
-        if not yes:
-            confirm_consequences(signer, "take-back", answer.proposal, "Withdraw it anyway?", unless="--yes")
-        id_text = signer.sign("proposal.withdraw", proposal=answer.proposal)
+    if params["withdraw"]:
+        return _withdraw(signer, answer, yes)
+    if params["version"] is not None:
+        base = pick_version(answer, params["version"])
+    elif picked.id != answer.proposal:
+        base = answer.get_version(picked.id)
+    elif suggest or take or is_at_terminal(caller, yes=yes):
+        base = answer.get_version(get_current(answer).base)
+    else:
+        base = get_latest_version(answer)
+    if suggest and base.erased:
+        raise Refused("erased", "This text was deleted. To propose another one, leave out --suggest.")
+    amendment = _Amendment(answer, base, params["title"], params["note"], files, params["without_files"])
+    sign = _sign_suggestion if suggest else _sign_version
+    if take:
+        return _take(signer, amendment, take, new_text, yes)
+    if new_text is not None:
+        return sign(signer, amendment, new_text)
+    if base.text is None and not base.erased:
+        raise Refused("text-missing", "The text has not arrived on this computer yet. Try again later.")
+    with edit_text(base.text or "") as edited:
+        _check_new(signer, amendment, edited, rivals=not suggest)
+        confirm(_format_changes(amendment, edited), "Suggest this change?" if suggest else "Propose this text?")
+        return sign(signer, amendment, edited)
+
+
+def _take(signer: Signer, amendment: _Amendment, ids: Sequence[str], result: str | None, yes: bool) -> None:
+    """Merge the changes with these ids, and sign the draft once the user has seen it.
+
+    result: the text with which the user replaces the draft, for example to settle a conflict.
+    """
+    proposal, base, caller = amendment.proposal, amendment.base, signer.caller
+    changes = pick_changes(proposal, base, ids)
+    if result is not None and base.text is None:
+        return _sign_version(signer, amendment, result)
+    draft = merge_into(proposal, base, changes, amendment.title)
+    amendment = amendment._replace(title=draft.title)
+    again = f"repeat this command with: --version {short_id(base.version)} --file FILE"
+    if result is not None:
+        _check_new(signer, amendment, result, rivals=True)
+        return _sign_version(signer, amendment, result)
+    if draft.conflicts:
+        if not caller.as_json:
+            _print_draft(draft.text)
+        print_notes(draft.conflicts)
+        raise Refused(
+            "merge-conflict",
+            f"These changes conflict, so nothing was signed. Write the whole text as you want it, and {again}",
+        )
+    _check_new(signer, amendment, draft.text, rivals=True)
+    warnings = ["Check the numbers and references."] if draft.renumbered else []
+    if is_at_terminal(caller, yes=yes):
+        confirm([indent(draft.text), *_format_changes(amendment, draft.text), *warnings], "Propose this text?")
+    elif yes:
+        print_notes([*_format_changes(amendment, draft.text), *warnings])
+    else:
+        title = draft.title or get_title(proposal, base)
         if caller.as_json:
-            return print_json({"proposal": answer.proposal, "operation": id_text})
-        print_lines(f"You have withdrawn '{old_title}'.")
-        return None
-    base = get_latest_version(answer) if picked.id == answer.proposal else get_version(answer, picked.id)
-    new_names = {file_name(path) for path in files} - {""}
-    kept_files = (
-        [] if without_files else [file for file in base.files if file.state == "here" and file.name not in new_names]
+            print_json({"proposal": proposal.proposal, "on": base.version, "title": title, "draft": draft.text})
+        else:
+            _print_draft(draft.text)
+        return print_notes([*warnings, f"This is a draft, and nothing was signed. To sign it, save it, and {again}"])
+    return _sign_version(signer, amendment, draft.text)
+
+
+def _print_draft(text: str) -> None:
+    """Print a draft on stdout: exactly into a file or a pipe, and with its control characters revealed on a screen."""
+    if sys.stdout.isatty():
+        click.echo(reveal_text(text))
+    else:
+        click.echo(text.encode(), nl=False)
+
+
+def _format_changes(amendment: _Amendment, text: str) -> list[str]:
+    proposal, base = amendment.proposal, amendment.base
+    return [
+        f"Changes to version {describe_author(base)}:",
+        *format_title_change(get_title(proposal, base), amendment.title),
+        *format_text_changes(base.text or "", text),
+    ]
+
+
+def _check_new(signer: Signer, amendment: _Amendment, text: str, *, rivals: bool) -> None:
+    """Raise `Refused` if an amendment changes nothing.
+
+    rivals: also if it repeats an alternative, whose supporters it would split. The proposer may adopt one as her text.
+    """
+    proposal, base = amendment.proposal, amendment.base
+    if amendment.files or (amendment.without_files and base.files):
+        return
+    wording = " ".join((amendment.title or get_title(proposal, base) or "").split()), normalize_line_breaks(text)
+
+    def is_same(version: VersionAnswer) -> bool:
+        return (get_title(proposal, version), normalize_line_breaks(version.text or "")) == wording
+
+    if is_same(base):
+        raise Refused("unchanged", "That changes nothing in the text, so nothing was signed.")
+    is_own_text = proposal.author.membership == signer.me.membership and proposal.adopted is None
+    for alternative in proposal.alternatives if rivals and not is_own_text and not base.files else ():
+        if is_same(other := proposal.get_version(alternative.version)) and not other.files:
+            command = format_assent_command(proposal, other, _get_label(signer, proposal))
+            raise Refused(
+                "unchanged",
+                f"{clean_text(other.author.name)} has already proposed this text. To agree to it: {command}",
+            )
+
+
+def _sign_suggestion(signer: Signer, amendment: _Amendment, text: str) -> None:
+    proposal, base = amendment.proposal, amendment.base
+    _check_new(signer, amendment, text, rivals=False)
+    suggestion = signer.sign("proposal.suggest", on=base.version, text=text, title=amendment.title, note=amendment.note)
+    signer.caller.print_answer(
+        {"proposal": proposal.proposal, "suggestion": suggestion, "on": base.version},
+        [
+            f"You suggested a change to '{one_line(proposal.title or '(no title)')}'. The text stays as it is.",
+            f"To use the suggestion: moot amend {_get_label(signer, proposal)} --take {short_id(suggestion)}",
+        ],
     )
+
+
+def _sign_version(signer: Signer, amendment: _Amendment, text: str) -> None:
+    proposal, base = amendment.proposal, amendment.base
+    paths = [path for path, _ in amendment.files]
+    new_names = {file_name(path) for path in paths} - {""}
+    kept = [
+        file
+        for file in base.files
+        if file.state == "here" and file.name not in new_names and not amendment.without_files
+    ]
     contents_path = f"{signer.path}/operations/{base.version}/contents"
-    attachments = [b"".join(signer.client.read(f"{contents_path}/{file.index}")) for file in kept_files] + attachments
+    attachments = [b"".join(signer.client.read(f"{contents_path}/{file.index}")) for file in kept]
     version = signer.sign(
         "proposal.amend",
-        proposal=answer.proposal,
+        proposal=proposal.proposal,
         replaces=base.version,
-        text=new_text,
-        title=title,
-        note=note,
-        files=attachments or None,
+        text=text,
+        title=amendment.title,
+        note=amendment.note,
+        files=[*attachments, *(content for _, content in amendment.files)] or None,
     )
-    sign_file_names(signer, version, [*(file.name or "" for file in kept_files), *files])
-    number = len(answer.versions) + 1
-    if caller.as_json:
-        return print_json({"proposal": answer.proposal, "version": version, "number": number})
-    # The title identifies the new text only if there is no other latest version.
-    is_only_latest = all(version is base or not version.latest for version in answer.versions)
-    label = command_argument(signer.client, signer.council.council, answer.proposal, title or answer.title, "proposal")
-    print_lines(f"You suggested a new version of '{old_title}'.")
-    print_lines(f"To agree to it: moot assent {label if is_only_latest else short_id(version)}")
-    return None
+    sign_file_names(signer, version, [*(file.name or "" for file in kept), *paths])
+    after = signer.client.get(f"{signer.path}/proposals/{version}", ProposalAnswer, newest=0)
+    written, title = after.get_version(version), one_line(proposal.title or "(no title)")
+    is_text = written is after.get_text()
+    outcome = (
+        f"You changed the text of '{title}'."
+        if is_text
+        else f"You proposed an alternative to '{title}'. The text stays as it is, unless enough members agree to yours."
+    )
+    signer.caller.print_answer(
+        {"proposal": proposal.proposal, "version": version, "number": written.number, "current": is_text},
+        [outcome, f"To agree to it: {format_assent_command(after, written, _get_label(signer, after))}"],
+    )
+
+
+def _withdraw(signer: Signer, proposal: ProposalAnswer, yes: bool) -> None:
+    title = one_line(proposal.title or "(no title)")
+    if proposal.author.membership != signer.me.membership:
+        raise Refused("withdraw-others", f"'{title}' is not yours. Only its author can withdraw it.")
+    if proposal.adopted is not None:
+        raise Refused(
+            "adopted", f"'{title}' has been adopted, so it cannot be withdrawn. To change it, suggest a new version."
+        )
+    if proposal.standing is not None and proposal.standing.final:
+        raise Refused(
+            "adopted",
+            f"Enough members have agreed to '{title}', so it can no longer be withdrawn. To change it, suggest a new version.",
+        )
+    if not yes:
+        confirm_consequences(signer, "take-back", proposal.proposal, "Withdraw it anyway?", unless="--yes")
+    if proposal.alternatives:
+        listed = ", ".join(describe_author(proposal.get_version(one.version)) for one in proposal.alternatives[:10])
+        question = "Withdraw it anyway?" if is_at_terminal(signer.caller, yes=yes) else None
+        confirm([f"This also stops the alternatives: {listed}."], question)
+    operation = signer.sign("proposal.withdraw", proposal=proposal.proposal)
+    signer.caller.print_answer(
+        {"proposal": proposal.proposal, "operation": operation}, f"You have withdrawn '{title}'."
+    )
+
+
+def _get_label(signer: Signer, proposal: ProposalAnswer) -> str:
+    return command_argument(signer.client, proposal.council, proposal.proposal, proposal.title, "proposal")

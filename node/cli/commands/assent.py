@@ -3,19 +3,31 @@
 import click
 
 from node.api.messages.failure_reasons import describe_failure
-from node.api.schemas import AgreeingAnswer, MotionAnswer
+from node.api.schemas import AgreeingAnswer, MotionAnswer, ProposalAnswer, VersionAnswer
 from node.cli.actions.motions import assent_to_motions, show_motion_status, withdraw_assents
+from node.cli.actions.proposals import find_latest_version, get_current, pick_version
+from node.cli.actions.signed_texts import show_motion_text
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.actions.sole_decisions import alone_option
+from node.cli.actions.text_assents import (
+    ChosenVersion,
+    choose_version,
+    list_replaced_agreements,
+    present_version,
+    show_rivals,
+    version_options,
+)
+from node.cli.actions.version_output import describe_author
 from node.cli.actions.wait_for_effect import wait_for_motion
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
-from node.cli.terminal.formatting import clean_text, print_json, print_lines
+from node.cli.terminal.formatting import clean_text
 from node.cli.terminal.selection import PROPOSAL_KINDS, council_option, pick_operation, wait_options
 from node.errors import Refused
 
 
 @click.command("assent", short_help="Agree to a proposal, a motion or someone's request to join.")
 @click.argument("what", metavar="ITEM")
+@version_options
 @click.option(
     "--withdraw",
     is_flag=True,
@@ -27,10 +39,19 @@ from node.errors import Refused
 @signing_options
 @json_option
 @pass_command_context
-def command(caller: CommandContext, what: str, withdraw: bool, wait: bool, seconds: float | None) -> None:
+def command(
+    caller: CommandContext, what: str, version: str | None, yes: bool, withdraw: bool, wait: bool, seconds: float | None
+) -> None:
     """Agree to a proposal, a motion or someone's request to join.
 
     The decision takes effect once enough members have agreed.
+
+    For a proposal, the command shows you its text, asks you, and signs that version. To agree to an alternative, add
+    --version ID.
+
+    In a script, or with --yes, --json or --passphrase-fd, the command does not ask. It signs the latest version by
+    anyone, and prints that text on stderr. But if the proposal has changed since you read it with `moot show`, the
+    command signs nothing, and the exit code is 1.
 
     Arguments:
         ITEM: The title of a proposal, or the first characters of an id that `moot show` or `moot admit` prints. To
@@ -38,34 +59,101 @@ def command(caller: CommandContext, what: str, withdraw: bool, wait: bool, secon
 
     JSON: the MotionAnswer.
     """
-
     signer = unlock_signer(caller, about=what)
-    picked = pick_operation(
-        signer.client,
-        what,
-        signer.council.council,
-        ("motion.move", "council.request", *PROPOSAL_KINDS),
-        prefer_open=True,
-    )
-    plan = signer.client.get(f"{signer.path}/agreeing/{picked.id}", AgreeingAnswer, membership=signer.me.membership)
-    if not withdraw:
+    kinds = PROPOSAL_KINDS if version is not None else ("motion.move", "council.request", *PROPOSAL_KINDS)
+    picked = pick_operation(signer.client, what, signer.council.council, kinds, prefer_open=True)
+    params = {"wait": wait, "seconds": seconds}
+    if picked.kind not in PROPOSAL_KINDS:
+        plan = _load_plan(signer, picked.id)
+        if withdraw:
+            return _withdraw(signer, plan.motions, wait, seconds)
         if picked.kind == "motion.move":
-            _check_not_lapsed(signer.client.get(f"{signer.path}/motions/{picked.id}", MotionAnswer))
-        params = {"wait": wait, "seconds": seconds}
+            motion = signer.client.get(f"{signer.path}/motions/{picked.id}", MotionAnswer)
+            _check_not_lapsed(motion)
+            show_motion_text(signer, motion)
         return show_motion_status(signer, _sign_assent(signer, plan), params)
-    if not plan.motions:
+    path = f"{signer.path}/proposals/{picked.id}"
+    proposal = signer.client.get(path, ProposalAnswer, newest=0)
+    if withdraw:
+        versions = _list_versions_to_withdraw(signer, proposal, picked.id, version)
+        motions = [motion for one in versions for motion in _load_plan(signer, picked.id, one).motions]
+        return _withdraw(signer, motions, wait, seconds)
+    chosen = choose_version(signer, proposal, picked, what, version, yes)
+    show_motion_status(signer, _agree_to_text(signer, proposal, chosen), params)
+    if proposal.alternatives and not caller.as_json:
+        after = signer.client.get(path, ProposalAnswer, newest=0)
+        if after.adopted == proposal.adopted and not (after.standing is not None and after.standing.final):
+            show_rivals(signer, after, chosen.version.version, "You can agree to these too:")
+    return None
+
+
+def _load_plan(signer: Signer, id: str, version: str | None = None) -> AgreeingAnswer:
+    path = f"{signer.path}/agreeing/{id}"
+    return signer.client.get(path, AgreeingAnswer, membership=signer.me.membership, version=version)
+
+
+def _agree_to_text(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVersion) -> str:
+    """Show a version, sign the member's agreement to it, and return the id of the motion.
+
+    A member who was asked also agrees to its copies, and no longer to the proposer's earlier texts.
+    """
+    # The plan is older than the answer to the question, so it cannot undo a decision that is made in between.
+    plan, me = _load_plan(signer, proposal.proposal, chosen.version.version), signer.me.membership
+    copies = [id for id in get_current(proposal).copies if chosen.asks and me not in proposal.get_version(id).agree]
+    signs = plan.effect is not None or bool(plan.assent or plan.back or copies)
+    present_version(signer, proposal, chosen, signs=signs)
+    for earlier in list_replaced_agreements(proposal, chosen.version, me) if chosen.asks and signs else ():
+        for assent in _list_open_assents(proposal, earlier, me):
+            if assent not in plan.back:
+                signer.sign("motion.withdraw", assent=assent)
+    motion = _sign_assent(signer, plan)
+    for copy in copies:
+        other = _load_plan(signer, proposal.proposal, copy)
+        if other.effect is None and not other.back:  # Otherwise it would replace what was just signed or decided.
+            motion = assent_to_motions(signer, [motion, *other.motions])
+    return motion
+
+
+def _list_open_assents(proposal: ProposalAnswer, version: VersionAnswer, me: str) -> list[str]:
+    return [
+        assent.assent
+        for motion in proposal.motions
+        if motion.motion in version.motions and motion.state == "open" and not motion.final
+        for assent in motion.assents
+        if assent.counts and assent.member.membership == me
+    ]
+
+
+def _list_versions_to_withdraw(signer: Signer, proposal: ProposalAnswer, picked: str, version: str | None) -> list[str]:
+    """Return the ids of the versions from which `--withdraw` takes the member's agreement.
+
+    A title stands for the latest version. If the member does not agree to that, it stands for the one that they do.
+    """
+    if version is not None or picked != proposal.proposal:
+        return [picked if version is None else pick_version(proposal, version).version]
+    current, latest = get_current(proposal), find_latest_version(proposal)
+    agreed = [one for one in proposal.versions if signer.me.membership in one.agree and not one.erased]
+    if agreed and {one.version for one in agreed} <= {current.version, *current.copies}:
+        return [one.version for one in agreed]
+    if not agreed or latest in agreed:
+        return [(latest or proposal.get_text()).version]
+    if len(agreed) > 1:
+        listed = ", ".join(map(describe_author, agreed))
+        raise Refused("several-versions", f"You agree to several versions: {listed}. Name one with --version ID.")
+    return [agreed[0].version]
+
+
+def _withdraw(signer: Signer, motions: list[str], wait: bool, seconds: float | None) -> None:
+    if not motions:
         raise Refused("no-motion", "No one has agreed to that yet, so there is nothing to withdraw.")
-    motion = withdraw_assents(signer, plan.motions)
+    motion = withdraw_assents(signer, motions)
     if wait:
         wait_for_motion(signer.client, signer.path, motion, seconds)
     answer = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
-    if caller.as_json:
-        print_json(answer)
-    else:
-        print_lines(
-            f"You no longer agree to this: {clean_text(answer.words)}. {answer.yes} of the {answer.needed} members needed still {'agrees' if answer.yes == 1 else 'agree'}."
-        )
-    return None
+    signer.caller.print_answer(
+        answer,
+        f"You no longer agree to this: {clean_text(answer.words)}. {answer.yes} of the {answer.needed} members needed still {'agrees' if answer.yes == 1 else 'agree'}.",
+    )
 
 
 def _check_not_lapsed(motion: MotionAnswer) -> None:

@@ -10,7 +10,14 @@ from node.api.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
 from node.api.schemas.mandates import StandAnswer
 from node.cli.actions.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
-from node.cli.actions.ballots import pick_ballot, quoted_title, show_ballot, show_ballots, wait_for_ballot
+from node.cli.actions.ballots import (
+    pick_ballot,
+    quoted_title,
+    show_ballot,
+    show_ballot_comments,
+    show_ballots,
+    wait_for_ballot,
+)
 from node.cli.actions.output import get_voter_reader
 from node.cli.actions.proposals import describe_vote_start
 from node.cli.actions.signing import connect_to_node, unlock_signer
@@ -108,7 +115,7 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
     """Show a vote, with its answers and its result.
 
     While the vote is open, you see which answers the counting computer has received. After the vote has ended, you see
-    which answers were counted.
+    which answers were counted. The comments on the vote come last.
 
     Arguments:
         BALLOT: The title of the vote, or the first characters of its id. If only one vote is open, you can leave this
@@ -128,6 +135,7 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
     else:
         off = answer.state == "closed" and is_counting_stopped(client, f"/v1/councils/{line.council}")
         show_ballot(answer, get_voter_reader(caller, client, answer), details, off=off)
+        show_ballot_comments(client, answer)
         if answer.state in ("waiting", "closed") and (
             hint := describe_offline_tellers(client, f"/v1/councils/{line.council}")
         ):

@@ -2,23 +2,44 @@
 
 import click
 
-from node.cli.actions.signing import unlock_signer
+from node.api.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.cli.actions.proposals import get_named_version
+from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.selection import pick_operation
+from node.cli.terminal.formatting import indent, print_notes, short_id
+from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
-from node.name_matching import is_copied_id
+from node.errors import Refused
+from node.name_matching import LATEST_WORDS, is_copied_id, normalized_name
+from node.texts.paragraphs import list_paragraphs, quote_paragraph
+from protocol.ids import format_operation_id
 
-_TITLED_KINDS = ("proposal.open", "proposal.amend", "motion.move", "comment.write")
-"""The kinds of operations that a title, or "last", can name. An id can name an operation of any kind."""
+_TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.suggest", "talk.open")
+"""The kinds of operations that a title, or "last", names first. An id can name an operation of any kind."""
 
 
 @click.command("comment", short_help="Comment on a proposal.")
 @click.argument("on", metavar="ITEM")
 @text_options
+@click.option(
+    "--line",
+    type=click.IntRange(min=1),
+    metavar="N",
+    help="Comment on the paragraph at line N of a proposal's text. Your comment then begins by quoting it. To see the numbers, type `moot show ITEM --lines`.",
+)
+@click.option(
+    "--like/--unlike",
+    "likes",
+    default=None,
+    help="Instead of writing, say that you like a comment or a suggestion, or no longer do. This decides nothing.",
+)
 @signs_in_council
-def command(caller: CommandContext, on: str, text: str | None, file: str | None) -> None:
-    """Comment on a proposal, a motion, a vote or another comment.
+def command(
+    caller: CommandContext, on: str, text: str | None, file: str | None, line: int | None, likes: bool | None
+) -> None:
+    """Comment on a proposal, a suggestion, a talk, a motion, a vote or another comment.
 
     For example:
 
@@ -26,17 +47,76 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None)
       moot comment "Quiet hours" --text "Could we say 11pm on Saturdays?"
 
     Arguments:
-        ITEM: What you are commenting on. For a proposal, enter its title. For a motion, a vote or a comment, enter the
-            first characters of its id, which `moot show` prints.
+        ITEM: What you are commenting on. For a proposal, a vote or a talk, enter its title. For anything else, enter
+            the first characters of its id, which `moot show` prints.
 
     JSON:
         comment: The id of your comment.
-        on: The id of the item that you commented on.
+        on: The id of the item that you commented on. For a proposal, this is the version that is its text.
+    With --like or --unlike, the fields are:
+        operation: The id under which this action was recorded.
+        on: The id of the comment or suggestion.
+        likes: True for --like, and false for --unlike.
     """
+    if likes is not None:
+        if text is not None or file is not None or line is not None:
+            raise click.UsageError("Use --like and --unlike without --text, --file and --line.")
+        return _like(unlock_signer(caller, about=on), on, likes)
     body = read_text_option(text, file)
     signer = unlock_signer(caller, about=on)
-    picked = pick_operation(
-        signer.client, on, signer.council.council, () if is_copied_id(on.strip()) else _TITLED_KINDS, prefer_open=True
+    picked = _pick_subject(signer, on)
+    subject, lines = picked.id, ["Comment added."]
+    if picked.kind in PROPOSAL_KINDS:
+        proposal = signer.client.get(f"{signer.path}/proposals/{subject}", ProposalAnswer, newest=0)
+        version = get_named_version(proposal, subject)
+        subject = version.version
+        if line is not None:
+            quote = _quote_line(version, line)
+            body, lines = f"{quote}\n\n{body}", ["Comment added on this paragraph:", indent(quote)]
+    elif line is not None:
+        raise Refused("id-kind", "--line only works with the text of a proposal.")
+    elif _hides_votes(signer, picked.kind, subject):
+        print_notes(["Your name is shown with your comment."])
+    comment = signer.sign("comment.write", on=subject, text=body)
+    return caller.print_answer({"comment": comment, "on": subject}, lines)
+
+
+def _pick_subject(signer: Signer, query: str) -> Resolved:
+    """Return what `query` names. A title means a proposal if there is one, else a ballot, else a talk."""
+    client, council = signer.client, signer.council.council
+    if is_copied_id(query.strip()):
+        return pick_operation(client, query, council)
+    is_latest = normalized_name(query) in LATEST_WORDS
+    is_found = is_latest or client.get("/v1/resolve", list[Resolved], what=query, council=council, kind="proposal")
+    return pick_operation(client, query, council, _TITLED_KINDS if is_found else (), prefer_open=True)
+
+
+def _quote_line(version: VersionAnswer, line: int) -> str:
+    if version.text is None:
+        raise Refused("text-missing", "The text was deleted or has not arrived yet, so it cannot be quoted.")
+    for paragraph in list_paragraphs(version.text):
+        if paragraph.line <= line <= paragraph.line + paragraph.text.count("\n"):
+            return quote_paragraph(paragraph.text)
+    command = f"moot show {short_id(version.version)} --lines"
+    raise Refused("text", f"Line {line} is blank, or the text is shorter. To see the numbers: {command}")
+
+
+def _hides_votes(signer: Signer, kind: str, id: str) -> bool:
+    """Return whether an operation is a ballot with secret or hidden votes."""
+    ballot = signer.client.get(f"{signer.path}/ballots/{id}", BallotAnswer) if kind == "ballot.open" else None
+    return ballot is not None and (ballot.secret or ballot.hidden)
+
+
+def _like(signer: Signer, query: str, likes: bool) -> None:
+    picked = pick_operation(signer.client, query, signer.council.council, ("comment.write", "proposal.suggest"))
+    subject = signer.client.get(f"{signer.path}/operations/{picked.id}", OperationAnswer)
+    while subject.kind in ("comment.write", "talk.touch"):
+        parent = format_operation_id(bytes.fromhex(subject.body["on"]))
+        subject = signer.client.get(f"{signer.path}/operations/{parent}", OperationAnswer)
+    if likes and _hides_votes(signer, subject.kind, subject.id):
+        raise Refused("like", "In a secret or hidden vote, a like could reveal how you voted, so there are no likes.")
+    operation = signer.sign("talk.like", on=picked.id, likes=likes)
+    signer.caller.print_answer(
+        {"operation": operation, "on": picked.id, "likes": likes},
+        "You like this. That decides nothing." if likes else "You no longer like this.",
     )
-    comment = signer.sign("comment.write", on=picked.id, text=body)
-    return caller.print_answer({"comment": comment, "on": picked.id}, "Comment added.")

@@ -11,7 +11,7 @@ from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import yes_option
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import print_json, print_lines, short_id
+from node.cli.terminal.formatting import pluralize, print_json, print_lines, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.errors import Refused
 from protocol.ids import parse_operation_id
@@ -30,7 +30,7 @@ from protocol.ids import parse_operation_id
 @yes_option("Do not ask for confirmation, even if deleting the text would stop a vote that is in progress.")
 @signs_in_council
 def command(caller: CommandContext, operation: str, attachments: tuple[int, ...], yes: bool) -> None:
-    """Delete something that you wrote, such as a comment, an attached file or a proposal's text.
+    """Delete something that you wrote, such as a comment, a suggestion, an attached file or a proposal's text.
 
     All of the council's computers delete the content, but everyone can still see that you wrote something. If you
     delete a receipt for a purchase, the treasurers' computers still keep a copy.
@@ -39,8 +39,8 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
     counted. To ask the council to delete either of these, use `moot motion erase`.
 
     Arguments:
-        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the first
-            characters of the id that `moot show` prints beside it.
+        ITEM: What to delete. For a talk, or the first version of a proposal, enter its title. For anything else, enter
+            the first characters of the id that `moot show` prints beside it.
 
     JSON:
         operation: The id under which this action was recorded.
@@ -60,6 +60,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         raise Refused("erase-nothing", "There is no such attachment. To list the attachments: moot show ITEM --raw")
     if all(states[index] == "erased" for index in indexes):
         raise Refused("erased", "That has already been deleted.")
+    copies = []
     if picked.kind in PROPOSAL_KINDS:
         proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
         if proposal.adopted is not None and proposal.adopted.version == picked.id:
@@ -69,6 +70,8 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
             )
         if not yes:
             confirm_consequences(signer, "erase", picked.id, "Delete it anyway?", unless="--yes")
+        if answer.body["text"] in indexes:
+            copies = [one for one in proposal.suggestions if one.on == picked.id]
     if picked.kind == "ballot.open":
         _check_ballot_erasable(signer, picked.id)
     for edit in _list_edits(signer, picked.id) if picked.kind == "comment.write" else ():
@@ -87,6 +90,13 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         print_lines(
             "Deleted on this computer. The council's other computers delete it too, as soon as they are connected."
         )
+        if copies:
+            print_lines(
+                f"{pluralize(len(copies), 'suggestion contains', 'suggestions contain')} a copy of this text, which is no longer shown. To delete the copies too:"
+            )
+        for copy in copies:
+            verb = "erase" if copy.author.membership == signer.me.membership else "motion erase"
+            print_lines(f"  moot {verb} {short_id(copy.suggestion)}")
 
 
 def _list_edits(signer: Signer, comment: str) -> list[str]:

@@ -8,7 +8,15 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_json, print_lines, short_id
 from node.cli.terminal.selection import pick_operation
 
-_HIDEABLE_KINDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "topic.idea")
+_HIDEABLE_KINDS = (
+    "comment.write",
+    "talk.touch",
+    "talk.summary",
+    "talk.deed",
+    "topic.idea",
+    "proposal.suggest",
+    "talk.open",
+)
 
 
 @click.command("hide", short_help="Ask that a comment be hidden.")
@@ -21,7 +29,7 @@ _HIDEABLE_KINDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "
 )
 @signs_in_council
 def command(caller: CommandContext, words: str, reason: str | None, show: bool) -> None:
-    """Ask that a comment be hidden. This also works for ideas added with `moot ideas`.
+    """Ask that a comment be hidden. This also works for suggestions, talks, and ideas added with `moot ideas`.
 
     Give your reason with --reason. One request is enough to hide a comment, but other members can ask to show it again.
     The comment stays hidden as long as requests to hide it outnumber requests to show it.
@@ -29,12 +37,12 @@ def command(caller: CommandContext, words: str, reason: str | None, show: bool) 
     Everyone can still open a hidden comment, and read why it was hidden. To delete your own comment, use `moot erase`.
 
     Arguments:
-        COMMENT: The id of the comment or idea. The beginning of the id is enough. `moot show` prints the id beside each
-            comment.
+        COMMENT: The id of the comment, suggestion, talk or idea. The beginning of the id is enough. `moot show` prints
+            the id beside each comment.
 
     JSON:
         operation: The id under which this action was recorded.
-        on: The id of the comment or idea.
+        on: The id of the comment, suggestion, talk or idea.
         hidden: True if you asked to hide it, and false if you asked to show it.
     """
     if show == bool(reason and reason.strip()):

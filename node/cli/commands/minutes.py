@@ -21,7 +21,7 @@ from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.ballots import describe_classes, describe_no_effect, format_options, pick_ballot, quoted_title
 from node.cli.actions.decisions import is_in_force
 from node.cli.actions.endorsement_output import describe_endorser
-from node.cli.actions.proposals import get_version
+from node.cli.actions.proposals import get_title
 from node.cli.actions.reviews import describe_review
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
@@ -294,7 +294,8 @@ def _load_adopted_text(
     notes = tuple(
         filter(None, [describe_affected(proposal.touched, Reader(now_ms())), _format_assignment(proposal.deed)])
     )
-    return proposal.title, _shorten_text(get_version(proposal, version).text, "moot show"), notes
+    adopted = proposal.get_version(version)
+    return get_title(proposal, adopted), _shorten_text(adopted.text, "moot show"), notes
 
 
 def _format_assignment(answer: UndertakingAnswer | None) -> str:
@@ -358,7 +359,7 @@ def _load_text(client: Client, path: str, version: str) -> str | None:
     """Return the text of a proposal's version, or its beginning if it is long. None if it has no text."""
 
     proposal = client.get(f"{path}/proposals/{version}", ProposalAnswer)
-    return _shorten_text(get_version(proposal, version).text, "moot show")
+    return _shorten_text(proposal.get_version(version).text, "moot show")
 
 
 def _shorten_text(text: str | None, full_command: str) -> str | None:

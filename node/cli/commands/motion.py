@@ -18,7 +18,7 @@ from node.cli.actions.founding import choose_teller_profile
 from node.cli.actions.matters import pick_matter
 from node.cli.actions.motions import propose_or_assent, show_earlier_decision, withdraw_assents
 from node.cli.actions.output import get_member_reader, show_motion
-from node.cli.actions.proposals import build_adoption, check_not_withdrawn, get_latest_version, get_version
+from node.cli.actions.proposals import build_adoption
 from node.cli.actions.reviews import resolve_reviewer
 from node.cli.actions.rule_versions import (
     check_rules_support,
@@ -29,6 +29,7 @@ from node.cli.actions.rule_versions import (
 )
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.sole_decisions import moves_or_decides_alone
+from node.cli.actions.text_assents import choose_version, present_version, version_options
 from node.cli.actions.wait_for_effect import wait_for_motion, wait_until
 from node.cli.terminal.common_options import (
     in_council,
@@ -309,6 +310,7 @@ def rekey(caller: CommandContext, /, offer: str, **params: Any) -> None:
 
 @command.command("adopt")
 @click.argument("proposal")
+@version_options
 @matter_option
 @reason_option
 @moves_in_council
@@ -316,7 +318,7 @@ def adopt(caller: CommandContext, /, proposal: str, **params: Any) -> None:
     """Ask the council to adopt a text that has already been proposed.
 
     If another member has already made a motion to adopt the text, the command records that you agree. You can always
-    use `moot assent PROPOSAL` instead of this command.
+    use `moot assent PROPOSAL` instead of this command. Both choose and show the text in the same way.
 
     Arguments:
         PROPOSAL: The title of the proposal, or the first characters of its id. To choose a particular version, enter
@@ -328,13 +330,14 @@ def adopt(caller: CommandContext, /, proposal: str, **params: Any) -> None:
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    check_not_withdrawn(answer)
-    version = get_latest_version(answer) if picked.id == answer.proposal else get_version(answer, picked.id)
+    chosen = choose_version(signer, answer, picked, proposal, params["version"], params["yes"])
+    version = chosen.version
     matter = None if params["matter"] is None else pick_matter(signer, params["matter"])
     effect = build_adoption(answer, version.version, matter)
     adopted = answer.adopted
     if adopted is not None and adopted.version == version.version and (adopted.matter or "") == effect.matter:
         return show_earlier_decision(signer, effect, params, "The council has already adopted this.")
+    present_version(signer, answer, chosen, signs=True)
     return propose_or_assent(signer, effect, (answer.proposal, version.version), params)
 
 

@@ -1,15 +1,19 @@
 """`moot propose`: propose a text to the council."""
 
+from contextlib import nullcontext
+
 import click
 
 from node.api.schemas import CharterAnswer, MotionAnswer
 from node.cli.actions.matters import pick_matter
 from node.cli.actions.motions import propose_motion
 from node.cli.actions.proposals import sign_file_names
-from node.cli.actions.signing import unlock_signer
+from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
+from node.cli.terminal.confirmation import confirm
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import one_line, pluralize, print_json, print_lines
+from node.cli.terminal.editor import can_open_editor, edit_text
+from node.cli.terminal.formatting import indent, one_line, pluralize, print_json, print_lines
 from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import command_argument
 from node.cli.terminal.text_options import matter_option, read_text_option, text_options
@@ -40,6 +44,9 @@ from node.errors import Refused
     is_flag=True,
     help="Also agree to the proposal yourself. If you use --matter, you must also use --move.",
 )
+@click.option(
+    "--talk", is_flag=True, help="Only start a talk, which has no deadline and decides nothing. It needs no text."
+)
 @matter_option
 @signs_in_council
 def command(
@@ -50,6 +57,7 @@ def command(
     files: tuple[str, ...],
     rule: bool | None,
     move_it: bool,
+    talk: bool,
     matter: str | None,
 ) -> None:
     """Propose a text for the council to discuss and adopt.
@@ -59,8 +67,10 @@ def command(
     \b
       moot propose "Quiet hours" --text "No noise after 10pm."
 
-    All members can comment on the proposal, and suggest new versions of it. To agree to a version, members type `moot
-    assent TITLE`. Once enough members have agreed, that version is adopted, and applies from then on.
+    Without --text and --file, the command opens the editor that VISUAL or EDITOR names.
+
+    All members can comment on the proposal, and suggest changes with `moot amend`. To agree to the text, members type
+    `moot assent TITLE`. Once enough members have agreed, it is adopted, and applies from then on.
 
     Proposing a text does not count as agreeing to it. To agree at once, add --move.
 
@@ -71,19 +81,35 @@ def command(
         proposal: The id of the proposal.
         title: The title of the proposal.
         motion: The id of the motion to adopt the text. This is null unless you used --move.
+    With --talk, the fields are:
+        talk: The id of the talk.
+        title: The title of the talk.
     """
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id
 
-    body = read_text_option(text, file)
+    if talk and (move_it or rule is not None or matter is not None):
+        raise click.UsageError("A talk decides nothing, so leave out --move, --rule, --to-do and --matter.")
+    has_text = text is not None or file is not None
+    body = read_text_option(text, file) if has_text or not (talk or can_open_editor(caller)) else None
     attachments = [read_attachment(path) for path in files]
     if not title.strip():
-        raise Refused("title", "A proposal needs a title. Add a few words that say what it is about.")
+        raise Refused(
+            "title", f"A {'talk' if talk else 'proposal'} needs a title. Add a few words that say what it is about."
+        )
     if matter is not None and not move_it:
         raise click.UsageError("--matter only works together with --move.")
     signer = unlock_signer(caller)
+    heading = " ".join(title.split())
+    if talk:
+        return _report_talk(
+            signer, signer.sign("talk.open", title=heading, text=body, files=attachments or None), heading, files
+        )
     matter_name = "" if matter is None else pick_matter(signer, matter)
-    proposal = signer.sign("proposal.open", title=" ".join(title.split()), text=body, files=attachments or None)
+    with edit_text("") if body is None else nullcontext(body) as written:
+        if body is None:
+            confirm([one_line(title, 200), indent(written)], "Propose this text?")
+        proposal = signer.sign("proposal.open", title=heading, text=written, files=attachments or None)
     sign_file_names(signer, proposal, files)
     if rule is not None:
         signer.sign("talk.rule", on=proposal, rule=rule)
@@ -96,10 +122,19 @@ def command(
     print_lines(f"You proposed '{one_line(title)}'.")
     if motion is None:
         share = signer.client.get(f"{signer.path}/charter", CharterAnswer).words["adoption"].replace("1/2", "half")
-        label = command_argument(signer.client, signer.council.council, proposal, " ".join(title.split()), "proposal")
+        label = command_argument(signer.client, signer.council.council, proposal, heading, "proposal")
         print_lines(f"It is decided once {share} of the members agree. To agree: moot assent {label}")
     else:
         print_lines(_describe_progress(signer.client, signer.path, motion))
+
+
+def _report_talk(signer: Signer, talk: str, title: str, files: tuple[str, ...]) -> None:
+    sign_file_names(signer, talk, files)
+    label = command_argument(signer.client, signer.council.council, talk, title)
+    signer.caller.print_answer(
+        {"talk": talk, "title": title},
+        [f"You started a talk about '{one_line(title)}'.", f"To comment: moot comment {label} --text TEXT"],
+    )
 
 
 def _describe_progress(client: Client, path: str, motion: str) -> str:

@@ -3,16 +3,22 @@
 import click
 
 from node.api.messages import status
-from node.api.schemas import MotionAnswer, OperationAnswer, ProposalAnswer, ProposalLine, Resolved
-from node.cli.actions.ballots import show_ballot, wait_for_ballot
-from node.cli.actions.output import (
-    get_member_reader,
-    get_voter_reader,
+from node.api.schemas import CommentAnswer, MotionAnswer, OperationAnswer, ProposalAnswer, ProposalLine, Resolved
+from node.api.schemas.decisions import SuggestionAnswer
+from node.api.schemas.talks import TalkAnswer, TalkLine
+from node.cli.actions.ballots import show_ballot, show_ballot_comments, wait_for_ballot
+from node.cli.actions.comment_output import show_comments, show_talk
+from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
+from node.cli.actions.proposal_output import (
+    ProposalView,
+    build_difference_answer,
+    format_suggestion,
     show_changes,
-    show_motion,
-    show_operation,
+    show_difference,
     show_proposal,
 )
+from node.cli.actions.proposals import pick_change
+from node.cli.actions.seen_versions import record_seen_versions
 from node.cli.actions.signing import connect_to_node
 from node.cli.actions.wait_for_effect import wait_for_motion, wait_until
 from node.cli.terminal.common_options import in_council
@@ -22,6 +28,7 @@ from node.cli.terminal.formatting import (
     format_size,
     format_time,
     one_line,
+    pluralize,
     print_columns,
     print_json,
     print_lines,
@@ -31,6 +38,8 @@ from node.cli.terminal.output_files import check_new_file, force_option, write_f
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_council, pick_operation
 from node.client import Client
+from node.errors import Refused
+from protocol.ids import format_operation_id
 
 _TIMEOUT_REASONS = {
     "amended": "the proposal has no other version yet",
@@ -42,8 +51,14 @@ _TIMEOUT_REASONS = {
 
 @click.command("show", short_help="List the proposals, or show one item, such as a proposal or a vote.")
 @click.argument("what", required=False, metavar="[ITEM]")
-@click.option("--all", "every", is_flag=True, help="Show the text of every version of a proposal.")
-@click.option("--changes", is_flag=True, help="Show which words changed in the latest version of a proposal.")
+@click.option("--all", "every", is_flag=True, help="Show every version of a proposal in full, and every suggestion.")
+@click.option("--changes", is_flag=True, help="Show which words changed when the proposal's text was last changed.")
+@click.option(
+    "--diff", metavar="ID", help="Show how a version differs from the proposal's text, or what a suggestion changes."
+)
+@click.option(
+    "--lines", "numbered", is_flag=True, help="Number the lines of a proposal's text, for `moot comment --line`."
+)
 @click.option("--raw", is_flag=True, help="Show the item as it is stored, with all technical details.")
 @click.option(
     "--wait",
@@ -72,6 +87,8 @@ def command(
     what: str | None,
     every: bool,
     changes: bool,
+    diff: str | None,
+    numbered: bool,
     raw: bool,
     until: str | None,
     seconds: float | None,
@@ -80,21 +97,31 @@ def command(
 ) -> None:
     """List the proposals, or show one item, such as a proposal or a vote.
 
-    For a proposal, you see its text, the comments, and who has agreed to it.
+    For a proposal, you see its text, and how many members agree. Alternatives and suggestions follow under the names of
+    their authors, and then the comments.
 
     Arguments:
-        ITEM: The title of the item, or the first characters of its id. Without ITEM, the command lists the proposals.
+        ITEM: The title of the item, or the first characters of its id. Without ITEM, the command lists the proposals
+            and the talks.
 
     JSON:
-    One ProposalAnswer, MotionAnswer, BallotAnswer or OperationAnswer object.
-    Without ITEM, one object with this field:
+    One ProposalAnswer, SuggestionAnswer, TalkAnswer, MotionAnswer, BallotAnswer or OperationAnswer object.
+    Without ITEM, one object with these fields:
         proposals: A list of ProposalLine objects.
+        talks: A list of TalkLine objects.
+    With --diff, one object with these fields:
+        before: The id of the proposal's text, or of the version on which the suggestion is based.
+        after: The id of the version or suggestion.
+        changes: The changed sentences of the text, as a list of lines. This is null if a text is deleted or missing.
     With --save, one object with these fields:
         file: The path of the file.
         bytes: The size of the file.
     """
 
+    if diff is not None and (raw or changes or save is not None):
+        raise click.UsageError("Use --diff without --raw, --changes and --save.")
     client = connect_to_node(caller)
+    what = diff if what is None else what
     if what is None:
         return _list_proposals(client, caller.council, caller.as_json)
     line = pick_council(client, caller.council, what)
@@ -102,21 +129,39 @@ def command(
     picked = _pick_item(client, what, line.council, until is not None, seconds)
     if save is not None:
         return _save_attachment(client, f"{path}/operations/{picked.id}/contents/{save[0]}", save[1], caller.as_json)
-    if picked.kind in PROPOSAL_KINDS and not raw:
+    if diff is not None:
+        _show_diff(caller, client, path, picked, diff)
+    elif picked.kind in PROPOSAL_KINDS and not raw:
         proposal = _wait_for_proposal(client, path, picked.id, until, seconds)
         if caller.as_json:
             print_json(proposal)
         elif changes:
-            show_changes(proposal, picked.id)
+            return show_changes(proposal, picked.id)
         else:
             label = command_argument(client, line.council, proposal.proposal, proposal.title)
-            show_proposal(proposal, get_member_reader(caller, client, path), every, picked.id, details, label)
+            view = ProposalView(label, picked.id, every, details, numbered)
+            show_proposal(proposal, get_member_reader(caller, client, path), view)
+        record_seen_versions(caller, proposal)
+    elif picked.kind == "proposal.suggest" and not raw:
+        proposal, suggestion = _find_suggestion(client, path, picked.id)
+        if caller.as_json:
+            return print_json(suggestion)
+        label = command_argument(client, line.council, proposal.proposal, proposal.title)
+        print_lines([one_line(proposal.title or "(title missing)", 200), ""])
+        print_lines(format_suggestion(proposal, suggestion, label, is_folded=False))
+        show_comments(client.get(f"{path}/comments/{picked.id}", list[CommentAnswer]))
+    elif picked.kind == "talk.open" and not raw:
+        talk = client.get(f"{path}/talks/{picked.id}", TalkAnswer)
+        if caller.as_json:
+            return print_json(talk)
+        show_talk(talk, command_argument(client, line.council, talk.talk, talk.title))
     elif picked.kind == "ballot.open" and not raw:
         ballot = wait_for_ballot(client, path, picked.id, None, seconds)
         if caller.as_json:
             print_json(ballot)
         else:
             show_ballot(ballot, get_voter_reader(caller, client, ballot), details)
+            show_ballot_comments(client, ballot)
     elif picked.kind == "motion.move" and not raw:
         should_wait = until == "settled"
         motion = (
@@ -141,8 +186,9 @@ def _list_proposals(client: Client, council: str | None, as_json: bool) -> None:
 
     line = pick_council(client, council)
     proposals = client.get(f"/v1/councils/{line.council}/proposals", list[ProposalLine])
+    talks = client.get(f"/v1/councils/{line.council}/talks", list[TalkLine])
     if as_json:
-        return print_json({"proposals": proposals})
+        return print_json({"proposals": proposals, "talks": talks})
     if not proposals:
         print_lines("There are no proposals yet. To make one: moot propose TITLE --text TEXT")
     print_columns(
@@ -156,7 +202,46 @@ def _list_proposals(client: Client, council: str | None, as_json: bool) -> None:
             ]
             for proposal in proposals
         ]
+        + [
+            [
+                short_id(talk.talk),
+                "(hidden)" if talk.hidden else one_line(talk.title or "(title missing)", 50),
+                clean_text(talk.author.name),
+                format_time(talk.time),
+                f"A talk, with {pluralize(talk.comments, 'comment')}.",
+            ]
+            for talk in talks
+        ]
     )
+
+
+def _find_suggestion(client: Client, path: str, id: str) -> tuple[ProposalAnswer, SuggestionAnswer]:
+    """Return a suggestion and its proposal. Raise `Refused` if its author has deleted it."""
+    on = format_operation_id(bytes.fromhex(client.get(f"{path}/operations/{id}", OperationAnswer).body["on"]))
+    proposal = client.get(f"{path}/proposals/{on}", ProposalAnswer, newest=0)
+    suggestion = next((one for one in proposal.suggestions if one.suggestion == id), None)
+    if suggestion is None:
+        raise Refused(
+            "erased", f"This suggestion was deleted, or has no effect. For details: moot show {short_id(id)} --raw"
+        )
+    return proposal, suggestion
+
+
+def _show_diff(caller: CommandContext, client: Client, path: str, picked: Resolved, query: str) -> None:
+    if picked.kind == "proposal.suggest":
+        proposal = _find_suggestion(client, path, picked.id)[0]
+    elif picked.kind in PROPOSAL_KINDS:
+        proposal = client.get(f"{path}/proposals/{picked.id}", ProposalAnswer, newest=0)
+    else:
+        raise Refused("id-kind", "Only a proposal has versions and suggestions, so there is nothing to compare.")
+    item = pick_change(proposal, query)
+    if caller.as_json:
+        print_json(build_difference_answer(proposal, item))
+    elif isinstance(item, SuggestionAnswer):
+        label = command_argument(client, proposal.council, proposal.proposal, proposal.title)
+        print_lines(format_suggestion(proposal, item, label, is_folded=False))
+    else:
+        show_difference(proposal, proposal.get_text(), item)
 
 
 def _pick_item(client: Client, query: str, council: str, wait: bool, seconds: float | None) -> Resolved:

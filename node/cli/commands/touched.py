@@ -5,7 +5,7 @@ import click
 from node.api.schemas import ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.ballots import quoted_title
-from node.cli.actions.proposals import check_not_withdrawn, get_latest_version
+from node.cli.actions.proposals import check_not_withdrawn, get_named_version
 from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
@@ -56,7 +56,7 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None,
     else:
         proposal = signer.client.get(f"{signer.path}/proposals/{subject}", ProposalAnswer)
         check_not_withdrawn(proposal)
-        subject = get_latest_version(proposal).version if subject == proposal.proposal else subject
+        subject = get_named_version(proposal, subject).version
     operation = signer.sign("talk.touch", on=subject, touched=not no_more, text=explanation)
     if caller.as_json:
         return print_json({"touched": operation, "on": subject})

@@ -6,6 +6,7 @@ from typing import Any, TypeVar
 
 import click
 
+from node.cli.terminal.context import CommandContext
 from node.errors import Refused
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -14,6 +15,15 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 def yes_option(help_text: str) -> Callable[[_F], _F]:
     """Return a Click decorator that adds the flag `--yes`, with which users skip a command's confirmation prompt."""
     return click.option("--yes", is_flag=True, help=help_text)
+
+
+def is_at_terminal(caller: CommandContext, *, yes: bool = False) -> bool:
+    """Return whether a person can read and answer: stdin and stderr are terminals, and no option for scripts is used.
+
+    yes: the value of `--yes`.
+    """
+    is_script = yes or caller.as_json or caller.passphrase_fd is not None
+    return not is_script and sys.stdin.isatty() and sys.stderr.isatty()
 
 
 def confirm(lines: Sequence[str], question: str | None, *, unless: str | None = None) -> None:

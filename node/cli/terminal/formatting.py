@@ -11,6 +11,8 @@ import click
 
 from node.parsing.durations import ZONED_TIME_FORMAT, format_duration, format_local_time
 from node.text_width import measure_width, pad_text
+from node.texts.invisible import reveal_invisible
+from node.texts.paragraphs import normalize_line_breaks
 
 if TYPE_CHECKING:
     import msgspec
@@ -24,6 +26,9 @@ _BIDI_CONTROLS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
 # Unicode's control characters (Cc) except the newline and the tab, and surrogates (Cs).
 _CONTROLS = "\x00-\x08\x0b-\x1f\x7f-\x9f\ud800-\udfff"
 _UNSAFE_CHARACTERS = re.compile(f"[{_CONTROLS}{_BIDI_CONTROLS}]")
+_WITHOUT_WIDE_SPACES = re.compile("[^\u00a0\u202f\u3000]+")
+"""Matches everything but the spaces of French and Chinese typography, which a terminal shows as spaces."""
+_MANY_BLANK_LINES = re.compile(r"\n{6,}")
 
 
 def clean_text(text: str) -> str:
@@ -119,15 +124,31 @@ def separate_groups(items: Sequence[_T], key: Callable[[_T], object]) -> Iterato
         yield [item for item in items if key(item) == group]
 
 
+def reveal_text(text: str) -> str:
+    """Replace the control and format characters in a member's text with their code points, such as `[U+202E]`."""
+    return clean_lines(_WITHOUT_WIDE_SPACES.sub(lambda match: reveal_invisible(match[0]), text))
+
+
 def indent(text: str, width: int = 4) -> str:
-    """Remove terminal control characters from `text`, and indent each line by `width` spaces."""
-    return "\n".join((" " * width + line).rstrip() for line in clean_lines(text).splitlines())
+    """Indent each line of a member's text by `width` spaces, and make its control and format characters visible.
+
+    Long runs of blank lines are counted instead of printed, since they could push earlier words off the screen.
+    """
+    margin, lines = " " * width, reveal_text(normalize_line_breaks(text)).splitlines()
+    indented = "\n".join((margin + line).rstrip() for line in lines)
+    return _MANY_BLANK_LINES.sub(lambda match: f"\n{margin}[{len(match[0]) - 1} blank lines]\n", indented)
 
 
 def print_lines(lines: Iterable[str] | str) -> None:
     """Print lines to stdout."""
     for line in [lines] if isinstance(lines, str) else lines:
         click.echo(line)
+
+
+def print_notes(lines: Iterable[str]) -> None:
+    """Print lines to stderr, where they do not mix with a command's result."""
+    for line in lines:
+        click.echo(line, err=True)
 
 
 def print_json(answer: "msgspec.Struct | Mapping[str, object]") -> None:

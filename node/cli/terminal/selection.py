@@ -40,6 +40,8 @@ _KIND_NAMES: Final = {
     "replacement.offer": "an offer of new counting computers",
     "talk.touch": "a note that something strongly affects a member",
     "talk.summary": "a summary",
+    "talk.open": "a talk",
+    "proposal.suggest": "a suggestion",
 }
 """The names that people use for the kinds of operations."""
 council_option = click.option(

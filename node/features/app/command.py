@@ -108,7 +108,7 @@ def say_(caller: CommandContext, app: str, word: str, title: str, text: str | No
     signer = unlock_signer(caller, about=app)
     picked = pick_operation(signer.client, app, signer.council.council, PROPOSAL_KINDS)
     proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
-    version = proposal.versions[-1].version if proposal.adopted is None else proposal.adopted.version
+    version = proposal.get_text().version
     entry = signer.sign(
         "app.say", on=proposal.proposal, version=version, word=word, title=title.strip(), text=text, own=payload
     )

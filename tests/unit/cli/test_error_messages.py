@@ -137,12 +137,12 @@ def test_a_single_attachment_is_erased_without_its_number(mill: Home) -> None:
     assert "(deleted)" in mill.moot("show", "A bench").out
 
 
-def test_only_the_latest_or_requested_version_is_shown_in_full(mill: Home) -> None:
+def test_only_the_text_or_the_requested_version_is_shown_in_full(mill: Home) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.")
     second = mill.sign("amend", "A bench", "--text", "Of oak.", "--json").json["version"]
     mill.sign("amend", "A bench", "--text", "Of iron.")
     shown = mill.moot("show", "A bench").out
-    assert ("Of oak." in shown, "Of iron." in shown, shown.count("(an earlier version; to read it")) == (False, True, 2)
+    assert ("Of oak." in shown, "Of iron." in shown, "2 more versions. To read all" in shown) == (False, True, True)
     named = mill.moot("show", second).out
     assert ("Of larch." in named, "Of oak." in named, "Of iron." in named) == (False, True, True)
 

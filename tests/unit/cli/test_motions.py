@@ -141,7 +141,7 @@ def test_a_text_is_proposed_amended_discussed_and_adopted(hall: Hall) -> None:
     shown = hall.look("show", "heat").out
     for line in (
         "  We decided this today: 2 of us agreed. This is final.",
-        "Version 1 by ana",
+        "1 more version. To read all: moot show 'Heat the hall' --all",
         "Version 2 by ben",
         "Note: cheaper",
         "We buy a small stove.",
@@ -426,7 +426,7 @@ def test_other_peoples_text_cannot_control_the_terminal(hall: Hall) -> None:
     shown = hall.look("show", "Red").out + hall.look("show").out + hall.look("council", "show").out
     for letter in "\x1b\x07\u202e":
         assert letter not in shown
-    assert "a]0;titleb" in shown
+    assert "a[U+001B]]0;title[U+0007]b" in shown
 
 
 def test_files_are_attached_to_a_proposal_and_kept_by_amendments(

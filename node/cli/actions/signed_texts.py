@@ -1,0 +1,49 @@
+"""Show a person at a terminal the text behind a motion or a ballot, before they sign. Scripts get no output."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from node.api.schemas import CouncilLine, MotionAnswer, ProposalAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.cli.actions.signing import Signer
+from node.cli.actions.version_output import format_for_signing
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.formatting import indent, print_notes
+
+
+def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
+    """Print the text that a motion adopts, or on which it instructs the council's delegate."""
+    from protocol.ids import format_operation_id
+
+    if not is_at_terminal(signer.caller):
+        return
+    if motion.kind == "instruct":
+        parent, ballot = (format_operation_id(bytes.fromhex(motion.effect[key])) for key in ("parent", "ballot"))
+        is_here = any(line.council == parent for line in signer.client.get("/v1/councils", list[CouncilLine]))
+        if is_here and signer.client.get("/v1/resolve", list[object], what=ballot, council=parent):
+            show_voted_texts(signer, signer.client.get(f"/v1/councils/{parent}/ballots/{ballot}", BallotAnswer))
+        else:
+            print_notes(["The common council's vote is not on this computer, so its text cannot be shown."])
+    print_notes(_format_versions(signer, motion.council, _list_adopted(motion.effect)))
+
+
+def show_voted_texts(signer: Signer, ballot: BallotAnswer) -> None:
+    """Print a ballot's explanation, and each version that it names or would adopt."""
+    if is_at_terminal(signer.caller):
+        versions = [*(text.version for text in ballot.texts), *_list_adopted(ballot.effect)]
+        print_notes([indent(ballot.text)] if ballot.text else [])
+        print_notes(_format_versions(signer, ballot.council, versions))
+
+
+def _list_adopted(effect: Mapping[str, Any] | None) -> list[str]:
+    from protocol.ids import format_operation_id
+
+    if effect is None or effect["kind"] != "adopt":
+        return []
+    return [format_operation_id(bytes.fromhex(effect["version"]))]
+
+
+def _format_versions(signer: Signer, council: str, versions: list[str]) -> Iterator[str]:
+    for version in dict.fromkeys(versions):
+        proposal = signer.client.get(f"/v1/councils/{council}/proposals/{version}", ProposalAnswer, newest=0)
+        yield from format_for_signing(proposal, proposal.get_version(version))

@@ -1,0 +1,287 @@
+"""Tests of working out a text in the terminal: members sign only what they were shown, and can merge their changes."""
+
+import shlex
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.cli.terminal.formatting import indent
+from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
+from tests.warm_moot import PreloadedMoot
+
+PEOPLE = ("ana", "eve", "hugo", "ida")
+WAIT = ("--wait", "--seconds", PATIENCE)
+RULES = "Dogs stay outside.\n\nThe fee is 20 euros.\n\nQuiet after ten."
+
+
+class Group:
+    """Four members who share a computer. Three of them decide."""
+
+    def __init__(self, home: Home) -> None:
+        self.home = home
+
+    def run(self, who: str, *args: str) -> CommandResult:
+        return self.home.moot("--as", who, *args, passphrase=PASSPHRASE)
+
+    def sign(self, who: str, *args: str) -> Any:
+        return self.home.sign("--as", who, *args, "--json").json
+
+    def show(self, who: str, *args: str) -> str:
+        done = self.home.moot("--as", who, "show", *args)
+        assert (done.code, done.err) == (0, "")
+        return done.out
+
+    def propose(self, title: str, text: str) -> str:
+        return self.sign("ana", "propose", title, "--text", text)["proposal"]
+
+    def amend(self, who: str, title: str, text: str, *more: str) -> str:
+        answer = self.sign(who, "amend", title, "--text", text, *more)
+        return answer.get("version") or answer["suggestion"]
+
+    def read(self, title: str) -> Any:
+        """Return the proposal, without saying who reads it."""
+        return self.home.moot("show", title, "--json").json
+
+    def count(self, title: str) -> list[int]:
+        """Return the number of agreements to each version."""
+        return [len(version["agree"]) for version in self.read(title)["versions"]]
+
+    def follow(self, who: str, output: str, start: str) -> CommandResult:
+        """Run the last command in `output` that begins with `start`."""
+        return self.run(who, *shlex.split(output[output.rindex(start) :].splitlines()[0])[1:])
+
+
+@pytest.fixture(scope="module")
+def group(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Group]:
+    with run_in_thread(tmp_path_factory.mktemp("texts") / "home") as node:
+        for name in PEOPLE:
+            node.home.person(name)
+        rules = ("--min", "2", "--reason", "few", "--notice", "0", "--discussion", "0")
+        passphrases = "\n".join([PASSPHRASE] * len(PEOPLE))
+        done = node.home.moot("council", "found", "--name", "Mill", *rules, *PEOPLE, passphrase=passphrases)
+        assert done.code == 0, done.err
+        yield Group(node.home)
+
+
+def open_terminal(group: Group, warm_moot: PreloadedMoot) -> Terminal:
+    return Terminal(group.home.path, dict.fromkeys(PEOPLE, PASSPHRASE), warm=warm_moot)
+
+
+def test_a_script_signs_nothing_that_arrived_after_show(group: Group) -> None:
+    first = group.propose("Buy paint", "We spend 20 euros on paint.")
+    group.show("eve", "Buy paint")
+    second = group.amend("hugo", "Buy paint", "We spend 2000 euros on paint.")
+    group.show("hugo", "Buy paint")
+    group.read("Buy paint")
+    group.show("eve")
+    for command in (("assent", "Buy paint"), ("assent", first, "--yes"), ("motion", "adopt", "Buy paint")):
+        refused = group.run("eve", *command)
+        assert (refused.code, refused.out) == (1, "")
+        assert "We spend [-20-] {+2000+} euros on paint." in refused.err
+        assert f"{first[:15]} by ana; {second[:15]} by hugo" in refused.err
+    assert group.count("Buy paint") == [0, 0]
+
+    shown = group.show("eve", "Buy paint")
+    assert (
+        shown.index("    We spend 20 euros")
+        < shown.index("Alternative: version 2 by hugo")
+        < shown.index("    We spend 2000 euros")
+    )
+    assert f"signs version {second[:15]} by hugo, which is not the text" in shown
+    signed = group.run("eve", "assent", "Buy paint")
+    assert f"hugo's text, version {second[:15]}\n    We spend 2000 euros on paint.\n" in signed.err
+    assert group.count("Buy paint") == [0, 1]
+    assert group.follow("eve", signed.err, "moot assent").code == 0, "the rival is offered"
+    assert group.count("Buy paint") == [1, 1]
+    assert "number of a version can change" in group.run("eve", "assent", "Buy paint", "--version", "2").err
+
+
+def test_a_script_does_not_fall_back_to_a_text_before_an_erasure(group: Group) -> None:
+    group.propose("Sand", "Ten bags.")
+    second = group.amend("ana", "Sand", "One bag.")
+    group.show("eve", "Sand", "--json")
+    group.sign("ana", "erase", second)
+    refused = group.run("eve", "assent", "Sand")
+    assert (refused.code, group.count("Sand")) == (1, [0, 0])
+    assert "A version was deleted" in refused.err
+
+
+def test_scripts_without_show_sign_the_latest_version(group: Group) -> None:
+    group.propose("Gravel", "One load.")
+    for who in ("eve", "hugo", "ida"):
+        last = group.sign(who, "amend", "Gravel", "--text", f"A load for {who}.")
+    assert (last["number"], last["current"]) == (4, False)
+    group.sign("ana", "assent", "Gravel")
+    assert group.count("Gravel") == [0, 0, 0, 1]
+    group.show("eve", "Gravel")
+    group.amend("eve", "Gravel", "Two loads.")
+    group.sign("eve", "assent", "Gravel")
+    assert group.count("Gravel") == [0, 0, 0, 1, 1], "her own version is no surprise"
+    for record in group.home.config.shown_dir.glob(f"*/{last['proposal']}.json"):
+        record.write_text("{")
+    assert group.run("eve", "assent", "Gravel").code == 1, "a damaged record protects until the next show"
+
+
+def test_a_terminal_shows_the_text_and_asks_first(group: Group, warm_moot: PreloadedMoot) -> None:
+    terminal = open_terminal(group, warm_moot)
+    first = group.propose("Hedge", "We cut \x1b[8m2\u200b0 metres.")
+    rival = group.amend("hugo", "Hedge", "We dig it up.")
+    motion = group.sign("hugo", "assent", rival)["motion"]
+    terminal.run(Step("moot --as eve assent Hedge", ["Agree? [y/N]: n"]), 1)
+    assert terminal.screen.startswith(
+        f"Hedge: ana's text, version {first[:15]}\n    We cut [U+001B][8m2[U+200B]0 metres.\n"
+    )
+    assert "passphrase" not in terminal.screen
+    terminal.run(Step("moot --as eve assent Hedge", ["Agree? [y/N]: y"]))
+    assert group.count("Hedge") == [1, 1]
+
+    group.amend("ana", "Hedge", "We cut 30 metres.", "--version", first)
+    assert "Changed since you agreed:" in terminal.run(Step("moot --as eve assent Hedge", ["Agree? [y/N]: y"]))
+    assert group.count("Hedge") == [0, 1, 1]
+    group.sign("eve", "assent", "Hedge", "--withdraw")
+    assert group.count("Hedge") == [0, 1, 0]
+
+    group.sign("ana", "ballot", "open", "Dig?", "--proposal", rival, "--adopt", "--in", "1h", *WAIT)
+    for command in (f"assent {motion}", "ballot cast 'Dig?' yes"):
+        terminal.run(Step(f"moot --as ida {command}"))
+        assert (
+            terminal.screen.index("hugo's text")
+            < terminal.screen.index("We dig it up.")
+            < terminal.screen.index("passphrase")
+        )
+
+
+def test_a_terminal_agrees_to_equal_texts_together(group: Group, warm_moot: PreloadedMoot) -> None:
+    terminal = open_terminal(group, warm_moot)
+    group.propose("Gate", "Green.")
+    group.sign("hugo", "assent", group.amend("hugo", "Gate", "Green."))
+    group.sign("ida", "assent", "Gate")
+    terminal.run(Step(f"moot --as eve assent Gate {' '.join(WAIT)}", ["Agree? [y/N]: y"]))
+    assert group.read("Gate")["state"] == "adopted"
+    change = group.amend("ida", "Gate", "Red.")
+    assert f"moot assent 'Gate' --version {change[:15]}" in terminal.run(Step("moot --as eve assent Gate"), 1)
+    assert group.sign("ana", "ballot", "open", "Red?", "--proposal", "Gate", "--adopt", "--in", "1h")["pins"] == [
+        change
+    ]
+
+
+def test_other_commands_use_the_text_and_not_an_alternative(group: Group) -> None:
+    group.propose("Shed", "Of wood.")
+    text = group.amend("ana", "Shed", "Of oak.\nWith a\nflat roof.")
+    alternative = group.run("hugo", "amend", "Shed", "--text", "Of tin.", "--title", "Hut")
+    assert alternative.out.startswith("You proposed an alternative to 'Shed'.")
+    assert group.sign("eve", "touched", "Shed")["on"] == text
+    assert group.sign("eve", "comment", "Shed", "--line", "3", "--text", "It will leak.")["on"] == text
+    assert group.read("Shed")["comments"][0]["text"] == "> With a flat roof.\n\nIt will leak."
+    assert group.run("eve", "comment", "Shed", "--line", "4", "--text", "Where?").code == 1
+    assert "     3  flat roof.\n" in group.show("eve", "Shed", "--lines")
+    assert "Of [-wood-] {+oak." in group.show("eve", "Shed", "--changes")
+    assert "Title: [-Shed-] {+Hut+}" in group.show("eve", "--diff", alternative.out.split()[-1])
+    assert group.sign("eve", "ballot", "open", "Build?", "--proposal", "Shed", "--adopt", "--in", "1h")["pins"] == [
+        text
+    ]
+    assert group.follow("eve", alternative.out, "moot assent").code == 0
+    assert group.count("Shed") == [0, 0, 1]
+
+
+def test_suggestions_are_merged_unless_they_conflict(group: Group, tmp_path: Path) -> None:
+    group.propose("House rules", RULES)
+    fee = group.amend("eve", "House rules", RULES.replace("20", "30"), "--suggest", "--note", "Prices rose.")
+    quiet = group.amend("ida", "House rules", RULES.replace("ten", "nine"), "--suggest", "--title", "Our rules")
+    free = group.amend("hugo", "House rules", RULES.replace("20", "5"), "--suggest")
+    group.sign("ana", "comment", quiet, "--like")
+    group.sign("ana", "comment", fee, "--text", "Did they?")
+    shown = group.show("ana", "House rules")
+    assert shown.index("Suggestion by ida") < shown.index("1 of us likes this") < shown.index("[-20-] {+30+}")
+    assert "Did they?" in group.show("ana", fee)
+    assert group.home.moot("show", "--diff", fee, "--json").json["changes"] == ["The fee is [-20-] {+30+} euros."]
+    assert "is a suggestion, not a version" in group.run("ana", "assent", "House rules", "--version", fee).err
+
+    conflict = group.run("ana", "amend", "House rules", "--take", fee, "--take", free, "--yes")
+    assert conflict.code == 1
+    assert "    The fee is 30 euros.\nhugo's wording" in conflict.err
+    draft = group.run("ana", "amend", "House rules", "--take", quiet, "--take", fee)
+    assert (draft.code, draft.out) == (0, RULES.replace("20", "30").replace("ten", "nine"))
+    assert len(group.read("House rules")["versions"]) == 1
+    (tmp_path / "draft").write_text(draft.out)
+    taken = group.sign("ana", "amend", "House rules", "--take", quiet, "--take", fee, "--file", str(tmp_path / "draft"))
+    assert (taken["current"], group.read("House rules")["title"]) == (True, "Our rules")
+    assert "2 suggestions are in the text now" in group.show("ana", "Our rules")
+    assert "changes nothing" in group.run("ana", "amend", "Our rules", "--take", fee, "--yes").err
+
+
+def test_an_alternative_is_merged_from_the_common_base(group: Group) -> None:
+    first = group.propose("Yard", RULES)
+    cats = group.amend("eve", "Yard", RULES.replace("Dogs", "Cats"), "--suggest")
+    alternative = group.sign("eve", "amend", "Yard", "--take", cats, "--yes")["version"]
+    repeated = group.run("ida", "amend", "Yard", "--take", cats, "--yes")
+    assert (repeated.code, repeated.err.split()[-1]) == (1, alternative[:15])
+    group.amend("ana", "Yard", RULES.replace("ten", "nine"), "--version", first)
+    group.sign("ana", "amend", "Yard", "--take", alternative, "--yes")
+    assert group.read("Yard")["versions"][-1]["text"] == RULES.replace("Dogs", "Cats").replace("ten", "nine")
+
+
+def test_a_suggestion_does_not_preserve_erased_words(group: Group) -> None:
+    first = group.propose("Key", "The code is 4711.\n\nLock up.")
+    copy = group.amend("eve", "Key", "The code is 4711.\n\nAlways lock up.", "--suggest")
+    assert f"moot motion erase {copy[:15]}" in group.run("ana", "erase", "Key").out
+    for args in ((copy,), (copy, "--raw"), (copy, "--json"), ("--diff", copy)):
+        assert "is 4711" not in group.show("ida", *args)
+    assert group.run("ida", "amend", first, "--take", copy, "--yes").code == 1
+    group.sign("eve", "erase", copy)
+    assert "was deleted" in group.home.moot("show", copy).err
+
+
+def test_the_editor_holds_the_text_and_keeps_what_was_not_signed(
+    group: Group, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("VISUAL", "sed -i s/20/25/")
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    terminal = open_terminal(group, warm_moot)
+    group.propose("Fees", RULES)
+    group.amend("hugo", "Fees", "No fees.")
+    declined = terminal.run(Step("moot --as ana amend Fees", ["Propose this text? [y/N]: n"]), 1)
+    assert "The fee is [-20-] {+25+} euros." in declined
+    kept = Path(declined.partition("--file ")[2].split()[0])
+    assert kept.read_text() == RULES.replace("20", "25")
+    kept.unlink()
+    assert "You changed the text" in terminal.run(Step("moot --as ana amend Fees", ["Propose this text? [y/N]: y"]))
+    assert group.read("Fees")["versions"][-1]["text"] == RULES.replace("20", "25")
+    assert "changes nothing" in terminal.run(Step("moot --as eve amend Fees --suggest"), 1)
+    assert group.run("ana", "amend", "Fees").code == 2, "a script gets no editor"
+
+
+def test_talks_and_votes_have_discussions(group: Group) -> None:
+    talk = group.sign("eve", "propose", "Moles", "--talk", "--text", "They are back.")["talk"]
+    assert group.sign("ida", "comment", "Moles", "--text", "In the beans too.")["on"] == talk
+    assert "    They are back.\n\nComments:\n" in group.show("ana", "Moles")
+    assert "A talk, with 1 comment." in group.show("ana")
+    assert group.run("ana", "assent", talk).code == 1
+    assert group.run("ana", "propose", "Voles", "--talk", "--move").code == 2
+    group.sign("hugo", "hide", "Moles", "--reason", "Upsetting.")
+    assert "They are back." not in group.show("ana", "Moles")
+    group.sign("eve", "erase", "Moles")
+    assert talk not in group.show("ana", "--json")
+
+    for title, options, code in (("Traps?", (), 0), ("Poison?", ("--hidden",), 1)):
+        group.sign("ana", "ballot", "open", title, "--in", "1h", *options, *WAIT)
+        comment = group.sign("eve", "comment", title, "--text", "Poor things.")["comment"]
+        reply = group.sign("ida", "comment", comment, "--text", "Quite.")["comment"]
+        assert "    Poor things.\n" in group.home.moot("ballot", "show", title).out
+        assert group.run("hugo", "comment", reply, "--like").code == code
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"),
+    [
+        ("Pay 5\r0", "    Pay 5\n    0"),
+        ("Pay \u202e05\x9b", "    Pay [U+202E]05[U+009B]"),
+        ("20\u00a0€", "    20\u00a0€"),
+        ("Pay 900." + "\n " * 80 + "\nPay 9.", "    Pay 900.\n    [80 blank lines]\n    Pay 9."),
+    ],
+)
+def test_a_text_cannot_hide_its_own_words(text: str, shown: str) -> None:
+    assert indent(text) == shown
