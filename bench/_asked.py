@@ -17,19 +17,23 @@ from node.web.app import build_litestar_app
 from node.web.static_files import get_static_path as version
 from protocol.council.accounting.units import MINUTES
 from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal
 from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.orders import OpenOrder
 from protocol.ids import format_operation_id
 from tests.page_client import PageClient
 
-__all__ = ["MeasuredRequest", "list_requests", "send_get"]
+__all__ = ["MeasuredRequest", "find_revised_proposal", "list_requests", "send_get"]
 
-_STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bundle|export|slip)$")
+_STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bundle|export|slip)$|^/everything/")
 """Routes that are left out because they stream events, ask other computers, or send data piece by piece."""
 _UNUSED_ROUTES: Final = re.compile(
     r"\{parent\}|\{child\}|\{subject\}|/asked/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
     r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/undo/|^/along$|^/hello$|^/keeper"  # need an action that no member took
     r"|/a/\{proposal\}/page$"  # the file itself, which a frame requests
+    r"|\{(archive|assembly|offer|survey)\}|/ideas/\{ask\}|/delegates/\{ballot\}"  # features that the commune does not use
+    r"|^/(bring|host)$|/(choose|guests|move|restored)$"  # only in groups, and in public, hosted or restored councils
+    r"|^/mail/"  # the node sends no email
 )
 """Routes that are left out because this commune or this member does not use the pages."""
 _UNLIMITED_ROUTES: Final = re.compile(
@@ -108,10 +112,18 @@ def _asked(
 ) -> MeasuredRequest:
     address = route if query is None else f"{route}?{query}"
     placeholder = "app" if re.search(r"/(a|apps)/\{proposal\}", route) else "proposal"
+    if "{suggestion}" in route or "{line}" in route:
+        placeholder = "revised"
     file = "order.csv" if "{order}" in route else "money.csv"
-    path = address.replace("{proposal}", f"{{{placeholder}}}").format(**values, file=file)
+    named = "shopping" if "/list/" in route else "hall.css"
+    path = address.replace("{proposal}", f"{{{placeholder}}}").format(**values, file=file, name=named)
     name = address.replace("/v1/councils/{council}", "API …").replace("/c/{council}", "…")
     return MeasuredRequest(name, path, whole, api)
+
+
+def find_revised_proposal(council: Council) -> Proposal:
+    """Return the proposal with the most versions: the house rules."""
+    return max(council.talk.proposals.values(), key=lambda proposal: len(proposal.versions))
 
 
 def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[str, object]:
@@ -121,10 +133,13 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
     council: the one whose pages are requested.
     me: the id of the member who requests them.
     """
-    proposals, now = list(council.talk.proposals), time.time()
+    proposals, revised, now = list(council.talk.proposals), find_revised_proposal(council), time.time()
     ids = {
         "council": council.id,
         "proposal": proposals[-1],
+        "revised": revised.id,
+        "suggestion": council.beside.suggestions(*revised.versions)[-1][0].id,
+        "talk": list(council.talks.said)[-1],
         "app": next(
             annotation.body.on for annotation in council.beside.said.values() if isinstance(annotation.body, SayInApp)
         ),
@@ -151,7 +166,7 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
         "secret": secret,
         "digits": digits,
         "version": version().rpartition("/")[2],
-        "name": "hall.css",
+        "line": 1,
         "path": "",
     }
 

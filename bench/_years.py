@@ -3,7 +3,8 @@ follow from a seed. Its clock ends now.
 
 Each year has 300 proposals, 10,000 comments, 150 votes (10 secret), 3,000 accounting entries, 500 photographs, 400
 shifts, 6 orders, 50 quick questions, 24 meetings, 500 entries in an app, and 12 people who join and 12 who leave. It
-ends with a report that closes the year's accounts. The node under test is the commune's only teller.
+ends with a report that closes the year's accounts. In the last year, the commune also revises its house rules. The node
+under test is the commune's only teller.
 """
 
 import time
@@ -13,6 +14,7 @@ from random import Random
 from secrets import randbelow
 from typing import Any, Final
 
+from bench._house_rules import change_rules, write_rules
 from node.accounting.common_fund import TILL, make_entry_lines
 from node.councils.council_service import CouncilService
 from node.councils.decoding import decode_incoming
@@ -50,6 +52,7 @@ __all__ = ["DAY", "HALL", "Commune", "device_seed", "store_commune"]
 DAY: Final = 86_400_000
 _HOUR: Final = 3_600_000
 _COMMENT_TEXT: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
+_TITLE: Final = "House rules"
 _APP: Final = b"<!doctype html><title>Cakes</title><p>Who bakes?</p>"
 _WEEKS: Final = 52
 _BATCH_SIZE: Final = 400
@@ -142,8 +145,11 @@ class Commune:
         self._admit(members - 1)
         for task in _TASKS:
             self._say(device_seed(0), "rota.task", {"task": task, "days": list(range(7))})
-        for _ in range(years):
+        for year in range(1, years + 1):
             self._simulate_year()
+            if year == years:
+                self._revise_rules()
+            self._close()
 
     def _public(self, secret: bytes) -> bytes:
         return self._public_keys.get(secret) or self._public_keys.setdefault(secret, derive_public_key(secret))
@@ -260,10 +266,51 @@ class Commune:
     def _pick_member(self) -> int:
         return self._rng.choice(list(self._memberships))
 
-    def _comment(self, on: bytes) -> None:
+    def _comment(self, on: bytes, quotation: str = "") -> bytes:
         self._step += 1
         author = device_seed(self._pick_member())
-        self._say(author, "comment.write", {"on": on, "text": 0}, (on,), f"{self._step}: {_COMMENT_TEXT}")
+        text = f"{quotation}{self._step}: {_COMMENT_TEXT}"
+        return self._say(author, "comment.write", {"on": on, "text": 0}, (on,), text)
+
+    def _revise_rules(self) -> None:
+        """Discuss house rules of 40 paragraphs without deciding them: 20 versions, 50 suggestions and 200 comments.
+
+        The second member proposes them, and other members write six of the versions. Four members agree to each version.
+        The founder is one of them in the middle, so her page shows what has changed since. Begin a talk too.
+        """
+        rng, (founder, proposer, *others) = self._rng, self._memberships
+        paragraphs = write_rules(rng)
+        body: dict[str, Any] = {"title": 0, "text": 1}
+        proposal = text = self._say(device_seed(proposer), "proposal.open", body, (), _TITLE, "\n\n".join(paragraphs))
+        suggestions: list[bytes] = []
+        suggested = paragraphs
+        for number in range(20):
+            version, author = text, rng.choice(others) if number % 3 == 2 else proposer
+            if number:
+                changed = change_rules(rng, suggested if author == proposer else paragraphs)
+                body = {"proposal": proposal, "replaces": text, "title": 0, "text": 1}
+                needs = tuple({proposal: 0, text: 0})
+                version = self._say(device_seed(author), "proposal.amend", body, needs, _TITLE, "\n\n".join(changed))
+                if author == proposer:
+                    text, paragraphs = version, changed
+            effect = {"kind": "adopt", "proposal": proposal, "version": version, "replaces": None}
+            motion = self._say(device_seed(author), "motion.move", {"effect": effect}, tuple({proposal: 0, version: 0}))
+            supporters = rng.sample([n for n in others if n != author], 3)
+            for n in [founder, *supporters[1:]] if number == 10 else supporters:
+                self._say(device_seed(n), "motion.assent", {"motion": motion}, (motion,))
+            for _ in range(2 + number % 2):
+                suggested = change_rules(rng, paragraphs)
+                body, texts = {"on": text, "text": 0, "note": 1}, ("\n\n".join(suggested), "That is easier to keep.")
+                suggestions.append(
+                    self._say(device_seed(rng.choice(others)), "proposal.suggest", body, (text,), *texts)
+                )
+                for n in rng.sample(others, len(suggestions) % 4):
+                    self._say(device_seed(n), "talk.like", {"on": suggestions[-1], "likes": True}, (suggestions[-1],))
+            comment = text
+            for n in range(10):
+                on = {7: comment, 8: comment, 9: suggestions[-1]}.get(n, text)
+                comment = self._comment(on, f"> {rng.choice(paragraphs)[:200]}\n" if n < 3 else "")
+        self._comment(self._say(device_seed(founder), "talk.open", {"title": 0}, (), "How is the new oven?"))
 
     def _vote(self, proposal: bytes | None, *, secret: bool = False, adopt: bool = False, voters: int = 30) -> None:
         self._step += 1
@@ -473,7 +520,6 @@ class Commune:
                 self._hold_meeting()
             for _ in times(500):
                 self._add_app_entry()
-        self._close()
 
 
 def _text(text: str) -> Content:

@@ -68,7 +68,7 @@ def _measure(entries: int) -> dict[str, Any]:
 
 async def _time_pages(village: BenchCouncil, home: Path) -> dict[str, Any]:
     world: Any = SimpleNamespace(clock=_CLOCK, council=village.council, said=village.envelopes)
-    founder: Any = SimpleNamespace(device=partial(village.device, 0))  # the founder, who is responsible for the money
+    founder: Any = SimpleNamespace(device=lambda _: village.device(0))  # the founder is responsible for the money
     async with open_pages(home, world):
         pass
     async with open_pages(home, world):

@@ -2,8 +2,8 @@
 that everyone views.
 
 Times are CPU seconds of this process, whose node serves the pages without a network. `first` is the first request for a
-page after a start, `next` the best of three more, and a last one follows a payment. Creating the nodes' data takes
-three minutes. The raw reference reads the same rows from the disk and hashes them.
+page after a start, `next` the best of three more, and a last one follows a payment or, for the house rules, a
+comment. Creating the nodes' data takes three minutes. The raw reference reads the same rows from the disk and hashes them.
 """
 
 import gc
@@ -20,9 +20,10 @@ from typing import Any, Final, cast
 
 import trio
 
-from bench._asked import MeasuredRequest, list_requests, send_get
+from bench._asked import MeasuredRequest, find_revised_proposal, list_requests, send_get
 from bench._years import DAY, HALL, Commune, device_seed, store_commune
 from node.accounting.common_fund import make_entry_lines
+from node.api.messages.attachments import attachment_text
 from node.councils.council_service import CouncilService
 from node.councils.submission_result import Accepted
 from node.storage.store import Store
@@ -33,6 +34,7 @@ from node.web.server.cache_warmup import refresh_caches, warm_first_page
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.council import Council
 from protocol.errors import Refusal
+from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
 from tests.page_client import PageClient, open_pages
@@ -44,7 +46,7 @@ ONLY_BY_NAME: Final = True
 _PAGES: Final = {
     "Now": "…",
     "all that waits": "…/waits",
-    "Proposals": "…/proposals",
+    "Topics": "…/proposals",
     "a proposal": "…/p/{proposal}",
     "a vote": "…/b/{ballot}",
     "Decided": "…/decided",
@@ -104,8 +106,8 @@ async def _measure(home: Path) -> dict[str, Any]:
 
     `first_start`, `start`: the time to read all operations, at the first start and at later ones; `raw`: that for only
     reading and hashing the same rows. `megabytes`: the memory for them. `pages`: `[first, next]` for each page and each
-    answer of the API; `whole`: those that return all of their data. `mail`: the daily mail to everyone. `vote`: one
-    vote, and the first page of everyone after it.
+    answer of the API; `whole`: those that return all of their data. `revised`: see `_time_revised`. `mail`: the daily
+    mail to everyone. `vote`: one vote, and the first page of everyone after it.
     """
     raw = _time_raw_read(home)
     first_start, _, _ = _time_start(home)
@@ -136,6 +138,10 @@ async def _measure(home: Path) -> dict[str, Any]:
             if request.name in _PAGES.values():
                 await _pay(submit, devices, people)
                 pages[request.name].append(await measure())
+            if (
+                request.name == _PAGES["a proposal"]
+            ):  # Its code is loaded now, and no page has shown the house rules yet.
+                revised = await _time_revised(service, council, people, time_page, submit)
         mail = _time_daily_mail(hall, council, [devices[derive_public_key(device_seed(n))] for n in people])
         vote = await _vote(service, council, people, time_page, submit)
     return {
@@ -148,6 +154,7 @@ async def _measure(home: Path) -> dict[str, Any]:
         "ahead": [sum(warmup_steps), max(warmup_steps)],
         "pages": pages,
         "whole": whole,
+        "revised": revised,
         "mail": mail,
         "people": len(people),
         "vote": vote,
@@ -258,6 +265,31 @@ async def _pay(submit: Callable[..., Awaitable[bytes]], devices: Mapping[bytes, 
     await submit(people[2], "book.sign", {"entries": [entry]}, (entry,))
 
 
+async def _time_revised(
+    service: CouncilService,
+    council: Council,
+    people: list[int],
+    time_page: Callable[[int, str], Awaitable[float]],
+    submit: Callable[..., Awaitable[bytes]],
+) -> dict[str, float]:
+    """Return the CPU seconds for the page of the house rules, in several situations.
+
+    The arguments are those of `_vote`.
+    """
+    proposal, (reader, proposer, other, *_) = find_revised_proposal(council), people
+    path = f"/p/{format_operation_id(proposal.id)}"
+    first, later = await _time_first_and_next(partial(time_page, reader, path))
+    times = {"the first view": first, "later views": later, "the proposer's first": await time_page(proposer, path)}
+    await submit(other, "comment.write", {"on": proposal.id, "text": 0}, (proposal.id,), "Who has the key?")
+    times["the first after a comment"] = await time_page(reader, path)
+    text = [version for version in proposal.ordered() if version.author == proposal.author][-1]
+    body = {"proposal": proposal.id, "replaces": text.id, "text": 0}
+    longer = f"{attachment_text(service, council, text.id, text.body.text)}\n\n41. The key hangs in the kitchen."
+    await submit(proposer, "proposal.amend", body, (proposal.id, text.id), longer)
+    times["the first after a new text"] = await time_page(reader, path)
+    return times
+
+
 async def _vote(
     service: CouncilService,
     council: Council,
@@ -305,6 +337,9 @@ def _lines(one: dict[str, Any], ten: dict[str, Any]) -> Iterator[str]:
     yield f"{looked_at:44s} {one['vote']:14.2f} s {ten['vote']:14.2f} s"
     for name, page in _PAGES.items():
         yield _format_row(f"{name}: first, next, after a payment, ms", one["pages"][page], ten["pages"][page])
+    yield "house rules with 40 paragraphs, 20 versions, 50 suggestions and 200 comments:"
+    for name, seconds in ten["revised"].items():
+        yield f"  {name:42s} {1000 * one['revised'][name]:13.0f} ms {1000 * seconds:13.0f} ms"
     others = ten["pages"].keys() - set(ten["whole"])
     yield f"of {len(others)} pages and answers these take more than {1000 * _SLOW_SECONDS:.0f} ms, or {_SLOW_FACTOR} times what they took after one year:"
     for page in sorted(others):
