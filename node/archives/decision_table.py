@@ -1,5 +1,6 @@
 """Read a table of past decisions: each row is one decision, whatever the columns are called."""
 
+import re
 from collections import Counter
 from collections.abc import Sequence
 from datetime import date, timedelta
@@ -21,6 +22,20 @@ _TITLE_HEADINGS: Final = (
     *("subject", "betreff", "thema", "sujet", "objet", "asunto", "oggetto", "temat", "topic", "tema", "what", "was"),
 )
 """The headings, in several languages, of the column that says what was decided, the most likely first."""
+_OTHER_HEADINGS: Final = parse_phrases("""
+    id | no | nr | num | number | nummer | numero | ref | reference | code | type | typ | art | tipo | category | kategorie | status | state |
+    by | von | par | por | maker | makers | author | owner | body | result | outcome | ergebnis | resultat | resultado | date | datum | fecha | link | url
+""")
+"""Words by which a heading such as `Decision ID` or `Motion by` is not about the decision's content."""
+_VERDICT: Final = re.compile(
+    r"(?:(?:not|nicht|non|no|motion|antrag|unanimously|einstimmig|mehrheitlich) )*"
+    r"(?:carried|lost|passed|failed|approved|rejected|adopted|accepted|agreed|defeated|declined|denied|deferred|postponed"
+    r"|tabled|withdrawn|noted|pending|yes|no|angenommen|abgelehnt|beschlossen|vertagt|zuruckgezogen|genehmigt|zugestimmt|ja"
+    r"|nein|(?:adopte|rejete|approuve|refuse|reporte|accepte)e?|oui|non|(?:aprobad|rechazad|aplazad|approvat|respint)[ao]|si"
+    r"|kabul|ret|reddedildi|aangenomen|verworpen|przyjet[aoy]|odrzucon[aoy])"
+    r"(?: \d.*| (?:unanimously|einstimmig|edildi|(?:by|with|as|without|nem|mit|bei|a|par|por|con) .*))?"
+)
+"""Matches a cell that says only how a vote ended, such as `Carried` or `Lost 3 to 9`, after `normalize_words`."""
 _DATE_HEADINGS: Final = parse_phrases("date | day | when | datum | tag | wann | fecha | data | jour | التاريخ")
 """The headings of a column in which numbers are days, as spreadsheets store them."""
 _DAY_ZERO: Final = date(1899, 12, 30)
@@ -128,23 +143,48 @@ def _find_date_column(body: Sequence[Row], days: Sequence[Sequence[date | None]]
 def _find_title_column(body: Sequence[Row], names: Sequence[str], date_column: int | None) -> int:
     """Return the index of the column that says what was decided.
 
-    The column is recognized by its heading. Otherwise it is the first one that mostly contains words.
+    The column is recognized by its heading. Otherwise it is the first one that mostly contains words. Columns with
+    reference numbers or verdicts are taken only if there is no other.
 
     body: the rows below the headings.
     names: the headings.
     date_column: the index of the column with the dates, or None.
     """
-    normalized = [normalized_name(name) for name in names]
-    for wanted in _TITLE_HEADINGS:
-        for column, name in enumerate(normalized):
-            if column != date_column and wanted in name.replace("/", " ").split():
-                return column
     others = [column for column in range(len(names)) if column != date_column] or [0]
+    others = [column for column in others if _is_descriptive([row[column] for _, row in body])] or others
+    words = {column: normalize_words(names[column]).split() for column in others}
+    others = [column for column in others if _OTHER_HEADINGS.isdisjoint(words[column])] or others
+    named = [column for wanted in _TITLE_HEADINGS for column in others if normalize_words(wanted) in words[column]]
+    if named:  # In any language, a column that repeats a few short values has verdicts or categories.
+        return min(named, key=lambda column: _is_repetitive([row[column] for _, row in body]))
+    others = [column for column in others if not _is_repetitive([row[column] for _, row in body])] or others
 
     def count_words(column: int) -> int:
         return sum(" " in row[column] and any(map(str.isalpha, row[column])) for _, row in body)
 
     return next((column for column in others if 2 * count_words(column) > len(body)), max(others, key=count_words))
+
+
+def _is_descriptive(cells: Sequence[str]) -> bool:
+    """Return whether most cells of a column say more than a verdict, or a reference such as `B-2023/4`."""
+    filled = [normalize_words(cell[:200]) for cell in cells if cell]
+    numbered = [cell for cell in filled if any(map(str.isdigit, cell))]
+    stems = Counter(" ".join(re.findall(r"[^\W\d_]+", cell)) for cell in numbered)
+    references = sum(count for stem, count in stems.items() if _is_prefix(stem, count, len(filled)))
+    verdicts = sum(bool(_VERDICT.fullmatch(cell)) for cell in filled)
+    return 2 * max(references, verdicts) < len(filled)
+
+
+def _is_prefix(stem: str, count: int, total: int) -> bool:
+    """Return whether the letters that `count` of `total` cells have beside their digits are those of a reference."""
+    if stem.isascii() and all(len(word) <= 3 for word in stem.split()):
+        return True
+    return " " not in stem and count == total > 1
+
+
+def _is_repetitive(cells: Sequence[str]) -> bool:
+    filled = [cell.casefold() for cell in cells if cell]
+    return all(len(cell.split()) <= 2 for cell in filled) and 3 * len(set(filled)) <= 2 * len(filled)
 
 
 def _repeat_days(days: Sequence[date | None]) -> list[date | None]:

@@ -1,7 +1,7 @@
 """The texts in an archive: discussions, minutes and other documents, as JSON (docs/protocol.md, chapter 5)."""
 
 from collections.abc import Iterator
-from typing import Final
+from typing import Annotated, Final
 
 import msgspec
 
@@ -10,6 +10,10 @@ MAX_PAGE_BYTES: Final = 14_000
 
 A page of this size takes a few minutes to read, and the search index loads it together with comments.
 """
+FILE_TYPES: Final = frozenset(
+    ["csv", "docx", "htm", "html", "markdown", "md", "ods", "odt", "pdf", "tab", "tsv", "txt", "xlsm", "xlsx"]
+)
+"""The extensions with which original files are offered. Others are dropped, since a computer might run the file."""
 _MAX_TITLE: Final = 200
 _POST_BYTES: Final = 400
 """The space that a post needs apart from its text, with a long name and title."""
@@ -25,6 +29,7 @@ class ArchivedPost(msgspec.Struct, frozen=True, omit_defaults=True):
     title: the title of a poll, or the choice of a vote.
     id: the post's id in the program that it came from.
     gone: whether the text was removed on request.
+    notes: keywords for remarks that readers see in their own language, such as `changed` for an earlier vote.
     """
 
     text: str = ""
@@ -35,17 +40,33 @@ class ArchivedPost(msgspec.Struct, frozen=True, omit_defaults=True):
     title: str = ""
     id: str = ""
     gone: bool = False
+    notes: tuple[str, ...] = ()
+
+
+class FileLabel(msgspec.Struct, frozen=True):
+    """The description of an original file in an archive. It has no name, which would outlast the file's erasure.
+
+    attachment: the index of the file among the attachments of the operation that has this label.
+    type: the extension of its name, such as `docx`.
+    entries: the numbers of the entries that were extracted from it.
+    """
+
+    attachment: Annotated[int, msgspec.Meta(ge=0, lt=64)]
+    type: str
+    entries: frozenset[int]
 
 
 class ArchiveEntry(msgspec.Struct, frozen=True, omit_defaults=True):
     """An imported discussion or document in a council's archive, or one page of a long one.
 
-    source: its identifier in the program or file that it came from, so that importing a newer copy replaces it.
+    source: its identifier in the program or file that it came from, by which a later import recognizes it.
+    file: set only on a page that stands for an original file, and has no text.
     """
 
     title: str
     source: str = ""
     posts: list[ArchivedPost] = []
+    file: FileLabel | None = None
 
     @property
     def day(self) -> str | None:

@@ -5,8 +5,7 @@ comments belong to a `discussion_id`, to another record (`parent_type`), or to a
 """
 
 import re
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 
 import msgspec
@@ -15,28 +14,26 @@ from protocol.errors import Malformed
 
 from .entry import ArchivedPost, ArchiveEntry, shorten_title
 from .html_text import convert_html, convert_markdown
+from .loomio_polls import LoomioPoll
+from .loomio_records import Record, Records, get_id, get_number, get_text, group_by
 from .source import Source, SourceGroup
-
-Record = Mapping[str, Any]
-Records = Mapping[str, list[dict[str, Any]]]
-"""The records in an export of Loomio: the name of a database table -> its rows."""
 
 _COLUMNS: Final = {
     "groups": "id name full_name parent_id parent_members_can_see_discussions is_visible_to_parent_members type",
-    "users": "id name username bot deactivated_at",
+    "users": "id name username bot deactivated_at time_zone",
     "memberships": "group_id user_id accepted_at archived_at revoked_at user_name",
     "discussions": "id key group_id topic_id author_id author_name title description description_format created_at discarded_at attachments",
     "topics": "id group_id topicable_type topicable_id discarded_at",
     "topic_items": "itemable_type itemable_id topic_id",
     "events": "eventable_type eventable_id discussion_id",
     "comments": "id discussion_id topic_id parent_type parent_id user_id author_id author_name body body_format created_at discarded_at attachments",
-    "polls": "id key group_id discussion_id topic_id author_id author_name title details details_format created_at closed_at discarded_at attachments poll_type anonymous",
+    "polls": "id key group_id discussion_id topic_id author_id author_name title details details_format created_at closed_at discarded_at attachments poll_type anonymous closing_at hide_results hide_results_until_closed custom_fields",
     "poll_options": "id poll_id name priority total_score voter_count",
     "outcomes": "id poll_id author_id author_name statement statement_format created_at latest attachments",
     "stances": "id poll_id participant_id author_name reason reason_format latest cast_at created_at revoked_at redacted_at attachments none_of_the_above",
     "stance_choices": "stance_id poll_option_id score",
-    "anonymous_ballots": "id poll_id",
-    "anonymous_ballot_choices": "anonymous_ballot_id poll_option_id",
+    "anonymous_ballots": "id poll_id none_of_the_above",
+    "anonymous_ballot_choices": "anonymous_ballot_id poll_option_id score",
     "legacy_anonymous_vote_reasons": "anonymous_ballot_id body",
     "attachments": "record_type record_id filename",
     "documents": "model_type model_id title",
@@ -110,13 +107,13 @@ class _ThreadBuilder:
 
     def __init__(self, records: Records) -> None:
         self._records = records
-        self._users = {_id(row): row for row in records.get("users", ())}
+        self._users = {get_id(row): row for row in records.get("users", ())}
         self._source = Source()
         self._posts: dict[_Key, ArchivedPost] = {}
         self._order: dict[_Key, tuple[str, int]] = {}
         self._answers: dict[_Key, list[_Key]] = {}
         self._files = self._collect_files()
-        self._topics = {_id(row): row for row in records.get("topics", ())}
+        self._topics = {get_id(row): row for row in records.get("topics", ())}
         self._roots_by_topic: dict[str, _Key] = {}
         self._deleted: set[_Key] = set()
 
@@ -129,7 +126,9 @@ class _ThreadBuilder:
         roots |= self._add_polls(roots)
         self._add_comments(roots)
         groups = self._build_groups()
-        for root, (record, group) in sorted(roots.items(), key=lambda item: (_text(item[1][0], "created_at"), item[0])):
+        for root, (record, group) in sorted(
+            roots.items(), key=lambda item: (get_text(item[1][0], "created_at"), item[0])
+        ):
             groups.setdefault(group, SourceGroup("", is_closed=True)).entries.append(self._build_entry(root, record))
         self._source.groups = [item for item in groups.values() if item.entries]
         if not self._source.groups:
@@ -144,13 +143,17 @@ class _ThreadBuilder:
 
         Guest groups are left out: a thread without a real group was visible only to its participants.
         """
-        known = {_id(group): group for group in self._records.get("groups", ()) if _text(group, "type") != "GuestGroup"}
+        known = {
+            get_id(group): group for group in self._records.get("groups", ()) if get_text(group, "type") != "GuestGroup"
+        }
         # The sort is stable, so it only moves the main group to the front.
-        ordered = sorted(known.items(), key=lambda item: _text(item[1], "parent_id") in known)
+        ordered = sorted(known.items(), key=lambda item: "parent_id" in item[1])
         return {
             id: SourceGroup(
-                shorten_title(_text(group, "name") or _text(group, "full_name")),
-                is_closed=_text(group, "parent_id") in known and not group.get("parent_members_can_see_discussions"),
+                shorten_title(get_text(group, "name") or get_text(group, "full_name")),
+                is_closed=len(known) > 1
+                and "parent_id" in group
+                and not group.get("parent_members_can_see_discussions"),
             )
             for id, group in ordered
         }
@@ -160,21 +163,24 @@ class _ThreadBuilder:
 
         The export may still contain the text of such a record.
         """
-        topic = self._topics.get(_text(record, "topic_id"), {})
+        topic = self._topics.get(get_text(record, "topic_id"), {})
         if record.get("discarded_at") or topic.get("discarded_at"):
             self._deleted.add(key)
         return key in self._deleted
 
     def _get_group(self, record: Record) -> str:
-        topic = self._topics.get(_text(record, "topic_id"), {})
-        return _text(record, "group_id") or _text(topic, "group_id")
+        topic = self._topics.get(get_text(record, "topic_id"), {})
+        return get_text(record, "group_id") or get_text(topic, "group_id")
 
     def _list_discussions(self) -> Iterator[tuple[_Key, tuple[Record, str]]]:
         for record in self._topics.values():
-            self._roots_by_topic[_id(record)] = (_text(record, "topicable_type"), _text(record, "topicable_id"))
+            self._roots_by_topic[get_id(record)] = (
+                get_text(record, "topicable_type"),
+                get_text(record, "topicable_id"),
+            )
         for record in self._records.get("discussions", ()):
-            key = ("Discussion", _id(record))
-            if topic := _text(record, "topic_id"):
+            key = ("Discussion", get_id(record))
+            if topic := get_text(record, "topic_id"):
                 self._roots_by_topic.setdefault(topic, key)
             if not self._is_deleted(key, record):
                 self._add_post(key, None, record, self._read_body(key, record, "description"), "author_id")
@@ -187,95 +193,88 @@ class _ThreadBuilder:
 
         roots: the discussions, by their keys.
         """
-        options = _group_by(self._records.get("poll_options", ()), "poll_id")
-        outcomes = _group_by(self._records.get("outcomes", ()), "poll_id")
-        stances = _group_by(self._records.get("stances", ()), "poll_id")
-        choices = _group_by(self._records.get("stance_choices", ()), "stance_id")
-        ballots = _group_by(self._list_anonymous_votes(), "poll_id")
-        choices |= _group_by(self._records.get("anonymous_ballot_choices", ()), "anonymous_ballot_id")
-        polls = {("Poll", _id(poll)): poll for poll in self._records.get("polls", ())}
+        options = group_by(self._records.get("poll_options", ()), "poll_id")
+        outcomes = group_by(self._records.get("outcomes", ()), "poll_id")
+        stances = group_by(self._records.get("stances", ()), "poll_id")
+        choices = group_by(self._records.get("stance_choices", ()), "stance_id")
+        stances |= {
+            poll: [*stances.get(poll, ()), *ballots]
+            for poll, ballots in group_by(self._list_anonymous_votes(), "poll_id").items()
+        }
+        choices |= group_by(self._records.get("anonymous_ballot_choices", ()), "anonymous_ballot_id")
+        polls = {("Poll", get_id(poll)): poll for poll in self._records.get("polls", ())}
         standalone: dict[_Key, tuple[Record, str]] = {}
         for key, poll in polls.items():
-            parent: _Key | None = ("Discussion", _text(poll, "discussion_id"))
+            parent: _Key | None = ("Discussion", get_text(poll, "discussion_id"))
             if parent not in roots and parent not in self._deleted:
-                parent = self._roots_by_topic.get(_text(poll, "topic_id"))
+                parent = self._roots_by_topic.get(get_text(poll, "topic_id"))
             if parent in self._deleted:
                 self._deleted.add(key)
             if self._is_deleted(key, poll):
                 continue
             if parent == key or (parent not in roots and parent not in polls):
                 parent, standalone[key] = None, (poll, self._get_group(poll))
-            poll_options = sorted(
-                options.get(_id(poll), ()), key=lambda option: (_number(option, "priority"), _number(option, "id"))
-            )
-            names = {_id(option): _format_option(option) for option in poll_options}
-            cast = [
-                choice
-                for stance in stances.get(_id(poll), ())
-                if _is_counted(stance)
-                for choice in choices.get(_id(stance), ())
-            ]
-            results = _format_results(poll_options, cast)
-            text = "\n\n".join(filter(None, [self._read_body(key, poll, "details"), results]))
-            self._add_post(key, parent, poll, text, "author_id", "poll", _text(poll, "title"))
-            for stance in (*stances.get(_id(poll), ()), *ballots.get(_id(poll), ())):
-                chosen = [names.get(_text(choice, "poll_option_id"), "") for choice in choices.get(_id(stance), ())]
-                vote = _hide_voter(stance, poll) if poll.get("anonymous") else stance
-                self._add_vote(key, vote, ", ".join(filter(None, chosen)))
-            for outcome in outcomes.get(_id(poll), ()):
-                if outcome.get("latest", True):
-                    outcome_key = ("Outcome", _id(outcome))
-                    self._add_post(
-                        outcome_key,
-                        key,
-                        outcome,
-                        self._read_body(outcome_key, outcome, "statement"),
-                        "author_id",
-                        "outcome",
-                    )
+            author = self._users.get(get_text(poll, "author_id"), {})
+            wording = LoomioPoll(poll, options.get(get_id(poll), ()), author)
+            votes = [(stance, choices.get(get_id(stance), [])) for stance in stances.get(get_id(poll), ())]
+            totals, notes = wording.format_totals([chosen for stance, chosen in votes if _is_counted(stance)])
+            text = "\n\n".join(filter(None, [self._read_body(key, poll, "details"), totals]))
+            self._add_post(key, parent, poll, text, "author_id", "poll", get_text(poll, "title"), notes)
+            for stance, chosen in votes:
+                self._add_vote(key, wording, _hide_voter(stance, poll) if poll.get("anonymous") else stance, chosen)
+            for outcome in outcomes.get(get_id(poll), ()):
+                outcome_key = ("Outcome", get_id(outcome))
+                text = self._read_body(outcome_key, outcome, "statement")
+                notes = [] if outcome.get("latest", True) else ["changed"]
+                self._add_post(outcome_key, key, outcome, text, "author_id", "outcome", notes=notes)
         return standalone
 
     def _list_anonymous_votes(self) -> Iterator[Record]:
-        """Yield the record of each anonymous vote that has a reason, with that text added under the key `reason`.
+        """Yield the record of each anonymous vote, with its reason added under the key `reason`.
 
         Newer versions of Loomio store these votes and their reasons in two tables of their own.
         """
-        ballots = {_id(record): record for record in self._records.get("anonymous_ballots", ())}
-        for record in self._records.get("legacy_anonymous_vote_reasons", ()):
-            if (ballot := ballots.get(_text(record, "anonymous_ballot_id"))) is not None:
-                yield {**ballot, "reason": _text(record, "body")}
+        reasons = {
+            get_text(record, "anonymous_ballot_id"): get_text(record, "body")
+            for record in self._records.get("legacy_anonymous_vote_reasons", ())
+        }
+        for ballot in self._records.get("anonymous_ballots", ()):
+            yield {**ballot, "reason": reasons.get(get_id(ballot), "")}
 
-    def _add_vote(self, poll: _Key, stance: Record, choice: str) -> None:
+    def _add_vote(self, poll: _Key, wording: LoomioPoll, stance: Record, choices: Sequence[Record]) -> None:
         """Add a vote with its reason as a post. Votes without a reason appear only in the poll's totals.
 
         poll: the key of the poll.
         stance: Loomio's record of the vote.
-        choice: what was chosen, in words.
         """
-        key = ("Stance", _id(stance))
-        reason = self._read_body(key, stance, "reason") if _is_counted(stance) else ""
-        if reason:
-            self._add_post(key, poll, stance, reason, "participant_id", "vote", choice)
-        else:
+        key = ("Stance", get_id(stance))
+        reason = "" if wording.hides_votes or _is_withdrawn(stance) else self._read_body(key, stance, "reason")
+        if not reason:
             self._answers.setdefault(poll, []).append(key)  # Comments can still reply to this vote.
-            self._order[key] = (_text(stance, "created_at"), _number(stance, "id"))
+            self._order[key] = (get_text(stance, "created_at"), get_number(stance, "id"))
+            return
+        choice, notes = ("", ["none"]) if stance.get("none_of_the_above") else wording.format_vote(choices)
+        if shorten_title(choice) != choice:
+            choice, reason = "", f"{choice}\n\n{reason}"
+        notes += [] if stance.get("latest", True) else ["changed"]
+        self._add_post(key, poll, stance, reason, "participant_id", "vote", choice, notes)
 
     def _add_comments(self, roots: Mapping[_Key, object]) -> None:
-        comments = {("Comment", _id(comment)): comment for comment in self._records.get("comments", ())}
+        comments = {("Comment", get_id(comment)): comment for comment in self._records.get("comments", ())}
         known = {*comments, *self._posts, *self._order}
         threads = self._map_thread_ids()
         for key, comment in comments.items():
             # Without a `parent_type`, the parent is a comment.
-            parent = (_text(comment, "parent_type") or "Comment", _text(comment, "parent_id"))
+            parent = (get_text(comment, "parent_type") or "Comment", get_text(comment, "parent_id"))
             if parent not in known and parent not in self._deleted:
-                parent = ("Discussion", _text(comment, "discussion_id"))
+                parent = ("Discussion", get_text(comment, "discussion_id"))
             if parent not in known and parent not in self._deleted:
-                thread = _text(comment, "topic_id") or threads.get(key, "")
+                thread = get_text(comment, "topic_id") or threads.get(key, "")
                 parent = self._roots_by_topic.get(thread, ("Discussion", thread))
             if comment.get("discarded_at"):
                 self._deleted.add(key)
                 self._answers.setdefault(parent, []).append(key)  # Replies to a deleted comment are kept.
-                self._order[key] = (_text(comment, "created_at"), _number(comment, "id"))
+                self._order[key] = (get_text(comment, "created_at"), get_number(comment, "id"))
             else:
                 author = "user_id" if "user_id" in comment else "author_id"
                 self._add_post(key, parent, comment, self._read_body(key, comment, "body"), author)
@@ -291,28 +290,45 @@ class _ThreadBuilder:
         threads = {}
         for record in self._records.get("events", ()):
             if "discussion_id" in record:
-                threads[_text(record, "eventable_type"), _text(record, "eventable_id")] = _text(record, "discussion_id")
+                threads[get_text(record, "eventable_type"), get_text(record, "eventable_id")] = get_text(
+                    record, "discussion_id"
+                )
         for record in self._records.get("topic_items", ()):
-            threads[_text(record, "itemable_type"), _text(record, "itemable_id")] = _text(record, "topic_id")
+            threads[get_text(record, "itemable_type"), get_text(record, "itemable_id")] = get_text(record, "topic_id")
         return threads
 
     def _add_post(
-        self, key: _Key, parent: _Key | None, record: Record, text: str, author: str, kind: str = "", title: str = ""
+        self,
+        key: _Key,
+        parent: _Key | None,
+        record: Record,
+        text: str,
+        author: str,
+        kind: str = "",
+        title: str = "",
+        notes: Sequence[str] = (),
     ) -> None:
-        user = self._users.get(_text(record, author), {})
-        name = _text(user, "name") or _text(user, "username") or _text(record, "author_name")
-        time = _format_time(_text(record, "cast_at") or _text(record, "created_at"))
+        user = self._users.get(get_text(record, author), {})
+        name = get_text(user, "name") or get_text(user, "username") or get_text(record, "author_name")
+        time = _format_time(get_text(record, "cast_at") or get_text(record, "created_at"))
         self._posts[key] = ArchivedPost(
-            text, shorten_title(name), time, 0, kind, shorten_title(title), f"{key[0].lower()} {key[1]}"
+            text,
+            shorten_title(name),
+            time,
+            0,
+            kind,
+            shorten_title(title),
+            f"{key[0].lower()} {key[1]}",
+            notes=tuple(notes),
         )
-        self._order[key] = (_text(record, "created_at"), _number(record, "id"))
+        self._order[key] = (get_text(record, "created_at"), get_number(record, "id"))
         if parent is not None:
             self._answers.setdefault(parent, []).append(key)
 
     def _read_body(self, key: _Key, record: Record, field: str) -> str:
         """Return a field of a Loomio record as plain text, followed by a line `[name]` for each attached file."""
-        text = _text(record, field)
-        markup = _text(record, f"{field}_format") or ("html" if text.lstrip().startswith("<") else "md")
+        text = get_text(record, field)
+        markup = get_text(record, f"{field}_format") or ("html" if text.lstrip().startswith("<") else "md")
         plain = convert_html(text) if markup == "html" else convert_markdown(text)
         files = "\n".join(f"[{name}]" for name in self._files.get(key, ()))
         return "\n\n".join(filter(None, [plain, files]))
@@ -324,19 +340,19 @@ class _ThreadBuilder:
         """
         files: dict[_Key, dict[str, None]] = {}
         for record in self._records.get("attachments", ()):
-            files.setdefault((_text(record, "record_type"), _text(record, "record_id")), {})[
-                _text(record, "filename")
+            files.setdefault((get_text(record, "record_type"), get_text(record, "record_id")), {})[
+                get_text(record, "filename")
             ] = None
         for record in self._records.get("documents", ()):
-            files.setdefault((_text(record, "model_type"), _text(record, "model_id")), {})[_text(record, "title")] = (
-                None
-            )
+            files.setdefault((get_text(record, "model_type"), get_text(record, "model_id")), {})[
+                get_text(record, "title")
+            ] = None
         for table, kind in (("discussions", "Discussion"), ("comments", "Comment"), ("polls", "Poll"), ("outcomes", "Outcome"), ("stances", "Stance")):  # fmt: skip
             for record in self._records.get(table, ()):
                 attached = record.get("attachments")
                 for file in attached if isinstance(attached, list) else ():
                     if isinstance(file, dict):
-                        files.setdefault((kind, _id(record)), {})[_text(file, "filename")] = None
+                        files.setdefault((kind, get_id(record)), {})[get_text(file, "filename")] = None
         post_kinds = ("Discussion", "Comment", "Poll", "Outcome", "Stance")
         return {
             key: [" ".join(name.split()) for name in names if name.strip()]
@@ -351,9 +367,9 @@ class _ThreadBuilder:
             if key in self._posts
         ]
         title = (
-            _text(record, "title") or next((post.text for post in posts if post.text), "")[:80] or posts[0].time[:10]
+            get_text(record, "title") or next((post.text for post in posts if post.text), "")[:80] or posts[0].time[:10]
         )
-        source = f"loomio {root[0].lower()} {_text(record, 'key') or root[1]}"
+        source = f"loomio {root[0].lower()} {get_text(record, 'key') or root[1]}"
         return ArchiveEntry(shorten_title(title), source, posts)
 
     def _walk(self, root: _Key) -> Iterator[tuple[_Key, int]]:
@@ -376,42 +392,17 @@ class _ThreadBuilder:
         """Return the names of the current members in the Loomio export, without bots and deactivated users."""
         names: dict[str, None] = {}
         for membership in self._records.get("memberships", ()):
-            user = self._users.get(_text(membership, "user_id"), {})
+            user = self._users.get(get_text(membership, "user_id"), {})
             is_excluded = (
                 membership.get("archived_at")
                 or membership.get("revoked_at")
                 or user.get("deactivated_at")
                 or user.get("bot")
             )
-            name = shorten_title(_text(user, "name") or _text(membership, "user_name"))
+            name = shorten_title(get_text(user, "name") or get_text(membership, "user_name"))
             if name and not is_excluded:
                 names[name] = None
         return list(names)
-
-
-def _id(record: Record) -> str:
-    return _text(record, "id")
-
-
-def _text(record: Record, field: str) -> str:
-    """Return a field of a row in a Loomio export as a string. Empty if it is missing, or is a list or an object.
-
-    Numbers are converted, since ids are numbers in some exports and strings in others.
-    """
-    value = record.get(field)
-    return value if isinstance(value, str) else "" if value is None or isinstance(value, dict | list) else str(value)
-
-
-def _number(record: Record, field: str) -> int:
-    text = _text(record, field)
-    return int(text) if text.isascii() and text.isdigit() and len(text) < 16 else 0
-
-
-def _group_by(records: Iterable[Record], field: str) -> dict[str, list[Record]]:
-    groups: dict[str, list[Record]] = {}
-    for record in records:
-        groups.setdefault(_text(record, field), []).append(record)
-    return groups
 
 
 def _format_time(text: str) -> str:
@@ -422,37 +413,17 @@ def _format_time(text: str) -> str:
     return f"{match[1]}T{match[2]}Z" if match[2] else match[1]
 
 
-def _format_option(option: Record) -> str:
-    """Return the display name of a Loomio poll option. Built-in keywords such as `agree` become `Agree`."""
-    name = " ".join(_text(option, "name").split())
-    return name.replace("_", " ").capitalize() if re.fullmatch(r"[a-z_]+", name) else _format_time_option(name)
-
-
-def _format_time_option(name: str) -> str:
-    match = re.fullmatch(r"(\d{4}-\d{2}-\d{2})T(\d{2}:\d{2})\S*", name, re.ASCII)
-    return name if match is None else f"{match[1]} {match[2]}"
-
-
 def _hide_voter(stance: Record, poll: Record) -> Record:
     """Return a vote in an anonymous poll without its voter and its time. The export can contain both."""
     kept = {name: value for name, value in stance.items() if name not in ("participant_id", "author_name", "cast_at")}
-    return {**kept, "created_at": _text(poll, "created_at")}
+    return {**kept, "created_at": get_text(poll, "created_at")}
+
+
+def _is_withdrawn(stance: Record) -> bool:
+    """Return whether a vote was withdrawn, or its reason was removed by an administrator."""
+    return bool(stance.get("revoked_at") or stance.get("redacted_at"))
 
 
 def _is_counted(stance: Record) -> bool:
-    """Return whether a vote in a Loomio poll is its voter's latest, and was neither withdrawn nor removed."""
-    return bool(stance.get("latest", True)) and not stance.get("revoked_at") and not stance.get("redacted_at")
-
-
-def _format_results(options: Iterable[Record], choices: Iterable[Record]) -> str:
-    """Return the options of a poll on one line each, with their votes or points.
-
-    choices: what people chose, since versions before 2021 do not store the sums.
-    """
-    sums, lines = Counter[str](), []
-    for record in choices:
-        sums[_text(record, "poll_option_id")] += _number(record, "score") if "score" in record else 1
-    for record in options:
-        votes = _text(record, "total_score") or _text(record, "voter_count") or (str(sums[_id(record)]) if sums else "")
-        lines.append(f"{_format_option(record)}: {votes}" if votes else _format_option(record))
-    return "\n".join(lines)
+    """Return whether a vote is its voter's latest, and was not withdrawn."""
+    return bool(stance.get("latest", True)) and not stance.get("revoked_at")

@@ -16,7 +16,7 @@ from zipfile import ZipFile, ZipInfo
 
 from node.spreadsheets.html_tables import read_html_rows
 from node.spreadsheets.text_files import split_lines
-from node.spreadsheets.text_tables import Row, parse_rows
+from node.spreadsheets.text_tables import parse_rows
 from node.spreadsheets.workbook import read_sheets
 from node.spreadsheets.zip_files import ZIP_ERRORS, read_parts
 from protocol.errors import Malformed
@@ -24,9 +24,10 @@ from protocol.errors import Malformed
 from .decision_table import read_decisions
 from .documents import read_document
 from .entry import ArchiveEntry
+from .hidden_content import has_hidden_content
 from .loomio import is_loomio_export, read_loomio_export
-from .loomio_table import is_loomio_table, read_loomio_table
-from .source import Source, SourceGroup
+from .loomio_table import is_loomio_table, read_loomio_table, refuse_converted_export
+from .source import Source, SourceFile, SourceGroup
 
 MAX_SOURCE_BYTES: Final = 64 << 20
 """The maximum size of all files together, after unpacking."""
@@ -47,7 +48,7 @@ def read_source(files: Sequence[File]) -> Source:
     `MAX_SOURCE_BYTES` after unpacking, or if a compressed file is damaged or contains too many files.
     """
     source = Source()
-    documents = SourceGroup("")
+    documents = list[tuple[ArchiveEntry, SourceFile]]()
     parts, bytes_left = list(_unpack_files(files)), MAX_SOURCE_BYTES
     for name, data in parts:
         bytes_left -= len(data)
@@ -66,11 +67,14 @@ def read_source(files: Sequence[File]) -> Source:
             source.groups += content.groups
             source.people += [name for name in content.people if name not in source.people]
             source.left_out += content.left_out
+            source.is_privacy_unknown |= content.is_privacy_unknown
         else:
-            documents.entries += content
-    if documents.entries:
-        documents.entries.sort(key=lambda entry: entry.day or "9999")  # Entries of the same day keep their order.
-        source.groups.append(documents)
+            file = SourceFile(name, data, _is_table(name, data), has_hidden_content(data))
+            documents += [(entry, file) for entry in content]
+    if documents:
+        documents.sort(key=lambda item: item[0].day or "9999")  # Entries of the same day keep their order.
+        origins = {index: file for index, (_, file) in enumerate(documents)}
+        source.groups.append(SourceGroup("", entries=[entry for entry, _ in documents], files=origins))
     if not source.groups:
         raise Malformed(
             "archive.unread",
@@ -152,6 +156,15 @@ def _get_name(part: ZipInfo) -> str:
     return unicodedata.normalize("NFC", name)
 
 
+def _is_workbook(name: str, data: bytes) -> bool:
+    is_ods = data.startswith(b"PK") and b"spreadsheet" in data[:100]
+    return is_ods or PurePosixPath(name).suffix.lower() in _SHEET_SUFFIXES
+
+
+def _is_table(name: str, data: bytes) -> bool:
+    return _is_workbook(name, data) or PurePosixPath(name).suffix.lower() in _TABLE_SUFFIXES
+
+
 def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
     """Return a `Source` for an export of Loomio, or the archive entries in a table of decisions or a document.
 
@@ -164,15 +177,23 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
         data = data.decode("utf-16", "replace").encode()
     if is_loomio_export(data):
         return read_loomio_export(data)
-    if suffix in _SHEET_SUFFIXES or (data.startswith(b"PK") and b"spreadsheet" in data[:100]):
-        return [entry for sheet, rows in read_sheets(data) for entry in read_decisions(f"{name} {sheet}", rows)]
+    if _is_workbook(name, data):
+        entries = list[ArchiveEntry]()
+        for sheet, rows in read_sheets(data):
+            refuse_converted_export(row[0] for _, row in rows if row)
+            entries += read_decisions(f"{name} {sheet}", rows)
+        return entries
     if suffix in _TABLE_SUFFIXES:
         lines, _ = split_lines(data)
         if is_loomio_table(lines):
             return read_loomio_table(lines)
-        rows: list[Row] = read_html_rows(lines) or parse_rows(lines, lists=False)
+        rows = read_html_rows(lines) or parse_rows(lines, lists=False)
+        refuse_converted_export(row[0] for _, row in rows if row)
         return read_decisions(name, rows)
     if suffix == ".json":
         raise Malformed("archive.json", "This is not a Loomio export. In Loomio, choose “Export group data” as JSON.")
     entry = read_document(name, data)
-    return None if entry is None else [entry]
+    if entry is None:
+        return None
+    refuse_converted_export(entry.posts[0].text.split("\n"))
+    return [entry]

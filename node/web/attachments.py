@@ -23,10 +23,7 @@ from protocol.log.operation import MAX_ATTACHMENT, Content
 
 _PATH: Final = "/c/{council:str}/operations/{operation:str}/contents/{index:int}"
 _MAX_BODY_BYTES: Final = MAX_ATTACHMENT + 64
-_SANDBOX_HEADERS: Final = {
-    "x-content-type-options": "nosniff",
-    "content-security-policy": "default-src 'none'; sandbox",
-}
+SANDBOX_HEADERS: Final = {"x-content-type-options": "nosniff", "content-security-policy": "default-src 'none'; sandbox"}
 _PDF: Final = b"%PDF-"
 _SIGNATURE_BYTES: Final = 16  # bytes at the start of a file that show its type
 
@@ -79,11 +76,11 @@ def serve_attachment(visit: VisitDependency, operation: FromPath[str], index: Fr
         raise Refused("unknown-content", "That attachment is not here. It was deleted, or has not been fetched yet.")
     prefix = attachment.read(0, _SIGNATURE_BYTES) or b""
     if (media_type := detect_image_type(prefix)) is not None:
-        return stream_attachment(attachment, media_type, _SANDBOX_HEADERS)
+        return stream_attachment(attachment, media_type, SANDBOX_HEADERS)
     # Phones open a file according to its extension.
     name = f"{index + 1}{'.pdf' if prefix.startswith(_PDF) else ''}"
     headers = {
-        **_SANDBOX_HEADERS,
+        **SANDBOX_HEADERS,
         "content-disposition": f'attachment; filename="{name}"{_format_filename_parameter(visit, operation, index)}',
     }
     return stream_attachment(attachment, "application/octet-stream", headers)

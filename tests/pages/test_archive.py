@@ -1,11 +1,14 @@
 """Tests of moving a group in: discussions from Loomio become an archive, and a list of members is invited."""
 
+from io import BytesIO
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 from playwright.sync_api import expect
 
 from tests.loomio_exports import write_export
+from tests.office_documents import build_docx
 from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
 
 
@@ -47,6 +50,47 @@ def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: RunningHa
     ada.get_by_label("Whose texts?").select_option(index=0)
     ada.get_by_role("button", name="Remove these texts").click()
     expect(ada.get_by_text("Removed because someone asked for it.").first).to_be_visible()
+
+
+@pytest.mark.long
+def test_original_is_kept_with_its_text_until_it_is_removed(phones: Phones, hall: RunningHall) -> None:
+    with ZipFile(document := BytesIO(build_docx("<w:p><w:r><w:t>A new gutter</w:t></w:r></w:p>")), "a") as parts:
+        parts.writestr("word/media/image1.png", bytes(200_000))  # too large to be sent with its operation
+    with ZipFile(folder := BytesIO(), "w") as files:
+        files.writestr("May.docx", document.getvalue())
+    ada = phones.of(ADA)
+    ada.goto(f"{hall.path}/archive/new")
+    ada.get_by_label("The file").set_input_files(
+        {"name": "Old.zip", "mimeType": "application/zip", "buffer": folder.getvalue()}
+    )
+    ada.get_by_role("button", name="See what is in it").click()
+    expect(ada.get_by_label("Keep the original file")).to_be_checked()
+    assert find_barriers(ada) == []
+    intercept_next(ada, "**/contents/1", drop_response)
+    ada.get_by_role("button", name="Add to our archive").click()
+    expect(ada.get_by_text(BROKEN)).to_be_visible()
+    ada.get_by_role("button", name="Add to our archive").click()
+    ada.get_by_role("link", name="May").click()
+    with ada.expect_download() as download:
+        ada.get_by_role("link", name="Download the original file").click()
+    assert (download.value.suggested_filename, download.value.path().read_bytes()) == ("May.docx", document.getvalue())
+    ada.get_by_text("Does someone want their texts removed?").click()
+    assert find_barriers(ada) == []
+    ada.get_by_role("button", name="Remove only the original file").click()
+    expect(ada.get_by_role("link", name="Download the original file")).to_have_count(0)
+    expect(ada.get_by_text("A new gutter")).to_be_visible()
+
+
+@pytest.mark.long
+def test_a_lone_closed_subgroup_needs_a_tick(phones: Phones, hall: RunningHall) -> None:
+    export = b"Export for Barn\nGroups (2)\nId,Name\n1,Barn\n2,Care\nDiscussions (1)\nId,Group,Title\n1,2,A quarrel\n"
+    ada = phones.of(ADA)
+    ada.goto(f"{hall.path}/archive/new")
+    ada.get_by_label("The file").set_input_files({"name": "barn.csv", "mimeType": "text/csv", "buffer": export})
+    ada.get_by_role("button", name="See what is in it").click()
+    expect(ada.get_by_label("Care: 1 text. The file does not say who could read this.")).not_to_be_checked()
+    ada.get_by_role("button", name="Add to our archive").click()
+    expect(ada.get_by_text("Choose at least one group.")).to_be_visible()
 
 
 @pytest.mark.long

@@ -3,7 +3,7 @@ import { encode } from "./codec.js";
 import { afresh, sayMany } from "./batch_submit.js";
 import { parseOperation } from "./ids.js";
 import { change } from "./moved_buttons.js";
-import { call } from "./submit_operation.js";
+import { Away, call, handIn, place, prepared } from "./submit_operation.js";
 
 const MAX_BYTES = 64 << 20;  // the largest upload that the hall reads
 const SHORTEN_FROM_BYTES = 1 << 20;  // a file of this size is worth shortening before it is sent
@@ -38,7 +38,9 @@ function createCheckbox(name, value, text, checked) {
   return label;
 }
 
-let preview = null;
+const hasChoice = (groups) => groups.length > 1 || groups.some(({ chosen }) => !chosen);
+
+let [preview, uploads] = [null, []];
 export async function archiveFile(_, { large, changed }, __, form) {
   const files = [];
   for (const file of form.elements.file.files) {
@@ -49,16 +51,18 @@ export async function archiveFile(_, { large, changed }, __, form) {
   }
   if (files.reduce((sum, [, { length }]) => sum + length, 0) > MAX_BYTES) throw new Error(large);
   preview = await call(location.pathname, encode(files), "application/cbor");
+  uploads = files.map(([, bytes]) => bytes);
   afresh();
-  const { title, archive, groups, told, authors, people } = preview;
+  const { title, archive, groups, originals, removals, told, authors, people } = preview;
   change(() => {
-    byId("groups").replaceChildren(...groups.map(({ words, chosen }, index) => (groups.length > 1 ? createCheckbox("group", index, words, chosen) : paragraph(words))));
+    byId("groups").replaceChildren(...groups.map(({ words, chosen }, index) => (hasChoice(groups) ? createCheckbox("group", index, words, chosen) : paragraph(words))));
+    byId("choices").replaceChildren(...Object.entries({ original: originals, removal: removals }).flatMap(([name, choices]) => choices.map(({ words, chosen }, index) => createCheckbox(name, index, words, chosen))));
     byId("told").replaceChildren(...told.map(paragraph));
     byId("authors").replaceChildren(...authors.map((name) => createCheckbox("author", name, name, false)));
     byId("title").value = title;
     byId("title").closest("p").hidden = Boolean(archive);
     byId("leave").hidden = !authors.length;
-    byId("add").hidden = !groups.length;
+    byId("add").hidden = !groups.length && !originals.length;
     byId("invite").hidden = !people.length;
     byId("found").hidden = false;
   });
@@ -66,7 +70,7 @@ export async function archiveFile(_, { large, changed }, __, form) {
   return { stay: true };
 }
 
-// Return the pages without what these people wrote, as `remove_posts` in queries.py does.
+// Return the pages without what these people wrote, as `remove_posts` in removal_queries.py does.
 function removePosts(pages, people) {
   if (!people.size) return pages;
   let threadAuthor = "";
@@ -80,8 +84,10 @@ function removePosts(pages, people) {
 
 const sizeOf = (text) => new TextEncoder().encode(text).length;
 
+const buildErasure = (operation, attachments) => [`erase ${operation} ${attachments}`, ["talk.erase", { operation: parseOperation(operation), attachments }, { needs: [operation] }]];
+
 // Return the operations that add these pages to an archive and erase their old versions, each with a unique key for
-// `sayMany`.
+// `sayMany`. Original files are erased first, so that none outlasts its text if the connection breaks.
 function buildOperations(archive, pages) {
   const batches = [], old = new Map();
   let room = 0;
@@ -96,9 +102,11 @@ function buildOperations(archive, pages) {
     if (page.old) old.set(page.old[0], [...(old.get(page.old[0]) ?? []), page.old[1]]);
   }
   const add = (batch) => ["archive.add", { on: parseOperation(archive), texts: batch.map((_, index) => index), pages: batch.map(({ entry, page, day }) => [entry, page, day]) }, { needs: [archive], texts: batch.map(({ text }) => text) }];
+  const files = new Map(pages.flatMap(({ files = [] }) => files));
   return [
-    ...batches.map((batch, index) => [`${archive} ${index}`, add(batch)]),
-    ...[...old].map(([operation, attachments]) => [`erase ${operation}`, ["talk.erase", { operation: parseOperation(operation), attachments }, { needs: [operation] }]]),
+    ...[...files].map(([operation, index]) => buildErasure(operation, [index])),
+    ...batches.map((batch) => [`${archive} ${batch.map(({ entry, page }) => [entry, page]).join(" ")}`, add(batch)]),
+    ...[...old].map(([operation, attachments]) => buildErasure(operation, attachments)),
   ];
 }
 
@@ -111,17 +119,51 @@ async function sendPages(context, archive, pages, onProgress = () => {}) {
   }
 }
 
+// Sign and send an original file, with the page that describes it. After a broken connection, the same signed operation
+// is sent again, so that the archive has no second copy.
+async function sendFile(context, archive, file) {
+  const { device, council } = context, body = { on: parseOperation(archive), texts: [0], pages: [[file.number, 1, null]] };
+  if (!file.isSent) {
+    file.signed ??= await prepared(device, council, "archive.add", body, await place(council, [archive]), { texts: [file.label], files: [file.bytes] });
+    await handIn(council, file.signed).catch((error) => {
+      if (!(error instanceof Away)) file.signed = null;
+      throw error;
+    });
+    Object.assign(file, { isSent: true, signed: null });
+  }
+  await sayMany(context, file.old.map(([operation, index]) => buildErasure(operation, [index])));
+}
+
+function decodeBase64(text) {
+  const characters = atob(text), bytes = new Uint8Array(characters.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = characters.charCodeAt(index);
+  return bytes;
+}
+
 const megabytes = (bytes) => (bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0);
 
 export async function archiveAdd(context, { room, none, progress }, formData, form) {
-  const chosen = preview.groups.length > 1 ? formData.getAll("group").map((index) => preview.groups[index]) : preview.groups;
+  const ticked = (name, choices) => formData.getAll(name).map((index) => choices[index]);
+  const chosen = hasChoice(preview.groups) ? ticked("group", preview.groups) : preview.groups;
   const pages = removePosts(chosen.flatMap((group) => group.pages), new Set(formData.getAll("author")));
-  if (!pages.length) throw new Error(none);
-  const needed = pages.reduce((sum, { text }) => sum + sizeOf(text), 0);
+  // A file is not kept if it contains a text that is left out.
+  const leftOut = new Set(preview.groups.filter((group) => !chosen.includes(group)).flatMap((group) => group.pages.map(({ entry }) => entry)));
+  const files = ticked("original", preview.originals).flatMap(({ files }) => files).filter(({ entries }) => !entries.some((entry) => leftOut.has(entry)));
+  if (!pages.length && !files.length) throw new Error(none);
+  for (const file of files) file.bytes ??= typeof file.content === "number" ? uploads[file.content] : decodeBase64(file.content);
+  const textBytes = pages.reduce((sum, { text }) => sum + sizeOf(text), 0), needed = files.reduce((sum, { bytes }) => sum + bytes.length, textBytes);
   if (needed > preview.room) throw new Error(room.replace("{needed}", megabytes(needed)).replace("{room}", megabytes(preview.room)));
   const archive = preview.archive ?? (await context.say("archive.open", { title: 0 }, { texts: [formData.get("title").trim()] }));
-  const statusLine = form.querySelector("[role=status]");
-  await sendPages(context, archive, pages, (share) => (statusLine.textContent = progress.replace("{number}", megabytes(needed * share)).replace("{all}", megabytes(needed))));
+  const showProgress = (bytes) => (form.querySelector("[role=status]").textContent = progress.replace("{number}", megabytes(bytes)).replace("{all}", megabytes(needed)));
+  await sendPages(context, archive, pages, (share) => showProgress(textBytes * share));
+  let sent = textBytes;
+  for (const file of files) {
+    showProgress(sent);
+    await sendFile(context, archive, file);
+    sent += file.bytes.length;
+  }
+  // Earlier versions are removed only when the new ones have arrived.
+  for (const { pages: removal } of ticked("removal", preview.removals)) await sendPages(context, archive, removal);
   return { go: `${context.path}/archive/${archive}` };
 }
 
@@ -133,8 +175,18 @@ export async function archiveWithout(context, { archive, entry }, formData) {
   return { go: entry === undefined ? location.pathname + location.search : `${context.path}/archive/${archive}` };
 }
 
-// Propose to erase a text. Erasing what another member has signed takes a motion.
-export async function archiveErase({ path, say }, { operation, index }) {
-  const motion = await say("motion.move", { effect: { kind: "erase", operation: parseOperation(operation), attachment: Number(index) } }, { needs: [operation] });
-  return { go: `${path}/m/${motion}` };
+// places: attachments as `operation:index`, separated by spaces.
+const parsePlaces = (places) => places.trim().split(" ").map((item) => item.split(":")).map(([operation, index]) => [operation, Number(index)]);
+
+export async function archiveEraseFiles(context, { files }) {
+  afresh();
+  await sayMany(context, parsePlaces(files).map(([operation, index]) => buildErasure(operation, [index])));
+  return { go: location.pathname + location.search };
+}
+
+// Propose to erase a text and its original files. Erasing what another member has signed takes a motion for each.
+export async function archiveErase({ path, say }, { places }) {
+  const motions = [];
+  for (const [operation, attachment] of parsePlaces(places)) motions.push(await say("motion.move", { effect: { kind: "erase", operation: parseOperation(operation), attachment } }, { needs: [operation] }));
+  return { go: `${path}/m/${motions[0]}` };
 }

@@ -10,15 +10,19 @@ from litestar import Response, get, post
 from litestar.params import RawBody
 
 from node.api.messages.file_errors import describe_file_error
+from node.archives.entry import parse_page
 from node.archives.reader import MAX_SOURCE_BYTES, File, read_source
-from node.archives.source import SourceGroup
-from node.features.archive.import_queries import NewPage, compare_with_archives
-from node.features.archive.messages import FILE_ERRORS, describe_source
+from node.archives.source import Source, SourceGroup
+from node.features.archive.import_queries import ImportComparison, NewFile, compare_with_archives
+from node.features.archive.messages import FILE_ERRORS, describe_files, describe_source, join_names
+from node.features.archive.queries import is_day
+from node.features.archive.removal_queries import DraftPage
 from node.i18n.languages import Language
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import decode
 from protocol.errors import Malformed
+from protocol.log.operation import MAX_ATTACHMENT
 
 _MAX_BODY_BYTES: Final = MAX_SOURCE_BYTES + (1 << 20)
 _RESERVED_BYTES: Final = 200_000_000
@@ -37,7 +41,28 @@ class GroupPreview(msgspec.Struct, frozen=True):
 
     words: str
     chosen: bool
-    pages: list[NewPage]
+    pages: list[DraftPage]
+
+
+class FilePreview(msgspec.Struct, frozen=True):
+    """An original file that can be kept. `number`, `label`, `entries` and `old` are those of a `NewFile`.
+
+    content: its position among the uploaded files, or its bytes if it was unpacked from one of them.
+    """
+
+    content: int | bytes
+    number: int
+    label: str
+    entries: list[int]
+    old: list[tuple[str, int]]
+
+
+class FilesPreview(msgspec.Struct, frozen=True):
+    """Original files that are kept or left out together. `words` and `chosen` are as in `GroupPreview`."""
+
+    words: str
+    chosen: bool
+    files: list[FilePreview]
 
 
 class ImportPreview(msgspec.Struct, frozen=True):
@@ -45,6 +70,8 @@ class ImportPreview(msgspec.Struct, frozen=True):
 
     archive: the id of the existing archive that they extend, or None.
     groups: the new texts, by the group that they come from, such as a Loomio subgroup.
+    originals: the files that can be kept with their texts.
+    removals: earlier texts that the new ones may be meant to replace, with the pages that remove them.
     told: sentences about texts that are left out or were imported before, and about files that cannot be read.
     authors: the names of the people who wrote the most.
     people: the names of the members whom the files list as current.
@@ -54,6 +81,8 @@ class ImportPreview(msgspec.Struct, frozen=True):
     title: str
     archive: str | None
     groups: list[GroupPreview]
+    originals: list[FilesPreview]
+    removals: list[GroupPreview]
     told: list[str]
     authors: list[str]
     people: list[str]
@@ -87,23 +116,29 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            source = await trio.to_thread.run_sync(read_source, _parse_files(body))
+            files = _parse_files(body)
+            source = await trio.to_thread.run_sync(read_source, files)
         except Malformed as error:
             message = describe_file_error(error, language, FILE_ERRORS)
             return Response({"rule": error.rule, "message": message}, status_code=400)
         comparison = await compare_with_archives(visit.service, visit.council, visit.me, source)
-    several = len(source.groups) > 1
+    told = describe_source(source, comparison.known, comparison.changed, language)
+    if too_large := [new.file.name for new in comparison.files if len(new.file.data) > MAX_ATTACHMENT]:
+        told.append(
+            language.gettext(
+                "These files are larger than 16 MB, so only their text is added: %(files)s.",
+                files=join_names(too_large, language),
+            )
+        )
     authors = Counter(post.by for group in source.groups for entry in group.entries for post in entry.posts if post.by)
     return Response(
         ImportPreview(
             title=source.title or language.gettext("Archive"),
             archive=comparison.archive,
-            groups=[
-                GroupPreview(_describe_group(group, pages, language, several=several), not group.is_closed, pages)
-                for group, pages in zip(source.groups, comparison.groups, strict=True)
-                if pages
-            ],
-            told=describe_source(source, comparison.known, comparison.changed, language),
+            groups=_preview_groups(source, comparison, language),
+            originals=_preview_files(comparison.files, files, language),
+            removals=_preview_removals(visit, comparison),
+            told=told,
             authors=sorted((name for name, _ in authors.most_common(_MAX_PEOPLE)), key=str.casefold),
             people=source.people,
             room=_measure_free_space(visit),
@@ -125,10 +160,57 @@ def _parse_files(body: bytes) -> list[File]:
     return files
 
 
-def _describe_group(group: SourceGroup, pages: list[NewPage], language: Language, *, several: bool) -> str:
+def _preview_groups(source: Source, comparison: ImportComparison, language: Language) -> list[GroupPreview]:
+    previews = [
+        GroupPreview(_describe_group(source, group, pages, language), not group.is_closed, pages)
+        for group, pages in zip(source.groups, comparison.groups, strict=True)
+        if pages
+    ]
+    if pages := comparison.removed_before:
+        words = language.gettext(
+            "Add these too, although texts with the same names were removed from the archive: %(titles)s",
+            titles=join_names([parse_page(page.text).title for page in pages if page.page == 0], language),
+        )
+        previews.append(GroupPreview(words, False, pages))
+    return previews
+
+
+def _preview_files(new_files: list[NewFile], uploads: list[File], language: Language) -> list[FilesPreview]:
+    """Group the files that can be kept. Those with content that their text leaves out are not selected."""
+    positions = {id(data): position for position, (_, data) in enumerate(uploads)}
+    previews = []
+    for is_hidden in (False, True):
+        group = [
+            new
+            for new in new_files
+            if new.file.has_hidden_content == is_hidden and len(new.file.data) <= MAX_ATTACHMENT
+        ]
+        if group:
+            files = [
+                FilePreview(
+                    positions.get(id(new.file.data), new.file.data), new.number, new.label, new.entries, new.old
+                )
+                for new in group
+            ]
+            previews.append(FilesPreview(describe_files([new.file for new in group], language), not is_hidden, files))
+    return previews
+
+
+def _preview_removals(visit: Visit, comparison: ImportComparison) -> list[GroupPreview]:
+    reader, previews = get_reader(visit), []
+    for title, day, pages in comparison.namesakes:
+        name = reader.language.gettext("“%(title)s”", title=title)
+        if day is not None and is_day(day):
+            name = f"{name} ({reader.language.format_calendar_day(day, reader.now)})"
+        words = reader.language.gettext("Remove the earlier %(name)s, because this is a corrected version", name=name)
+        previews.append(GroupPreview(words, False, pages))
+    return previews
+
+
+def _describe_group(source: Source, group: SourceGroup, pages: list[DraftPage], language: Language) -> str:
     """Describe the new texts of one imported group, such as a Loomio subgroup: `12 texts from 2019 to 2023`.
 
-    several: whether the import has other groups too. If so, the description begins with the group's name.
+    If the import has other groups too, the description begins with the group's name.
     """
     count = len({page.entry for page in pages})
     years = sorted({page.day[:4] for page in pages if page.day})
@@ -137,10 +219,12 @@ def _describe_group(group: SourceGroup, pages: list[NewPage], language: Language
         text = language.gettext("%(texts)s from %(first)s to %(last)s", texts=text, first=years[0], last=years[-1])
     elif years:
         text = language.gettext("%(texts)s from %(year)s", texts=text, year=years[0])
-    if not several:
+    if len(source.groups) == 1 and not group.is_closed:
         return text
-    name = group.name or language.gettext("Not in a group")
-    text = f"{name}: {text}"
+    if group.is_closed and source.is_privacy_unknown:
+        text = f"{group.name or language.gettext('Unknown group')}: {text}"
+        return language.gettext("%(group)s. The file does not say who could read this.", group=text)
+    text = f"{group.name or language.gettext('Not in a group')}: {text}"
     return language.gettext("%(group)s. Only some people could read this.", group=text) if group.is_closed else text
 
 

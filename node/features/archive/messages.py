@@ -3,11 +3,12 @@
 They say what an import has found in the chosen files, and why some files cannot be read.
 """
 
-from collections.abc import Mapping
+import math
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from node.archives.entry import ArchivedPost
-from node.archives.source import Source
+from node.archives.source import Source, SourceFile
 from node.features import OperationTexts
 from node.i18n.languages import Language, gettext_noop
 
@@ -18,12 +19,16 @@ SIGNED: Final = {
 REFUSED: Final = {"archive-whose": gettext_noop("Only the person who began this archive can change it.")}
 _DAMAGED: Final = gettext_noop("The file is damaged, or protected by a password. Download or save it again.")
 FILE_ERRORS: Final[Mapping[str, str]] = {
+    "archive.converted": gettext_noop(
+        "This export of Loomio would show all subgroups and email addresses to everyone. Export your group’s data there again, as JSON."
+    ),
     "archive.damaged": _DAMAGED,
     "archive.empty": gettext_noop(
         "There are no discussions in this export. Export your group’s data from Loomio again."
     ),
     "archive.json": gettext_noop("This is not an export of Loomio. Export your group’s data there again, as JSON."),
     "archive.locked": _DAMAGED,
+    "archive.long": gettext_noop("This document is too long. Divide it, or save it as a PDF."),
     "archive.no-text": gettext_noop("This document has no text. If it was scanned, it only contains pictures."),
     "archive.rows": gettext_noop("There is nothing below the headings of this table."),
     "archive.size": gettext_noop("This is more than 64 MB of text. Choose some of the files at a time."),
@@ -34,6 +39,17 @@ FILE_ERRORS: Final[Mapping[str, str]] = {
 }
 """Rule of a `Malformed` error -> the sentence that explains it."""
 _MAX_NAMES: Final = 5
+_NOTES: Final = {
+    "changed": gettext_noop("This was changed later."),
+    "first-preferences": gettext_noop("The numbers are first preferences, not the result of the election."),
+    "hidden": gettext_noop("This vote was still open when it was exported, so the votes are left out."),
+    "if-need-be": gettext_noop("Times in brackets mean “if need be”."),
+    "none": gettext_noop("No option was chosen."),
+    "open": gettext_noop("This vote was still open when it was exported."),
+    "points": gettext_noop("The numbers are points."),
+    "time-points": gettext_noop("The numbers are points: 2 for “yes”, and 1 for “if need be”."),
+}
+"""A keyword in the `notes` of a post -> its sentence."""
 
 
 def describe_source(source: Source, known: int, changed: int, language: Language) -> list[str]:
@@ -66,7 +82,7 @@ def describe_source(source: Source, known: int, changed: int, language: Language
     if left["files"]:
         notes.append(
             language.ngettext(
-                "%(number)s attached file is not in the export, only its name. Download it there if you still need it.", "%(number)s attached files are not in the export, only their names. Download them there if you still need them.", left["files"], number=language.number(left["files"])
+                "%(number)s attached file is not in the export, so the archive gets only its name. Download it from Loomio if you still need it.", "%(number)s attached files are not in the export, so the archive gets only their names. Download them from Loomio if you still need them.", left["files"], number=language.number(left["files"])
             )
         )  # fmt: skip
     if left["lost"]:
@@ -75,20 +91,51 @@ def describe_source(source: Source, known: int, changed: int, language: Language
                 "%(number)s comment belongs to no discussion in the file, and is left out.", "%(number)s comments belong to no discussion in the file, and are left out.", left["lost"], number=language.number(left["lost"])
             )
         )  # fmt: skip
+    if source.is_privacy_unknown:
+        notes.append(
+            language.gettext(
+                "Loomio’s CSV export does not say which texts were deleted, so they would be added too. To leave them out, export your group’s data as JSON."
+            )
+        )
     if left["damaged"]:
         notes.append(language.gettext("Part of the file is damaged or missing. Download it again to get everything."))
     if source.unread:
-        names = [name.rpartition("/")[2] for name in source.unread[:_MAX_NAMES]]
-        more = len(source.unread) - len(names)
-        if more:
-            names.append(language.gettext("%(number)s more", number=language.number(more)))
         notes.append(
             language.gettext(
                 "These files cannot be read here: %(files)s. Save documents as .docx, .odt or .pdf, and tables as .xlsx, .ods or .csv.",
-                files=language.join_parts(names),
+                files=join_names(source.unread, language),
             )
         )
     return notes
+
+
+def join_names(names: Sequence[str], language: Language, most: int = _MAX_NAMES) -> str:
+    """List the first `most` names of files, without their folders, and say how many more there are."""
+    shown = [name.rpartition("/")[2] for name in names[:most]]
+    if len(names) > most:
+        shown.append(language.gettext("%(number)s more", number=language.number(len(names) - most)))
+    return language.join_parts(shown)
+
+
+def describe_files(files: Sequence[SourceFile], language: Language) -> str:
+    """Return the label of the checkbox that keeps these original files. All or none of them have hidden content."""
+    if files[0].has_hidden_content:
+        return language.gettext(
+            "Keep the originals that have comments, deleted text or hidden parts, which all members can then read: %(files)s",
+            files=join_names([file.name for file in files], language, len(files)),
+        )
+    return language.ngettext(
+        "Keep the original file, so that all members can download it (%(size)s MB)",
+        "Keep the %(number)s original files, so that all members can download them (%(size)s MB)",
+        len(files),
+        number=language.number(len(files)),
+        size=language.number(math.ceil(sum(len(file.data) for file in files) / 1e4) / 100),
+    )
+
+
+def list_notes(post: ArchivedPost, language: Language) -> list[str]:
+    """Return the remarks on a post in an imported discussion, such as what the numbers of a poll mean."""
+    return [language.gettext(_NOTES[note]) for note in dict.fromkeys(post.notes) if note in _NOTES]
 
 
 def describe_post(post: ArchivedPost, language: Language) -> str:

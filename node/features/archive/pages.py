@@ -1,31 +1,41 @@
 """The pages for browsing archives, the collections of old discussions and documents that members have imported."""
 
+import re
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, Final, NamedTuple
+from urllib.parse import quote
 
 import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
+from markupsafe import Markup
 
-from node.archives.entry import ArchivedPost, ArchiveEntry
+from node.archives.entry import FILE_TYPES, ArchivedPost
+from node.archives.pdf_text import split_aligned
 from node.features import SharedItem
-from node.features.archive.messages import describe_post
+from node.features.archive.file_queries import ArchiveFiles
+from node.features.archive.messages import describe_post, list_notes
 from node.features.archive.queries import (
     ENTRIES_PER_PAGE,
     count_pages,
     get_archive_title,
-    is_day,
+    get_local_day,
     list_archives,
     list_entries,
     read_page,
-    remove_posts,
     sort_entries,
 )
+from node.features.archive.removal_queries import DraftPage, draft_removal
+from node.texts.invisible import reveal_controls
+from node.web.attachments import SANDBOX_HEADERS
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import format_operation_id, parse_operation_id
+
+_TAG_OR_STRUCK_TEXT: Final = re.compile(r"<[^<>]*>|~~([^<>~]+)~~")
+_STRUCK_TEXT: Final = '<s><span class="gone-from-sight">~~</span>{}<span class="gone-from-sight">~~</span></s>'
 
 
 @get("/c/{council:str}/archive", sync_to_thread=False)
@@ -65,7 +75,10 @@ def show_archive(visit: VisitDependency, archive: FromPath[str], after: FromQuer
         title=get_archive_title(visit.service, visit.council, stored),
         by=visit.names.person(stored.by),
         time=stored.time,
-        rows=list(list_entries(visit.service, visit.council, stored, shown)),
+        rows=[
+            row._replace(day=get_local_day(row.time, get_reader(visit).language.zone) or row.day)
+            for row in list_entries(visit.service, visit.council, stored, shown)
+        ],
         years=[(year, index) for year, index in years.items() if year],
         next=start + ENTRIES_PER_PAGE if start + ENTRIES_PER_PAGE < len(numbers) else None,
         entries=len(numbers),
@@ -81,11 +94,12 @@ def show_entry_page(
     entry: its number in the archive.
     """
     stored_archive = _find_archive(visit, archive)
-    if (entry, page) not in stored_archive.pages:
+    if (entry, page) not in stored_archive.pages or (entry, 0) not in stored_archive.pages:
         raise AccessDenied
     stored, language = stored_archive.pages[entry, page], get_reader(visit).language
     content = read_page(visit.service, visit.council, stored_archive, entry, page)
     posts = [] if content is None else content.posts
+    files = ArchiveFiles(visit.service, visit.council, stored_archive)
     return render_page(
         visit,
         "archive_entry.html",
@@ -99,8 +113,22 @@ def show_entry_page(
         title="" if content is None else content.title,
         erased=stored.text in visit.council.erased(stored.operation),
         posts=_group_replies(
-            [(archived, describe_post(archived, language), _get_day(archived.time)) for archived in posts]
+            [
+                (
+                    archived,
+                    describe_post(archived, language),
+                    get_local_day(archived.time, language.zone),
+                    list_notes(archived, language),
+                )
+                for archived in posts
+            ]
         ),
+        original=_describe_original(visit, files, entry),
+        files=" ".join(f"{id}:{index}" for id, index in (file.place for file in files.list_containing(entry))),
+        is_pdf=any("pdf" in archived.notes for archived in posts),
+        strike_out=_strike_out,
+        split_aligned=split_aligned,
+        reveal_controls=reveal_controls,
         people=sorted({archived.by for archived in posts if archived.by}, key=str.casefold),
         page=page,
         pages=count_pages(stored_archive, entry),
@@ -109,8 +137,58 @@ def show_entry_page(
     )
 
 
-_ShownPost = tuple[ArchivedPost, str, str | None]
-"""A post with its heading and its day."""
+class _Original(NamedTuple):
+    """The original file of an entry, as its page shows it.
+
+    address: the last part of its URL. None if the file has not arrived yet.
+    """
+
+    address: str | None
+    size: int
+
+
+def _describe_original(visit: Visit, files: ArchiveFiles, entry: int) -> _Original | None:
+    file = files.find_original(entry)
+    if file is None or files.is_erased(file):
+        return None
+    content = visit.service.open_attachment(visit.council.id, file.operation, file.label.attachment)
+    if content is None:
+        return _Original(None, 0)
+    # The download of everything names a file after its address, and must not contain pages with a member's scripts.
+    suffix = file.label.type if file.label.type in FILE_TYPES - {"htm", "html"} else "txt"
+    return _Original(f"{file.number}.{suffix}", content.size)
+
+
+@get("/c/{council:str}/archive/{archive:str}/files/{name:str}", sync_to_thread=False)
+def download_original(visit: VisitDependency, archive: FromPath[str], name: FromPath[str]) -> Response[bytes]:
+    """Send an original file, named after its entry, or after the archive if it has several.
+
+    name: the file's number, with any extension.
+    """
+    service, council, stored = visit.service, visit.council, _find_archive(visit, archive)
+    number = re.match(r"[0-9]{1,6}(?=\.)", name)
+    file = number and ArchiveFiles(service, council, stored).find_by_number(int(number[0]))
+    content = file and service.find_attachment(council.id, file.operation, file.label.attachment)
+    if file is None or content is None:
+        raise AccessDenied
+    page = read_page(service, council, stored, min(file.label.entries), 0) if len(file.label.entries) == 1 else None
+    title = page.title if page else get_archive_title(service, council, stored)
+    suffix = file.label.type if file.label.type in FILE_TYPES else "txt"
+    stem = quote(
+        re.sub(r'[\x00-\x1f/\\:*?"<>|\u202a-\u202e\u2066-\u2069]', " ", title)[:80].strip() or str(file.number), safe=""
+    )
+    disposition = f"attachment; filename=\"{file.number}.{suffix}\"; filename*=UTF-8''{stem}.{suffix}"
+    headers = {**SANDBOX_HEADERS, "content-disposition": disposition}
+    return Response(content.data, media_type="application/octet-stream", headers=headers)
+
+
+def _strike_out(html: Markup) -> Markup:
+    """Strike out the words between `~~` in a rendered text. Screen readers and copies still get the marks."""
+    return Markup(_TAG_OR_STRUCK_TEXT.sub(lambda match: _STRUCK_TEXT.format(match[1]) if match[1] else match[0], html))
+
+
+_ShownPost = tuple[ArchivedPost, str, str | None, list[str]]
+"""A post with its heading, its day and the remarks on it."""
 
 
 def _group_replies(posts: Sequence[_ShownPost]) -> list[tuple[_ShownPost, list[_ShownPost]]]:
@@ -122,27 +200,6 @@ def _group_replies(posts: Sequence[_ShownPost]) -> list[tuple[_ShownPost, list[_
         else:
             threads.append((item, []))
     return threads
-
-
-def _get_day(time: str) -> str | None:
-    return time[:10] if is_day(time[:10]) else None
-
-
-class ChangedPage(msgspec.Struct, frozen=True):
-    """The replacement for one page of an archived discussion or document, after some of its content was removed.
-
-    text: the new content, which the archive's owner has yet to sign.
-    entry: the number of the discussion or document in the archive.
-    page: the number of the page within that entry.
-    day: the entry's date.
-    old: `(operation id, attachment index)` of the page to be replaced, which is then deleted.
-    """
-
-    text: str
-    entry: int
-    page: int
-    day: str | None
-    old: tuple[str, int]
 
 
 class RemovalRequest(msgspec.Struct, frozen=True):
@@ -157,7 +214,7 @@ class RemovalRequest(msgspec.Struct, frozen=True):
 
 
 @post("/c/{council:str}/archive/{archive:str}/without", status_code=200, sync_to_thread=False)
-def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[RemovalRequest]) -> list[ChangedPage]:
+def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[RemovalRequest]) -> list[DraftPage]:
     """Draft the removal of one author's posts, or of one discussion or document, from an archive of imported texts.
 
     An archive stores its texts in signed pages. Return a replacement for each page that changes. Nothing is removed
@@ -166,22 +223,8 @@ def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[
     stored_archive = _find_archive(visit, archive)
     if stored_archive.by != visit.me:
         raise AccessDenied
-    changed = list[ChangedPage]()
-    for (number, page), stored in stored_archive.pages.items():
-        content = (
-            None
-            if data.entry not in (None, number)
-            else read_page(visit.service, visit.council, stored_archive, number, page)
-        )
-        if content is None:
-            continue
-        # Keep the entry's source, or importing a newer export would bring the entry back.
-        remaining = ArchiveEntry("", content.source) if data.entry is not None else remove_posts(content, data.by)
-        if remaining != content:
-            text = msgspec.json.encode(remaining).decode()
-            old = (format_operation_id(stored.operation), stored.text)
-            changed.append(ChangedPage(text, number, page, stored.day, old))
-    return changed
+    entries = [] if data.entry is None else [data.entry]
+    return draft_removal(visit.service, visit.council, stored_archive, entries=entries, by=data.by)
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
@@ -201,4 +244,4 @@ def find_page_path(council: Council, id: bytes) -> str | None:
     return None if posting is None else f"archive/{format_operation_id(getattr(posting.body, 'on', id))}"
 
 
-ROUTES = [remove_texts, show_archive, show_archives, show_entry_page]
+ROUTES = [download_original, remove_texts, show_archive, show_archives, show_entry_page]

@@ -4,11 +4,11 @@ Each discussion or document is a numbered entry, which is stored in one or more 
 """
 
 from collections.abc import Iterator, Sequence
-from datetime import date
+from datetime import date, datetime, tzinfo
 from typing import Final, NamedTuple
 
 from node.api.messages.attachments import attachment_text
-from node.archives.entry import ArchivedPost, ArchiveEntry, parse_page
+from node.archives.entry import ArchiveEntry, parse_page
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
@@ -32,7 +32,7 @@ class ArchiveSummary(NamedTuple):
 class ListedEntry(NamedTuple):
     """An imported discussion or document, as a row in an archive's table of contents.
 
-    by: the author of its first post.
+    by, time: the author and the time of its first post.
     posts: the number of posts on its first page.
     """
 
@@ -40,6 +40,7 @@ class ListedEntry(NamedTuple):
     title: str
     day: str | None
     by: str
+    time: str
     posts: int
 
 
@@ -99,9 +100,10 @@ def list_entries(
         page = read_page(service, council, archive, number, 0)
         if page is not None and has_posts(page):
             day = archive.pages[number, 0].day
-            by = page.posts[0].by if page.posts else ""
             posts = sum(not post.gone for post in page.posts)
-            yield ListedEntry(number, page.title, day if day and is_day(day) else None, by, posts)
+            yield ListedEntry(
+                number, page.title, day if day and is_day(day) else None, page.posts[0].by, page.posts[0].time, posts
+            )
 
 
 def has_posts(page: ArchiveEntry) -> bool:
@@ -114,22 +116,10 @@ def count_pages(archive: Archive, entry: int) -> int:
     return 1 + max((page for number, page in archive.pages if number == entry), default=-1)
 
 
-def find_place(archive: Archive, operation: bytes, index: int) -> tuple[int, int] | None:
-    """Return (entry number, page number) of the archive page that is stored as attachment `index` of an operation.
-
-    Returns None if that page has been replaced.
-    """
-    return next(
-        (place for place, page in archive.pages.items() if (page.operation, page.text) == (operation, index)), None
-    )
-
-
-def remove_posts(page: ArchiveEntry, by: str) -> ArchiveEntry:
-    """Return a copy of one page of an imported discussion or document, without the posts by the author `by`.
-
-    The title is removed too if the page begins with a top-level post of theirs. Placeholders remain, so that a later
-    import of the same archive leaves these posts out too.
-    """
-    title = "" if page.posts and page.posts[0].depth == 0 and page.posts[0].by == by else page.title
-    posts = [ArchivedPost(depth=post.depth, id=post.id, gone=True) if post.by == by else post for post in page.posts]
-    return ArchiveEntry(title, page.source, posts)
+def get_local_day(time: str, zone: tzinfo | None) -> str | None:
+    """Return the day of a post's time in this zone, or None if the time is not valid."""
+    try:
+        moment = datetime.fromisoformat(time)
+        return (moment.astimezone(zone) if moment.tzinfo else moment).date().isoformat()
+    except (ValueError, OverflowError):
+        return None

@@ -7,12 +7,14 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.archives.documents import find_day
+from node.archives.document_dates import find_day
+from node.archives.pdf_text import split_aligned
 from node.archives.people import read_names
 from node.archives.reader import read_source
 from node.archives.source import Source
 from protocol.errors import Malformed
 from tests.loomio_exports import write_export
+from tests.office_documents import build_pdf
 from tests.table_tests import for_each_row
 from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
 
@@ -21,7 +23,7 @@ DOCX = build_zip(
     {
         "[Content_Types].xml": "<Types/>",
         "word/document.xml": f"<w:document {WORD}><w:body><w:p><w:r><w:t>Minutes of 3 May 2019</w:t></w:r></w:p>"
-        "<w:p><w:pPr><w:numPr/></w:pPr><w:r><w:t>The roof</w:t></w:r><w:del><w:r><w:delText>never</w:delText></w:r></w:del><w:r><w:tab/><w:t>is new.</w:t></w:r></w:p>"
+        "<w:p><w:pPr><w:numPr><w:numId w:val='1'/></w:numPr></w:pPr><w:r><w:t>The roof</w:t></w:r><w:del><w:r><w:delText>never</w:delText></w:r></w:del><w:r><w:tab/><w:t>is new.</w:t></w:r></w:p>"
         "<w:tbl><w:tr><w:tc><w:p><w:r><w:t>Ana</w:t></w:r></w:p></w:tc><w:tc><w:p><w:r><w:t>yes</w:t></w:r></w:p></w:tc></w:tr></w:tbl>"
         "</w:body></w:document>",
     }
@@ -56,15 +58,24 @@ def test_minutes_are_read_from_documents_of_all_kinds() -> None:
 
 @pytest.mark.skipif(shutil.which("pdftotext") is None, reason="poppler-utils is not installed")
 def test_minutes_are_read_from_a_pdf() -> None:
-    pdf = (
-        b"%PDF-1.4\n1 0 obj<</Type/Catalog/Pages 2 0 R>>endobj\n2 0 obj<</Type/Pages/Kids[3 0 R]/Count 1>>endobj\n"
-        b"3 0 obj<</Type/Page/Parent 2 0 R/MediaBox[0 0 595 842]/Contents 4 0 R/Resources<</Font<</F1 5 0 R>>>>>>endobj\n"
-        b"4 0 obj<</Length 47>>stream\nBT /F1 12 Tf 72 700 Td (The roof is new.) Tj ET\nendstream endobj\n5 0 obj<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>endobj\n"
-        b"trailer<</Root 1 0 R>>\n%%EOF"
-    )
-    assert summarize_entries(read_files(may_pdf=pdf)) == [("may", None, "The roof is new.")]
+    assert summarize_entries(read_files(may_pdf=build_pdf([["The roof is new."]]))) == [
+        ("may", None, "The roof is new.")
+    ]
     with pytest.raises(Malformed, match="no text"):
         read_files(may_pdf=b"%PDF-1.4 damaged")
+
+
+@pytest.mark.skipif(shutil.which("pdftotext") is None, reason="poppler-utils is not installed")
+def test_table_in_a_pdf_keeps_its_rows_and_columns() -> None:
+    pdf = build_pdf(
+        [["Item", "In", "Out"], ["Fees", "90", ""], ["Paint", "", "35"], [], [], ["We work 2-"], ["4 hours."]]
+    )
+    text = summarize_entries(read_files(a_pdf=pdf))[0][2]
+    (is_aligned, table), prose = split_aligned(text)
+    head, fees, paint = table.split("\n")
+    assert (is_aligned, fees.split(), paint.split()) == (True, ["Fees", "90"], ["Paint", "35"])
+    assert (fees.index("90"), paint.index("35")) == (head.index("In"), head.index("Out"))
+    assert prose == (False, "We work 2-\n4 hours.")
 
 
 def test_a_folder_is_read_as_one_file() -> None:
@@ -135,6 +146,23 @@ def test_sum_and_unit_rows_are_skipped_and_serial_dates_are_read(text: str) -> N
 
 
 @for_each_row(
+    "text",
+    [
+        "Motion;Decision\nA new roof;Carried unanimously\nA cat;Lost 3 to 9",
+        "Beschluss;Antrag\nangenommen;A new roof\nnicht angenommen;A cat",
+        "Decision ID;Summary\nD-2019-01;A new roof\nD-2019-02;A cat",
+        "Beschluss Nr.;Beschluss\n1/19;A new roof\n2/19;A cat",
+        "Resolution;Wording\nResolution 1;A new roof\nResolution 2;A cat",
+        "Decision maker;Motion by;Subject\nThe board;Ana Lima;A new roof\nAll of us;Ben Ost;A cat",
+        "Decision;Topic\nkyllä;A new roof\nei;A cat\nkyllä;A dog",
+        "Topic;Decision\nHouse;A new roof\nPets;No cats in the kitchen",
+    ],
+)
+def test_decision_is_named_after_its_content(text: str) -> None:
+    assert summarize_entries(read_files(a_csv=text.encode()))[0][0] == "A new roof"
+
+
+@for_each_row(
     "name, text, day",
     [
         ["2019-05-03 minutes.txt", "", "2019-05-03"],
@@ -142,6 +170,21 @@ def test_sum_and_unit_rows_are_skipped_and_serial_dates_are_read(text: str) -> N
         ["Protokoll 3. Mai 2019.odt", "", "2019-05-03"],
         ["minutes.txt", "House meeting\n\nMay 3, 2019, 8 pm", "2019-05-03"],
         ["minutes.txt", "3/4/2019", None],
+        ["a.txt", "Meeting of Friday the 3rd of May 2019\n1. The minutes of 5 April 2019", "2019-05-03"],
+        ["a.txt", "May 3rd, 2019\nPay by June 1, 2019", "2019-05-03"],
+        ["a.txt", "Réunion du 1er mai 2019\nPayer avant le 5 juin 2019", "2019-05-01"],
+        ["a.txt", "Acta del 1.º de mayo de 2019", "2019-05-01"],
+        ["a.txt", "Sitzung am 3. 5. 2019\nFrist: 01.06.2019", "2019-05-03"],
+        ["a.txt", "3. Mai 2019\nFrist: 01.06.2019", "2019-05-03"],
+        ["a.txt", "Meeting of 3/5/2019\nPay by 25/6/2019", "2019-05-03"],
+        ["a.txt", "Last meeting: 5 April 2019\nDate: 3 May 2019", "2019-05-03"],
+        ["a.txt", "Meeting of 3 May 2019, next one on 7 June 2019", "2019-05-03"],
+        ["a.txt", "Meeting of 3/5/2019\nPay by 7 June 2019", None],
+        ["a.txt", "Meeting of 05-23-2019\nPay by 7 June 2019", None],
+        ["a.txt", "Meeting on 3 May\nPay by 7 June 2019", None],
+        ["a.txt", "Meeting, May 2019\nPay by 7 June 2019", None],
+        ["a.txt", "House meeting\n1. Pay by 7 June 2019", None],
+        ["a.txt", "House meeting\nThe minutes of 5 April 2019 were approved.", None],
         ["flat 12-13.txt", "Call 555-0123-22", None],
     ],
 )

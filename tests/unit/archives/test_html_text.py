@@ -16,6 +16,12 @@ from tests.table_tests import for_each_row
         ),
         ('<a href="javascript:alert(1)">here</a><script>alert(1)</script><img alt="A roof" src="/x">', "here[A roof]"),
         ("<table><tr><th>A</th><th>B</th></tr><tr><td><p>1</p></td><td>2</td></tr></table>", "A | B\n1 | 2"),
+        ("a <s>b <b>c</b></s> d <del>e</del>", "a ~~b c~~ d ~~e~~"),
+        ("<strike><p>a</p><p>b</p></strike>", "~~a~~\n\n~~b~~"),
+        ('<style>.c1{color:red;text-decoration:line-through}</style>a <span class="c0 c1">b</span>', "a ~~b~~"),
+        ('<p style="text-decoration: line-through">a</p>40<sup>1</sup>', "~~a~~\n\n40¹"),
+        ('<ol start="3"><li>a<ol type="a"><li>b</li></ol></li><li value="7">c</li></ol>', "3. a\n  a. b\n7. c"),
+        ('<table><tr><td colspan="2">a</td><td>b<br>c</td></tr></table>', "a | | b c"),
         ("<![if !vml]>Word<![endif]> <!-- no --> text", "Word text"),
     ],
 )
@@ -32,6 +38,7 @@ def test_html_becomes_text(html: str, text: str) -> None:
             "See the offer (https://x.org/a) and a roof",
         ),
         ("2 * 3 * 4 < 30, snake_case \\*stays\\*", "2 * 3 * 4 < 30, snake_case *stays*"),
+        ("a ~~b~~ <del>c</del>", "a ~~b~~ ~~c~~"),
         ("one<br>two<span>!</span>", "one\ntwo!"),
     ],
 )

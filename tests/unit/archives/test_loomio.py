@@ -15,6 +15,8 @@ from node.archives.reader import read_source
 from node.archives.source import Source
 from protocol.errors import Malformed
 from tests.loomio_exports import VERSIONS, Version, write_export
+from tests.table_tests import for_each_row
+from tests.workbooks import build_xlsx, xlsx_sheet
 
 
 def encode_records(*records: tuple[str, dict[str, Any]]) -> bytes:
@@ -115,14 +117,17 @@ def test_a_poll_has_its_result_reasons_and_outcome() -> None:
         ("poll", "New roof?"),
         ("vote", "Agree"),
         ("", ""),
+        ("vote", ""),
         ("outcome", ""),
     ]
     assert summarize_posts(entry) == [
         (0, "Ana", "By June\n\nAgree: 12\nDisagree: 0"),
         (1, "Ben", "It is time."),
         (2, "Ana", "Thanks"),
+        (1, "Ana", "Changed my mind"),
         (1, "Ana", "Ana asks a company."),
     ]
+    assert [one.notes for one in entry.posts] == [(), (), (), ("changed",), ()]
 
 
 def test_poll_totals_are_computed_for_older_exports() -> None:
@@ -189,6 +194,105 @@ help, too.",2019-05-04 10:00:00 UTC
         assert (source.title, entry.title, entry.day) == ("Mill", "Roof", "2019-05-03")
         assert summarize_posts(entry) == [(0, "Ana", "It leaks."), (1, "Ben", "I can\nhelp, too.")]
         assert source.people == ["Ana"]
+
+
+SUBGROUPS = """Export for Mill
+Groups (2)
+Id,Name
+2,Care
+1,Mill
+Memberships (0)
+Discussions (3)
+Id,{place},Title
+5,1,Roof
+6,2,A quarrel
+7,{silent},No replies
+Comments (2)
+Id,Group,{parent},Body
+1,1,{roof},Slate
+2,2,{quarrel},Among us
+"""
+NEWER_CSV = SUBGROUPS.format(place="Topic", parent="Topic", silent=3, roof=1, quarrel=2)
+
+
+def test_only_the_main_group_of_a_csv_export_is_open() -> None:
+    older = SUBGROUPS.format(place="Group", parent="Discussion", silent=1, roof=5, quarrel=6)
+    for text, expected in (
+        (older, [("Mill", False, ["Roof", "No replies"]), ("Care", True, ["A quarrel"])]),
+        (NEWER_CSV, [("Mill", False, ["Roof"]), ("Care", True, ["A quarrel"]), ("", True, ["No replies"])]),
+        (older.replace("Export for Mill", ""), [("Care", True, ["A quarrel"]), ("Mill", True, ["Roof", "No replies"])]),
+    ):
+        source = read_source([("mill.csv", text.encode())])
+        assert [(one.name, one.is_closed, [entry.title for entry in one.entries]) for one in source.groups] == expected
+        assert source.is_privacy_unknown
+        assert not any(group.files for group in source.groups)
+
+
+def test_export_in_another_format_is_not_imported_as_a_document() -> None:
+    lines = NEWER_CSV.splitlines()
+    for file in (
+        ("mill.txt", NEWER_CSV.encode()),
+        ("mill.html", "".join(f"<h2>{line}</h2>" for line in lines).encode()),
+        ("mill.xlsx", build_xlsx(xlsx_sheet([line.split(",") for line in lines]))),
+    ):
+        with pytest.raises(Malformed, match="as JSON"):
+            read_source([file])
+
+
+def read_poll(kind: str, scores: list[int], names: tuple[str, ...] = ("Oak", "Elm", "Ash"), **poll: Any) -> list[Any]:
+    """Return `(title, text, notes)` for the posts of a poll with one vote."""
+    source = read_records(
+        GROUP,
+        ("users", {"id": 1, "name": "Ana", "time_zone": "America/Lima"}),
+        ("polls", {"id": 1, "group_id": 1, "author_id": 1, "title": "Tree", "poll_type": kind, **poll}),
+        *(("poll_options", {"id": id, "poll_id": 1, "name": name}) for id, name in enumerate(names)),
+        ("stances", {"id": 1, "poll_id": 1, "participant_id": 1, "reason": "Shade"}),
+        *(
+            ("stance_choices", {"stance_id": 1, "poll_option_id": id, "score": score})
+            for id, score in enumerate(scores)
+        ),
+    )
+    return [(post.title, post.text, post.notes) for post in source.groups[0].entries[0].posts]
+
+
+@for_each_row(
+    "kind, scores, totals, total_notes, choice, vote_notes",
+    [
+        ("meeting", [0, 2, 1], (0, 2, 1), ("time-points",), "Elm, (Ash)", ("if-need-be",)),
+        ("meeting", [0, 0, 0], (0, 0, 0), ("time-points",), "", ("none",)),
+        ("score", [-1, 5, 0], (-1, 5, 0), ("points",), "Elm: 5, Ash: 0, Oak: -1", ()),
+        ("dot_vote", [1, 7, 0], (1, 7, 0), ("points",), "Elm: 7, Oak: 1", ()),
+        ("ranked_choice", [1, 3, 2], (1, 3, 2), ("points",), "1. Elm, 2. Ash, 3. Oak", ()),
+        ("stv", [3, 1, 2], (0, 1, 0), ("first-preferences",), "1. Elm, 2. Ash, 3. Oak", ()),
+        ("poll", [1, 0, 1], (1, 0, 1), (), "Oak, Ash", ()),
+    ],
+)
+def test_scores_mean_what_they_mean_in_their_type_of_poll(
+    kind, scores, totals, total_notes, choice, vote_notes
+) -> None:
+    text = "Oak: {}\nElm: {}\nAsh: {}".format(*totals)
+    assert read_poll(kind, scores) == [("Tree", text, total_notes), (choice, "Shade", vote_notes)]
+
+
+def test_times_of_a_poll_name_their_zone() -> None:
+    for zone, shown in (
+        ("Asia/Tokyo", "2021-07-02 07:30 Asia/Tokyo"),
+        (None, "2021-07-01 17:30 America/Lima"),
+        ("Middle/Earth", "2021-07-01 22:30 UTC"),
+    ):
+        posts = read_poll("meeting", [2], ("2021-07-01T22:30:00.000Z",), custom_fields={"time_zone": zone})
+        assert (posts[0][1], posts[1][0]) == (f"{shown}: 2", shown)
+
+
+def test_votes_that_an_open_poll_hides_are_left_out() -> None:
+    for hiding in (
+        {"hide_results": "until_closed"},
+        {"hide_results": "until_vote"},
+        {"hide_results_until_closed": True},
+    ):
+        assert read_poll("poll", [1], **hiding) == [("Tree", "Oak\nElm\nAsh", ("hidden",))]
+        assert len(read_poll("poll", [1], closed_at="2021-01-01", **hiding)) == 2
+    assert [post[2] for post in read_poll("poll", [1], hide_results="off", closing_at="2021-01-01")] == [("open",), ()]
 
 
 def test_without_titles_the_beginning_of_the_text_is_the_title() -> None:
