@@ -34,8 +34,8 @@ MAX_SOURCE_BYTES: Final = 64 << 20
 _MAX_FILES: Final = 10_000
 _TABLE_SUFFIXES: Final = (".csv", ".tsv", ".tab")
 _SHEET_SUFFIXES: Final = (".xlsx", ".ods", ".xlsm")
-_JUNK_FILE: Final = re.compile(r"(?:^|/)(?:__MACOSX/|\.|~\$|\._|Thumbs\.db$|desktop\.ini$)", re.IGNORECASE)
-"""Matches hidden, lock and metadata files that programs create next to documents."""
+_JUNK_FILE: Final = re.compile(r"(?:^|/)(?:$|__MACOSX/|\.|~\$|\._|Thumbs\.db$|desktop\.ini$)", re.IGNORECASE)
+"""Matches folders, empty names, and the hidden, lock and metadata files that programs create next to documents."""
 
 File = tuple[str, bytes]
 """A file's name, possibly with folders, and its content."""
@@ -123,7 +123,7 @@ def _list_parts(data: bytes) -> list[ZipInfo] | None:
     """Return the files in a ZIP archive, or None if the ZIP is itself a document, such as a `.docx` or `.ods` file."""
     try:
         with ZipFile(BytesIO(data)) as archive:
-            parts = [part for part in archive.infolist() if not part.is_dir() and not _JUNK_FILE.search(part.filename)]
+            parts = [part for part in archive.infolist() if not _JUNK_FILE.search(part.filename)]
     except ZIP_ERRORS:
         raise Malformed("archive.damaged", "The file is damaged. Download or save it again.") from None
     names = {part.filename for part in parts}

@@ -91,8 +91,11 @@ def test_a_folder_is_read_as_one_file() -> None:
             "__MACOSX/Minutes/._a.txt": b"\0\5",
             "Minutes/.DS_Store": b"\0",
             "Minutes/empty.txt": b"",
+            "Minutes/2018/": b"",
+            "?": b"no name",
         }.items():
             archive.writestr(name, content)
+        archive.getinfo("?").filename = ""
     source = read_source([("Our minutes.zip", data.getvalue())])
     assert source.title == "Our minutes"
     assert [one[:2] for one in summarize_entries(source)] == [("1.2.2019", "2019-02-01"), ("may", "2019-05-03"), ("2020-01-02 Café", "2020-01-02")]  # fmt: skip
