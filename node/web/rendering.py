@@ -1,17 +1,20 @@
 """Render a page: a template in the frame that all pages share, in the reader's language."""
 
+import re
 import sys
 from collections import Counter
 from functools import cache, partial
+from html import unescape
 from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple
 
 import jinja2
 from litestar import MediaType, Response
-from markupsafe import Markup
+from markupsafe import Markup, escape
 from msgspec.structs import replace
 
 from node import features
+from node.api.messages.mentions import MentionFinder, has_mention_sign
 from node.api.messages.objections import parse_objection
 from node.api.messages.reader_context import Reader, button_label, capitalize
 from node.home.hosted_room import HostNotice
@@ -54,6 +57,7 @@ Browsers do not store them for when the web server is offline (`static/worker.js
 """
 _BIDI_OVERRIDES: Final = ("\u202d", "\u202e")
 """Characters that reverse the text after them. Pages show their code points, or someone could sign 50 and show 05."""
+_TEXT_BETWEEN_TAGS: Final = re.compile(r"(?<=>)[^<>]+(?=<)")
 _PUBLIC_FRAME: Final[dict[str, Any]] = {
     "path": None,
     "council": None,
@@ -63,6 +67,7 @@ _PUBLIC_FRAME: Final[dict[str, Any]] = {
     "speaks_for": None,
     "speaks_in": [],
     "guest_path": None,
+    "get_mentions": lambda: MentionFinder({}),
 }
 """The values of the template variables that all pages need, for pages that belong to no council."""
 NavigationTab = Literal["now", "proposals", "new", "decided", "us"]
@@ -180,6 +185,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         "people": len(visit.council.head.members),
         "newcomer": visit.is_newcomer,
         "spot": spot,
+        "get_mentions": lambda: visit.mentions,
         # A button is shown only if the reader may do what it does (node/pending/feature.py).
         "offers": lambda action, id: action in visit.get_actions(id).allowed,
         "takes_back": lambda action, id: action in visit.get_actions(id).undoable,
@@ -286,6 +292,20 @@ def _render_text(
 
 
 @jinja2.pass_context
+def _mark_mentions(context: jinja2.runtime.Context, html: Markup) -> Markup:
+    """Mark the mentions of members in a text that `_render_text` has rendered."""
+
+    def mark(match: re.Match[str]) -> str:
+        text, parts, offset = unescape(match[0]), list[str](), 0
+        for start, end, _ in context["get_mentions"]().find_all(text):
+            parts += [escape(text[offset:start]), f'<span class="mention">{escape(text[start:end])}</span>']
+            offset = end
+        return "".join([*parts, escape(text[offset:])])
+
+    return Markup(_TEXT_BETWEEN_TAGS.sub(mark, html)) if has_mention_sign(html) else html
+
+
+@jinja2.pass_context
 def _render_paragraphs(context: jinja2.runtime.Context, text: str | None) -> list[Markup]:
     return render_paragraphs(text, *context["halls"])
 
@@ -340,6 +360,7 @@ def _build_environment(language: Language) -> jinja2.Environment:
 
     environment.filters |= {
         "said": _render_text,
+        "mentions": _mark_mentions,
         "linked": _render_with_links,
         "against": parse_objection,
         "paragraphs": _render_paragraphs,

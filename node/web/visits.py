@@ -123,7 +123,7 @@ class Hall:
         self.mail_server: Final = self.storage.mail_server
         self.chat_connector: Final = ChatConnector(settings.chat_servers)
         # Cookies are not separated by port, and a computer may run several halls, so local names include the port.
-        names = ("moot", "letter", "seen", "unread", "language", "homes", "seen-pages", "read")
+        names = ("moot", "letter", "seen", "unread", "language", "homes", "seen-pages", "seen-comments")
         # Safari and GNOME Web reject `Secure` cookies from http://localhost, and cookies with the prefix `__Host-` have
         # to be `Secure` (RFC 6265bis, 4.1.3).
         name_format = "__Host-{}" if place.secure else f"{{}}{place.host.partition(':')[2]}"

@@ -2,7 +2,8 @@
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers
+from tests.pages.test_hidden_comments import write_comment
 
 
 @pytest.mark.long
@@ -28,3 +29,41 @@ def test_typed_text_survives_another_members_comment(phones: Phones) -> None:
     cleo.get_by_role("button", name="Send").last.click()
     expect(ada.locator("#talk")).to_contain_text("Oak.")
     expect(ada.get_by_label("Your comment")).to_have_value("Half a sent")
+
+
+@pytest.mark.long
+def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
+    phones: Phones, hall: RunningHall
+) -> None:
+    address = hall.asks("A pond by the gate?")
+    ben, cleo = phones.of(BEN, fresh=True), phones.of(CLEO)
+    cleo.goto(address)
+    field = cleo.get_by_label("Your comment")
+    field.press_sequentially("Frogs, @b")
+    expect(cleo.get_by_role("group", name="Mention someone").get_by_role("button")).to_have_text(["Ben"])
+    assert find_barriers(cleo) == []
+    field.press("Tab")
+    cleo.keyboard.press("Enter")
+    cleo.keyboard.type("says.")
+    expect(field).to_have_value("Frogs, @Ben says.")
+    cleo.get_by_role("button", name="Send").last.click()
+    expect(cleo.locator("#talk .mention")).to_have_text("@Ben")
+
+    ben.goto(hall.path)
+    expect(ben.locator("summary").filter(has_text="A pond by the gate?")).to_contain_text("Cleo has mentioned you.")
+    ben.goto(address)
+    like = ben.get_by_role("button", name="Good point")
+    like.click()
+    expect(like).to_have_attribute("aria-pressed", "true")
+    expect(cleo.locator("#talk")).to_contain_text("Ben thinks this is a good point")
+    write_comment(ben, "And newts.")
+    expect(ben.locator("#talk > li")).to_contain_text(["New for you", "Frogs", "And newts."])
+    assert find_barriers(ben) == []
+
+    ben.route("**/draft", lambda route: route.abort())
+    like.click()
+    expect(ben.locator(".unsent")).to_be_visible()
+    ben.unroute("**/draft")
+    ben.reload()
+    expect(like).to_have_attribute("aria-pressed", "false")
+    expect(ben.get_by_text("New for you")).to_have_count(0)

@@ -108,6 +108,58 @@ def describe_news(answer: NewsAnswer, reader: Reader) -> str:
             len(answer.people),
             people=names,
         )
+    sentence = _describe_discussion(answer, names, language)
+    if not answer.elsewhere:
+        return sentence
+    others = language.ngettext(
+        "%(name)s also wrote in %(number)s other discussion.",
+        "%(name)s also wrote in %(number)s other discussions.",
+        answer.elsewhere,
+        name=names,
+        number=language.number(answer.elsewhere),
+    )
+    return f"{sentence} {others}"
+
+
+def _describe_discussion(answer: NewsAnswer, names: str, language: Language) -> str:
+    """Describe what the people with these `names` wrote in a discussion, without quoting it."""
+    number, title = len(answer.people), answer.title
+    match answer.kind, title:
+        case "mentioned", None:
+            return language.ngettext(
+                "%(people)s has mentioned you.", "%(people)s have mentioned you.", number, people=names
+            )
+        case "mentioned", _:
+            return language.ngettext(
+                "%(people)s has mentioned you in “%(title)s”.",
+                "%(people)s have mentioned you in “%(title)s”.",
+                number,
+                people=names,
+                title=title,
+            )
+        case "taken", None:
+            return language.gettext("Your suggestion is in the text now.")
+        case "taken", _:
+            return language.gettext("Your suggestion for “%(title)s” is in the text now.", title=title)
+        case "talk", None:
+            return language.gettext("%(name)s wants to talk.", name=names)
+        case "talk", _:
+            return language.gettext("%(name)s wants to talk: “%(title)s”", name=names, title=title)
+        case "commented", None:
+            return language.ngettext(
+                "%(people)s has written in the discussion.",
+                "%(people)s have written in the discussion.",
+                number,
+                people=names,
+            )
+        case "commented", _:
+            return language.ngettext(
+                "%(people)s has written about “%(title)s”.",
+                "%(people)s have written about “%(title)s”.",
+                number,
+                people=names,
+                title=title,
+            )
     if answer.title is None:
         return language.ngettext(
             "%(people)s has replied to you.", "%(people)s have replied to you.", len(answer.people), people=names

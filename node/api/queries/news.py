@@ -5,14 +5,13 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Final
 
 from node.api.messages.attachments import attachment_text, signed_at
-from node.api.messages.comment_texts import comment_text
 from node.api.messages.leaving_comments import find_goodbye
-from node.api.messages.paper_votes import is_paper_vote_comment
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots import find_ballot_title
-from node.api.queries.comments import get_comment_subject, is_withdrawn_question
+from node.api.queries.comments import get_comment_subject
 from node.api.queries.decisions import list_decisions
-from node.api.queries.hidden_comments import is_hidden
+from node.api.queries.discussion_news import DiscussionEvent, list_discussion_events, summarize_events
+from node.api.queries.discussions import get_writer
 from node.api.queries.operations import find_title
 from node.api.schemas import PersonAnswer
 from node.api.schemas.news import NewsAnswer
@@ -20,7 +19,6 @@ from node.councils.council_service import CouncilService
 from node.features import collect_from_features
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
-from protocol.council.discussion.proposals import CommentRecord
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.operations.annotations import Hide
 from protocol.ids import Membership, format_operation_id
@@ -29,14 +27,22 @@ _ADMISSION_FIELDS: Final = {"admit": "membership", "seat": "seat"}
 """Kind of change that admits a member -> the field with the new membership."""
 
 
-def list_news(service: CouncilService, council: Council, me: bytes | None, since: int) -> list[NewsAnswer]:
+def list_news(
+    service: CouncilService,
+    council: Council,
+    me: bytes | None,
+    since: int,
+    select: Callable[[list[DiscussionEvent]], list[DiscussionEvent]] = list,
+) -> list[NewsAnswer]:
     """List what happened in a council after `since` (ms), as news for the member `me`.
 
     In this order: ballots that the member started and the tellers declined to count, decisions, who wants the member's
-    comments hidden, replies, members who left, new members, councils that left, and what features report.
+    comments hidden, discussions, members who left, new members, councils that left, and what features report.
 
     There is one line for each discussion, however many replied, one for all new members, and one for each council that
     left.
+
+    select: leaves out the events of discussions that the member has read or muted.
     """
     names = PeopleNames(service, council)
     parts = list[Callable[[], Iterable[NewsAnswer]]]()
@@ -51,7 +57,9 @@ def list_news(service: CouncilService, council: Council, me: bytes | None, since
     if me is not None:
         parts += [
             lambda: _list_hide_requests(service, council, names, me, since),
-            lambda: sorted(_list_replies(service, council, names, me, since), key=lambda item: -item.time),
+            lambda: summarize_events(
+                service, council, names, select(list_discussion_events(service, council, names, me, since))
+            ),
         ]
     parts += [
         lambda: _list_departed_members(service, council, names, me, since),
@@ -97,7 +105,7 @@ def _list_hide_requests(
         ):
             by_target[annotation.body.on].append(annotation)
     for target, requests in by_target.items():
-        if _find_author(council, target) == me:
+        if get_writer(council, target) == me:
             latest = max(requests, key=lambda request: (request.time, request.id))
             yield NewsAnswer(
                 kind="folded",
@@ -107,42 +115,6 @@ def _list_hide_requests(
                 title=find_title(service, council, get_comment_subject(council, target)),
                 text=attachment_text(service, council, latest.id, getattr(latest.body, "reason", None)),
             )
-
-
-def _list_replies(
-    service: CouncilService, council: Council, names: PeopleNames, me: bytes, since: int
-) -> Iterator[NewsAnswer]:
-    """Yield a news item for each discussion in which others replied to the member `me` after `since` (ms)."""
-    by_subject = defaultdict[bytes, list[tuple[int, bytes, CommentRecord]]](list)
-    for id in council.talk.since(since):
-        remark = council.talk.remarks[id]
-        if remark.author == me or _find_author(council, remark.on) != me:
-            continue
-        # Members who vote on paper were present when it was typed in.
-        if not is_paper_vote_comment(attachment_text(service, council, id, remark.text)):
-            by_subject[get_comment_subject(council, remark.on)].append((remark.time, id, remark))
-    for subject, replies in by_subject.items():
-        if is_withdrawn_question(council, subject):
-            continue
-        replies.sort(key=lambda reply: (reply[0], reply[1]), reverse=True)
-        time, id, _ = replies[0]
-        people = [names.person(author) for author in dict.fromkeys(remark.author for *_, remark in replies)]
-        yield NewsAnswer(
-            kind="answered",
-            time=time,
-            people=people,
-            on=format_operation_id(subject),
-            title=find_title(service, council, subject),
-            text=None if is_hidden(council, id) else comment_text(service, council, id),
-        )
-
-
-def _find_author(council: Council, operation: bytes) -> bytes | None:
-    """Return the membership of an operation's author.
-
-    None for the founding operation, whose id stands for the council as a whole.
-    """
-    return None if operation == council.id else council.membership_of(operation)
 
 
 def _list_new_members(

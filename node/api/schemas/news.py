@@ -57,25 +57,44 @@ class DecidedAnswer(Answer, frozen=True):
 class NewsAnswer(Answer, frozen=True):
     """A piece of news since a member last opened the pages, such as a decision, replies to them, or new members."""
 
-    kind: Literal["decided", "answered", "joined", "left", "gone", "folded", "unopened", "minutes"]
+    kind: Literal[
+        "decided",
+        "answered",
+        "joined",
+        "left",
+        "gone",
+        "folded",
+        "unopened",
+        "minutes",
+        "mentioned",
+        "commented",
+        "talk",
+        "taken",
+    ]
     """`left`: a member council. `gone`: a member, perhaps with parting words.
 
     `unopened`: a vote that the reader asked for, and the tellers declined. `folded`: someone wants to hide a comment
-    of the reader. `minutes`: a meeting is over.
+    of the reader. `minutes`: a meeting is over. `mentioned`: a text names the reader after an `@`. `commented`: there
+    are comments or suggestions where the reader wrote. `talk`: someone began a talk. `taken`: a suggestion of the
+    reader is now in the text. A discussion has one item, about the most important of these and `answered`.
     """
     time: int
     """For `minutes`, the time at which the meeting began."""
     people: list[PersonAnswer]
-    """The people who replied, the latest first, who joined or left, or who want to hide the reader's comment."""
+    """The people who wrote, the latest first, who joined or left, or who want to hide the reader's comment."""
     decided: DecidedAnswer | None = None
     on: str | None = None
-    """The proposal, ballot or motion that the replies are about. For `folded`, the comment; for `minutes`, the meeting."""
+    """The subject of the discussion, such as a proposal. For `folded`, the comment; for `minutes`, the meeting."""
     title: str | None = None
     """The title of the proposal, ballot, motion or meeting in `on`."""
     text: str | None = None
-    """The latest reply; for `folded`, the reason; for `gone`, the parting words; for `minutes`, the place."""
+    """The latest comment; for `folded`, the reason; for `gone`, the parting words; for `minutes`, the place."""
     rules: list[str] = msgspec.field(default_factory=list)
     """The rules by which an `unopened` vote was declined, as in `BallotTeller`."""
+    latest: str | None = None
+    """The latest comment, suggestion or talk that this news of a discussion is about; for `taken`, the version."""
+    elsewhere: int = 0
+    """The number of other discussions with news from the same member, which have no items of their own."""
 
 
 class DeedAnswer(Answer, frozen=True):

@@ -9,13 +9,13 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node.api.messages.amounts import format_duration
-from node.api.queries.comments import list_comments
 from node.api.queries.corrected_entries import list_corrected_entries
 from node.features import SharedItem
 from node.features.hours import messages, queries
 from node.features.hours.intercouncil_queries import list_parent_hours as beyond
 from node.features.hours.schemas import EntryAnswer
 from node.parsing.dates import today
+from node.web.components.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import Membership, parse_operation_id
@@ -150,7 +150,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         told=_build_entry_view(visit, answer),
         undo=_can_undo(visit, answer),
         asked=any(other.id == id for other in queries.list_entries_to_confirm(visit.council, visit.me)),
-        said=list_comments(visit.service, visit.council, visit.names, id),
+        discussion=build_discussion(visit, id, id),
         today=today(get_reader(visit).now, get_reader(visit).language.zone).isoformat(),
         attachment=None if text is None or text in visit.council.erased(id) else text,
         **_build_common_context(visit),

@@ -23,6 +23,7 @@ class _IdeaText(NamedTuple):
     time: int
     text: str | None
     attachments: str
+    is_erased: bool
 
 
 def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
@@ -48,7 +49,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         visit,
         "comment.html",
         "proposals",
-        it=_IdeaText(idea.idea, "topic.idea", idea.by, idea.time, text, " ".join(map(str, remaining))),
+        it=_IdeaText(idea.idea, "topic.idea", idea.by, idea.time, text, " ".join(map(str, remaining)), not remaining),
         folding=idea.folding,
         asked=False,
         edit=None,

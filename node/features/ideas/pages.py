@@ -12,12 +12,12 @@ from litestar.params import FromPath
 from msgspec import Struct
 
 from node.api.messages.reader_context import Reader
-from node.api.queries import comments
 from node.features.ideas import messages, queries
 from node.features.ideas.follow_up_queries import list_follow_ups
 from node.features.ideas.schemas import IdeaAnswer, IdeaQuestionAnswer
 from node.i18n.languages import Language
 from node.pending.ballots import list_allowed_openers
+from node.web.components.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.operations.quick_questions import AnswerChoice
@@ -137,7 +137,7 @@ def show_idea_question(visit: VisitDependency, ask: FromPath[str]) -> Response[s
         best=find_best(question),
         follow_ups=list_follow_ups(visit.service, visit.council, id),
         may_vote=not visit.council.head.forming and visit.me in list_allowed_openers(visit.council),
-        comments=comments.list_comments(visit.service, visit.council, visit.names, id),
+        discussion=build_discussion(visit, id, id),
         **build_text_functions(reader),
     )
 

@@ -9,10 +9,10 @@ from litestar.params import FromPath, FromQuery
 from msgspec import Struct
 
 from node.api.messages.reader_context import Reader
-from node.api.queries import comments
 from node.features.quick import messages, queries
 from node.features.quick.schemas import QuickAnswer
 from node.parsing.dates import day_start, next_day_start, today
+from node.web.components.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import parse_operation_id
@@ -93,14 +93,14 @@ def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
 @get("/c/{council:str}/quick/{ask:str}", sync_to_thread=False)
 def show_quick_question(visit: VisitDependency, ask: FromPath[str]) -> Response[str]:
     """Show the page of the quick question (an informal poll) with the id `ask`, with its responses and comments."""
-    reader = get_reader(visit)
-    question = queries.build_question(visit.service, visit.council, parse_operation_id(ask), visit.me, reader.now)
+    reader, id = get_reader(visit), parse_operation_id(ask)
+    question = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
     return render_page(
         visit,
         "quick.html",
         "now",
         it=question,
-        comments=comments.list_comments(visit.service, visit.council, visit.names, parse_operation_id(ask)),
+        discussion=build_discussion(visit, id, id),
         **build_text_functions(reader),
     )
 

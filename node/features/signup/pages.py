@@ -12,11 +12,11 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node.api.messages.attachments import attachment_text
-from node.api.queries import comments
 from node.features import AnswerForm, Beginning, DayEntry, DayEntryDetail, SharedItem
 from node.features.signup import messages, queries
 from node.features.signup.offer import LoadedSignupList
 from node.parsing.dates import today
+from node.web.components.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.council import Council
@@ -78,7 +78,7 @@ def show_signup_list(visit: VisitDependency, offer: FromPath[str]) -> Response[s
         it=details,
         text=attachment_text(visit.service, visit.council, source.id, source.offer.text),
         is_past=details.day < _get_today(visit).isoformat(),
-        comments=comments.list_comments(visit.service, visit.council, visit.names, source.id),
+        discussion=build_discussion(visit, source.id, source.id),
         **_build_helpers(visit),
     )
 

@@ -16,7 +16,7 @@ from node.web.read_marks import get_discussion_key
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit
 from protocol.ids import format_operation_id
 
-_OPEN_PAGE: Final = re.compile(r"([0-9a-f]{8}) ([0-9]{1,15}) ([0-9]{1,15})( paused)?")
+_OPEN_PAGE: Final = re.compile(r"([0-9a-f]{8}) ([0-9]{1,15}) ([0-9]{1,15})")
 
 
 class Reading(NamedTuple):
@@ -33,16 +33,17 @@ class Reading(NamedTuple):
     is_shown: bool
 
     def format(self) -> str:
-        """Return the value of the request header `reading`."""
+        """Return this discussion's entry in the request header `reading`."""
         return f"{self.key} {self.read} {self.opened}"
 
 
 def get_reading(visit: Visit, subject: bytes) -> Reading:
     """Return how far the reader had read a discussion, from the cookie or from the page that asks for an update."""
     key = get_discussion_key(visit.me, subject)
-    sent = _OPEN_PAGE.fullmatch(visit.browser.headers.get("reading", ""))
-    if sent is not None and sent[1] == key:
-        return Reading(key, int(sent[2]), int(sent[3]), not sent[4])
+    header = visit.browser.headers.get("reading", "")
+    for sent in _OPEN_PAGE.finditer(header):
+        if sent[1] == key:
+            return Reading(key, int(sent[2]), int(sent[3]), not header.endswith(",paused"))
     return Reading(key, visit.read_marks.get_row(key), visit.position.row, visit.is_navigation)
 
 
@@ -51,13 +52,13 @@ def list_new(visit: Visit, subject: bytes) -> set[bytes]:
 
     The reader's own are not, nor are hidden, muted and erased ones. Replies to a suggestion have it as their subject.
     """
-    return set(_read_new(visit, find_discussion(visit.council, subject)))
+    return set(read_new(visit, find_discussion(visit.council, subject)))
 
 
 def describe_unread(visit: Visit, subject: bytes) -> str:
     """Say what is new in a discussion, such as `2 new comments` or `Ana mentions you`. Empty if nothing is."""
     council, language = visit.council, visit.names.language
-    new = _read_new(visit, find_discussion(council, subject))
+    new = read_new(visit, find_discussion(council, subject))
     mentions = [id for id, text in new.items() if text and visit.mentions.is_mentioned(visit.me, text)]
     if mentions:
         names = [
@@ -85,7 +86,7 @@ def find_muted(visit: Visit, members: Iterable[bytes | None]) -> set[bytes]:
     return {member for member in candidates if member and format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] in muted}
 
 
-def _read_new(visit: Visit, subject: bytes) -> dict[bytes, str]:
+def read_new(visit: Visit, subject: bytes) -> dict[bytes, str]:
     """Return what is new in a discussion, each with the words in which to look for mentions."""
     council, reading = visit.council, get_reading(visit, subject)
     first = visit.service.count_until_row(council.id, reading.read)

@@ -1,6 +1,6 @@
 """Build and send the emails that remind a member of open votes, questions and tasks, at most once a day.
 
-Each gives the number of these items, the first few titles, and the address of the council's pages.
+Each gives the number of these items, the first few titles, new mentions and replies, and the address of the council's pages.
 """
 
 import logging
@@ -16,7 +16,9 @@ from node.api.messages.reader_context import Reader
 from node.api.queries.mandates import list_delegate_seats
 from node.api.schemas.pending import TurnAnswer
 from node.errors import Refused
+from node.i18n.languages import Language
 from node.pending.inbox import list_inbox_items
+from node.web.notifications.discussion_notices import find_discussion_notices
 from node.web.notifications.email_delivery import Mailbox, MailServer, UndeliveredMail, build_email
 from node.web.notifications.feeds import plain_line
 from node.web.visits import Hall
@@ -47,9 +49,9 @@ def build_verification_email(hall: Hall, sender: str, box: Mailbox, council: str
 
 
 def build_digest(hall: Hall, sender: str, member: bytes, box: Mailbox) -> tuple[EmailMessage, tuple[str, ...]] | None:
-    """Build the email that lists a member's pending items. Return it with the items' keys (`format_item_key`).
+    """Build the email that lists a member's pending items, mentions and replies. Return it with their keys.
 
-    None if all items were in the last email, or if the member is away or has left.
+    None if all of them were in earlier emails, or if the member is away or has left.
 
     sender: the web server's own email address.
     box: the member's mailbox.
@@ -66,15 +68,19 @@ def build_digest(hall: Hall, sender: str, member: bytes, box: Mailbox) -> tuple[
     ]
     items = sorted(unsorted, key=lambda item: (item.urgency, item.until or item.time, item.id))
     keys = tuple(format_item_key(item, now) for item in items)
-    if not set(keys) - set(box.told):
+    notices = [find_discussion_notices(service, source, voter, box.told) for source, voter in memberships]
+    news = [item for notice in notices for item in notice.news]
+    if not news and not set(keys) - set(box.told):
         return None
     name, reader = plain_line(council.charter.name), Reader(now, format_operation_id(me), language)
-    headline = status.format_inbox_headline(
-        plain_line(PeopleNames(service, council).person(me).name), len(items), language
+    owner = plain_line(PeopleNames(service, council).person(me).name)
+    headline = (
+        status.format_inbox_headline(owner, len(items), language) if items else format_news_headline(owner, language)
     )
     lines = service.faults.build_each(
         "features", "a line in an email", items[:_MAX_TITLES], lambda item: _format_item(item, reader)
     )
+    lines += [plain_line(status.describe_news(item, reader)) for item in news[:_MAX_TITLES]]
     address = f"{hall.public_address.origin}/c/{format_operation_id(council.id)}"
     stop_url = f"{hall.public_address.origin}/mail/{box.secret}"
     body = "\n\n".join(
@@ -90,7 +96,12 @@ def build_digest(hall: Hall, sender: str, member: bytes, box: Mailbox) -> tuple[
     )
     message = build_email(sender, box.address, f"{name}: {headline}", body)
     message["List-Unsubscribe"] = f"<{stop_url}>"  # Mail programs show this as a button (RFC 2369).
-    return message, keys
+    return message, (*keys, *(key for notice in notices for key in notice.keys))
+
+
+def format_news_headline(name: str, language: Language) -> str:
+    """Return the headline of a message about mentions and replies to the member `name`."""
+    return language.gettext("%(name)s, there is news for you in a discussion.", name=name)
 
 
 def format_item_key(item: TurnAnswer, now: int) -> str:

@@ -23,7 +23,8 @@ from node.i18n.languages import Language
 from node.parsing.dates import next_day_start
 from node.pending.inbox import list_inbox_items
 from node.pending.registry import find_next_change, list_pending_items
-from node.web.notifications.email_digests import find_last_day, format_item_key
+from node.web.notifications.discussion_notices import find_discussion_notices
+from node.web.notifications.email_digests import find_last_day, format_item_key, format_news_headline
 from node.web.notifications.feeds import plain_line
 from node.web.notifications.push_subscriptions import PushSubscription
 from node.web.static_files import get_static_path
@@ -95,7 +96,7 @@ class _NewItem(NamedTuple):
 def build_push_message(
     hall: Hall, device: bytes, announced: tuple[str, ...], since: int, language: Language
 ) -> PushMessage:
-    """Build the push message about the pending items in all councils of a phone's owner.
+    """Build the push message about the pending items, mentions and replies in all councils of a phone's owner.
 
     Its `texts` are empty if there is no new item.
 
@@ -107,10 +108,14 @@ def build_push_message(
     items: dict[str, _NewItem] = {}
     changes: list[int] = []
     own_items = dict[str, _NewItem]()  # These items are the same in all councils of the phone's owner.
+    news_keys, news_path = list[str](), ""
     for council, me in hall.list_device_memberships(device):
+        path, names = f"/c/{format_operation_id(council.id)}", PeopleNames(service, council)
+        notices = find_discussion_notices(service, council, me, announced)
+        news_keys += notices.keys
         if council.head.members[me].absent:
             continue
-        path, names = f"/c/{format_operation_id(council.id)}", PeopleNames(service, council)
+        news_path = news_path or (path if notices.news else "")
         owner = owner or names.person(me).name
         person = council.head.members[me].person
         own_requests = features.collect_from_features(service.faults, "queries", "list_own_requests", service, person)
@@ -154,10 +159,13 @@ def build_push_message(
     elif questions:
         label = language.gettext("Quick questions")
         texts.append(f"{label}: {language.number(len(questions))}")
+    if news_path:
+        texts.append(format_news_headline(plain_line(owner), language))
     is_urgent = any(item.urgency <= _MAX_TODAY_URGENCY for item in new)
-    expires = None if any(not item.until for item in new) else max((item.until for item in new), default=None)
-    path = new[0].path if new else "/"
-    return PushMessage(tuple(texts), path, tuple(items), is_urgent, expires, min(changes, default=None))
+    is_lasting = news_path or any(not item.until for item in new)
+    expires = None if is_lasting else max((item.until for item in new), default=None)
+    path = new[0].path if new else news_path or "/"
+    return PushMessage(tuple(texts), path, (*items, *news_keys), is_urgent, expires, min(changes, default=None))
 
 
 def _format_removal_notice(removal: int, now: int, language: Language) -> str:

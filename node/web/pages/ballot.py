@@ -30,6 +30,7 @@ from node.pending.inbox import list_votes_to_cast
 from node.web.components.assignments import build_assignment_section, build_decision_kind
 from node.web.components.ballot_form import build_ballot_form
 from node.web.components.counting_status import get_counting_status
+from node.web.components.discussion import build_discussion
 from node.web.components.matters import describe_scope, get_ballot_matter
 from node.web.components.pending_items import find_next_item
 from node.web.components.pledge_rounds import (
@@ -113,6 +114,8 @@ def _render_ballot(visit: Visit, ballot: Ballot, *, again: bool, voter: Membersh
         and describe_settled_seat(own_entry, reader.language, unseen=answer.hidden) is not None,
         "spoken": () if own_entry is None else list_seat_notes(own_entry, reader.language),
         "missing": _list_missing_voters(visit, answer) if answer.state == "open" and answer.void is None else [],
+        # Someone who types in a vote from paper hands the phone to the voter.
+        "discussion": build_discussion(visit, ballot.id, ballot.id) if voter is None else None,
         "heard": build_affected_section(
             answer.touched,
             answer.ballot if answer.asks_touch and answer.state == "open" and voter is None else None,

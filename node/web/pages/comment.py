@@ -11,13 +11,15 @@ from node.api.messages.attachments import attachment_text, signed_at
 from node.api.messages.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
 from node.api.messages.objections import parse_objection
 from node.api.messages.operations import list_text_fields
-from node.api.queries.comments import get_comment_subject
+from node.api.queries.discussions import find_discussion
 from node.api.queries.hidden_comments import build_hiding_answer, list_appeals
+from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import Accepted, PersonAnswer
 from node.errors import Refused
+from node.web.components.discussion import get_comment_path
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, AccessDenied, Visit, VisitDependency
-from protocol.council.operations.annotations import SayInApp
+from protocol.council.operations.annotations import SayInApp, Suggest, Touch
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
@@ -38,14 +40,12 @@ class _RewriteForm(NamedTuple):
     at: the path of the page with the form.
     act: the form's action, such as `comment`.
     spot: the name of its text field, or the id of the operation that the comment replies to.
-    picked: the option to preselect in the form, empty for none.
     """
 
     text: str
     at: str
     act: str
     spot: str
-    picked: str = ""
 
 
 class _Comment(NamedTuple):
@@ -57,6 +57,7 @@ class _Comment(NamedTuple):
     text: str | None
     attachments: str
     """The indexes of the operation's attachments that can still be erased."""
+    is_erased: bool
 
 
 @get("/c/{council:str}/w/{word:str}", sync_to_thread=False)
@@ -121,17 +122,15 @@ def _build_rewrite_form(visit: Visit, id: bytes, text: str) -> _RewriteForm | No
     remarks = visit.council.talk.remarks
     if id not in remarks:
         return None
-    path, root, objection = visit.get_page_path(get_comment_subject(visit.council, id)), id, parse_objection(text)
+    path, root, objection = visit.get_page_path(find_discussion(visit.council, id)), id, parse_objection(text)
     while remarks[root].on in remarks:
         root = remarks[root].on
-    is_proposal = "/p/" in path
     if objection is not None and root == id:
-        return _RewriteForm(
-            objection, f"{path}#answer", *(("answer", "why", "say not") if is_proposal else ("refuse", "against"))
-        )
-    target = remarks[root].on if remarks[root].on in visit.council.beside.said else root
-    if is_proposal and target != id:
-        return _RewriteForm(text, f"{path}#{format_operation_id(target)}", "comment", format_operation_id(target))
+        return _RewriteForm(objection, f"{path}#answer", "refuse", "against")
+    statement = visit.council.beside.said.get(remarks[root].on)
+    target = statement.id if statement is not None and isinstance(statement.body, Touch) else root
+    if target != id:
+        return _RewriteForm(text, get_comment_path(visit, target), "comment", format_operation_id(target))
     return _RewriteForm(text, f"{path}#word", "comment", "word")
 
 
@@ -141,17 +140,24 @@ def _get_comment(visit: Visit, id: bytes) -> _Comment:
     if (
         envelope is None
         or not (fields := list_text_fields(envelope.operation.kind))
-        or not any(id in by_id for by_id in (council.talk.remarks, council.beside.said, council.meetings.said))
+        or not any(
+            id in by_id
+            for by_id in (council.talk.remarks, council.beside.said, council.meetings.said, council.talks.said)
+        )
     ):
         raise AccessDenied
     body = envelope.operation.body
     text_indexes = [body[name] for name in fields if body.get(name) is not None]
+    suggestion = council.beside.suggestion(id)
+    # A suggestion copies the whole text on which it is based, so it must not outlive that text's erasure.
+    is_copy_hidden = suggestion is not None and is_base_erased(council, suggestion)
+    readable = [body[name] for name in fields if body.get(name) is not None and (name == "note" or not is_copy_hidden)]
     texts = (
         [comment_text(visit.service, council, id)]
         if id in council.talk.remarks
-        else [attachment_text(visit.service, council, id, index) for index in text_indexes]
+        else [attachment_text(visit.service, council, id, index) for index in readable]
     )
-    erasable = [index for index in (*text_indexes, *body.get("files", ())) if index not in council.erased(id)]
+    erasable = [index for index in (*text_indexes, *(body.get("files") or ())) if index not in council.erased(id)]
     return _Comment(
         format_operation_id(id),
         envelope.operation.kind,
@@ -159,15 +165,16 @@ def _get_comment(visit: Visit, id: bytes) -> _Comment:
         signed_at(visit.service, council, id),
         "\n\n".join(text for text in texts if text is not None) or None,
         " ".join(map(str, dict.fromkeys(erasable))),
+        is_copy_hidden or not erasable,
     )
 
 
 def _get_comment_path(visit: Visit, id: bytes) -> str:
-    """Return the path of a comment in its discussion, or of the app in which it was written."""
+    """Return the path of a comment in its discussion, or that of the app, talk or suggestion with this text."""
     annotation = visit.council.beside.said.get(id)
-    if annotation is not None and isinstance(annotation.body, SayInApp):
+    if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp | Suggest)):
         return visit.get_page_path(id)
-    return f"{visit.get_page_path(get_comment_subject(visit.council, id))}#{format_operation_id(id)}"
+    return get_comment_path(visit, id)
 
 
 ROUTES = [mute_member, show_comment]

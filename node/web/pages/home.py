@@ -29,7 +29,7 @@ from node.web.components.home_cards import build_cards, build_own_cards, split_c
 from node.web.components.parent_membership import can_leave_to_communes
 from node.web.components.pending_items import WEEK_MS, list_pending_elsewhere, list_waiting
 from node.web.components.tellers import describe_silence, list_silent_parents
-from node.web.pages.home_news import list_home_news
+from node.web.pages.home_news import build_home_news
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_operation_id
@@ -74,8 +74,8 @@ def show_home(visit: VisitDependency) -> Response[str]:
             if item_visit is not visit or (item.kind != "join" and item.id != rules_ballot)
         ]
     checks, cards = build_identity_checks(visit), [*build_own_cards(visit), *build_cards(visit, pending)]
+    news, cards = build_home_news(visit, cards)
     shown, folded = split_cards(cards, len(checks["phones"]) + len(checks["renewals"]) + bool(checks["fallen"]))
-    news, days = list_home_news(visit), list_days(visit, short=True)
     response = render_page(
         visit,
         "home.html",
@@ -95,7 +95,7 @@ def show_home(visit: VisitDependency) -> Response[str]:
         cards=shown,
         folded=folded,
         answered=_list_answered_questions(visit, {card.item for card in cards}),
-        days=days,
+        days=list_days(visit, short=True),
         news=news if len(news) <= _MAX_NEWS + 1 else news[:_MAX_NEWS],
         older=[] if len(news) <= _MAX_NEWS + 1 else news[_MAX_NEWS:],
         export=find_export_command(visit) if last_visit is None else None,

@@ -3,25 +3,36 @@
 Each line stays until its reader has opened it, for a week at most.
 """
 
-from collections.abc import Iterator
-from typing import Final
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache, partial
+from typing import Final, NamedTuple, TypeVar
+
+from msgspec.structs import replace
 
 from node import features
 from node.api.messages import status
 from node.api.messages.objections import parse_objection
 from node.api.messages.reader_context import Reader
+from node.api.queries.discussion_news import DISCUSSION_KINDS, DiscussionEvent
+from node.api.queries.discussions import find_discussion
 from node.api.queries.news import list_news
 from node.api.schemas.news import NewsAnswer
 from node.features import PastEvent
 from node.pending.inbox import list_inbox_items
 from node.web.admin.restored_backup import find_backup_time, find_restore_time, list_unopenable_ballots
 from node.web.auth.revoked_access import list_reminders
+from node.web.components.home_cards import HomeCard
 from node.web.components.pending_items import WEEK_MS, describe_pending, get_answer_path
+from node.web.components.unread_comments import find_muted, list_new
 from node.web.opened_pages import get_page_key
+from node.web.read_marks import get_discussion_key
 from node.web.rendering import get_reader
 from node.web.visits import Visit
-from protocol.ids import parse_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
+_Row = TypeVar("_Row", PastEvent, HomeCard)
+_PAGE_ID: Final = re.compile(r"/(?!w/)[a-z]+/(bafyrei[a-z2-7]{52})")
 _MAX_QUOTE_LENGTH: Final = 90
 _PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
 _ASKED_ELSEWHERE: Final = "unopened"
@@ -31,23 +42,72 @@ The home page shows a card for them instead.
 """
 
 
-def list_home_news(visit: Visit) -> list[PastEvent]:
+class HomeNews(NamedTuple):
+    """The lines of news, and the home page's cards, which also carry the news of their discussions."""
+
+    lines: list[PastEvent]
+    cards: list[HomeCard]
+
+
+def build_home_news(visit: Visit, cards: Sequence[HomeCard]) -> HomeNews:
     """List the past week's news for the home page, the latest first.
 
-    An item is left out if the reader has opened its page since it happened.
+    An item is left out if the reader has opened its page since it happened. A discussion that has a card or another
+    line gets no line of its own: its news is added there.
     """
     reader, service = get_reader(visit), visit.service
     since, opened = reader.now - WEEK_MS, visit.hall.get_opened_pages(visit.browser)
-    news = [item for item in list_news(service, visit.council, visit.me, since) if item.kind != _ASKED_ELSEWHERE]
+    news = list_news(service, visit.council, visit.me, since, partial(_select_unread, visit, opened))
+    others = [item for item in news if item.kind not in (_ASKED_ELSEWHERE, *DISCUSSION_KINDS)]
     events = [
-        *service.faults.build_each("features", "news", news, lambda item: _build_line(visit, item, reader)),
+        *service.faults.build_each("features", "news", others, lambda item: _build_line(visit, item, reader)),
         *_list_notices(visit, since, reader),
         *features.collect_from_features(service.faults, "pages", "list_latest_events", visit, since),
         *features.collect_from_features(service.faults, "pages", "list_question_results", visit, since),
         *_list_backup_news(visit, reader),
     ]
-    unread = [event for event in events if event.time > opened.get(get_page_key(event.address), 0)]
-    return sorted(unread, key=lambda event: event.time, reverse=True)
+    discussed = {item.on: item for item in news if item.kind in DISCUSSION_KINDS}
+
+    def add_news(row: _Row) -> _Row:
+        item = discussed.pop(_find_topic(visit, row.address) or "", None)
+        if item is None:
+            return row
+        parts = (row.words, *_describe_item(replace(item, title=None), reader))
+        return row._replace(words=" ".join(filter(None, parts)))
+
+    cards = [card if card.answered else add_news(card) for card in cards]
+    lines = [add_news(event) for event in events if event.time > opened.get(get_page_key(event.address), 0)]
+    lines += service.faults.build_each(
+        "features", "news", list(discussed.values()), lambda item: _build_line(visit, item, reader)
+    )
+    return HomeNews(sorted(lines, key=lambda event: event.time, reverse=True), cards)
+
+
+def _find_topic(visit: Visit, address: str) -> str | None:
+    """Return the id of the proposal, vote or other topic whose discussion is on the page at `address`, if any."""
+    match = _PAGE_ID.match(address.removeprefix(visit.path))
+    return None if match is None else format_operation_id(find_discussion(visit.council, parse_operation_id(match[1])))
+
+
+def _select_unread(visit: Visit, opened: Mapping[str, int], events: list[DiscussionEvent]) -> list[DiscussionEvent]:
+    """Leave out the events that this browser has shown, and those by people whom the reader has muted.
+
+    opened: when pages were last opened. This decides for discussions of which the browser has no mark.
+    """
+    council, muted = visit.council, find_muted(visit, (event.author for event in events))
+    rows = visit.service.get_rows(council.id)
+
+    @cache
+    def find_limits(subject: bytes) -> tuple[int, int]:
+        row = visit.read_marks.rows.get(get_discussion_key(visit.me, subject))
+        return (0, opened.get(get_page_key(visit.get_page_path(subject)), 0)) if row is None else (row, 0)
+
+    return [
+        event
+        for event in events
+        for row, time in [find_limits(event.subject)]
+        if event.author not in muted and rows[council.dag.rows[event.id]] > row and event.time > time
+    ]
 
 
 def _build_line(visit: Visit, item: NewsAnswer, reader: Reader) -> PastEvent:
@@ -82,6 +142,11 @@ def _get_path(visit: Visit, item: NewsAnswer) -> str:
         return f"{visit.path}/us"
     if item.kind == "folded":
         return f"{visit.path}/w/{item.on}"
+    id = parse_operation_id(item.latest or item.on)
+    if id in visit.council.talk.remarks:
+        subject = find_discussion(visit.council, id)
+        is_new = id in list_new(visit, subject)
+        return f"{visit.get_page_path(subject)}#{'new' if is_new and item.kind == 'commented' else item.latest}"
     return visit.get_page_path(parse_operation_id(item.on))
 
 

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from node.api.messages import status
 from node.api.messages.attachments import signed_at
-from node.api.messages.contact_details import parse_contact_details
 from node.api.messages.effects import describe_effect
 from node.api.messages.failure_reasons import describe_failure as because
 from node.api.messages.json_data import effect_data
@@ -19,7 +18,6 @@ from node.api.messages.reader_context import capitalize
 from node.api.messages.status import describe_repeated_assent
 from node.api.queries import councils, motions
 from node.api.queries.assent_operations import build_assent_plan
-from node.api.queries.comments import list_comments
 from node.api.queries.mandates import list_delegate_seats
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.related_items import list_related_items
@@ -27,6 +25,7 @@ from node.api.queries.seats import is_common_council
 from node.api.schemas import MotionAnswer, RequestAnswer
 from node.i18n.languages import Language
 from node.pending.registry import list_pending_items
+from node.web.components.discussion import build_discussion
 from node.web.components.matters import list_affected_texts
 from node.web.components.pending_items import describe_silent_members, find_next_item, is_recently_decided
 from node.web.components.tellers import is_signing_unfinished, list_leaving_warnings, list_replacement_warnings
@@ -94,7 +93,6 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
             for member, id in objections.items()
             if format_operation_id(member) not in supporters
         ],
-        yes=supporters,
         refused=visit.me in objections,
         unheard=describe_silent_members(visit, format_operation_id(subject_ids[0])),
         after=find_next_item(visit, *map(format_operation_id, subject_ids))
@@ -104,12 +102,7 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
         counts=isinstance(effect, TellersChange),
         unfinished=isinstance(effect, TellersChange) and is_signing_unfinished(visit, subject_ids[-1]),
         communes=is_common_council(visit.council),
-        said=[
-            comment
-            for subject_id in subject_ids
-            for comment in list_comments(visit.service, visit.council, visit.names, subject_id)
-            if parse_contact_details(comment.text) is None  # Contact details are shown with members' names instead.
-        ],
+        discussion=build_discussion(visit, subject_ids[0], subject_ids[0], supporters=supporters, related=subject_ids),
     )
 
 

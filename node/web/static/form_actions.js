@@ -3,6 +3,7 @@
 // if another page follows. The exports of the scripts in node/features/ are added when this file is served
 // (node/web/static_files.py).
 import { disagree } from "./agreement.js";
+import { touch } from "./comments.js";
 import { cast, ready } from "./cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "./ballot_choice.js";
 import { createInvitation } from "./invitations.js";
@@ -30,7 +31,8 @@ export * from "./group_chat.js";
 export * from "./guest_settings.js";
 
 const writeComment = ({ say }, on, text) => say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], texts: [text] });
-export const comment = (context, { on }, formData) => writeComment(context, on, formData.get("text"));
+// With the box "Strongly affects me", the text is a statement that the others read before they answer.
+export const comment = (context, { on }, formData) => (formData.has("affected") ? touch(context, { on }, formData) : writeComment(context, on, formData.get("text")));
 
 // A refusal is a comment that begins with this sign (node/api/messages/objections.py).
 // earlier: the earlier texts to which the member agrees, and may no longer want to.

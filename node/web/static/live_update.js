@@ -20,6 +20,9 @@ export const load = (address) =>
     // The page of a proposal keeps the version that it shows, so that no one agrees to a text that slipped in.
     const reads = address === location.href && document.querySelector("[data-reads]")?.dataset.reads;
     if (reads) request.setRequestHeader("reads", reads);
+    // This keeps the line "New for you" in its place. Comments that the page will not show yet stay unread.
+    const discussion = document.querySelector("[data-reading]");
+    if (discussion) request.setRequestHeader("reading", discussion.dataset.reading + (document.hidden || begun(document.getElementById("talk")) ? ",paused" : ""));
     request.send();
   });
 

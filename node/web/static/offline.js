@@ -23,7 +23,7 @@ const PREFIX = "later ", TEXT_KINDS = ["comment.write", "proposal.suggest", "tal
 // identified by id, since others may add or replace ideas meanwhile.
 // page: the part of the address that leads to the question.
 const ANSWER_KINDS = { "quick.say": { list: "says", page: "quick" }, "topic.mark": { list: "marks", page: "ideas" } };
-const QUEUEABLE_KINDS = [...Object.keys(ANSWER_KINDS), ...TEXT_KINDS, "list.add", "list.mark", "signup.answer", "talk.like", "talk.touch"];
+const QUEUEABLE_KINDS = [...Object.keys(ANSWER_KINDS), ...TEXT_KINDS, "list.add", "list.mark", "signup.answer", "talk.like"];
 const answersOf = ({ kind, body }) => body[ANSWER_KINDS[kind].list];
 const optionKey = (option) => (typeof option === "number" ? String(option) : operationText(option));
 const ascending = ([a], [b]) => (typeof a === "number" ? a - b : hex(a) < hex(b) ? -1 : 1);

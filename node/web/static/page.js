@@ -17,6 +17,7 @@ import { people, watch } from "./pin_lock.js";
 import { Away, call, inWords, place, voice } from "./submit_operation.js";
 import { isSilenced, notice, offers, rings, tells } from "./notifications.js";
 import { arrived } from "./admission_pending.js";
+import "./mentions.js";
 import "./new_dialog.js";
 import "./shared_files.js";
 import "./page_loaded.js";

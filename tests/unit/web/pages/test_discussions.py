@@ -1,0 +1,349 @@
+"""Tests of discussions on the pages: what is new for a reader, likes, mentions, and who is told of what."""
+
+import re
+from html import unescape
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.api.queries.news import list_news
+from node.web.notifications.email_delivery import Mailbox
+from node.web.notifications.email_digests import build_digest
+from node.web.notifications.push_messages import build_push_message
+from protocol.ids import format_operation_id as text_id
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
+from tests.small_councils import Person, World
+from tests.step_counter import count_instructions
+
+pytestmark = pytest.mark.trio
+ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
+DAY = 86_400_000
+RULES = "Dogs stay outside.\n\nThe fee is 30 euros."
+
+
+class Street(World):
+    """A council of Ada, Ben and Cleo, who joined more than a week ago."""
+
+    def __post_init__(self) -> None:
+        self.named = True
+        super().__post_init__()
+        admit_member(self, BEN, [ADA])
+        admit_member(self, CLEO, [ADA, BEN])
+        self.clock += 8 * DAY
+
+    def comment(self, who: Person, on: bytes, text: str, **more: Any) -> bytes:
+        return self.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(text,), **more)
+
+    def suggest(self, who: Person, on: bytes, text: str, note: str = "Why not?") -> bytes:
+        return self.say(who, "proposal.suggest", {"on": on, "text": 0, "note": 1}, (on,), texts=(text, note))
+
+    def amend(self, proposal: bytes, replaces: bytes, text: str) -> bytes:
+        body = {"proposal": proposal, "replaces": replaces, "text": 0}
+        return self.say(ADA, "proposal.amend", body, (proposal, replaces), texts=(text,))
+
+    def talk(self, who: Person, title: str) -> bytes:
+        return self.say(who, "talk.open", {"title": 0}, texts=(title,))
+
+    def vote(self, **fields: Any) -> bytes:
+        question = {"rule": "majority-simple/1"}
+        body = {"epoch": self.council.head.digest, "question": question, "title": 0, "deadline": self.clock + 5 * DAY}
+        needs = (fields["effect"]["version"],) if "effect" in fields else ()
+        return self.say(ADA, "ballot.open", {**body, **fields}, needs, texts=("A pond?",))
+
+    def hide(self, who: Person, on: bytes) -> None:
+        self.say(who, "talk.hide", {"on": on, "hidden": True, "reason": 0}, (on,), texts=("Rude.",))
+
+    def erase(self, who: Person, operation: bytes, index: int = 0) -> None:
+        self.say(who, "talk.erase", {"operation": operation, "attachments": [index]}, (operation,))
+
+    def member(self, who: Person) -> bytes:
+        return next(id for id, member in self.council.head.members.items() if member.person == who.key)
+
+
+class Phone:
+    """A member's browser, which keeps its cookies."""
+
+    def __init__(self, house: PageClient, who: Person) -> None:
+        self.house, self.who, self.cookies = house, who, dict[str, str]()
+
+    async def open(self, path: str = "", **headers: str) -> str:
+        await self.house.hears()
+        self.house.adds = headers
+        page = await self.house.page(self.who, path, **self.cookies)
+        self.cookies |= self.house.given
+        return page
+
+    async def update(self, path: str, page: str, suffix: str = "") -> str:
+        """Fetch a page again, as the script of the open `page` does."""
+        (reading,) = re.findall(r'data-reading="([^"]+)"', page)
+        return await self.open(path, reading=reading + suffix, **{"sec-fetch-mode": "cors"})
+
+    async def news(self) -> list[str]:
+        section = (await self.open()).partition('<section id="news"')[2].partition("</section>")[0]
+        return [unescape(line) for line in re.findall(r'<li><a href="[^"]+" dir="auto">([^<]+)', section)]
+
+
+def read_files(home: Path) -> dict[Path, bytes]:
+    return {file: file.read_bytes() for file in home.rglob("*") if file.is_file()}
+
+
+def list_new(page: str) -> list[str]:
+    """List the texts of the comments that a page marks as new."""
+    return re.findall(r'class="fresh">.*?class="said" dir="auto"><p>(.*?)</p>', page, re.DOTALL)
+
+
+async def test_comment_that_arrives_three_days_late_is_new_and_reading_stores_nothing(tmp_path: Path) -> None:
+    world = Street()
+    ballot = world.vote()
+    path, written_at = f"/b/{text_id(ballot)}", world.clock
+    world.clock += 3 * DAY
+    for number in range(60):
+        world.comment(ADA, ballot, f"Point {number}.")
+    async with open_pages(tmp_path, world) as house:
+        ben = Phone(house, BEN)
+        files = read_files(tmp_path)
+        assert "New for you" not in await ben.open(path), "nothing is new on a first visit"
+        assert files == read_files(tmp_path)
+        now, world.clock = world.clock, written_at
+        world.comment(CLEO, ballot, "From the hills.", deps=(ballot,))
+        world.clock = now
+        await ben.open(path, **{"sec-fetch-mode": "cors"})  # A fetch in the background is not reading.
+        page = await ben.open(path)
+        assert list_new(page) == ["From the hills."]
+        order = ["Show earlier ones", "49 earlier comments", "Point 58.", "Point 59.", "New for you", "From the hills."]
+        assert sorted(order, key=page.index) == order
+        assert "Point 0." not in page
+        assert "New for you" not in await ben.open(path)
+        (more,) = re.findall(r'href="(\?[^"#]+)#heard"', page)
+        assert "Point 0." in await ben.open(path + more)
+        first = world.council.talk.thread[ballot][0]
+        (back,) = re.findall(r'href="/c/\w+([^"#]+)#\w+">Back to', await ben.open(f"/w/{text_id(first)}"))
+        assert "Point 0." in await ben.open(back)
+
+
+async def test_line_stays_while_the_page_is_open(tmp_path: Path) -> None:
+    world = Street()
+    ballot = world.vote()
+    path, old = f"/b/{text_id(ballot)}", world.comment(ADA, ballot, "Old.")
+    async with open_pages(tmp_path, world) as house:
+        ben, other_phone = Phone(house, BEN), Phone(house, BEN)
+        await ben.open()
+        await other_phone.open()
+        world.comment(CLEO, ballot, "First.")
+        page = await ben.open(path)
+        world.comment(BEN, ballot, "Mine.")
+        world.comment(CLEO, old, "Reply.")
+        updated = await ben.update(path, page)
+        order = ["Old.", "Reply.", "New for you", "First.", "Mine."]
+        assert sorted(order, key=updated.index) == order
+        assert list_new(updated) == ["Reply.", "First."]
+        world.comment(CLEO, ballot, "While Ben types.")
+        await ben.update(path, page, ",paused")
+        assert list_new(await ben.open(path)) == ["While Ben types."]
+        assert list_new(await other_phone.open(path)) == ["Reply.", "While Ben types."], "Ben knew the first one"
+
+
+async def test_later_comments_are_new_after_a_restore(tmp_path: Path) -> None:
+    world, restored = Street(), Street()
+    for one in (world, restored):
+        ballot = one.vote()
+        one.comment(ADA, ballot, "In the backup.")
+    path = f"/b/{text_id(ballot)}"
+    for number in range(3):
+        world.comment(ADA, ballot, f"Lost {number}.")
+    async with open_pages(tmp_path / "before", world) as house:
+        ben = Phone(house, BEN)
+        await ben.open(path)
+    restored.clock = world.clock + DAY
+    restored.comment(CLEO, ballot, "Before Ben is back.")
+    async with open_pages(tmp_path / "after", restored) as ben.house:
+        await ben.open()
+        restored.comment(CLEO, ballot, "Afterwards.")
+        assert list_new(await ben.open(path)) == ["Before Ben is back.", "Afterwards."]
+        assert list_new(await ben.open(path)) == []
+
+
+async def test_vote_shares_its_proposals_discussion_without_likes_or_labels_if_it_is_hidden(tmp_path: Path) -> None:
+    world = Street()
+    proposal = world.proposal(ADA)
+    comment = world.comment(CLEO, proposal, "✗ Too dear for @Ben & <me>.")
+    for who, likes in ((ADA, True), (BEN, True), (ADA, False)):
+        world.say(who, "talk.like", {"on": comment, "likes": likes}, (comment,))
+    effect = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
+    ballot = world.vote(effect=effect)
+    world.comment(ADA, ballot, "From a terminal.")
+    async with open_pages(tmp_path, world) as house:
+        ben = Phone(house, BEN)
+        for path in (f"/b/{text_id(ballot)}", f"/p/{text_id(proposal)}"):
+            page = await ben.open(path)
+            assert 'Too dear for <span class="mention">@Ben</span> &amp; &lt;me&gt;.' in page
+            assert "From a terminal." in page
+            assert ">Ben thinks this is a good point" in page
+            assert f'data-on="{text_id(comment)}" data-likes="false"' in page
+            assert f'class="near say" data-act="comment" data-on="{text_id(proposal)}"' in page
+            assert "disagreed" in page
+            assert "Your name is shown" not in page
+        hidden = world.vote(effect=effect, hidden=True)
+        for path in (f"/b/{text_id(hidden)}", f"/p/{text_id(proposal)}"):
+            discussion = (await ben.open(path)).partition("data-reading")[2]
+            assert "Your name is shown with your comment." in discussion
+            assert "Too dear" in discussion
+            assert not re.search("ood point|stance", discussion)
+
+
+async def test_each_member_is_told_what_concerns_them(tmp_path: Path) -> None:
+    world = Street()
+    talk = world.talk(ADA, "Slugs")
+    async with open_pages(tmp_path, world) as house:
+
+        async def tell() -> list[list[str]]:
+            await house.hears()
+            council = house.node.service.get_council(world.council.id)
+            news = [list_news(house.node.service, council, world.member(who), since) for who in (ADA, BEN, CLEO)]
+            return [[item.kind for item in items] for items in news]
+
+        since = world.clock - DAY
+        assert await tell() == [[], ["talk"], ["talk"]]
+        since = world.clock
+        first = world.comment(BEN, talk, "Ducks.")
+        world.say(ADA, "talk.like", {"on": first, "likes": True}, (first,))
+        assert await tell() == [["answered"], [], []]
+        second = world.comment(ADA, talk, "Or beer.")
+        assert await tell() == [[], ["commented"], []]
+        rude = world.comment(ADA, first, "Nonsense, says @cleo.")
+        assert await tell() == [[], ["answered"], ["mentioned"]]
+        world.hide(BEN, rude)
+        assert await tell() == [["folded"], ["commented"], []]
+        world.say(ADA, "talk.edit", {"on": second, "text": 0}, (second,), texts=("Or beer, @Cleo?",))
+        assert await tell() == [["folded"], ["commented"], ["mentioned"]]
+        world.erase(ADA, second)
+        world.comment(CLEO, first, "On paper, with Ada")
+        assert await tell() == [["folded"], [], []]
+
+
+async def test_many_comments_mentions_or_talks_cause_one_line(tmp_path: Path) -> None:
+    world = Street()
+    ballot = world.vote()
+    world.comment(BEN, ballot, "I wonder.")
+    async with open_pages(tmp_path, world) as house:
+        ben = Phone(house, BEN)
+        await ben.open()
+        world.comment(CLEO, ballot, "What does @Ben say?")
+        for number in range(200):
+            world.comment(CLEO, ballot, f"Point {number}.")
+        assert await ben.news() == ["Cleo has mentioned you in “A pond?”."]
+        assert '<span class="mention">@Ben' in await ben.open(f"/b/{text_id(ballot)}"), "however many came after it"
+        assert await ben.news() == []
+        for number in range(30):
+            world.comment(CLEO, world.talk(CLEO, f"Talk {number}"), "@Ben!")
+        assert await ben.news() == ["Cleo has mentioned you in “Talk 29”. Cleo also wrote in 29 other discussions."]
+        muted = house.hall.build_muted_cookie([text_id(world.member(CLEO))[-16:]])
+        ben.cookies[muted.key] = muted.value or ""
+        assert await ben.news() == []
+
+
+async def test_discussion_with_a_pending_item_has_one_row(tmp_path: Path) -> None:
+    world = Street()
+    proposal = world.proposal(ADA)
+    world.move(ADA, {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}, (proposal,))
+    world.comment(CLEO, world.suggest(CLEO, proposal, "Buy two stoves."), "Or three, @Ben?")
+    async with open_pages(tmp_path, world) as house:
+        ben = Phone(house, BEN)
+        assert await ben.news() == []
+        assert re.search(r"Heat the hall</h2><small>[^<]*Cleo has mentioned you\. “Or three", await ben.open())
+
+
+async def test_push_and_email_announce_each_event_once_without_its_text(tmp_path: Path) -> None:
+    world = Street()
+    talk = world.talk(ADA, "Slugs")
+    async with open_pages(tmp_path, world) as house:
+        hall, me = house.hall, world.member(BEN)
+        told: dict[str, tuple[str, ...]] = {"push": (), "mail": ()}
+
+        async def announce() -> str:
+            await house.hears()
+            push = build_push_message(hall, BEN.device(0), told["push"], world.clock, hall.load_language("en"))
+            box = Mailbox(world.council.id, "ben@home.example", "en", told=told["mail"])
+            digest = build_digest(hall, "hall@mill.example", me, box)
+            assert bool(push.words) == (digest is not None)
+            if digest is None:
+                return ""
+            assert (push.words, push.today) == (("Ben, there is news for you in a discussion.",), False)
+            told.update(push=push.names, mail=digest[1])
+            assert len(push.names) == 1
+            return str(digest[0].get_content())
+
+        own = world.comment(BEN, talk, "Ducks.")
+        world.comment(CLEO, talk, "Beer.")
+        assert await announce() == ""
+        mentions = [world.comment(CLEO, talk, "Pellets, @Ben?") for _ in range(3)]
+        body = await announce()
+        assert "- Cleo has mentioned you in “Slugs”." in body
+        assert "Pellets" not in body
+        world.erase(CLEO, mentions[-1])
+        assert await announce() == ""
+        now, world.clock = world.clock, world.clock - 3 * DAY
+        world.comment(ADA, own, "Written offline.", deps=(own,))
+        world.clock = now
+        assert "- Ada has replied to you about “Slugs”." in await announce()
+        assert await announce() == ""
+
+
+async def test_author_hears_once_that_a_suggestion_is_in_the_text(tmp_path: Path) -> None:
+    world = Street()
+    proposal = world.proposal(ADA, "Rules", RULES)
+    world.suggest(BEN, proposal, RULES.replace("30", "20"))
+    world.suggest(CLEO, proposal, RULES.replace("outside", "on a lead"))
+    since = world.clock
+    taken = world.amend(proposal, proposal, f"{RULES.replace('30', '20')}\n\nThe last one locks up.")
+    between = world.clock
+    world.amend(proposal, taken, f"No fires.\n\n{RULES.replace('30', '20')}")
+    async with open_pages(tmp_path, world) as house:
+        service = house.node.service
+        council = service.get_council(world.council.id)
+        (item,) = list_news(service, council, world.member(BEN), since)
+        assert (item.kind, item.latest) == ("taken", text_id(taken))
+        assert list_news(service, council, world.member(BEN), between) == []
+        assert list_news(service, council, world.member(CLEO), since) == []
+        assert "Your suggestion" in await Phone(house, BEN).open()
+
+
+async def test_talks_and_suggestions_can_be_hidden_and_erased_on_their_own_page(tmp_path: Path) -> None:
+    world = Street()
+    proposal, talk = world.proposal(ADA, "Rules", "Call Dan on 555 0199."), world.talk(BEN, "Slugs")
+    suggestion = world.suggest(BEN, proposal, "Call Dan on 555 0199 at noon.", "He sleeps late.")
+    reply = world.comment(BEN, suggestion, "Really late.")
+    async with open_pages(tmp_path, world) as house:
+        ben, cleo = Phone(house, BEN), Phone(house, CLEO)
+        for id, words in ((talk, "Slugs"), (suggestion, "555 0199")):
+            page = await cleo.open(f"/w/{text_id(id)}")
+            assert words in page
+            assert f'data-act="hide" data-on="{text_id(id)}"' in page
+            assert f'data-act="erase" data-operation="{text_id(id)}"' in await ben.open(f"/w/{text_id(id)}")
+        assert f'/s/{text_id(suggestion)}#word"' in await ben.open(f"/w/{text_id(reply)}")
+        world.erase(ADA, proposal, 1)
+        for phone in (ben, cleo):
+            page = await phone.open(f"/w/{text_id(suggestion)}")
+            assert "He sleeps late." in page
+            assert "555 0199" not in page
+
+
+async def test_work_for_a_discussion_does_not_grow_with_the_rest_of_the_log(tmp_path: Path) -> None:
+    world = Street()
+    ballot, other = world.vote(), world.talk(ADA, "Slugs")
+    async with open_pages(tmp_path, world) as house:
+        ben, path, steps = Phone(house, BEN), f"/b/{text_id(ballot)}", list[int]()
+        await ben.open()
+        first_visit = dict(ben.cookies)
+        for who in (ADA, BEN, CLEO):
+            world.comment(who, ballot, "Yes, @Ben.")
+        for _ in range(2):
+            await ben.open(path)
+            with count_instructions() as count:
+                assert len(list_new(await house.page(BEN, path, **first_visit))) == 1
+            steps.append(count.steps)
+            for _ in range(150):
+                world.comment(ADA, other, "Elsewhere.")
+        assert steps[1] < steps[0] + 500
