@@ -44,8 +44,12 @@ class _Picture:
 
 _PICTURES: Final = (
     _Picture("now", "", "**Now**, the first page: which day it is, who does what, and what is waiting for you."),
-    _Picture("proposals", "/proposals", "**Proposals**: all that is open. Each dot is a person, and yellow is you."),
-    _Picture("decided", "/decided", "**Decided**: our rules, what is still to do, and who looks after what."),
+    _Picture("proposals", "/proposals", "**Topics**: all that is open. Each dot is a person, and yellow is you."),
+    _Picture(
+        "decided",
+        "/decided",
+        "**Decided**: the latest decisions, our rules, what is still to do, and who looks after what.",
+    ),
     _Picture("vote", "Who looks after our money?", "**A vote**: press your first choice, then your second."),
     _Picture("proposal", "A bench in the square", "**A proposal** whose text was changed after you agreed to it."),
     _Picture("night", "", "**Now** in dark mode.", dark=True),

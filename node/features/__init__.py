@@ -24,11 +24,11 @@ Each feature has a folder here, and the program finds its parts by their file na
 |---|---|
 | `list_day_entries(visit, first, days)` | what takes place on each of some days (`DayEntry`) |
 | `list_latest_events(visit, since)` | news for the home page that `list_news` does not have (`PastEvent`) |
-| `list_question_results(visit, since)` | the results of questions that ended after `since` (ms), for the pages "Now" and "Decided" (`PastEvent`) |
+| `list_question_results(visit, since)` | the results of questions that ended after `since` (ms), for the pages "Now" and "All decisions by date" (`PastEvent`) |
 | `list_answered_questions(visit)` | open questions that the reader has answered (`AnsweredQuestion`) |
 | `list_commune_questions(visit)` | open questions of a common council to its communes, for its first page (`CommuneQuestion`) |
-| `list_beginnings(visit)` | what the button "New" offers (`Beginning`) |
-| `list_past_events(visit)` | lines under "Decided", the latest first (`PastEvent`) |
+| `list_beginnings(visit)` | what the button "New" offers (`Beginning`). Offer nothing until the council uses the feature |
+| `list_past_events(visit)` | lines under "All decisions by date", the latest first (`PastEvent`) |
 | `list_guest_minutes(guest)` | lines under "Minutes" for guests of a public council (`GuestLine`) |
 | `list_shared_items(visit)` | rows under "What we share" on the page "Us" (`SharedItem`) |
 | `list_openable_files(visit, version)` | which attachments of a proposal open as pages: the index and address of each |

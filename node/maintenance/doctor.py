@@ -335,7 +335,7 @@ def _examine_pages(client: Client) -> Iterator[Finding]:
         yield build_note_finding(
             "chat",
             f"The hall cannot post to a council's chat. {chat.rstrip('.')}.",
-            "Ask a member to connect the chat again: Us, Post to our chat. If the chat is in your own network, list it in chat_servers in settings.toml.",
+            "Ask a member to connect the chat again: Us, More, Post to our chat. If the chat is in your own network, list it in chat_servers in settings.toml.",
         )
 
 

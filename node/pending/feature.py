@@ -98,7 +98,7 @@ class ItemKind(NamedTuple):
     is_question: bool = False
     """True if everyone is asked a question of this kind until a certain time.
 
-    The page "Proposals" then lists it, with a dot for each member who was asked.
+    The page "Topics" then lists it, with a dot for each member who was asked.
     """
 
 

@@ -97,6 +97,8 @@ def _format_filename_parameter(visit: Visit, operation: str, index: int) -> str:
     if id in talk.proposal_of:
         body = talk.proposals[talk.proposal_of[id]].versions[id].body
         files = list_attached_files(visit.service, visit.council, id, body.files or ())
+    elif id in visit.council.talks.said:
+        files = list_attached_files(visit.service, visit.council, id, visit.council.talks.said[id].body.files or ())
     else:
         files = list_ballot_files(visit.service, visit.council, id) if id in visit.council.box.ballots else []
     name = next((file.name for file in files if file.index == index), None)

@@ -180,7 +180,7 @@ REFUSAL_MESSAGES: Final = {
     "matter-kept": gettext_noop("We already decide on this subject ourselves."),
     "matter-many": gettext_noop("We cannot hand over more than 64 subjects. Take one back first."),
     "matter-other": gettext_noop(
-        "Your text was saved, but someone has already agreed to it without this subject. Open it under “Proposals”, and choose the subject under “Change the text”."
+        "Your text was saved, but someone has already agreed to it without this subject. Open it under “Topics”, and choose the subject under “Change the text”."
     ),
     "matter-parent": PAGE_OUTDATED,
     "matter-up": gettext_noop("We have already handed over this subject."),

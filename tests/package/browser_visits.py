@@ -42,7 +42,7 @@ def decide(phones: Phones) -> None:
     expect(ana.locator(".people li")).to_have_count(3)
     ana.goto(URL)
     ana.get_by_role("link", name="New", exact=True).click()
-    ana.get_by_role("link", name="Propose something").last.click()
+    ana.get_by_role("link", name="Propose a text").last.click()
     ana.get_by_label("What should happen?").fill("A bench for the street")
     ana.get_by_label("Why, and how?").fill("Of larch, in front of the mill.")
     ana.get_by_role("button", name="Propose something to do").click()

@@ -19,7 +19,7 @@ def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: RunningHa
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(f"{hall.path}/us")
     if not ada.get_by_role("link", name="Archive").is_visible():
-        ada.get_by_text("Add a list or an order").click()
+        ada.get_by_text("Add a tool").click()
     ada.get_by_role("link", name="Archive").click()
     ada.get_by_role("link", name="Add old texts").click()
     assert find_barriers(ada) == []

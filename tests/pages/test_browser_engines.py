@@ -40,7 +40,7 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     send_vote(cleo, "Yes")
 
     for phone in (ada, cleo):
-        phone.get_by_role("link", name="Proposals").click()
+        phone.get_by_role("link", name="Topics").click()
         phone.get_by_role("link", name="Heat the hall").click()
     ada.get_by_label("Your comment").fill("Half a sent")
     cleo.get_by_label("Your comment").fill("Ash.")

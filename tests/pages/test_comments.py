@@ -9,7 +9,7 @@ from tests.pages.test_hidden_comments import write_comment
 @pytest.mark.long
 def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(BEN)
-    phone.get_by_role("link", name="Proposals").click()
+    phone.get_by_role("link", name="Topics").click()
     phone.get_by_role("link", name="Heat the hall").click()
     phone.get_by_role("radio", name="Yes, I agree").check()
     phone.get_by_role("button", name="Send").first.click()
@@ -22,7 +22,7 @@ def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Running
 def test_typed_text_survives_another_members_comment(phones: Phones) -> None:
     ada, cleo = phones.of(ADA), phones.of(CLEO)
     for phone in (ada, cleo):
-        phone.get_by_role("link", name="Proposals").click()
+        phone.get_by_role("link", name="Topics").click()
         phone.get_by_role("link", name="Heat the hall").click()
     ada.get_by_label("Your comment").fill("Half a sent")
     cleo.get_by_label("Your comment").fill("Oak.")

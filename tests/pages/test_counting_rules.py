@@ -240,7 +240,7 @@ def test_votes_on_two_nodes_appear_on_both_without_a_reload(
 ) -> None:
     with run_adas_node(tmp_path / "ada", hall) as own, Phones(browser, own.url) as others:
         ada, ben = others.of(ADA), phones.of(BEN)
-        ada.get_by_role("link", name="Proposals").click()  # the first page shows the most urgent votes
+        ada.get_by_role("link", name="Topics").click()  # the first page shows the most urgent votes
         address = hall.asks("Do we share the boat?")
         expect(ada.get_by_role("link", name="Do we share the boat?")).to_be_visible()
         for phone, place in ((ada, address.replace(hall.url, own.url)), (ben, address)):

@@ -130,7 +130,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
 
     ana.goto(f"{evening.url}/")
     ana.get_by_role("link", name="New", exact=True).click()
-    ana.get_by_role("link", name="Propose something").last.click()
+    ana.get_by_role("link", name="Propose a text").last.click()
     ana.get_by_label("What should happen?").fill("A bench for the street")
     ana.get_by_label("Why, and how?").fill("Of larch, in front of the mill.")
     ana.get_by_role("button", name="Propose something to do").click()

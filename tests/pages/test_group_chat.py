@@ -30,6 +30,7 @@ def test_members_connect_their_chat_and_disconnect_it(
     with Phones(browser, chatting.url, None) as phones:
         ben = phones.of(BEN)
         ben.get_by_role("link", name="Us", exact=True).click()
+        ben.get_by_text("More", exact=True).click()
         ben.get_by_role("link", name="Post to our chat").click()
         assert find_barriers(ben) == []
         ben.get_by_text("Mattermost", exact=True).click()

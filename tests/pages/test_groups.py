@@ -46,7 +46,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
 
         # They decide while Cleo has not answered. Each sees the group's questions on the first page of Mill Lane, too.
         ben.get_by_role("link", name="New", exact=True).click()
-        ben.get_by_role("link", name="Propose something").last.click()
+        ben.get_by_role("link", name="Propose a text").last.click()
         ben.get_by_label("What should happen?").fill("Water the beans")
         ben.get_by_label("Why, and how?").fill("Every evening.")
         ben.get_by_role("button", name="Propose something to do").click()
@@ -60,7 +60,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         ada.get_by_role("button", name="Send").first.click()
         wait_until_idle(ada)
         ada.goto(f"{garden}/decided")
-        expect(ada.get_by_role("link", name="Water the beans")).to_be_visible()
+        expect(ada.get_by_role("link", name="Water the beans").first).to_be_visible()
 
         # Cleo says no, and changes her mind.
         cleo.goto(hall.path)
@@ -72,7 +72,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         cleo.get_by_role("button", name="Yes, I’ll join").click()
         cleo.wait_for_url(garden)
         cleo.goto(f"{garden}/decided")
-        expect(cleo.get_by_role("link", name="Water the beans")).to_be_visible()
+        expect(cleo.get_by_role("link", name="Water the beans").first).to_be_visible()
 
         # Dov sees nothing of it.
         dov.goto(f"{hall.path}/us")

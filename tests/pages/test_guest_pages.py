@@ -42,6 +42,7 @@ def test_member_with_an_expired_session_is_not_shown_the_guest_page(phones: Phon
     uma.goto(f"{address}/decided")
     expect(uma.get_by_role("link", name="Ulla")).to_be_visible()
     uma.goto(f"{address}/us")
+    uma.get_by_text("More", exact=True).click()
     uma.get_by_role("link", name="What guests can read").click()
     assert find_barriers(uma) == []
     uma.get_by_role("button", name="Let search engines list them").click()

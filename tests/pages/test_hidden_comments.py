@@ -98,7 +98,7 @@ def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Run
 @pytest.mark.long
 def test_long_thread_collapses_its_earlier_replies(phones: Phones) -> None:
     eve = phones.of(EVE, council="Oak Yard")
-    eve.get_by_role("link", name="Proposals", exact=True).click()
+    eve.get_by_role("link", name="Topics", exact=True).click()
     eve.get_by_role("link", name="A hedge").click()
     thread = eve.locator("#talk")
     expect(thread.get_by_text("Bird 8")).to_be_visible()

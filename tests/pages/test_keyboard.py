@@ -47,10 +47,10 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     tab_to(phone, "Vote").press("Enter")
     expect(phone.get_by_role("heading", name="You have voted.")).to_be_visible()
 
-    tab_to(phone, "Proposals").press("Enter")
-    expect(phone.get_by_role("heading", name="Proposals")).to_be_visible()
+    tab_to(phone, "Topics").press("Enter")
+    expect(phone.get_by_role("heading", name="Topics")).to_be_visible()
     tab_to(phone, "New").press("Enter")
-    tab_to(phone, "Propose something").press("Enter")
+    tab_to(phone, "Propose a text").press("Enter")
     expect(phone.get_by_label("What should happen?")).to_be_visible()
     wait_until_interactive(phone)
     tab_to(phone, "What should happen?").type("A swing for all")

@@ -14,8 +14,8 @@ from tests.pages.test_offline import phone_with_worker, restart_node, wait_until
 def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: RunningHall) -> None:
     cleo, ben = phones.of(CLEO), phones.of(BEN)
     cleo.goto(f"{hall.path}/us")
-    cleo.get_by_role("link", name="New", exact=True).click()
-    cleo.get_by_role("dialog").get_by_role("link", name="We need something").click()
+    cleo.get_by_text("Add a tool").click()
+    cleo.get_by_role("link", name="Shopping list").click()
     field = cleo.get_by_label("What do we need?")
     for thing in ("Milk", "Rice"):
         field.fill(thing)
@@ -23,7 +23,8 @@ def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: R
         expect(cleo.get_by_role("button", name=thing)).to_be_visible()
         expect(field).to_have_value("")
     assert find_barriers(cleo) == []
-    ben.goto(f"{hall.path}/list/shopping")
+    ben.get_by_role("link", name="New", exact=True).click()
+    ben.get_by_role("dialog").get_by_role("link", name="We need something").click()
     milk = ben.get_by_role("button", name="Milk")
     expect(milk).to_contain_text("Cleo")
     milk.click()

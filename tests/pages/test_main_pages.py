@@ -21,7 +21,7 @@ def open_tab(phone: Page, name: str) -> None:
 
 def propose(phone: Page, title: str, text: str) -> None:
     open_tab(phone, "New")
-    phone.get_by_role("link", name="Propose something").click()
+    phone.get_by_role("link", name="Propose a text").click()
     phone.get_by_label("What should happen?").fill(title)
     phone.get_by_label("Why, and how?").fill(text)
     phone.get_by_role("button", name="Propose something to do").click()
@@ -109,12 +109,11 @@ def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, h
 @pytest.mark.long
 def test_member_starts_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
-    open_tab(phone, "Proposals")
-    expect(phone.get_by_role("heading", name="Proposals")).to_be_visible()
+    open_tab(phone, "Topics")
+    expect(phone.get_by_role("heading", name="Topics")).to_be_visible()
     assert find_barriers(phone) == []
     open_tab(phone, "New")
-    phone.get_by_role("link", name="Propose something").click()
-    phone.get_by_role("link", name="I’d rather ask everyone, with a deadline").click()
+    phone.get_by_role("link", name="Vote or elect").click()
     assert find_barriers(phone) == []
     expect(phone.get_by_text("more say yes than no")).to_be_visible()
     question = phone.get_by_label("What do you want to know?")
@@ -264,7 +263,7 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
 def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     ada = phones.of(ADA)
     open_tab(ada, "New")
-    ada.get_by_role("link", name="Propose something").press("Enter")
+    ada.get_by_role("link", name="Propose a text").press("Enter")
     ada.get_by_label("What should happen?").focus()
     wait_until_interactive(ada)
     for words in ("A swing", "The walnut tree has a strong branch."):

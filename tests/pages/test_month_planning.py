@@ -53,7 +53,9 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
     moot = warm_moot
     with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:
         roy = open_small_phone(farm, ROY)
-        follow_links(roy, "Us", "Rota", "See what needs doing")
+        follow_links(roy, "Us")
+        roy.get_by_text("Add a tool").click()
+        follow_links(roy, "Rota", "See what needs doing")
         roy.get_by_label("What needs doing?").fill("Cooking")
         for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
             roy.get_by_role("group", name="Which days?").get_by_role("checkbox", name=day).check()

@@ -12,7 +12,7 @@ def test_a_question_takes_three_presses_from_any_page(phones: Phones, hall: Runn
     ada.goto(f"{hall.path}/us")
     ada.get_by_role("link", name="New", exact=True).click()
     dialog = ada.get_by_role("dialog", name="New")
-    proposal = dialog.get_by_role("link", name="Propose something")
+    proposal = dialog.get_by_role("link", name="Propose a text")
     expect(proposal).to_be_visible()
     assert find_barriers(ada) == []
     question = dialog.get_by_label("Ask a quick question")

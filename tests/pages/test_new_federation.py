@@ -216,7 +216,7 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
         expect(otto.get_by_text("Handed over by Dock, Elder and Hill.")).to_be_visible()
         follow_links(otto, "Now")
         otto.get_by_role("link", name="New", exact=True).click()
-        otto.get_by_role("link", name="Propose something").last.click()
+        otto.get_by_role("link", name="Propose a text").last.click()
         otto.get_by_label("What should happen?").fill("A mower for all")
         otto.get_by_label("Why, and how?").fill("40 a month from each commune.")
         otto.get_by_label("Which subject is it about?").select_option("meadows")

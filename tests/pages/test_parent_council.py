@@ -74,7 +74,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     expect(gus.get_by_text("You represent us in The Valley.")).to_be_visible()
     expect(gus.locator("#turns")).not_to_contain_text("Shall we?")
     gus.get_by_role("link", name="Go to The Valley").click()
-    gus.get_by_role("link", name="Proposals", exact=True).click()
+    gus.get_by_role("link", name="Topics", exact=True).click()
     gus.get_by_role("link", name="Shall we?").click()
     expect(
         gus.get_by_text("Mill Row has answered: Yes. That is your vote; you do not need to do anything.")

@@ -32,7 +32,7 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
 @pytest.mark.long
 def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
-    open_tab(phone, "Proposals")
+    open_tab(phone, "Topics")
     phone.get_by_text("without news for a month").click()
     phone.get_by_role("link", name="Paint the gate").click()
     phone.get_by_text("Ask everyone, with a deadline").click()
@@ -45,7 +45,7 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone.get_by_role("radio", name="Yes").check()
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_role("heading", name="You have voted")).to_be_visible()
-    open_tab(phone, "Proposals")
+    open_tab(phone, "Topics")
     expect(phone.get_by_role("link", name="Should we do this: Paint the gate?")).to_be_visible()
     phone.get_by_text("without news for a month").click()
     expect(phone.get_by_text("We are voting on this text")).to_be_visible()
@@ -77,7 +77,7 @@ def test_one_of_two_competing_texts_is_chosen(phones: Phones, hall: RunningHall)
 @pytest.mark.long
 def test_old_comments_can_be_opened(phones: Phones) -> None:
     eve = phones.of(EVE, council="Oak Yard")
-    eve.get_by_role("link", name="Proposals").click()
+    eve.get_by_role("link", name="Topics").click()
     eve.get_by_role("link", name="A pond").click()
     expect(eve.locator("#talk > li")).to_have_count(50)
     expect(eve.get_by_text("Frog 10", exact=True)).to_have_count(0)

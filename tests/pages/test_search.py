@@ -29,9 +29,7 @@ def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> N
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A well", "Behind the barn."))
     write_comment(ada, f"The dowser says: twelve metres. {HOSTILE}")
-    open_tab(ben, "Decided")
-    ben.get_by_role("link", name="All decisions by date").click()
-    ben.get_by_role("link", name="Search all texts and comments").click()
+    ben.get_by_role("link", name="Search", exact=True).click()
     assert find_barriers(ben) == []
     ben.get_by_label("Search all texts").fill("DOWSER metres")
     ben.get_by_role("button", name="Search").press("Enter")
@@ -54,7 +52,7 @@ def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> N
 def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
     open_tab(ada, "New")
-    ada.get_by_role("link", name="Propose something").click()
+    ada.get_by_role("link", name="Propose a text").click()
     ada.get_by_label("What should happen?").fill("A pond")
     ada.get_by_label("Why, and how?").fill("As in the picture.")
     files = [("the pond.png", "image/png", build_png(3200, 400)), ("../Größe.txt", "text/plain", b"four by two")]

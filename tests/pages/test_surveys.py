@@ -47,6 +47,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         row, above = (hall.others[name] for name in ("Mill Row", "The Valley"))
         dan = phones.of(VALLEY[3], council="The Valley")
         dan.get_by_role("link", name="New", exact=True).click()
+        dan.get_by_role("link", name="Vote or elect").click()
         dan.get_by_role("link", name="Ask all communes").click()
         dan.get_by_label("What is it about?").fill("The bus")
         dan.get_by_label("What could people agree with?").fill(STATEMENTS[0])

@@ -84,7 +84,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
         otto = dock.of(OTTO, "Long Valley")
         expect(otto.get_by_text("was last online")).to_have_count(0)
         otto.get_by_role("link", name="New", exact=True).click()
-        otto.get_by_role("link", name="Propose something").last.click()
+        otto.get_by_role("link", name="Propose a text").last.click()
         otto.get_by_label("What should happen?").fill("A mower for all")
         otto.get_by_label("Why, and how?").fill("40 a month from each commune.")
         press_button(otto, "Propose something to do")

@@ -34,7 +34,7 @@ PRESSES: Final = {
     "vote": 1,
     "agree": 1,
     "propose something": 4,
-    "write down who paid": 5,
+    "write down who paid, the first time": 6,
     "pay back": 2,
     "see who cooks today": 0,
 }
@@ -143,18 +143,20 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         house.asks("Do we buy a chest freezer?")
 
         ben.starts()
-        ben.new("Propose something")
+        ben.new("Propose a text")
         ben.type("What should happen?", "Quiet from ten")
         ben.press(ben.button("Propose a rule"))
         expect(ben.phone.get_by_role("heading", name="Quiet from ten")).to_be_visible()
         presses["propose something"] = ben.presses
         ben.starts()
-        ben.new("I paid for something")
+        # "New" offers money only once the group uses it.
+        ben.press(ben.phone.get_by_role("link", name="Us", exact=True), ben.phone.get_by_text("Add a tool"))
+        ben.press(ben.phone.get_by_role("link", name="Money"))
         ben.type("How much?", "48.60")
         ben.type("What was it?", "Groceries")
         ben.press(ben.phone.locator("form[data-act=paid]").get_by_role("button", name="Record it"))
         expect(ben.phone.get_by_text("You paid €48.60.")).to_be_visible()
-        presses["write down who paid"] = ben.presses
+        presses["write down who paid, the first time"] = ben.presses
 
         # Cleo answers everything on the first page. After each answer, the next card is open.
         cleo.starts()
@@ -185,7 +187,7 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         expect(ada.phone.get_by_role("heading", name="1 coming, 1 from home")).to_be_visible()
         assert find_barriers(ada.phone) == []
         finn.starts()
-        finn.new("I’m away")
+        finn.press(finn.phone.locator(".top .me"), finn.phone.get_by_role("link", name="I’m away"))
         finn.press(finn.phone.locator(".chips label").first, finn.phone.locator("form[data-act=goAway] button"))
         expect(finn.phone.get_by_text("You are away.")).to_be_visible()
         ada.starts()

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from datetime import date
 
-from node.features import Beginning, DayEntry, DayEntryDetail, PastEvent, SharedItem
+from node.features import DayEntry, DayEntryDetail, PastEvent, SharedItem
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
 from node.parsing.dates import today
@@ -24,14 +24,6 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     next_date = format_time(upcoming[0].body.begins, reader) if upcoming else ""
     is_used = visit.council.charter.assembly is not None
     yield SharedItem(2, "assembly", reader.language.gettext("General assemblies"), next_date, is_used)
-
-
-def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield the entry "Call an assembly" for the "New" menu, if the council's rules allow assemblies."""
-    if visit.council.charter.assembly is not None:
-        gettext = get_reader(visit).language.gettext
-        hint = gettext("With an agenda and short votes")
-        yield Beginning(5, "assembly/new", gettext("Call an assembly"), hint)
 
 
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:

@@ -16,6 +16,13 @@ _CLEARABLE_LISTS: Final = ("shopping", "bringing")
 """The lists from which one press removes everything that someone has taken."""
 
 
+@get("/c/{council:str}/list", sync_to_thread=False)
+def show_list_templates(visit: VisitDependency) -> Response[str]:
+    """Show the kinds of lists from which members can choose, apart from the shopping list."""
+    templates = {name: texts for name, texts in LISTS.items() if name != "shopping"}
+    return render_page(visit, "list_templates.html", "us", templates=templates)
+
+
 @get("/c/{council:str}/list/{name:str}", sync_to_thread=False)
 def show_list(visit: VisitDependency, name: FromPath[str]) -> Response[str]:
     """Show the shared list `name`, such as `shopping`, with a form for adding an item."""
@@ -42,11 +49,15 @@ def show_list(visit: VisitDependency, name: FromPath[str]) -> Response[str]:
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield a row for the council's overview page ("Us") for each shared list, such as things to borrow.
 
-    The page shows the shopping list first, and the others by name.
+    The page shows the shopping list first, and the others by name. Those that are not in use yet share one row.
     """
     language = get_reader(visit).language
     used = {item.added.to for item in visit.council.lists.all()}
+    if LISTS.keys() - used - {"shopping"}:
+        yield SharedItem(1, "list", language.gettext("List"), is_used=False)
     for name, texts in LISTS.items():
+        if name != "shopping" and name not in used:
+            continue
         free_count = sum(item.who is None for item in iterate_items(visit.council, name))
         note = language.ngettext(
             "%(number)s thing", "%(number)s things", free_count, number=language.number(free_count)
@@ -56,9 +67,10 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield what lists add to the menu behind the button "New": putting something on the shopping list."""
+    """Yield what lists add to the menu behind the button "New": adding to the shopping list, once it is in use."""
     gettext = get_reader(visit).language.gettext
-    yield Beginning(3, "list/shopping", gettext("We need something"), gettext("For the shopping list"))
+    if any(item.added.to == "shopping" for item in visit.council.lists.all()):
+        yield Beginning(6, "list/shopping", gettext("We need something"), gettext("For the shopping list"))
 
 
-ROUTES = [show_list]
+ROUTES = [show_list_templates, show_list]

@@ -78,7 +78,9 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
     """Yield what meetings add to the menu behind the button "New": calling a meeting."""
-    yield Beginning(5, "meet", get_reader(visit).language.gettext("Let’s meet"))
+    gettext = get_reader(visit).language.gettext
+    hint = "" if visit.council.charter.assembly is None else gettext("A meeting or an assembly")
+    yield Beginning(4, "meet", gettext("Let’s meet"), hint)
 
 
 def list_past_events(visit: Visit) -> Iterator[PastEvent]:

@@ -80,6 +80,7 @@ def show_meetings(visit: VisitDependency, quick: FromQuery[str] = "", move: From
         hours=[(offset - _NOON, reader.language.hour(day_start(f"{days[0]} 12:00", zone) + offset - _NOON), offset == hour) for offset in _HOURS],
         place=next((line.where for line in _build_lines(visit, [moved] if moved else past[-1:])), None) or "",
         coming=upcoming,
+        has_assemblies=council.charter.assembly is not None,
         # If a meeting begins soon, members should start that one instead of a new one.
         free=all(line.at > reader.now + _BEGINS_SOON for line in upcoming),
         held=_build_lines(visit, reversed(past)),

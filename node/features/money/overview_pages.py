@@ -14,8 +14,11 @@ from protocol.council.accounting.units import is_money
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the shared costs row for the council's overview page ("Us"), with what the reader owes or is owed."""
-    is_used = bool(group_debts_by_currency(visit.council)) or any(map(is_money, visit.council.book.units()))
-    yield SharedItem(1, "money", get_reader(visit).language.gettext("Money"), _describe_balance(visit), is_used)
+    yield SharedItem(1, "money", get_reader(visit).language.gettext("Money"), _describe_balance(visit), _is_used(visit))
+
+
+def _is_used(visit: Visit) -> bool:
+    return bool(group_debts_by_currency(visit.council)) or any(map(is_money, visit.council.book.units()))
 
 
 def _describe_balance(visit: Visit) -> str:
@@ -45,12 +48,12 @@ def _describe_balance(visit: Visit) -> str:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield the entries for the "New" menu: record a cost, and pay back the reader's largest debt."""
+    """Yield the entries for the "New" menu, once money is in use: record a cost, and pay back the largest debt."""
     reader = get_reader(visit)
     language, debts = reader.language, group_debts_by_currency(visit.council)
-    if len(visit.council.head.members) == 1:
+    if len(visit.council.head.members) == 1 or not _is_used(visit):
         return
-    yield Beginning(2, "money#several", language.gettext("I paid for something"))
+    yield Beginning(5, "money#several", language.gettext("I paid for something"))
     owed = build_money(visit.service, visit.council, visit.names, visit.me, 0, debts).owed if debts else []
     own = [item for item in owed if item.who.membership == reader.me and not item.given]
     if own:

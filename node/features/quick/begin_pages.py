@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from litestar import Response, get
 
 from node import features
+from node.api.queries.councils import count_voters
 from node.features import Beginning
 from node.features.quick.pages import build_question_form
 from node.web.rendering import get_reader, render_page
@@ -22,12 +23,15 @@ def show_beginnings(visit: VisitDependency) -> Response[str]:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield the entries of the "New" menu that belong to no feature: "Propose something" and "I'm away"."""
-    gettext = get_reader(visit).language.gettext
+    """Yield the entries of the "New" menu that belong to no feature: a talk, a proposal and a vote."""
+    council, language = visit.council, get_reader(visit).language
+    gettext, needed = language.gettext, council.charter.thresholds["adoption"].needed(count_voters(council))
     hint = gettext("A rule, or something to do")
-    yield Beginning(1, "new?what=proposal", gettext("Propose something"), hint)
-    if visit.council.head.members[visit.me].seat is None:
-        yield Beginning(6, "away", gettext("I’m away"))
+    if needed > 1 and not council.head.forming:
+        hint = gettext("Decided once %(needed)s of us agree", needed=language.number(needed))
+    yield Beginning(1, "t/new", gettext("Talk about something"), gettext("No deadline, nothing to decide"))
+    yield Beginning(2, "new?what=proposal", gettext("Propose a text"), hint)
+    yield Beginning(3, "new?what=vote", gettext("Vote or elect"), gettext("Decided by a deadline"))
 
 
 ROUTES = [show_beginnings]

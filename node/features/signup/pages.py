@@ -12,7 +12,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node.api.messages.attachments import attachment_text
-from node.features import AnswerForm, Beginning, DayEntry, DayEntryDetail, SharedItem
+from node.features import AnswerForm, DayEntry, DayEntryDetail, SharedItem
 from node.features.signup import messages, queries
 from node.features.signup.offer import LoadedSignupList
 from node.parsing.dates import today
@@ -93,19 +93,16 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     return AnswerForm("signup_answer.html", {"it": offer, **_build_helpers(visit)}, offer.title, until)
 
 
-def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield the entry "Offer places", which creates a sign-up list, for the menu of the button "New"."""
-    gettext = get_reader(visit).language.gettext
-    if _is_person(visit):
-        yield Beginning(4, "signup/new", gettext("Offer places"), gettext("A trip, a workshop, seats in a car"))
-
-
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the row for sign-up lists on the overview page "Us", with the title of the next upcoming list."""
-    name = get_reader(visit).language.gettext("Sign-up lists")
+    gettext = get_reader(visit).language.gettext
     title = next((one.title or "" for one in _list_upcoming_offers(visit)), "")
-    if _is_person(visit):
-        yield SharedItem(8, "signup", name, title, is_used=bool(visit.council.signups.all()))
+    if not _is_person(visit):
+        return
+    if visit.council.signups.all():
+        yield SharedItem(8, "signup", gettext("Sign-up lists"), title)
+    else:
+        yield SharedItem(8, "signup/new", gettext("Offer places"), is_used=False)
 
 
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:

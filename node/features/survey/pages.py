@@ -9,7 +9,7 @@ from litestar.params import FromPath
 from msgspec import Struct
 
 from node.api.queries.seats import is_common_council
-from node.features import Beginning, CommuneQuestion, SharedItem
+from node.features import CommuneQuestion, SharedItem
 from node.features.survey import queries
 from node.features.survey.messages import describe_sums
 from node.features.survey.schemas import LocalSurveyVote, SurveyAnswer
@@ -49,12 +49,6 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     if is_used or is_common_council(visit.council):
         name = get_reader(visit).language.gettext("What all communes think")
         yield SharedItem(8, "surveys", name, is_used=is_used)
-
-
-def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield the entry "Ask all communes" for the "New" menu, if communes send delegates to this council."""
-    if is_common_council(visit.council):
-        yield Beginning(2, "surveys", get_reader(visit).language.gettext("Ask all communes"))
 
 
 def list_commune_questions(visit: Visit) -> Iterator[CommuneQuestion]:

@@ -104,7 +104,8 @@ def _list_repetitions(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> lis
     The list is empty if the form cannot reproduce that ballot.
     """
     if ballot.adopts is not None:
-        query = f"about={format_operation_id(visit.council.talk.proposal_of[ballot.adopts])}"
+        proposal = visit.council.talk.proposal_of[ballot.adopts]
+        query = f"about={format_operation_id(proposal)}&text={format_operation_id(ballot.adopts)}"
     elif ballot.body.effect is None and ballot.body.committee is None:
         query = f"what=vote&again={answer.ballot}"
     else:

@@ -1,6 +1,7 @@
-"""The page "Decided": our rules, what is to be done, who has which role, and the latest minutes.
+"""The page "Decided": the latest decisions, our rules, what is to be done, and who has which role.
 
-All decisions by date are on a page of their own, and can be searched there by title and month.
+All decisions by date are on a page of their own, with minutes and answered questions. They can be searched there by
+title and month.
 """
 
 from collections.abc import Sequence
@@ -13,7 +14,8 @@ from litestar.params import FromQuery
 from node import features
 from node.api.messages import status
 from node.api.messages.assignments import describe_assignment
-from node.api.messages.attachments import proposal_title, signed_at
+from node.api.messages.attachments import attachment_text, proposal_title, signed_at
+from node.api.messages.current_text import find_current_text
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
@@ -24,18 +26,21 @@ from node.api.queries.decisions import list_decisions
 from node.api.queries.mandates import list_mandates
 from node.api.queries.rules_and_tasks import list_open_tasks, list_rules
 from node.api.schemas.annotations import UndertakingAnswer
+from node.api.schemas.news import DecidedAnswer
 from node.web.rendering import get_reader, render_page
 from node.web.search_text import normalize_for_search
 from node.web.visits import Visit, VisitDependency
-from protocol.ids import format_operation_id
+from protocol.council.discussion.proposals import Proposal, Version
+from protocol.ids import format_operation_id, parse_operation_id
 
 _PAGE_ROWS: Final = 50
 """The number of rows on one page of the list with all decisions."""
 _MAX_RULES: Final = 7
 _MAX_TASKS: Final = 5
-_MAX_RESULTS: Final = 3
-_RESULTS_MS: Final = 90 * 86_400_000
-"""How long the page shows the result of a question, in ms."""
+_MAX_LATEST: Final = 3
+_MAX_EXCERPT: Final = 160
+_FIRST_SPAN_MS: Final = 30 * 86_400_000
+"""How far back a list first looks for answered questions, in ms."""
 _PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
 
 
@@ -74,19 +79,28 @@ class _Row(NamedTuple):
     words: the text shown with the title, such as the outcome.
     address: the path of the decision's page.
     deed: a sentence about who carries out the decision, or None.
-    month: the month in which it was made, formatted for display.
+    text: the text that was adopted, if the page shows it.
     """
 
+    time: int
     title: str
     words: str
     address: str
-    deed: str | None
-    month: str
+    deed: str | None = None
+    text: str | None = None
+
+    @property
+    def shown_length(self) -> int:
+        """How many characters of the text to show. A long one is cut between words, so that no figure is cut short."""
+        text = self.text or ""
+        if len(text) <= _MAX_EXCERPT:
+            return len(text)
+        return max(text.rfind(" ", 0, _MAX_EXCERPT), text.rfind("\n", 0, _MAX_EXCERPT), 0)
 
 
 @get("/c/{council:str}/decided", sync_to_thread=False)
 def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show the page "Decided": the council's rules in force, open tasks, office holders and latest minutes.
+    """Show the page "Decided": the council's latest decisions, rules in force, open tasks and office holders.
 
     With a search (`q`) or an offset (`after`), as in old links, show the list of all decisions by date instead.
     """
@@ -99,9 +113,7 @@ def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuer
     tasks = faults.build_each(
         "features", "something to do", list_open_tasks(visit.council), lambda decision: _build_task(visit, decision)
     )
-    minutes = features.collect_from_features(faults, "pages", "list_past_events", visit, most=1)
-    since = get_reader(visit).now - _RESULTS_MS
-    results = features.collect_from_features(faults, "pages", "list_question_results", visit, since, most=_MAX_RESULTS)
+    latest = _list_latest(visit)
     return render_page(
         visit,
         "decided.html",
@@ -109,9 +121,71 @@ def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuer
         rules=_split_rows(sorted(rules, key=lambda rule: rule.time, reverse=True), _MAX_RULES),
         tasks=_split_rows(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
         roles=_list_roles(visit),
-        minutes=max(minutes, key=lambda event: event.time, default=None),
-        results=sorted(results, key=lambda result: result.time, reverse=True)[:_MAX_RESULTS],
-        has_more=bool(minutes or list_decisions(visit.service, visit.council, most=1, above=True)),
+        latest=latest,
+        has_more=bool(latest or _list_rows(visit, 1)),
+    )
+
+
+def _list_latest(visit: Visit) -> list[_Row]:
+    """List the latest decisions that still hold, each with the text that it adopted."""
+    limit = _MAX_LATEST
+    while True:
+        decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
+        valid = list(filter(_is_valid, decisions))[:_MAX_LATEST]
+        if len(valid) == _MAX_LATEST or len(decisions) < limit or limit >= _PAGE_ROWS:
+            break
+        limit *= 3
+    return visit.service.faults.build_each(
+        "features",
+        "a line under Decided",
+        valid,
+        lambda decision: _build_row(visit, decision)._replace(text=_read_adopted_text(visit, decision)),
+    )
+
+
+def _is_valid(decision: DecidedAnswer) -> bool:
+    """Return whether an entry of `list_decisions` is a decision that holds, and not a vote that came to nothing."""
+    result = decision.brief
+    if result is not None and (result.outcome != "decided" or result.withdrawn or result.lapsed or result.idle):
+        return False
+    return decision.ended is None
+
+
+def _find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Version] | None:
+    """Return the version that a decision of this council adopted, with its proposal. None if it adopted no text."""
+    if decision.on is None or decision.above is not None or (decision.brief and not decision.brief.adopted):
+        return None
+    talk, on = visit.council.talk, parse_operation_id(decision.on)
+    ballot = visit.council.box.ballots.get(on)
+    version = on if ballot is None else ballot.adopts
+    if version is None or version not in talk.proposal_of:
+        return None
+    proposal = talk.proposals[talk.proposal_of[version]]
+    return proposal, proposal.versions[version]
+
+
+def _read_adopted_text(visit: Visit, decision: DecidedAnswer) -> str | None:
+    if (adopted := _find_adopted(visit, decision)) is None:
+        return None
+    _, version = adopted
+    return attachment_text(visit.service, visit.council, version.id, version.body.text)
+
+
+def _build_row(visit: Visit, decision: DecidedAnswer) -> _Row:
+    """Build the row of a decision. An adopted text has its own title, whatever the vote on it was called."""
+    reader, title = get_reader(visit), decision.title
+    page = f"{'asked' if decision.above or decision.by else _PAGE_PREFIXES[decision.sort]}/{decision.id}"
+    if (adopted := _find_adopted(visit, decision)) is not None:
+        proposal, version = adopted
+        title = proposal_title(visit.service, visit.council, proposal, version) or title
+        if decision.sort == "proposal" and find_current_text(visit.council, proposal).version is not version:
+            page += f"?text={decision.on}"
+    return _Row(
+        decision.time,
+        title or f"{status.format_decision_title(decision)}.",
+        status.describe_decision(decision, reader).words,
+        f"{visit.path}/{page}",
+        None if decision.deed is None else describe_assignment(decision.deed, reader),
     )
 
 
@@ -216,30 +290,39 @@ def show_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: Fr
     return _render_list(visit, q, after)
 
 
+def _list_rows(visit: Visit, limit: int | None) -> list[_Row]:
+    """List decisions, minutes and answered questions, the newest first. limit: how many; None for all."""
+    faults, reader = visit.service.faults, get_reader(visit)
+    decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
+    rows = faults.build_each("features", "a line under Decided", decisions, lambda one: _build_row(visit, one))
+    rows += [
+        _Row(*event) for event in features.collect_from_features(faults, "pages", "list_past_events", visit, most=limit)
+    ]
+    # Features select questions by time, so look further back until the list is full.
+    span = reader.now if limit is None else _FIRST_SPAN_MS
+    while True:
+        since = max(reader.now - span, 0)
+        results = features.collect_from_features(faults, "pages", "list_question_results", visit, since)
+        if limit is None or since == 0 or sum(row.time > since for row in (*rows, *results)) >= limit:
+            break
+        span *= 3
+    rows += [
+        _Row(time, title, reader.language.gettext("Not binding. %(result)s", result=words), address)
+        for time, title, words, address in results
+    ]
+    return sorted(rows, key=lambda row: -row.time)[:limit]
+
+
 def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
     reader, start = get_reader(visit), max(after, 0)
-    limit = None if q else start + _PAGE_ROWS + 1
-    decisions = visit.service.faults.build_each(
-        "features",
-        "a line under Decided",
-        list_decisions(visit.service, visit.council, most=limit, above=True),
-        lambda decision: (
-            decision.time,
-            decision.title or f"{status.format_decision_title(decision)}.",
-            status.describe_decision(decision, reader).words,
-            f"{visit.path}/{'asked' if decision.above or decision.by else _PAGE_PREFIXES[decision.sort]}/{decision.id}",
-            None if decision.deed is None else describe_assignment(decision.deed, reader),
-        ),
-    )
-    past = features.collect_from_features(visit.service.faults, "pages", "list_past_events", visit, most=limit)
-    rows = [
-        _Row(title, summary, address, deed, reader.language.format_month_of_time(time))
-        for time, title, summary, address, deed in sorted(
-            [*decisions, *((*event, None) for event in past)], key=lambda entry: -entry[0]
-        )
-    ]
+    format_month = reader.language.format_month_of_time
+    rows = [(row, format_month(row.time)) for row in _list_rows(visit, None if q else start + _PAGE_ROWS + 1)]
     if terms := normalize_for_search(q).split():
-        rows = [row for row in rows if all(word in normalize_for_search(f"{row.title} {row.month}") for word in terms)]
+        rows = [
+            (row, month)
+            for row, month in rows
+            if all(word in normalize_for_search(f"{row.title} {month}") for word in terms)
+        ]
     return render_page(
         visit,
         "decisions_by_date.html",

@@ -1,19 +1,20 @@
 """The form for a new ballot or proposal: three fields with good defaults, and a description of what will happen."""
 
 from datetime import UTC, datetime, timedelta, tzinfo
-from typing import Final
+from typing import Final, NamedTuple
 
 from litestar import Response, get, post
 from litestar.params import FromQuery
 
 from node import features
+from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title
 from node.api.messages.consequences import list_quorum_warnings
 from node.api.messages.current_text import find_current_text
-from node.api.queries import proposals
 from node.api.queries.discussion_period import build_discussion_end
-from node.api.queries.proposal_status import find_proposed_matter
+from node.api.queries.proposal_status import ProposalStatuses, find_proposed_matter
+from node.api.queries.seats import is_common_council
 from node.api.queries.secret_ballots import build_secrecy_answer
-from node.api.schemas import ProposalLine
+from node.api.schemas import FileAnswer, PersonAnswer
 from node.api.schemas.votes import SecrecyAnswer
 from node.errors import Refused
 from node.features import FormDefaults
@@ -22,12 +23,13 @@ from node.parsing.durations import EVENING
 from node.pending.ballots import list_allowed_openers
 from node.web.components.matters import build_matter_field, describe_scope
 from node.web.components.pledge_rounds import FollowUpDraft, build_follow_up
-from node.web.components.repetitions import find_repeated_files, prefill_again
+from node.web.components.repetitions import RepeatedFiles, find_repeated_files, prefill_again
 from node.web.components.result_reasons import prefill_rest
 from node.web.components.secret_votes import get_secrecy_options
+from node.web.components.talks import TalkText, build_talk_heading, get_talk, read_talk
 from node.web.error_messages import describe_refusal
 from node.web.rendering import get_reader, render_page
-from node.web.visits import Visit, VisitDependency
+from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -44,6 +46,25 @@ _FIRST_RULES: Final = {"quiet": gettext_noop("Quiet at night"), "guests": gettex
 """Subjects that the page "Decided" suggests for the first rule."""
 
 
+class _VotedText(NamedTuple):
+    """The version of a proposal that a member wants to put to a vote.
+
+    holds: the id of the decided version that it would replace, or empty.
+    obstacle: why it cannot be put to a vote, or empty.
+    """
+
+    proposal: str
+    version: str
+    address: str
+    author: PersonAnswer
+    title: str | None
+    text: str | None
+    files: list[FileAnswer]
+    matter: str
+    holds: str
+    obstacle: str
+
+
 @get("/c/{council:str}/new", sync_to_thread=False)
 def show_form(
     visit: VisitDependency,
@@ -55,6 +76,8 @@ def show_form(
     rule: FromQuery[str | None] = None,
     again: FromQuery[str | None] = None,
     rest: FromQuery[str | None] = None,
+    text: FromQuery[str | None] = None,
+    talk: FromQuery[str | None] = None,
 ) -> Response[str]:
     """Show the form for a new ballot or proposal.
 
@@ -66,17 +89,19 @@ def show_form(
     rule: a key of `_FIRST_RULES`, the subject of a council's first rule.
     again: the id of an earlier ballot or proposal to repeat.
     rest: the id of a budget ballot that has money left over.
+    text: with `about`, the id of the version to put to a vote; by default the proposal's text.
+    talk: the id of a talk from which the proposal is made.
     """
     charter, head, reader = visit.council.charter, visit.council.head, get_reader(visit)
     deadlines, default_deadline = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
-    line = None if about is None else _find_proposal(visit, about)
+    voted = None if about is None else _find_voted_text(visit, about, text)
     discussion_end = (
         None
-        if line is None
-        else build_discussion_end(visit.hall.local, visit.council, parse_operation_id(line.proposal)).at
+        if voted is None
+        else build_discussion_end(visit.hall.local, visit.council, parse_operation_id(voted.proposal)).at
     )
     obstacle = None  # why the ballot form is not available to someone who asked for it
-    if what == "vote" and line is None and (head.forming or not can_open_ballot(visit)):
+    if what == "vote" and voted is None and (head.forming or not can_open_ballot(visit)):
         obstacle = (
             "forming"
             if head.forming
@@ -84,20 +109,23 @@ def show_form(
                 "ballot-opener" if charter.ballots.supporters <= 1 else "ballot-supporters", reader.language
             )
         )
-    files = None if again is None else find_repeated_files(visit, again)
-    defaults = _build_form_defaults(visit, what, after, given, quick, rule, again, rest)
-    proposal = None if line is None else visit.council.talk.proposals[parse_operation_id(line.proposal)]
-    version = None if proposal is None else find_current_text(visit.council, proposal).version.id
-    matter = "" if proposal is None or version is None else find_proposed_matter(visit.council, proposal, version)
+    files: RepeatedFiles | TalkText | None = None if again is None else find_repeated_files(visit, again)
+    if talk is None:
+        defaults = _build_form_defaults(visit, what, after, given, quick, rule, again, rest)
+    else:
+        defaults, files = _prefill_from_talk(visit, talk)
+    is_new_vote = what == "vote" and voted is None and defaults is None
     return render_page(
         visit,
         "new_ballot_or_proposal.html",
         "proposals",
-        what="vote" if line is not None else "proposal" if head.forming or not can_open_ballot(visit) else what,
-        it=line,
-        text=files if version is None else format_operation_id(version),
-        matter=matter,
-        scope=describe_scope(visit, matter),
+        what="vote" if voted is not None else "proposal" if head.forming or not can_open_ballot(visit) else what,
+        it=voted,
+        text=files,
+        talk=talk,
+        scope=describe_scope(visit, "" if voted is None else voted.matter),
+        candidates=_list_candidates(visit) if is_new_vote else [],
+        has_communes=is_new_vote and is_common_council(visit.council),
         matters=build_matter_field(visit),
         ripe=discussion_end if discussion_end is not None and discussion_end > reader.now else None,
         ends=deadlines,
@@ -113,10 +141,9 @@ def show_form(
         endorsed=charter.endorsement is not None,
         instead=obstacle,
         smallest=charter.size.min,
-        may_ask=can_open_ballot(visit),
         allowing=get_secrecy_options(visit),
         filled=defaults,
-        follows=what == "proposal" and quick is not None and defaults is not None,
+        follows=what == "proposal" and (quick or talk) is not None and defaults is not None,
     )
 
 
@@ -163,9 +190,48 @@ def get_secrecy_keys(visit: VisitDependency) -> SecrecyAnswer:
     return answer
 
 
-def _find_proposal(visit: Visit, id: str) -> ProposalLine | None:
-    lines = proposals.list_proposals(visit.service, visit.council)
-    return next((line for line in lines if line.proposal == id and line.state == "open"), None)
+def _find_voted_text(visit: Visit, about: str, text: str | None) -> _VotedText:
+    """Return the version `text` of the proposal `about`, or else its text. Raises `AccessDenied` if there is none."""
+    service, council, gettext = visit.service, visit.council, get_reader(visit).language.gettext
+    proposal = council.talk.proposals.get(parse_operation_id(about))
+    if proposal is None or (text is not None and parse_operation_id(text) not in proposal.versions):
+        raise AccessDenied
+    version = (
+        find_current_text(council, proposal).version if text is None else proposal.versions[parse_operation_id(text)]
+    )
+    id, adopted = format_operation_id(version.id), council.head.adopted.get(proposal.id)
+    words, obstacle = attachment_text(service, council, version.id, version.body.text), ""
+    if all(version.id not in one.ids for one in ProposalStatuses(service, council, visit.names).list_open(proposal)):
+        obstacle = gettext("This text is no longer open, so it cannot be put to a vote.")
+    elif words is None:
+        obstacle = gettext("This has not arrived yet.")
+    return _VotedText(
+        about,
+        id,
+        f"{visit.path}/operations/{id}/contents/{version.body.text}",
+        visit.names.person(version.author),
+        proposal_title(service, council, proposal, version),
+        words,
+        list_attached_files(service, council, version.id, version.body.files or ()),
+        find_proposed_matter(council, proposal, version.id),
+        "" if adopted is None else format_operation_id(adopted.version),
+        obstacle,
+    )
+
+
+def _prefill_from_talk(visit: Visit, id: str) -> tuple[FormDefaults, TalkText | None]:
+    """Return the initial values and the files of a proposal that is made from a talk. Hidden words are not copied."""
+    talk = get_talk(visit, id)
+    if build_talk_heading(visit, talk).state != "shown":
+        return FormDefaults("", sources=(id,)), None
+    text = read_talk(visit, talk)
+    return FormDefaults(text.title or "", text.text or "", sources=(id,)), text
+
+
+def _list_candidates(visit: Visit) -> list[str]:
+    """List the names of the members whom a vote can elect: people, but not member councils."""
+    people = (id for id, member in visit.council.head.members.items() if member.seat is None)
+    return sorted((" ".join(visit.names.person(id).name.split()) for id in people), key=str.casefold)
 
 
 def can_open_ballot(visit: Visit) -> bool:

@@ -15,20 +15,44 @@ export const classify = ({ say }, { on }, _, __, { value }) =>
   say("talk.rule", { on: parseOperation(on), ...(value && { rule: value === "yes" }) }, { needs: [on] });
 
 // Open a proposal, and agree to it as its author. Without a text, the title is used as the text.
-export async function propose(context, { large, sources }, formData, form, button) {
+// talk: the id of the talk from which it is made, which then gets `link` as a comment (node/api/queries/talks.py).
+export async function propose(context, { large, sources, talk, link }, formData, form, button) {
   const files = await chosen(form, large);
   const texts = [oneLine(formData.get("title")), formData.get("text").trim()].filter(Boolean);
   const proposal = await context.say("proposal.open", { title: 0, text: texts.length - 1, ...attached(texts, files) }, { needs: splitIds(sources), texts, files: files.map(({ data }) => data) });
   if (button.value) await classify(context, { on: proposal }, formData, form, button);
   await publishFileNames(context, proposal, files);
   await agree(context, { what: proposal, matter: formData.get("matter") });
+  if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
   return { go: `${context.path}/p/${proposal}` };
+}
+
+export async function openTalk(context, { large }, formData, form) {
+  const files = await chosen(form, large);
+  const texts = [oneLine(formData.get("title")), formData.get("text").trim()].filter(Boolean);
+  const talk = await context.say("talk.open", { title: 0, ...(texts[1] && { text: 1 }), ...attached(texts, files) }, { texts, files: files.map(({ data }) => data) });
+  await publishFileNames(context, talk, files);
+  return { go: `${context.path}/t/${talk}` };
+}
+
+// Ticking a member adds their name to the answers. The field stays the only source of what is signed.
+export function tickCandidates(_, list) {
+  const field = list.closest("form").elements.options, boxes = [...list.querySelectorAll("input")];
+  const lines = () => field.value.split("\n").map(oneLine).filter(Boolean);
+  const showTicks = () => boxes.forEach((box) => (box.checked = lines().includes(box.value)));
+  field.addEventListener("input", showTicks);
+  list.addEventListener("change", ({ target: { value, checked } }) => {
+    field.value = [...lines().filter((line) => line !== value), ...(checked ? [value] : [])].join("\n");
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+  showTicks();
 }
 
 export const withdraw = ({ say }, { proposal }) => say("proposal.withdraw", { proposal: parseOperation(proposal) }, { needs: [proposal] });
 
 // Open a vote: yes or no if there are no answers, and otherwise counted as the page says.
-export async function ask({ path, say }, { proposal, version, matter, few, twice, alone, looks, dear, large, sources }, formData, form) {
+// holds: the id of the decided version that `version` would replace.
+export async function ask({ path, say }, { proposal, version, holds, matter, few, twice, alone, looks, dear, large, sources }, formData, form) {
   let options = (formData.get("options") ?? "").split("\n").map((option) => option.trim().replace(/\s+/g, " ")).filter(Boolean);
   if (options.length === 1) throw new Error(few);
   let settings = null;
@@ -56,10 +80,10 @@ export async function ask({ path, say }, { proposal, version, matter, few, twice
   const body = { question, title: 0, ...(description && { text: 1 }), ...secrecy };
   if (proposal) {
     const [id, text] = [proposal, version].map(parseOperation);
-    Object.assign(body, { proposal: id, pins: [text], effect: { kind: "adopt", proposal: id, version: text, ...(matter && { matter }) } });
+    Object.assign(body, { proposal: id, pins: [text], effect: { kind: "adopt", proposal: id, version: text, ...(holds && { replaces: parseOperation(holds) }), ...(matter && { matter }) } });
   }
   await settled(path);
-  const needs = [...new Set([...(proposal ? [proposal, version] : []), ...keys, ...splitIds(sources)])];
+  const needs = [...new Set([...[proposal, version, holds].filter(Boolean), ...keys, ...splitIds(sources)])];
   const contents = { texts: [oneLine(formData.get("title")), ...(description ? [description] : [])], files: files.map(({ data }) => data) };
   const ballot = await say("ballot.open", (at) => ({ ...body, deadline: ends(formData.get("deadline"), at), epoch: unhex(at.epoch_digest) }), { needs, ...contents });
   // This has to be published before the first vote. If a member has voted already, the ballot runs until its deadline.

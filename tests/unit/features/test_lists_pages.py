@@ -33,14 +33,17 @@ def extract_text(html: str) -> str:
 async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path: Path) -> None:
     world = found_with_members("Ben", "Cyd")[0]
     async with open_pages(tmp_path, world) as hall:
-        offered, addable = (await hall.page(ADA, "/us")).split("Add a list or an order")
+        offered, addable = (await hall.page(ADA, "/us")).split("Add a tool")
         assert "/list/shopping" not in offered
         assert "/list/shopping" in addable
-        assert "/list/shopping" in await hall.page(ADA, "/begin")
+        assert "/list/shopping" not in await hall.page(ADA, "/begin")
+        assert re.findall(r'/(list\b[^"]*)"', addable) == ["list", "list/shopping"]
+        assert re.findall(r'/list/(\w+)"', await hall.page(ADA, "/list")) == ["lending", "watering", "bringing"]
         milk, _, old = (add_item(world, ADA, "shopping", title) for title in ("Milk & honey", "Bread", "Yeast"))
         mark_item(world, BEN, milk, "taken")
         mark_item(world, CYD, old, "gone")
         await hall.hears()
+        assert "/list/shopping" in await hall.page(ADA, "/begin")
         assert "Shopping list 1 thing" in extract_text(await hall.page(ADA, "/us"))
         page = await hall.page(BEN, "/list/shopping")
         assert "Yeast" not in page

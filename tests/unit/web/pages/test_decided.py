@@ -1,13 +1,17 @@
-"""Tests of the page "Decided": the council's rules, what has to be done, who has which role, and the latest minutes."""
+"""Tests of the page "Decided": the council's rules, what has to be done, who has which role, and the latest decisions."""
 
 import re
 from pathlib import Path
 
 import pytest
 
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World
+from tests.pages.counted_ballots import hold_vote
+from tests.pages.halls import admit_member
+from tests.small_councils import Person, World, small_charter
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -55,18 +59,21 @@ async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, 
     world.assent(BEN, world.move(ADA, office))
     assert world.epoch(world.clock) is not None
     async with open_pages(tmp_path / "home", world) as hall:
+        decided = "Decided today: 2 of us agreed."
         assert await read_texts(hall) == [
             "Decided",
+            *("Latest decisions", "Ada is now our treasurer.", decided),
+            *("We like trees", "Buy a stove.", decided, "A bike stand", "Buy a stove.", decided),
+            "All decisions by date",
             *("Our rules", "Guests stay for a week", "Quiet from 10 pm"),
             *("To do", "A bike stand", "No one yet", "I’ll do it"),
             *("Repair the light", "You, by 20 January 2099", "Done"),
             *("Roles", "Ada", "Treasurer"),
-            "All decisions by date",
         ]
         world.say(BEN, "talk.deed", {"on": light, "stands": "done"}, (light,))
         world.say(ADA, "talk.deed", {"on": stand, "does": True}, (stand,))
         await hall.hears()
-        assert (await read_texts(hall))[4:7] == ["To do", "A bike stand", "Ada"]
+        assert (await read_texts(hall))[14:17] == ["To do", "A bike stand", "Ada"]
         assert "We like trees" in await read_texts(hall, "/decided/all")
 
 
@@ -93,7 +100,7 @@ async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World
         world.say(BEN, "talk.rule", {"on": other, "rule": True}, (other,))
         await hall.hears()
         assert (await section(other, BEN))[0] == ours
-        assert "Trees" in (await read_texts(hall))[2:4]
+        assert "Trees" in (texts := await read_texts(hall))[texts.index("Our rules") :][1:3]
 
 
 async def test_an_empty_page_suggests_a_first_rule(tmp_path: Path, world: World) -> None:
@@ -120,3 +127,46 @@ async def test_adopted_rota_links_to_the_page_on_which_it_applies(tmp_path: Path
         texts = await read_texts(hall, f"/p/{format_operation_id(text)}")
         assert texts[texts.index("Rota") + 1] == "A rule, or something to do?"
         assert "To do" not in await read_texts(hall)
+
+
+async def test_latest_decisions_include_votes_and_show_the_adopted_version(tmp_path: Path) -> None:
+    world = World(named=True, charter=small_charter(durations={"notice": 0, "discussion": 0}))
+    admit_member(world, BEN, [ADA])
+    teller, yes_or_no = [TellerTasks(world.council, world.teller.seed, PunctualWitness())], "majority-simple/1"
+    adopt_text(world, "Too early")
+    dogs = adopt_text(world, "Dogs")
+    body = {"proposal": dogs, "replaces": dogs, "text": 0, "title": 0}
+    world.say(BEN, "proposal.amend", body, (dogs,), texts=("No one decided this",))
+    hold_vote(world, "Who takes the chair?", "approval/1", ("Ada", "Ben"), [(ADA, [0]), (BEN, [0])])
+    fee = world.proposal(ADA, "The fee", "40 euros.")
+    other = world.say(
+        BEN,
+        "proposal.amend",
+        {**body, "proposal": fee, "replaces": fee, "title": 1},
+        (fee,),
+        texts=("400 euros.", "A high fee"),
+    )
+    effect = {"kind": "adopt", "proposal": fee, "version": other}
+    vote = open_ballot(world, teller, {"rule": yes_or_no}, (fee, other), proposal=fee, pins=[other], effect=effect)
+    for who in (ADA, BEN):
+        cast_in_ballot(world, vote, who, "yes")
+    run_tellers(world, teller, 700)
+    for number in range(3):
+        hold_vote(world, f"No one voted {number}", yes_or_no, (), [])
+    async with open_pages(tmp_path / "home", world) as hall:
+        texts = await read_texts(hall)
+        assert texts[2:-2] == [
+            *("A high fee", "400 euros.", "Approved, 2 to 0."),
+            *("Who takes the chair?", "Ada is elected."),
+            *("Dogs", "Buy a stove."),
+        ]
+        assert {"Too early", "No one voted 0", "A high fee"} <= set(await read_texts(hall, "/decided/all"))
+
+
+async def test_pages_of_all_decisions_have_each_old_question_once(tmp_path: Path, world: World) -> None:
+    for number in range(55):
+        world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 60_000}, texts=(f"Question {number}",))
+        world.clock += 10 * 86_400_000
+    async with open_pages(tmp_path / "home", world) as hall:
+        texts = [*await read_texts(hall, "/decided/all"), *await read_texts(hall, "/decided/all?after=50")]
+        assert [text for text in texts if text.startswith("Question")] == [f"Question {n}" for n in range(54, -1, -1)]

@@ -6,10 +6,12 @@ from pathlib import Path
 import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id
 from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
 from tests.unit.api.queries.test_ballots import ADA, BEN
+from tests.unit.web.pages.test_decided import adopt_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
@@ -21,7 +23,7 @@ _DOTS = {' class="on"': "●", ' class="you"': "?", "": "○", ' class="spare"':
 async def read_rows(hall: PageClient, who: Person) -> list[tuple[str, str, str]]:
     """Return the title, the dots and the status text of each row in the list of open items."""
     page = await hall.page(who, "/proposals")
-    rows = re.findall(r'<li><a [^>]*>([^<]+)</a><p>(.*?)<span dir="auto">([^<]*)</span></p></li>', page, re.DOTALL)
+    rows = re.findall(r'<li><a [^>]*>([^<]+)</a><p>(.*?)<span dir="auto">([^<]*)</span></p>', page, re.DOTALL)
     return [
         (title, "".join(_DOTS[one] for one in re.findall("<i([^>]*)>", dots)), status) for title, dots, status in rows
     ]
@@ -58,7 +60,7 @@ async def test_open_items_are_sorted_by_deadline_and_then_by_age(tmp_path: Path)
         page = await hall.page(BEN, "/proposals")
         assert "1 of 2 have answered." in page, "dots are read out"
         assert page.count("Your turn:") == 3
-        assert (await read_rows(hall, ADA))[4] == ("A lamp", "●?", "1 more needed")
+        assert (await read_rows(hall, ADA))[4] == ("A lamp", "●?", "Proposal, 1 more needed")
 
 
 async def test_items_inactive_for_a_month_are_collapsed_at_the_end(tmp_path: Path) -> None:
@@ -72,12 +74,12 @@ async def test_items_inactive_for_a_month_are_collapsed_at_the_end(tmp_path: Pat
         shown, _, folded = (await hall.page(BEN, "/proposals")).partition("1 without news for a month")
         assert [name in folded for name in ("Old", "Discussed", "Agreed")] == [True, False, False]
         assert "A" in shown
-        assert "Propose something" not in shown, "what to begin is under New"
+        assert "Talk about something" not in shown, "what to begin is under New"
         world.say(ADA, "proposal.withdraw", {"proposal": old}, (old,))
         for text in (discussed, agreed):
             world.say(ADA, "proposal.withdraw", {"proposal": text}, (text,))
         await hall.hears()
-        assert "Propose something" in await hall.page(BEN, "/proposals"), "unless nothing is open"
+        assert "Talk about something" in await hall.page(BEN, "/proposals"), "unless nothing is open"
 
 
 async def test_with_many_people_a_number_replaces_the_dots(tmp_path: Path) -> None:
@@ -89,3 +91,21 @@ async def test_with_many_people_a_number_replaces_the_dots(tmp_path: Path) -> No
     async with open_pages(tmp_path, world) as hall:
         assert (await read_rows(hall, ADA))[0][:2] == ("Pizza?", "?"), "the reader is a dot all the same"
         assert "0 of 25 have answered." in await hall.page(ADA, "/proposals")
+
+
+async def test_decided_rule_is_listed_while_someone_wants_to_change_it(tmp_path: Path) -> None:
+    world = build_street()
+    fee, dogs, _ = (adopt_text(world, title, rule=True) for title in ("The fee", "Dogs", "Quiet"))
+    body = {"proposal": fee, "replaces": fee, "text": 0, "title": 0}
+    change = world.say(BEN, "proposal.amend", body, (fee,), texts=("No fee",))
+    world.move(BEN, {"kind": "adopt", "proposal": fee, "version": change, "replaces": fee}, (change,))
+    suggestion = world.say(BEN, "proposal.suggest", {"on": dogs, "text": 0}, (dogs,), texts=("On a lead",))
+    async with open_pages(tmp_path, world) as hall:
+        assert await read_rows(hall, ADA) == [("The fee", "●?", "Change to a rule"), ("Dogs", "", "Change to a rule")]
+        assert (await hall.page(ADA, "/proposals")).count("1 suggestion") == 1
+        form = await hall.page(ADA, f"/new?about={format_operation_id(fee)}&text={format_operation_id(change)}")
+        assert f'data-holds="{format_operation_id(fee)}"' in form
+        for id in (change, suggestion):
+            world.say(BEN, "talk.erase", {"operation": id, "attachments": [0]}, (id,))
+        await hall.hears()
+        assert await read_rows(hall, ADA) == []

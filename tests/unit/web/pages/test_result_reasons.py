@@ -95,4 +95,4 @@ async def test_a_vote_on_a_text_without_a_quorum_can_be_repeated(tmp_path: Path)
     run_tellers(world, teller, 700)
     async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(BEN, f"/b/{format_operation_id(vote)}")
-        assert f'/new?about={format_operation_id(text)}">Ask once more</a>' in page
+        assert f'/new?about={format_operation_id(text)}&amp;text={format_operation_id(text)}">Ask once more</a>' in page

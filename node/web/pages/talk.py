@@ -1,0 +1,55 @@
+"""The page of a talk, and the form that begins one."""
+
+from litestar import Response, get
+from litestar.params import FromPath, FromQuery
+
+from node.api.messages.attachments import proposal_title
+from node.api.queries.hidden_comments import build_hiding_answer
+from node.api.queries.talks import list_talk_proposals
+from node.web.components.discussion import build_discussion
+from node.web.components.talks import build_talk_heading, get_talk, read_talk
+from node.web.rendering import render_page
+from node.web.visits import Visit, VisitDependency
+from protocol.council.discussion.talks import Talk
+
+
+@get("/c/{council:str}/t/new", sync_to_thread=False)
+def show_talk_form(visit: VisitDependency) -> Response[str]:
+    """Show the form that begins a talk."""
+    return render_page(visit, "new_talk.html", "proposals")
+
+
+@get("/c/{council:str}/t/{talk:str}", sync_to_thread=False)
+def show_talk(visit: VisitDependency, talk: FromPath[str], words: FromQuery[int] = 0) -> Response[str]:
+    """Show a talk with its discussion.
+
+    words: how many of the latest comments to show.
+    """
+    council, record = visit.council, get_talk(visit, talk)
+    return render_page(
+        visit,
+        "talk.html",
+        "proposals",
+        heading=build_talk_heading(visit, record),
+        text=read_talk(visit, record),
+        author=visit.names.person(record.author),
+        time=record.time,
+        has_text=record.body.text is not None,
+        is_text_erased=record.body.text in council.erased(record.id),
+        whole=f"{visit.path}/operations/{talk}/contents/{record.body.text}",
+        folding=build_hiding_answer(visit.service, council, visit.names, record.id),
+        made=_list_proposal_links(visit, record),
+        discussion=build_discussion(visit, record.id, record.id, words=words),
+    )
+
+
+def _list_proposal_links(visit: Visit, talk: Talk) -> list[tuple[str, str | None, str]]:
+    """List the proposals that were made from a talk as `(proposer's name, title, address)`."""
+    service, council = visit.service, visit.council
+    return [
+        (visit.names.person(one.author).name, proposal_title(service, council, one), visit.get_page_path(one.id))
+        for one in list_talk_proposals(service, council, talk.id)
+    ]
+
+
+ROUTES = [show_talk_form, show_talk]

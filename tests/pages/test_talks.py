@@ -1,0 +1,88 @@
+"""Browser tests of talks, and of the form for a vote on people or on a change to a rule."""
+
+import time
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from protocol.ids import format_operation_id
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    Phones,
+    RunningHall,
+    admit_member,
+    find_barriers,
+    run_hall,
+    wait_until_interactive,
+)
+from tests.pages.test_main_pages import open_tab
+from tests.small_councils import World, small_charter
+from tests.unit.web.pages.test_decided import adopt_text
+
+
+@pytest.mark.long
+def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHall) -> None:
+    ada, ben = phones.of(ADA), phones.of(BEN)
+    open_tab(ada, "New")
+    ada.get_by_role("link", name="Talk about something").last.click()
+    ada.get_by_label("What is it about?").fill("What about the slugs?")
+    ada.get_by_label("What do you want to say?").fill("They ate all my lettuce.")
+    ada.get_by_label("Pictures or other files").set_input_files(
+        [{"name": "count.txt", "mimeType": "text/plain", "buffer": b"seven"}]
+    )
+    assert find_barriers(ada) == []
+    ada.get_by_role("button", name="Start the talk").click()
+    expect(ada.get_by_role("heading", name="What about the slugs?")).to_be_visible()
+
+    open_tab(ben, "Topics")
+    ben.get_by_role("link", name="What about the slugs?").click()
+    ben.get_by_role("link", name="Make it a proposal").click()
+    expect(ben.get_by_label("Why, and how?")).to_have_value("They ate all my lettuce.")
+    ben.get_by_label("What should happen?").fill("We keep ducks")
+    ben.get_by_role("button", name="Propose something to do").click()
+    expect(ben.get_by_role("heading", name="We keep ducks")).to_be_visible()
+    expect(ben.get_by_role("link", name="count.txt")).to_be_visible()
+
+    expect(ada.locator("#talk")).to_contain_text(f"I made a proposal from this: {ben.url}")
+    assert find_barriers(ada) == []
+    ada.get_by_role("link", name="We keep ducks").click()
+    expect(ada).to_have_url(ben.url)
+
+
+@pytest.mark.long
+def test_ticked_members_are_the_answers_of_a_vote(phones: Phones, hall: RunningHall) -> None:
+    ada = phones.of(ADA)
+    ada.goto(f"{hall.path}/new?what=vote")
+    wait_until_interactive(ada)
+    ada.get_by_label("What do you want to know?").fill("Who keeps the keys?")
+    answers = ada.get_by_label("What can people answer?")
+    answers.fill("Ben\nNo one")
+    ada.get_by_text("Elect someone").click()
+    expect(ada.get_by_role("checkbox", name="Ben")).to_be_checked()
+    for name in ("Cleo", "Ben"):
+        ada.locator(".chips").get_by_text(name).click()
+    expect(answers).to_have_value("No one\nCleo")
+    assert find_barriers(ada) == []
+    ada.get_by_role("button", name="Ask everyone").click()
+    expect(ada.get_by_role("heading", name="Who keeps the keys?")).to_be_visible()
+    for name in ("No one", "Cleo"):
+        expect(ada.get_by_role("checkbox", name=name)).to_be_visible()
+
+
+@pytest.mark.long
+def test_a_vote_on_an_alternative_replaces_the_decided_text(browser: Browser, tmp_path: Path) -> None:
+    world = World(named=True, charter=small_charter("Pond Row", durations={"notice": 0, "discussion": 0}))
+    world.clock = time.time_ns() // 1_000_000 - 3_600_000
+    admit_member(world, BEN, [ADA])
+    fee = adopt_text(world, "The fee", rule=True)
+    change = world.say(BEN, "proposal.amend", {"proposal": fee, "replaces": fee, "text": 0}, (fee,), texts=("No fee.",))
+    with run_hall(tmp_path / "hall", others=[world]) as hall, Phones(browser, hall.url) as phones:
+        ada = phones.of(ADA)
+        ada.goto(f"{hall.place(world)}/new?about={format_operation_id(fee)}&text={format_operation_id(change)}")
+        expect(ada.get_by_role("region", name="The vote is on this text by Ben")).to_contain_text("No fee.")
+        ada.get_by_role("button", name="Ask everyone").click()
+        expect(ada.get_by_role("radio", name="Yes")).to_be_visible()
+        ballot = hall.node.ask("GET", ada.url.replace(f"{hall.url}/c/", "/v1/councils/").replace("/b/", "/ballots/"))
+        assert (ballot["effect"]["version"], ballot["effect"]["replaces"]) == (change.hex(), fee.hex())
