@@ -147,7 +147,6 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
         "motion": list(council.motions)[-1],
         "order": [id for id, posting in council.orders.said.items() if isinstance(posting.body, OpenOrder)][-1],
         "meeting": [meeting.id for meeting in council.meetings.all()][-1],
-        "talk": list(council.talks.said)[-1],
         "ask": council.quick.all()[-1].id,
         "entry": [entry.id for entry in council.book.entries() if entry.body.unit == MINUTES][-1],
         "me": me,

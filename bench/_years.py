@@ -401,13 +401,6 @@ class Commune:
             self._say(device_seed(n), "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         self._say(asker, "quick.end", {"ask": ask}, (ask,))
 
-    def _talk(self) -> None:
-        """Begin a talk, on which four people comment."""
-        body = {"title": 0, "text": 1}
-        talk = self._say(device_seed(self._pick_member()), "talk.open", body, (), "The slugs", _COMMENT_TEXT)
-        for _ in range(4):
-            self._comment(talk)
-
     def _add_app_entry(self) -> None:
         """Add an entry to an app that the council adopted."""
         if not self._app:
@@ -523,7 +516,6 @@ class Commune:
                 self._order()
             for _ in times(50):
                 self._ask()
-                self._talk()
             for _ in times(24):
                 self._hold_meeting()
             for _ in times(500):

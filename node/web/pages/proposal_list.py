@@ -107,9 +107,9 @@ def show_proposals(visit: VisitDependency, after: FromQuery[int] = 0) -> Respons
 
 
 def _build_row(visit: Visit, item: _OpenItem) -> _Row:
-    council, id = visit.council, parse_operation_id(item.id)
-    has_discussion = any(id in by_id for by_id in (council.talk.proposals, council.box.ballots, council.talks.said))
-    return item.build_row()._replace(unread=describe_unread(visit, id) if has_discussion else "")
+    id = parse_operation_id(item.id)
+    is_ours = id in visit.council.dag.rows  # A vote of a parent council is discussed there.
+    return item.build_row()._replace(unread=describe_unread(visit, id) if is_ours else "")
 
 
 def _get_rank(item: _OpenItem) -> tuple[int, float, int, str]:

@@ -1,7 +1,7 @@
 """The page of a talk, and the form that begins one."""
 
 from litestar import Response, get
-from litestar.params import FromPath, FromQuery
+from litestar.params import FromPath
 
 from node.api.messages.attachments import proposal_title
 from node.api.queries.hidden_comments import build_hiding_answer
@@ -20,11 +20,8 @@ def show_talk_form(visit: VisitDependency) -> Response[str]:
 
 
 @get("/c/{council:str}/t/{talk:str}", sync_to_thread=False)
-def show_talk(visit: VisitDependency, talk: FromPath[str], words: FromQuery[int] = 0) -> Response[str]:
-    """Show a talk with its discussion.
-
-    words: how many of the latest comments to show.
-    """
+def show_talk(visit: VisitDependency, talk: FromPath[str]) -> Response[str]:
+    """Show a talk with its discussion."""
     council, record = visit.council, get_talk(visit, talk)
     return render_page(
         visit,
@@ -39,7 +36,7 @@ def show_talk(visit: VisitDependency, talk: FromPath[str], words: FromQuery[int]
         whole=f"{visit.path}/operations/{talk}/contents/{record.body.text}",
         folding=build_hiding_answer(visit.service, council, visit.names, record.id),
         made=_list_proposal_links(visit, record),
-        discussion=build_discussion(visit, record.id, record.id, words=words),
+        discussion=build_discussion(visit, record.id, record.id),
     )
 
 
