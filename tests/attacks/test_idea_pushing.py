@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from node.features.ideas import queries
+from node.features.ideas.messages import is_readable
 from node.features.ideas.pages import find_best
 from node.features.ideas.schemas import IdeaQuestionAnswer
 from protocol.council.operation_outcomes import InsertedOperation
@@ -211,3 +212,26 @@ def test_eight_of_forty_members_cannot_push_their_idea_to_the_top(trick: Callabl
     for marks in (idea.marks for idea in question.ideas):
         voters = [who.membership for who in (*marks.yes, *marks.if_need_be, *marks.no)]
         assert len(voters) == len(set(voters)) <= len(lane.people), "everyone has one voice"
+
+
+def test_a_late_idea_stays_behind_when_many_members_have_not_answered() -> None:
+    lane = create_lane()
+    lane.answer(lane.others[:9])
+    lane.add(lane.friends[0], PUSHED)
+    lane.push(against=lane.rivals())
+    assert lane.read().ideas[-1].title == PUSHED
+
+
+def test_hiding_all_rivals_does_not_get_a_rejected_idea_suggested() -> None:
+    lane = create_lane()
+    pushed = lane.add(lane.friends[0], PUSHED)
+    for who in lane.others[:12]:
+        mark_ideas(lane.world, who, lane.ask, {pushed: "no", **dict.fromkeys(lane.rivals(), "if need be")})
+    lane.push()
+    for idea in lane.rivals():
+        lane.world.say(
+            lane.friends[0], "topic.hide", {"on": idea, "hidden": True, "reason": 0}, (idea,), texts=("No.",)
+        )
+    question = lane.read()
+    assert [idea.title for idea in question.ideas if is_readable(idea)] == [PUSHED]
+    assert find_best(question) is None

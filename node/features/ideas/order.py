@@ -25,8 +25,11 @@ _SERVED_DIVISOR: Final = 10
 These are people who like none of the ideas chosen before. If no idea serves enough of them, everyone counts again.
 """
 _MIN_SERVED: Final = 2
-_RATED_DIVISOR: Final = 3
-"""The number of participants is divided by this to get how many ratings an idea needs before it can come first."""
+_RATED_DIVISORS: Final = (2, 3)
+"""The number of participants is divided by these to get how many ratings an idea needs to come before those with fewer.
+
+The second one matters if there are so many ideas that none is rated by half of the participants.
+"""
 
 Marks = Mapping[Membership, AnswerChoice]
 
@@ -84,19 +87,21 @@ def order_ideas(marks: Mapping[bytes, Marks], participants: Collection[Membershi
     """
     objections = weigh_objections(marks)
     resistance = {idea: compute_resistance(ratings, len(participants), objections) for idea, ratings in marks.items()}
-    ranked = sorted(marks, key=lambda idea: (_has_few_ratings(marks[idea], len(participants)), resistance[idea], idea))
+    ranked = sorted(
+        marks, key=lambda idea: (_count_missed_levels(marks[idea], len(participants)), resistance[idea], idea)
+    )
     if len(ranked) <= _MAX_SHOWN:
         return IdeaRanking(ranked, [])
     chosen = _select_ideas(ranked, marks, frozenset(participants))
     return IdeaRanking([idea for idea in ranked if idea in chosen], [idea for idea in ranked if idea not in chosen])
 
 
-def _has_few_ratings(marks: Marks, participant_count: int) -> bool:
-    """Return whether fewer than a third of the participants have rated an idea.
+def _count_missed_levels(marks: Marks, participant_count: int) -> int:
+    """Return 0 if at least half of the participants have rated an idea, 1 if at least a third have, and otherwise 2.
 
     marks: its ratings, by member.
     """
-    return len(marks) * _RATED_DIVISOR < participant_count
+    return sum(len(marks) * divisor < participant_count for divisor in _RATED_DIVISORS)
 
 
 def _select_ideas(

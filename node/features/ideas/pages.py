@@ -90,14 +90,15 @@ def list_objections(idea: IdeaAnswer) -> list[str]:
 def find_best(question: IdeaQuestionAnswer) -> IdeaAnswer | None:
     """Return the idea to suggest as a proposal: the best-ranked one that at least half of the participants rated.
 
-    With fewer ratings, an idea may rank high just because only its supporters have seen it. None if no idea has enough
-    ratings.
+    With fewer ratings, an idea may rank high just because only its supporters have seen it. An idea that most of its
+    ratings reject is never suggested, even if all better ones are hidden. None if no idea qualifies.
     """
-    readable = [idea for idea in question.ideas if messages.is_readable(idea)]
     half = (question.people - len(question.missing)) / 2
-    return next(
-        (idea for idea in readable if len(idea.marks.yes + idea.marks.if_need_be + idea.marks.no) >= half), None
-    )
+    for idea in filter(messages.is_readable, question.ideas):
+        accepted, rejected = len(idea.marks.yes + idea.marks.if_need_be), len(idea.marks.no)
+        if accepted + rejected >= half and accepted >= rejected:
+            return idea
+    return None
 
 
 def _list_unrated_hints(rows: Sequence[IdeaRow], language: Language) -> list[str]:
