@@ -37,9 +37,12 @@ def list_related_items(
             end = ballot.get_end(ballot.current, service.earliest_clock())
             until = language.until(end, service.clock())
             title = capitalize(describe_ballot(service, council, ballot), language)
-            warnings.append(
-                language.gettext("%(title)s is about the same thing. It is open %(until)s.", title=title, until=until)
+            text = language.gettext(
+                "%(title)s is about the same thing. It is open %(until)s.", title=title, until=until
             )
+            if subject[0] == "charter":
+                text += " " + language.gettext("If your change is decided first, that vote will have no result.")
+            warnings.append(text)
     for motion in council.pending().motions.values():
         data = effect_data(motion.effect.data())
         if (

@@ -4,7 +4,8 @@ If the council runs on its own computer and is not hosted, the page is shown onl
 about applicants stays until the council has replaced its founding rules with the usual ones.
 """
 
-from typing import Final, NamedTuple
+from copy import deepcopy
+from typing import Any, Final, NamedTuple
 
 from node.api.messages.reader_context import join_names
 from node.api.queries.seats import is_common_council
@@ -141,6 +142,16 @@ def find_rules_vote(council: Council, charter: Charter) -> Ballot | None:
         ),
         None,
     )
+
+
+def build_base_charter(council: Council) -> dict[str, Any]:
+    """Return, as plain data, the charter from which a new change of the rules has to start.
+
+    Any change makes the open vote on a new council's usual rules void, so it has to include these rules.
+    """
+    charter = council.coming().charter
+    is_pending = is_founding_charter(charter) and find_rules_vote(council, charter) is not None
+    return deepcopy(build_usual_charter(charter) if is_pending else charter.data())
 
 
 def _build_usual_rules(charter: Charter) -> CharterChange:

@@ -19,6 +19,7 @@ from node.api.queries.secret_ballots import build_secrecy_answer
 from node.api.schemas import ListedNode
 from node.api.schemas.votes import SecrecyAnswer
 from node.i18n.languages import Language
+from node.web.components.first_evening import build_base_charter
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.codec import encode
@@ -48,6 +49,8 @@ class RulesOffer(NamedTuple):
     """
     old: list[str]
     """Sentences about members whose version of the program is too old for the change."""
+    includes_usual: bool
+    """Whether the motion also replaces a new council's first rules by the usual ones (see `build_base_charter`)."""
 
 
 class SecrecyOptions(NamedTuple):
@@ -101,7 +104,8 @@ def build_rules_offer(visit: Visit, rules: list[str], **parts: object) -> RulesO
     """
     council, language = visit.council, get_reader(visit).language
     charter = council.coming().charter
-    changed = {name: part for name, part in {**charter.data(), "rules": rules, **parts}.items() if part is not None}
+    base = build_base_charter(council)
+    changed = {name: part for name, part in {**base, "rules": rules, **parts}.items() if part is not None}
     effect = CharterChange(parse_charter(changed).data(), charter.digest())
     nodes = councils.list_nodes(visit.service, council, visit.hall.local.network)
     return RulesOffer(
@@ -111,6 +115,7 @@ def build_rules_offer(visit: Visit, rules: list[str], **parts: object) -> RulesO
         looks=describe_vote_observers(council, visit.names, language),
         stops=_find_blocker([node for node in nodes if node.teller], rules, charter.profile().q, language),
         old=_list_outdated_nodes([node for node in nodes if not node.teller], rules, language),
+        includes_usual=base != charter.data(),
     )
 
 

@@ -3,7 +3,6 @@
 A member sees the consequences of a change before asking the other members to agree to it.
 """
 
-from copy import deepcopy
 from typing import Any, Final
 
 import msgspec
@@ -15,6 +14,7 @@ from node.api.messages.phrases import EARLIER_TASK_NAMES, TASKS
 from node.api.messages.phrases import format_task as called
 from node.api.queries import councils
 from node.api.schemas.councils import OfficeAnswer
+from node.web.components.first_evening import build_base_charter
 from node.web.components.secret_votes import RulesOffer, build_rules_offer
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
@@ -50,7 +50,8 @@ def show_rules(
         len(visit.council.head.members),
         get_reader(visit).language,
     )
-    data = deepcopy(current.data())
+    data = build_base_charter(visit.council)
+    includes_usual = data != current.data()
     for matter, chosen in zip(_MATTERS, (adoption, admission, removal, charter), strict=True):
         data["thresholds"][matter] = _parse_share(chosen) or data["thresholds"][matter]
     data["ballots"]["quorum"] = _parse_share(quorum) or data["ballots"]["quorum"]
@@ -85,7 +86,8 @@ def show_rules(
             if name != "seats" or name == current.data()["visibility"]
         ],
         days={name: data["durations"][name] // _DAY_SECONDS for name in ("discussion", "notice")},
-        told=changes,
+        told=changes if visit.browser.url.query else [],
+        includes_usual=includes_usual,
         asked=bool(visit.browser.url.query),
         charter=msgspec.json.encode(data).decode(),
         replaces=current.digest().hex(),

@@ -1,5 +1,7 @@
 """Tests of the first page of a new council, when its members are in one room and when they are at home."""
 
+import html
+import json
 import re
 from pathlib import Path
 
@@ -7,6 +9,7 @@ import pytest
 
 from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from protocol.codec import decode
 from tests.page_client import open_pages
 from tests.pages.halls import request_to_join
 from tests.small_councils import Person, World
@@ -83,3 +86,29 @@ async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: P
         assert "24 recovery words" not in await hall.page(ADA)
         world.clock += 20 * _HOUR
         assert "Write down your 24 recovery words." in await hall.page(ADA)
+
+
+@pytest.mark.parametrize("path", ["/new?what=vote", "/rules?notice=2", "/assembly/rules?kind=coop-de"])
+async def test_a_change_of_the_rules_on_the_first_day_keeps_safe_admission(path: str, tmp_path: Path) -> None:
+    world = World(charter=create_founding_charter("Larch House", "friends"), named=True)
+    vote_on_usual_rules(world, ADA)
+    others = [BEN, CLEO, Person("Dov"), Person("Eli")]
+    for who in others:
+        world.admit(who, ADA)
+    async with open_pages(tmp_path, world) as hall:
+        page = await hall.page(BEN, path)
+    assert "more than half of us have to agree to each newcomer" in page
+    if match := re.search(r'data-act="allow" data-effect="(\w+)"', page):
+        effect = decode(bytes.fromhex(match[1]), 1 << 16)
+    else:
+        charter = json.loads(html.unescape(re.findall(r'data-charter="([^"]+)"', page)[0]))
+        effect = {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()}
+    usual, motion = build_usual_charter(world.council.charter), world.move(ADA, effect)
+    for who in others:
+        world.assent(who, motion)
+    world.epoch(world.clock)
+    decided = world.council.charter.data()
+    assert decided != usual, "it also has what was asked for"
+    assert [decided[part] for part in ("thresholds", "size", "limits")] == [
+        usual[part] for part in ("thresholds", "size", "limits")
+    ]
