@@ -118,7 +118,7 @@ def open_(caller: CommandContext, survey: str, within: str) -> None:
 def send(caller: CommandContext, survey: str) -> None:
     """Send your council's survey result to the common council.
 
-    A result is sent only if at least five people voted. If this computer stores data for several member councils, the
+    A result is sent only if the vote reached its quorum, and at least five people voted. If this computer stores data for several member councils, the
     command sends a result for each of them.
 
     Arguments:
@@ -141,9 +141,10 @@ def send(caller: CommandContext, survey: str) -> None:
                 "survey.sum", ask=picked.survey, seat=vote.seat, **dict(zip(SumProof._fields, proof, strict=True))
             )
     if not any(vote.state in ("ready", "sent") for vote in votes):
-        reasons = {"unasked": "has not voted on it yet", "open": "is still voting", "few": "had fewer than five votes"}
+        reasons = {"unasked": "has not voted on it yet", "open": "is still voting", "few": "has to vote again"}
         detail = ", ".join(f"{clean_text(vote.name)} {reasons.get(vote.state, vote.state)}" for vote in votes)
-        raise Refused("survey-none", f"There is nothing to send: {detail or 'no council on this computer has a seat there'}.")  # fmt: skip
+        causes = "".join(f" {vote.reason}" for vote in votes if vote.reason)
+        raise Refused("survey-none", f"There is nothing to send: {detail or 'no council on this computer has a seat there'}.{causes}")  # fmt: skip
     answer = signer.client.get(path, SurveyAnswer)
     return caller.print_answer(answer, _describe_survey(answer))
 

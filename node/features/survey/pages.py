@@ -102,7 +102,7 @@ def _list_parent_surveys(visit: Visit) -> Iterator[_SurveyView]:
                 and not details.over
                 and statements is not None
                 and vote is not None
-                and vote.state == "unasked"
+                and vote.state in ("unasked", "few")
             )
             yield _SurveyView(
                 details, False, vote, build_survey_question(statements) if can_open and statements else None

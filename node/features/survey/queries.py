@@ -8,6 +8,7 @@ from typing import Final
 
 from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
+from node.api.queries.ballot_results import build_result_line
 from node.councils.council_service import CouncilService
 from node.errors import Refused
 from node.features.survey.agreement import compare_councils
@@ -28,6 +29,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.errors import Refusal
 from protocol.ids import format_operation_id
 from protocol.light_client.survey_sums import (
+    MIN_VOTES,
     CertifiedSums,
     SumProof,
     SurveyStatements,
@@ -166,12 +168,12 @@ def find_local_vote(service: CouncilService, council: Council, survey: Survey, s
     )
     if child is None or statements is None:
         return None
-    ballot = _find_ballot(child, statements)
+    ballot = _find_ballot(service, child, statements)
     if ballot is None:
         state: SurveyVoteState = "unasked"
     elif seat in _list_sums(service, council, survey):
         state = "sent"
-    elif not ballot.certified:
+    elif _is_running(ballot):
         state = "open"
     else:
         state = "few" if build_proof(service, child, ballot, statements) is None else "ready"
@@ -181,7 +183,30 @@ def find_local_vote(service: CouncilService, council: Council, survey: Survey, s
         name=child.charter.name,
         ballot=None if ballot is None else format_operation_id(ballot.id),
         state=state,
+        reason=_explain_unpublishable(service, child, ballot) if ballot is not None and state == "few" else None,
     )
+
+
+def _is_running(ballot: Ballot) -> bool:
+    return not ballot.certified and not ballot.withdrawn()
+
+
+def _explain_unpublishable(service: CouncilService, council: Council, ballot: Ballot) -> str:
+    """Say in a sentence why a council's finished vote on a survey has no result that can be sent."""
+    names = PeopleNames(service, council)
+    result, language = build_result_line(council, names, ballot), names.language
+    if result is None or result.withdrawn is not None:
+        return language.gettext("This vote was withdrawn, so it has no result.")
+    if result.outcome == "no quorum":
+        return language.gettext(
+            "Too few of us voted: %(voted)s of %(people)s. At least %(needed)s have to, so our answers are not sent.",
+            voted=result.voted,
+            people=result.people,
+            needed=max(result.needed, MIN_VOTES),
+        )
+    if result.outcome == "decided" and result.voted < MIN_VOTES:
+        return language.gettext("Fewer than five of us voted, so our answers are not sent.")
+    return language.gettext("Our vote has no result that can be sent.")
 
 
 def find_local_proof(service: CouncilService, council: Council, survey: Survey, seat: bytes) -> SumProof | None:
@@ -193,7 +218,7 @@ def find_local_proof(service: CouncilService, council: Council, survey: Survey, 
         read_statements(service, council, survey),
         service.councils.get(council.head.seats[seat].council),
     )
-    ballot = None if child is None or statements is None else _find_ballot(child, statements)
+    ballot = None if child is None or statements is None else _find_ballot(service, child, statements)
     return (
         None
         if child is None or statements is None or ballot is None
@@ -201,10 +226,11 @@ def find_local_proof(service: CouncilService, council: Council, survey: Survey, 
     )
 
 
-def _find_ballot(council: Council, statements: SurveyStatements) -> Ballot | None:
+def _find_ballot(service: CouncilService, council: Council, statements: SurveyStatements) -> Ballot | None:
     """Return the ballot in which a council's members answer a survey, or None.
 
-    If there are several, it is the latest one that has a result, or otherwise the latest one.
+    If there are several, it is the latest with a result that can be sent, or else the latest that is running, or else the
+    latest.
     """
     question = build_survey_question(statements)
     matches = [
@@ -212,7 +238,13 @@ def _find_ballot(council: Council, statements: SurveyStatements) -> Ballot | Non
         for ballot in council.box.ballots.values()
         if {name: getattr(ballot.body.question, name) for name in question} == question and not ballot.refused()
     ]
-    return max(matches, key=lambda ballot: (bool(ballot.certified), ballot.body.deadline, ballot.id), default=None)
+    matches.sort(key=lambda ballot: (_is_running(ballot), ballot.body.deadline, ballot.id), reverse=True)
+    if len(matches) < 2:
+        return next(iter(matches), None)
+    publishable = (
+        ballot for ballot in matches if ballot.certified and build_proof(service, council, ballot, statements)
+    )
+    return next(publishable, matches[0])
 
 
 def build_proof(

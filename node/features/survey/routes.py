@@ -58,7 +58,9 @@ def survey_proof(
         else queries.build_proof(local.service, child, child.box.ballots[id], statements)
     )
     if proof is None:
-        raise Refused("survey-few", "This result cannot be published: it needs the votes of at least five people.")
+        raise Refused(
+            "survey-few", "This result cannot be published: it needs a quorum, and the votes of at least five people."
+        )
     return Response(encode(list(proof)), media_type="application/cbor")
 
 

@@ -75,3 +75,5 @@ class LocalSurveyVote(Answer, frozen=True):
     ballot: str | None
     state: SurveyVoteState
     """`unasked`: no one has opened the vote there. `few`: the result cannot be published, for example because fewer than five people voted."""
+    reason: str | None = None
+    """Why the result cannot be published, as a sentence. Null unless the state is `few`. The council can vote again."""

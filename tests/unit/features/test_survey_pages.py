@@ -10,6 +10,7 @@ from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_
 from protocol.log.operation import Content
 from tests.federations import VALLEY, found_parent, found_test_commune, seat_council
 from tests.page_client import open_pages
+from tests.small_councils import wire
 from tests.unit.light_client.test_survey_sums import CHOICES, prove
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
@@ -41,3 +42,35 @@ async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path
         page = plain_page_text(await hall.page(VALLEY[1], "/surveys"))
         assert "The last bus waits Mill Lane: 3 yes · 1 if need be · 1 no or no answer Bicycles ride free" in page
         assert "No answer yet" not in page
+
+
+@pytest.mark.parametrize(
+    ("members", "voters", "reason"), [(14, 6, "Too few of us voted: 6 of 14."), (5, 4, "Fewer than five of us voted")]
+)
+async def test_a_commune_learns_why_nothing_is_sent_and_can_vote_again(
+    members: int, voters: int, reason: str, tmp_path: Path
+) -> None:
+    above = found_parent()
+    mill, people = found_test_commune("mill", *(f"Miller {number}" for number in range(members)))
+    seat_council(above, mill, people)
+    statements = ("Keep the ferry", "Build a bridge")
+    ask = above.say(
+        VALLEY[0], "survey.ask", {"title": 0, "statements": [*statements], "until": 10**13}, texts=("River",)
+    )
+    tellers = [TellerTasks(mill.council, mill.teller.seed, PunctualWitness())]
+    question = build_survey_question(SurveyStatements(ask, "River", statements))
+    async with open_pages(tmp_path, mill) as hall:
+        await hall.node.service.submit([*map(wire, above.said)])
+
+        async def read() -> str:
+            await hall.hears()
+            return plain_page_text(await hall.page(people[0], "/surveys"))
+
+        for count, expected in ((voters, reason), (members, "Our delegate can now send the result.")):
+            ballot = open_ballot(mill, tellers, question, title="River")
+            assert "See the vote" in await read()
+            for person in people[:count]:
+                cast_in_ballot(mill, ballot, person, [0, 2])
+            run_tellers(mill, tellers, 1000)
+            page = await read()
+            assert (expected in page, "Ask all of us again" in page) == (True, count == voters), page
