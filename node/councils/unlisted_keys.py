@@ -9,8 +9,10 @@ class UnlistedKeys(NamedTuple):
     membership: the member.
     device: the device's key.
     person: the member's new personal key, if they have lost the old one too; otherwise empty.
+    doubters: the members who have said that they do not know about this device.
     """
 
     membership: bytes
     device: bytes
     person: bytes = b""
+    doubters: tuple[bytes, ...] = ()

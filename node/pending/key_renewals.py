@@ -22,8 +22,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         others, id = snapshot.members - owner, format_operation_id(key.device)
         if not key.person:
             requests = (
-                ActionRequest("phone", owner, by=key.membership, says=_OWN_NEW_PHONE),
-                ActionRequest("phone", others, by=key.membership),
+                ActionRequest("phone", owner.difference(key.doubters), by=key.membership, says=_OWN_NEW_PHONE),
+                ActionRequest("phone", others.difference(key.doubters), by=key.membership),
             )
             yield PendingItem(id, requests, can={"device.enrol": snapshot.members})
         elif key.person not in proposed_keys:  # Otherwise the motion itself is the pending item.

@@ -22,6 +22,7 @@ from node.web.admin import bring_council, first_council, join_council, restored_
 from node.web.admin import pages as admin_pages
 from node.web.auth import device_pairing, revoked_access, sign_in
 from node.web.components import tellers
+from node.web.components.waiting_phone import describe_unconfirmed
 from node.web.error_messages import build_refusal_response
 from node.web.pages import language
 from node.web.pages.guest_pages import find_guest_page
@@ -148,7 +149,15 @@ def _render_sign_in(request: BrowserRequest, status: int) -> Response[Any]:
     can_restart = not is_signed_in and start_over.can_start_over(hall, request)
     restored = [] if is_signed_in else restored_backup.list_restored_councils(hall, request)
     return render_public_page(
-        hall, request, "sign_in.html", status, signed=is_signed_in, empty=is_empty, anew=can_restart, returned=restored
+        hall,
+        request,
+        "sign_in.html",
+        status,
+        signed=is_signed_in,
+        empty=is_empty,
+        anew=can_restart,
+        returned=restored,
+        unconfirmed=describe_unconfirmed(hall, hall.find_device(request), hall.get_language(request)),
     )
 
 

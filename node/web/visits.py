@@ -6,7 +6,7 @@ can open them.
 People and devices are given by their public keys.
 """
 
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Collection, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Final
@@ -24,6 +24,7 @@ from node.api.messages.people import PeopleNames
 from node.api.schemas.people import PersonAnswer
 from node.api.token_auth import Scope
 from node.councils.council_service import CouncilService
+from node.councils.lost_devices import is_lost_in_group
 from node.councils.unlisted_keys import UnlistedKeys
 from node.home.hosted_room import load_hosted_room
 from node.i18n.languages import Language, list_languages, parse_accept_language
@@ -140,7 +141,10 @@ class Hall:
         self._device_cache: dict[bytes, tuple[EpochState, dict[bytes, Membership]]] = {}
 
     def _list_unlisted_keys(self, council: Council) -> Iterator[UnlistedKeys]:
-        yield from (UnlistedKeys(phone.membership, phone.device) for phone in self.list_new_phones(council))
+        yield from (
+            UnlistedKeys(phone.membership, phone.device, doubters=phone.doubters)
+            for phone in self.list_new_phones(council)
+        )
         yield from (
             UnlistedKeys(renewal.membership, renewal.device, renewal.person)
             for renewal in self.key_renewals.list_waiting(council)
@@ -164,14 +168,31 @@ class Hall:
         return not self.sessions.is_brief(browser.cookies.get(self._session_cookie, ""))
 
     def find_membership(self, council: Council, device: bytes | None) -> Membership | None:
-        """Return the membership for which a device acts in a council now, or None."""
+        """Return the membership for which a device acts in a council now, or None.
+
+        In a group, it is None as soon as a council here has removed the device as lost.
+        """
         if device is None:
             return None
         head, devices = self._device_cache.get(council.id, (None, {}))
         if head is not council.head:
             devices = {key: membership for membership, member in council.head.members.items() for key in member.devices}
             self._device_cache[council.id] = (council.head, devices)
+        if device in devices and is_lost_in_group(self.service.councils, council, device):
+            return None
         return devices.get(device) or self._find_seat(council, device)
+
+    def are_devices_valid(self, council: Council, member: bytes, devices: Collection[bytes]) -> bool:
+        """Return whether a member is in a council, and all of these devices still act for them there.
+
+        A calendar address or an email address ends with any device that knew it or entered it.
+
+        devices: empty if they were not recorded. All devices that the council lists for the member count then.
+        """
+        record = council.head.members.get(Membership(member))
+        if record is None or record.seat is not None:
+            return record is not None  # The devices of a seat change with each delegate.
+        return all(self.find_membership(council, device) == member for device in devices or record.devices)
 
     def _find_seat(self, council: Council, device: bytes) -> Membership | None:
         """Return the membership of the member council for which a device's owner is the delegate in `council`, or None.
@@ -389,7 +410,11 @@ class Hall:
 
     def find_browser_invitation(self, browser: BrowserRequest) -> InvitationCode | None:
         """Return the invitation whose code this browser has entered, or None."""
-        return self.find_invitation(browser.cookies.get(self._invitation_cookie, ""))
+        return self.find_invitation(self.get_entered_code(browser))
+
+    def get_entered_code(self, browser: BrowserRequest) -> str:
+        """Return the invitation code that this browser has entered, or an empty string."""
+        return str(browser.cookies.get(self._invitation_cookie, ""))
 
     def find_invitation(self, digits: str) -> InvitationCode | None:
         """Look up the numeric code that someone typed to join a council, and return the invitation that it stands for.

@@ -126,8 +126,8 @@ async def take(
     The council's log must be on this node, or the node must have asked to join or fetch the council. Each
     operation is checked as in `POST /v1/operations`.
 
-    carried: whether the operations come from another node's log, as in a bundle. Dates that no calendar has are then
-        accepted, since later operations build on them.
+    carried: whether the operations come from another node's log, as in a bundle. Only the limits of programs' keys
+        apply then: a date that no calendar has is accepted, for example, since later operations build on it.
     """
     value = decode(get_cbor_body(request, body), bundles.MAX_BATCH_BYTES + 2 * MAX_ENVELOPE)
     if type(value) is not list or any(type(item) is not bytes for item in value):

@@ -12,6 +12,7 @@ from node.api.context import NodeContext
 from node.calendar_time import LAST_CALENDAR_TIME
 from node.councils.council_service import CouncilService
 from node.councils.decoding import decode_incoming
+from node.councils.lost_devices import is_lost_in_group
 from node.councils.program_limits import find_program_limit
 from node.councils.submission_result import Outcome, Rejected
 from node.errors import Refused
@@ -51,8 +52,8 @@ async def submit_signed(local: NodeContext, envelopes: Sequence[bytes], *, carri
 def check_signed(service: CouncilService, operation: Operation) -> Rejected | None:
     """Return why this node does not take an operation that is handed in here, or None.
 
-    It is refused if its program's key may not sign that kind, or if it names a time that no calendar has. An operation
-    that is already in the log passes.
+    It is refused if its program's key may not sign that kind, if it names a time that no calendar has, or if a lost
+    phone has signed it in a group. An operation that is already in the log passes.
     """
     return _check(service, operation, partial(find_program_limit, service), carried=False)
 
@@ -70,7 +71,8 @@ def _check(
     """Apply the checks of `check_signed`.
 
     find_limit: returns the kinds to which this node limits a key.
-    carried: whether other nodes have accepted the operation. Refusing its date would then block all later operations.
+    carried: whether other nodes have accepted the operation. Only a program's limit applies then, since a refusal
+        would block all later operations.
     """
     council = service.councils.get(operation.council or operation.id)
     if council is not None and operation.id in council:
@@ -78,7 +80,14 @@ def _check(
     allowed = find_limit(operation.author)
     if allowed is not None and operation.kind not in allowed:
         return _reject_beyond_limit(operation, allowed)
-    if not carried and any(time > LAST_CALENDAR_TIME for time in _list_times(operation)):
+    if carried:
+        return None
+    if council is not None and is_lost_in_group(service.councils, council, operation.author):
+        return Rejected(
+            operation.id,
+            Refusal("standing", "This device was removed from the council, so it cannot sign in its groups."),
+        )
+    if any(time > LAST_CALENDAR_TIME for time in _list_times(operation)):
         return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
     return None
 

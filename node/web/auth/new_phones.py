@@ -6,6 +6,7 @@ People and devices are given by their public keys, councils and memberships by t
 from pathlib import Path
 
 import msgspec
+from msgspec import structs
 
 from node.web.json_file import JsonFile
 from protocol.council.council import Council
@@ -28,6 +29,7 @@ class NewPhone(msgspec.Struct, frozen=True):
     grant: the member's signature that the phone may sign for them.
     possession: the phone's signature, which proves that it holds its key.
     lost: the phones that it replaces.
+    doubters: the members who have said that they do not know about it.
     """
 
     membership: bytes
@@ -35,6 +37,7 @@ class NewPhone(msgspec.Struct, frozen=True):
     grant: bytes
     possession: bytes
     lost: tuple[LostPhone, ...] = ()
+    doubters: tuple[bytes, ...] = ()
 
     def has_valid_proofs(self, council: bytes, person: bytes) -> bool:
         """Return whether all signatures of the new phone are valid.
@@ -69,7 +72,16 @@ class NewPhones:
 
         The caller has to check its signatures first, with `has_valid_proofs`.
         """
+        earlier = self._store.get(phone.membership.hex())
+        if earlier is not None and earlier.device == phone.device:
+            phone = structs.replace(phone, doubters=earlier.doubters)
         self._store.put(phone.membership.hex(), phone)
+
+    def add_doubter(self, phone: NewPhone, member: bytes) -> None:
+        """Record that a member does not know about a waiting phone. Anyone can still confirm it."""
+        self._store.put(
+            phone.membership.hex(), structs.replace(phone, doubters=tuple(dict.fromkeys((*phone.doubters, member))))
+        )
 
     def list_waiting(self, council: Council) -> list[NewPhone]:
         """List the members' new phones that still have to be added to the council's log, the oldest first.

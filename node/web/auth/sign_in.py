@@ -179,6 +179,12 @@ class MemberReference(msgspec.Struct, frozen=True):
     membership: str
 
 
+class PhoneReference(msgspec.Struct, frozen=True):
+    """A request body with the key of a new phone that waits to be confirmed, in hex."""
+
+    device: str
+
+
 class NameRequest(msgspec.Struct, frozen=True):
     """The name that someone with an invitation wants to use.
 
@@ -289,13 +295,13 @@ async def prove_browser(hall: HallDependency, data: JSONBody[BrowserProofs]) -> 
 async def list_own_memberships(hall: HallDependency, data: JSONBody[SignedChallenge]) -> list[OwnMembership]:
     """List the memberships of a person who has typed their recovery words, each with its devices.
 
-    A new phone needs them to prove whose it is.
+    A new phone needs them to prove whose it is. Groups come first, because a device that removes itself from the
+    council can no longer do so in them.
     """
     person = parse_did_key(data.key)
     await hall.check_proof(lambda: hall.sessions.is_valid_answer(person, data.challenge, data.signature))
-    return [
-        _build_membership(hall, council, membership) for council, membership in hall.list_person_memberships(person)
-    ]
+    memberships = sorted(hall.list_person_memberships(person), key=lambda pair: not pair[0].charter.chooses)
+    return [_build_membership(hall, council, membership) for council, membership in memberships]
 
 
 def _build_membership(hall: Hall, council: Council, membership: Membership) -> OwnMembership:
@@ -331,6 +337,16 @@ async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> Ad
             hall.service.signal_change()  # Open pages then show the new phone at once.
             return AdmissionStatus()
     raise AccessDenied
+
+
+@post("/c/{council:str}/phones/doubt", status_code=200, sync_to_thread=False)
+def doubt_new_phone(visit: VisitDependency, data: JSONBody[PhoneReference]) -> Accepted:
+    """Record that the reader does not know about a new phone. The other members see that, and the reader is not asked again."""
+    for phone in visit.hall.list_new_phones(visit.council):
+        if phone.device.hex() == data.device:
+            visit.hall.new_phones.add_doubter(phone, visit.me)
+            visit.hall.service.signal_change()
+    return Accepted()
 
 
 @post("/c/{council:str}/letters", status_code=200, sync_to_thread=False)
@@ -421,6 +437,7 @@ ROUTES = [
     create_renewal_code,
     open_code,
     add_new_phone,
+    doubt_new_phone,
     sign_in,
     list_own_memberships,
 ]

@@ -69,6 +69,8 @@ class Mailbox(msgspec.Struct, frozen=True):
     """The number of emails in a row that were refused permanently."""
     secret: str = msgspec.field(default_factory=lambda: secrets.token_hex(16))
     """Part of the address for unsubscribing in each email. It works without signing in."""
+    devices: tuple[bytes, ...] = ()
+    """The key of the device on which the address was entered. Empty if that was not recorded."""
 
 
 class Mailboxes:
@@ -84,7 +86,9 @@ class Mailboxes:
         """Return a member's email address with its delivery state, or None. The address may not be verified yet."""
         return self._store.get(member.hex())
 
-    def start_verification(self, member: bytes, council: bytes, address: str, language: str) -> Mailbox:
+    def start_verification(
+        self, member: bytes, council: bytes, address: str, language: str, devices: tuple[bytes, ...] = ()
+    ) -> Mailbox:
         """Store a member's email address as unverified, with a new six-digit code for the caller to send there.
 
         Raises `Refused` if the address is invalid, or if the member has already tried three on this day.
@@ -95,7 +99,9 @@ class Mailboxes:
         attempts = tuple(asked_at for asked_at in (previous.asked if previous else ()) if abs(now - asked_at) < _DAY)
         if len(attempts) >= _MAX_ADDRESSES_A_DAY:
             raise Refused("mail-often", "Three addresses were tried today. Try again tomorrow.")
-        box = Mailbox(council, address, language, f"{secrets.randbelow(10**6):06}", asked=(*attempts, now))
+        box = Mailbox(
+            council, address, language, f"{secrets.randbelow(10**6):06}", asked=(*attempts, now), devices=devices
+        )
         if previous is not None and previous.address in ("", address):
             box = structs.replace(box, secret=previous.secret)  # Keep the unsubscribe links in older emails working.
         self._store.put(member.hex(), box)

@@ -51,14 +51,15 @@ def build_verification_email(hall: Hall, sender: str, box: Mailbox, council: str
 def build_digest(hall: Hall, sender: str, member: bytes, box: Mailbox) -> tuple[EmailMessage, tuple[str, ...]] | None:
     """Build the email that lists a member's pending items, mentions and replies. Return it with their keys.
 
-    None if all of them were in earlier emails, or if the member is away or has left.
+    None if all of them were in earlier emails, if the member is away or has left, or if the address was entered on a
+    device that has been removed.
 
     sender: the web server's own email address.
     box: the member's mailbox.
     """
     council = hall.service.councils.get(box.council)
     me = Membership(member)
-    if council is None or me not in council.head.members or council.head.members[me].absent:
+    if council is None or not hall.are_devices_valid(council, me, box.devices) or council.head.members[me].absent:
         return None
     now, language = hall.local.clock(), hall.load_language(box.language)
     service = without_petnames(hall.service, language)

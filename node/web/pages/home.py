@@ -29,6 +29,7 @@ from node.web.components.home_cards import build_cards, build_own_cards, split_c
 from node.web.components.parent_membership import can_leave_to_communes
 from node.web.components.pending_items import WEEK_MS, list_pending_elsewhere, list_waiting
 from node.web.components.tellers import describe_silence, list_silent_parents
+from node.web.components.waiting_phone import describe_unconfirmed
 from node.web.pages.home_news import build_home_news
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
@@ -185,11 +186,21 @@ def build_identity_checks(visit: Visit) -> dict[str, Any]:
     """Return the variables of the template `identity_checks.html`.
 
     These are new phones and keys to confirm, and motions that the reader had agreed to with a phone that was lost, so
-    that she has to agree again.
+    that she has to agree again. `unconfirmed` says where the reader's own phone still waits.
     """
     council, names = visit.council, visit.names
+    phones = [
+        (
+            phone,
+            names.person(phone.membership),
+            [names.person(member).name for member in phone.doubters if member != visit.me],
+        )
+        for phone in visit.hall.list_new_phones(council)
+    ]
     return {
-        "phones": [(phone, names.person(phone.membership)) for phone in visit.hall.list_new_phones(council)],
+        "phones": [entry for entry in phones if visit.me not in entry[0].doubters],
+        "doubted_phones": [entry for entry in phones if visit.me in entry[0].doubters],
+        "unconfirmed": [] if visit.is_for_download else describe_unconfirmed(visit.hall, visit.device, names.language),
         "renewals": [
             (renewal, names.person(renewal.membership), preview_assent_count(council, renewal).needed)
             for renewal in visit.hall.key_renewals.list_waiting(council)

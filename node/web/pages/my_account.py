@@ -13,6 +13,7 @@ from node.api.queries.redundant_actions import list_absent_members
 from node.api.queries.signed_operations import build_signed_operations
 from node.api.schemas.news import DeedAnswer
 from node.web.auth.key_export import find_export_command
+from node.web.components.waiting_phone import describe_unconfirmed
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit, VisitDependency
 from protocol.council.epoch.teller_owners import list_owned_tellers
@@ -51,9 +52,15 @@ def show_account(visit: VisitDependency) -> Response[str]:
     this_device, muted_suffixes = format_did_key(visit.device), visit.hall.list_muted_suffixes(visit.browser)
     operations = [(operation, device.device == this_device) for device in signed.devices for operation in device.deeds]
     operations.sort(key=lambda entry: -entry[0].time)
+    mailbox = visit.hall.mailboxes.find_mailbox(visit.me)
+    if mailbox is not None and not visit.hall.are_devices_valid(visit.council, visit.me, mailbox.devices):
+        mailbox = None
     return render_page(
         visit,
         "my_account.html",
+        unconfirmed=[]
+        if visit.is_for_download
+        else describe_unconfirmed(visit.hall, visit.device, visit.names.language),
         devices=signed.devices,
         here=this_device,
         deeds=[
@@ -63,10 +70,10 @@ def show_account(visit: VisitDependency) -> Response[str]:
         reach=find_contact_details(visit.service, visit.council, visit.me),
         visibility=visit.council.charter.visibility,
         told={
-            "calendar": visit.hall.calendar_links.find_secret(visit.me),
+            "calendar": _reveal_calendar(visit),
             "mail": visit.hall.mail_server is not None,
-            "box": visit.hall.mailboxes.find_mailbox(visit.me),
-            "dead": visit.hall.mailboxes.is_given_up(visit.me),
+            "box": mailbox,
+            "dead": mailbox is not None and visit.hall.mailboxes.is_given_up(visit.me),
             "rings": visit.hall.push_subscriptions.find_subscription(visit.device) is not None,
             "keeps": visit.hall.can_store_pages(visit.browser),
         },
@@ -80,6 +87,17 @@ def show_account(visit: VisitDependency) -> Response[str]:
         export=find_export_command(visit),
         counts=bool(list_owned_tellers(visit.council.head, visit.me)),
     )
+
+
+def _reveal_calendar(visit: Visit) -> str | None:
+    """Return the secret of the reader's calendar address, and record that this device knows it. None if none works."""
+    links = visit.hall.calendar_links
+    secret = links.find_secret(visit.me)
+    owner = None if secret is None else links.find(secret)
+    if secret is None or owner is None or not visit.hall.are_devices_valid(visit.council, visit.me, owner.devices):
+        return None
+    links.set_devices(secret, {*(owner.devices or visit.council.head.members[visit.me].devices), visit.device})
+    return secret
 
 
 def _render_delegate_account(visit: Visit) -> Response[str]:

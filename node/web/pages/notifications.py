@@ -84,7 +84,9 @@ class CalendarLinkRequest(msgspec.Struct, frozen=True):
 def set_calendar(visit: VisitDependency, data: JSONBody[CalendarLinkRequest]) -> Accepted:
     """Create a new secret address for the member's calendar, or remove it."""
     if data.open:
-        visit.hall.calendar_links.create_link(visit.council.id, visit.me, get_reader(visit).language.code)
+        visit.hall.calendar_links.create_link(
+            visit.council.id, visit.me, get_reader(visit).language.code, [visit.device]
+        )
     else:
         visit.hall.calendar_links.remove_link(visit.me)
     return Accepted()
@@ -100,7 +102,7 @@ async def set_mail(visit: VisitDependency, data: JSONBody[MailAddress]) -> Accep
         visit.hall.mailboxes.remove_address(visit.me)
         return Accepted()
     box = visit.hall.mailboxes.start_verification(
-        visit.me, visit.council.id, data.address.strip(), get_reader(visit).language.code
+        visit.me, visit.council.id, data.address.strip(), get_reader(visit).language.code, (visit.device,)
     )
     await server.send(build_verification_email(visit.hall, server.sender, box, visit.council.charter.name))
     return Accepted()
@@ -216,11 +218,11 @@ def serve_public_feed(hall: HallDependency, request: BrowserRequest, council: Fr
 def _get_owner(hall: Hall, secret: str) -> tuple[CalendarOwner, Council]:
     """Return the member whose calendar or feed has this secret address, and their council.
 
-    Raises `AccessDenied` if there is none, or if they are no longer a member.
+    Raises `AccessDenied` if there is none, if they are no longer a member, or if a removed device knows the address.
     """
     owner = hall.calendar_links.find(secret)
     council = None if owner is None else hall.service.councils.get(owner.council)
-    if owner is None or council is None or owner.member not in council.head.members:
+    if owner is None or council is None or not hall.are_devices_valid(council, owner.member, owner.devices):
         raise AccessDenied
     return owner, council
 

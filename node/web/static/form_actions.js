@@ -86,3 +86,5 @@ export const phone = ({ council, device: signer }, { membership, device, grant, 
   const enrolled = { membership: membershipId, device: unhex(device), grant: unhex(grant), possession: unhex(possession) };
   return sayAll(signer, council, [...revocations, ["device.enrol", enrolled]]);
 };
+
+export const doubtPhone = ({ path }, { device }) => call(`${path}/phones/doubt`, { device }).then(() => ({}));

@@ -101,10 +101,10 @@ export async function back({ device, say }, { groups }) {
 
 const findMemberships = async (person) => call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
 
-// Revoke a lost phone in every council that lists it.
+// Revoke a lost phone in every council that lists it, and that has confirmed this phone.
 async function revokeEverywhere(device, person, lost) {
   for (const { council, membership, devices } of await findMemberships(person)) {
-    if (!devices.some((one) => one.device === lost)) continue;
+    if (![lost, personText(device.publicKey)].every((key) => devices.some((one) => one.device === key))) continue;
     const [councilId, membershipId, lostKey] = [parseOperation(council), parseOperation(membership), parsePerson(lost)];
     await sayAs(device, council, "device.revoke", { membership: membershipId, device: lostKey, grant: await ending(person, councilId, membershipId, lostKey) });
   }

@@ -1,0 +1,34 @@
+"""Find devices that a council has removed, so that this node refuses them in its groups too.
+
+A group's log lists a lost phone until one of the group's members confirms the new one, which can take days.
+"""
+
+from collections.abc import Mapping
+from itertools import pairwise
+
+from protocol.council.council import Council
+
+
+def is_lost_in_group(councils: Mapping[bytes, Council], group: Council, device: bytes) -> bool:
+    """Return whether `group` is a group, and an ordinary council on this node has removed the device as lost."""
+    return group.charter.chooses and any(
+        has_revoked(council, device) for council in councils.values() if not council.charter.chooses
+    )
+
+
+def has_revoked(council: Council, device: bytes) -> bool:
+    """Return whether a device was revoked in a council, or replaced together with its owner's keys.
+
+    False if its owner has only left the council or was removed from it, since they then stay in their groups.
+    """
+    head = council.head
+    if device not in head.devices_ever or any(device in member.devices for member in head.members.values()):
+        return False
+    for link, before in pairwise(reversed(council.branch.links)):
+        for effect in link.effects:
+            if effect["kind"] == "revoke-device" and effect["device"] == device:
+                return True
+            owner = before.members.get(effect["membership"]) if effect["kind"] == "rekey" else None
+            if owner is not None and device in owner.devices:
+                return True
+    return False
