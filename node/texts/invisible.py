@@ -75,3 +75,8 @@ def differs_only_in_joiners(parts: Sequence[DiffPart], index: int) -> bool:
     other = index + 1 if kind == "gone" else index - 1
     counterpart = parts[other][1] if 0 <= other < len(parts) and parts[other][0] != "same" else ""
     return text.translate(_WITHOUT_JOINERS) == counterpart.translate(_WITHOUT_JOINERS)
+
+
+def is_invisible(text: str) -> bool:
+    """Return whether a text has nothing but spaces, controls, accents without a letter and other invisible characters."""
+    return all(category(char) in ("Cc", "Cf", "Mn", "Me", "Zs", "Zl", "Zp") or _BLANK.match(char) for char in text)

@@ -119,6 +119,7 @@ REFUSAL_MESSAGES: Final = {
     "fault": gettext_noop(
         "Something went wrong on the hall’s computer. Reload the page to see whether this was saved, before you try again."
     ),
+    "invisible": gettext_noop("A title or a name needs at least one visible character."),
     "gate": gettext_noop(
         "The server that lends addresses is not responding. Check whether this computer is connected to the internet, or ask whoever sent you the line."
     ),

@@ -241,7 +241,7 @@ def store_return(visit: VisitDependency, body: RawBody) -> Accepted:
         or not operation.deps
     ):
         raise AccessDenied
-    raise_if_rejected(check_signed(visit.service, operation))
+    raise_if_rejected(check_signed(visit.service, decode_envelope(body)))
     schedule_return(visit.hall.local.service, operation.time, body)
     return Accepted()
 

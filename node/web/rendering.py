@@ -23,6 +23,7 @@ from node.i18n.languages import Language, get_language_name, list_languages, loa
 from node.isolated_tasks import FaultCounter
 from node.parsing.dates import next_day_start
 from node.texts.invisible import format_code_point, reveal_invisible
+from node.texts.stacked_marks import limit_stacked_marks
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.formatted_text import (
     MAX_TEXT_LENGTH,
@@ -267,7 +268,7 @@ def _render(hall: Hall, request: BrowserRequest, template: str, status: int, val
     html = _build_environment(language).get_template(template).render(**common, **values)
     for char in _BIDI_OVERRIDES:
         html = html.replace(char, format_code_point(char))
-    return Response(html, status_code=status, media_type=MediaType.HTML)
+    return Response(limit_stacked_marks(html), status_code=status, media_type=MediaType.HTML)
 
 
 @jinja2.pass_context

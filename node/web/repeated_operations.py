@@ -69,7 +69,7 @@ async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
         return RepeatedOperation("here")
     if find_backup_time(visit.hall) is None or not _is_repeatable(visit, envelope):
         return RepeatedOperation("ended")
-    outcome = check_signed(visit.service, operation) or visit.service.predict_outcome(data)
+    outcome = check_signed(visit.service, envelope) or visit.service.predict_outcome(data)
     if outcome is None:
         await submit_from_browser(visit.hall, [data])
         return RepeatedOperation("here")

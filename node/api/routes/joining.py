@@ -31,7 +31,7 @@ def joining(local: NodeDependency) -> list[JoinAnswer]:
 async def join(local: NodeDependency, data: JSONBody[JoinAsked], prefer: PreferHeader = None) -> JoinAnswer:
     """Send a signed request to join a council to the nodes in an invitation, as soon as one can be reached."""
     operation = decode_envelope(data.envelope).operation
-    raise_if_rejected(check_signed(local.service, operation))
+    raise_if_rejected(check_signed(local.service, decode_envelope(data.envelope)))
     refusal = check_join_request(local.service, operation)
     if refusal is not None:
         raise Refused(refusal.rule, refusal.message)
@@ -86,7 +86,7 @@ def returning(local: NodeDependency, data: JSONBody[ReturnAsked]) -> Accepted:
     if operation.kind != "member.return" or not operation.deps:
         raise Refused("return-kind", "Only a member's return can be scheduled for a later day.")
     local.get_council(format_operation_id(operation.council))
-    raise_if_rejected(check_signed(local.service, operation))
+    raise_if_rejected(check_signed(local.service, decode_envelope(data.envelope)))
     schedule_return(local.service, data.at, data.envelope)
     return Accepted()
 

@@ -103,10 +103,10 @@ async def submit(
 
 
 def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
-    operation = decode_envelope(envelope).operation
-    prediction = check_signed(service, operation) or service.predict_outcome(envelope)
+    prediction = check_signed(service, decode_envelope(envelope)) or service.predict_outcome(envelope)
     if prediction is not None and not isinstance(prediction, Refusal):
         return build_outcome(service, prediction)
+    operation = decode_envelope(envelope).operation
     reason = None if prediction is None else prediction.message
     if prediction is None and operation.deps:
         reason = predict_redundant_reason(service.get_council(operation.council), operation)

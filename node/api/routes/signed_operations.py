@@ -16,6 +16,7 @@ from node.councils.lost_devices import is_lost_in_group
 from node.councils.program_limits import find_program_limit
 from node.councils.submission_result import Outcome, Rejected
 from node.errors import Refused
+from node.texts.invisible import is_invisible
 from protocol.council.operations.base import Body, Time
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.errors import Refusal
@@ -34,7 +35,7 @@ async def submit_signed(local: NodeContext, envelopes: Sequence[bytes], *, carri
     built_upon = {dep for operation in operations for dep in operation.deps if authors.get(dep) != operation.author}
     find_limit = cache(partial(find_program_limit, service))
     rejections = [
-        _check(service, item.operation, find_limit, carried=carried or item.operation.id in built_upon)
+        _check(service, item, find_limit, carried=carried or item.operation.id in built_upon)
         if isinstance(item, Envelope)
         else item
         for item in decoded
@@ -49,13 +50,13 @@ async def submit_signed(local: NodeContext, envelopes: Sequence[bytes], *, carri
     ]
 
 
-def check_signed(service: CouncilService, operation: Operation) -> Rejected | None:
+def check_signed(service: CouncilService, envelope: Envelope) -> Rejected | None:
     """Return why this node does not take an operation that is handed in here, or None.
 
-    It is refused if its program's key may not sign that kind, if it names a time that no calendar has, or if a lost
-    phone has signed it in a group. An operation that is already in the log passes.
+    It is refused if its program's key may not sign that kind, if a lost phone has signed it in a group, if it names
+    a time that no calendar has, or if its title is invisible. An operation that is already in the log passes.
     """
-    return _check(service, operation, partial(find_program_limit, service), carried=False)
+    return _check(service, envelope, partial(find_program_limit, service), carried=False)
 
 
 def raise_if_rejected(*outcomes: Outcome | None) -> None:
@@ -66,7 +67,7 @@ def raise_if_rejected(*outcomes: Outcome | None) -> None:
 
 
 def _check(
-    service: CouncilService, operation: Operation, find_limit: Callable[[bytes], list[str] | None], *, carried: bool
+    service: CouncilService, envelope: Envelope, find_limit: Callable[[bytes], list[str] | None], *, carried: bool
 ) -> Rejected | None:
     """Apply the checks of `check_signed`.
 
@@ -74,6 +75,7 @@ def _check(
     carried: whether other nodes have accepted the operation. Only a program's limit applies then, since a refusal
         would block all later operations.
     """
+    operation = envelope.operation
     council = service.councils.get(operation.council or operation.id)
     if council is not None and operation.id in council:
         return None
@@ -89,7 +91,19 @@ def _check(
         )
     if any(time > LAST_CALENDAR_TIME for time in _list_times(operation)):
         return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
+    if _has_invisible_title(envelope):
+        return Rejected(operation.id, Refusal("invisible", "A title or a name needs at least one visible character."))
     return None
+
+
+def _has_invisible_title(envelope: Envelope) -> bool:
+    """Return whether an operation has a title or a person's name that is not empty, but shows nothing."""
+    for field in ("title", "name"):
+        index = envelope.operation.body.get(field)
+        content = envelope.contents[index] if type(index) is int and 0 <= index < len(envelope.contents) else None
+        if content is not None and content.data and envelope.operation.kind in OPERATION_KINDS:
+            return is_invisible(content.data.decode(errors="replace"))
+    return False
 
 
 def _explain_limit(service: CouncilService, operation: Operation, outcome: Outcome) -> Outcome:

@@ -110,7 +110,7 @@ async def submit_join_request(
     operation = decode_envelope(envelope).operation
     if (operation.kind, operation.council, operation.deps) != ("council.request", ticket.council, (ticket.invitation,)):
         raise AccessDenied
-    raise_if_rejected(check_signed(hall.service, operation))
+    raise_if_rejected(check_signed(hall.service, decode_envelope(envelope)))
     async with hall.storage.first_council_lock:
         if (refusal := check_no_council(hall, request)) is not None:
             return refusal

@@ -1,12 +1,13 @@
-// Treat a field that only contains spaces as empty, so that the browser asks for a value. Enter also triggers this
-// click.
+// Treat a field that only contains spaces or invisible characters as empty, so that the browser asks for a value. Enter
+// also triggers this click.
 // data-needed: a selector for the answers that make a field required.
 addEventListener("click", ({ target }) => {
   const { form } = target.closest("form button") ?? {};
   if (!form) return;
   for (const field of form.querySelectorAll("[data-needed]")) field.required = Boolean(form.querySelector(field.dataset.needed));
-  for (const field of form.querySelectorAll("[required]")) if (!field.value.trim()) field.value = "";
+  for (const field of form.querySelectorAll("[required]")) if (INVISIBLE.test(field.value)) field.value = "";
 }, true);
+const INVISIBLE = /^[\s\p{Cc}\p{Cf}\p{Mn}\p{Me}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
 
 // --- texts that are too long ---
 

@@ -187,3 +187,13 @@ async def test_an_unexpected_error_does_not_claim_that_nothing_was_stored(
         assert envelope.operation.id in hall.node.service.councils[hall.world.council.id]
         assert "nothing" not in answer["message"].lower()
         assert "whether" in answer["message"]
+
+
+@pytest.mark.trio
+async def test_a_title_needs_a_visible_character(hall: PageClient) -> None:
+    invisible = ["\u2060\ufeff", "\uffa0 \u2800", " \n", "\u0301\u0301", "\U000e0041\u115f"]
+    for title in (*invisible, "\u200b?", "👍", "می\u200cروم"):
+        body, parts = {"title": 0, "until": hall.world.clock + 3_600_000}, (attachment(title),)
+        signed = hall.world.draft(ADA.device_seed(), "quick.ask", body, contents=parts).encode()
+        for route in ("/v1/operations?dry=true", "/operations"):
+            assert (await post(hall, route, signed))[1]["rule"] == ("invisible" if title in invisible else None)
