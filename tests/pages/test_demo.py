@@ -41,6 +41,7 @@ def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, brows
             for _ in range(2):  # the address works for the next visitor too
                 phone = phones.new()
                 phone.goto(url)
+                expect(phone.get_by_role("heading", level=1)).to_have_text("Welcome.")
                 phone.get_by_role("button", name="Yes, it’s me").click()
                 expect(phone.get_by_role("heading", name="Who looks after our money?")).to_be_visible()
                 expect(phone.locator("#turns .turn[data-item]")).to_have_count(4)

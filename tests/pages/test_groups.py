@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
+from tests.pages.test_device_changes import add_phone_with_words, open_confirmation
 from tests.small_councils import Person, World
 
 DOV = Person("Dov")
@@ -99,3 +100,34 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         expect(ben.get_by_text("There are 4 of us.")).to_be_visible()
         dov.goto(garden)
         expect(dov.get_by_role("navigation", name="Garden")).to_be_visible()
+
+
+@pytest.mark.long
+def test_a_lost_phone_loses_its_group_as_soon_as_the_council_removes_it(browser: Browser, tmp_path: Path) -> None:
+    with run_hall(tmp_path / "hall", past=admit_dov) as hall, Phones(browser, hall.url) as phones:
+        ada, old = phones.of(ADA), phones.of(BEN)
+        group = start_group(ada, "Care", "Ben")
+        old.get_by_role("heading", name="asks you to join the group “Care”.").click()
+        old.get_by_role("button", name="Yes, I’ll join").click()
+        old.wait_for_url(group)
+
+        new = add_phone_with_words(phones, hall, lost=True)
+        expect(new.get_by_text("Now a member has to confirm it.")).to_be_visible()
+        dov = phones.of(DOV)
+        dov.locator("#phone1").evaluate("(one) => { one.open = true; }")
+        dov.get_by_role("button", name="I don’t know about this").click()
+        expect(dov.get_by_text("You said that you do not know about a new phone for Ben.")).to_be_visible()
+        cleo = open_confirmation(phones)
+        expect(cleo.get_by_text("Dov does not know about this.")).to_be_visible()
+        assert find_barriers(cleo) == find_barriers(dov) == []
+        cleo.get_by_role("button", name="Yes, confirm it").click()
+        waiting = new.get_by_text("“Care” has not confirmed this phone yet")
+        expect(waiting).to_be_visible()
+        old.goto(group)
+        expect(old.get_by_role("heading", name="This page is for members.")).to_be_visible()
+
+        ada.goto(group)
+        ada.locator("#phone1").evaluate("(one) => { one.open = true; }")
+        ada.get_by_role("button", name="Yes, confirm it").click()
+        expect(ada.get_by_role("heading", name="Ben has a new phone.")).to_be_hidden()
+        expect(waiting).to_be_hidden()

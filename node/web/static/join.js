@@ -12,6 +12,7 @@ import { askFigures, sharedDevice } from "./pin_lock.js";
 import { call, inWords } from "./submit_operation.js";
 import { arrived } from "./admission_pending.js";
 import { seedOf } from "./recovery_words.js";
+import { adviseBrowser, inApp } from "./app_browser.js";
 import "./page_loaded.js";
 
 const form = document.getElementById("join");
@@ -90,7 +91,8 @@ async function submitRequest(isRevoked, name) {
   if (reply.ended) return submitRequest(true, name);  // the owner of this phone left the council before
   if (reply.state !== "accepted" || reply.without_effect) throw new Error(reply.message ?? reply.without_effect);
   await prepareEnd(person, device, parseOperation(form.dataset.council), reply.membership);
-  await leaveFor(form.dataset.next ?? "/words#begun");
+  // The words are the only way from an app's browser to another one, so they cannot wait.
+  await leaveFor((!inApp && form.dataset.next) || "/words#begun");
 }
 
 form.addEventListener("submit", async (event) => {
@@ -102,4 +104,5 @@ form.addEventListener("submit", async (event) => {
 });
 arrived();
 tellForgetful();
+await adviseBrowser();
 form.querySelector("button").disabled = false;

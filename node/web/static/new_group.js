@@ -7,6 +7,7 @@ import { leaveFor, once } from "./form_submit.js";
 import { foundCouncil } from "./founding.js";
 import { lasting } from "./new_member_keys.js";
 import { inWords } from "./submit_operation.js";
+import { adviseBrowser } from "./app_browser.js";
 import "./page_loaded.js";
 
 const form = document.getElementById("begin"), params = new URLSearchParams(location.hash.slice(1));
@@ -29,4 +30,4 @@ button.disabled = false;
 for (const name of ["group", "name"]) form.elements[name].value = params.get(name) ?? "";
 history.replaceState(null, "", location.pathname);
 if (params.get("group") && params.get("name") && form.checkValidity()) form.requestSubmit();
-else show();
+else await adviseBrowser().then(show);

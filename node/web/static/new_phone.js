@@ -9,6 +9,7 @@ import { deviceOffer, ending, proofs } from "./proofs.js";
 import { askFigures, sharedDevice } from "./pin_lock.js";
 import { answer, call, inWords, signIn } from "./submit_operation.js";
 import { wait } from "./admission_pending.js";
+import { adviseBrowser } from "./app_browser.js";
 import "./page_loaded.js";
 
 const [form, statusLine, offer, elsewhere, which] = ["mine", "said", "offer", "elsewhere", "which"].map((id) => document.getElementById(id));
@@ -75,6 +76,7 @@ form.addEventListener("submit", (event) => {
   event.preventDefault();
   once(form, form.querySelector("button"), () => addPhone(new FormData(form))).catch((error) => (statusLine.textContent = inWords(form, error)));
 });
+await adviseBrowser();
 // If this phone's key already belongs to a member, it cannot be added for another.
 const storedDevice = await kept("device");
 if (storedDevice && (await signIn(storedDevice).catch(() => null))) statusLine.textContent = inWords(form, new Error("taken"));

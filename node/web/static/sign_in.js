@@ -11,6 +11,7 @@ import { tellForgetful } from "./storage_warning.js";
 import { founded } from "./founding_keys.js";
 import { answerable } from "./restored_backup.js";
 import { arrived, go, home, show, wait } from "./admission_pending.js";
+import { adviseBrowser } from "./app_browser.js";
 import "./page_loaded.js";
 
 const [errorLine, codeForm, knockForm, pinForm, waitingLine] = ["said", "letter", "knock", "shared", "asked"].map((id) => document.getElementById(id));
@@ -59,7 +60,7 @@ async function knock(digits, { name, person, memberships }) {
   const statusLine = knockForm.querySelector("[role=status]");
   const question = document.getElementById("awaited");
   question.textContent = question.dataset.you.replace("{name}", () => name);
-  codeForm.hidden = true;
+  for (const part of document.querySelectorAll("main > header, #letter, #already")) part.hidden = part.id !== "welcome";
   knockForm.hidden = false;
   show();
   knockForm.addEventListener("submit", async (event) => {
@@ -99,6 +100,7 @@ const redirectedTo = arrived();
 if (codeForm && redirectedTo !== null) waitingLine.textContent = document.body.dataset.cookies;
 async function begin() {
   tellForgetful();
+  await adviseBrowser();
   codeForm.addEventListener("submit", (event) => {
     event.preventDefault();
     openCode(new FormData(codeForm).get("digits"));

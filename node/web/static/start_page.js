@@ -1,6 +1,7 @@
 // The start page of a host: open a new room, and pass the names on to it after a "#", so that no second press is needed.
 import { leaveFor, once } from "./form_submit.js";
 import { call, inWords } from "./submit_operation.js";
+import { adviseBrowser } from "./app_browser.js";
 import "./page_loaded.js";
 
 const form = document.getElementById("start"), params = new URLSearchParams(location.hash.slice(1));
@@ -16,4 +17,5 @@ form.addEventListener("submit", (event) => {
 });
 // A group that starts again brings its names along.
 for (const name of ["group", "name"]) form.elements[name].value ||= params.get(name) ?? "";
+await adviseBrowser();
 button.disabled = false;

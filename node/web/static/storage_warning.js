@@ -2,8 +2,10 @@
 // an iPhone, unless the page is opened from the home screen, or from the Dock of a Mac (webkit.org, "Full Third-Party
 // Cookie Blocking and More"). Elements with the attribute data-forgets are only for these browsers, and those with
 // data-keeps for all others.
+import { inApp } from "./app_browser.js";
+
 const isStandalone = navigator.standalone || matchMedia("(display-mode: standalone)").matches;
-const onPhone = navigator.standalone === false && !isStandalone;
+const onPhone = navigator.standalone === false && !isStandalone && !inApp;  // apps cannot add a page to the home screen
 export const forgets = onPhone || (navigator.vendor.startsWith("Apple") && !isStandalone);
 
 export function tellForgetful(page = document) {
