@@ -96,6 +96,7 @@ class OwnMembership(msgspec.Struct, frozen=True):
     membership: str
     name: str
     devices: list[SigningDevice]
+    is_group: bool = False
 
 
 class RevocationProof(msgspec.Struct, frozen=True):
@@ -295,12 +296,11 @@ async def prove_browser(hall: HallDependency, data: JSONBody[BrowserProofs]) -> 
 async def list_own_memberships(hall: HallDependency, data: JSONBody[SignedChallenge]) -> list[OwnMembership]:
     """List the memberships of a person who has typed their recovery words, each with its devices.
 
-    A new phone needs them to prove whose it is. Groups come first, because a device that removes itself from the
-    council can no longer do so in them.
+    A new phone needs them to prove whose it is.
     """
     person = parse_did_key(data.key)
     await hall.check_proof(lambda: hall.sessions.is_valid_answer(person, data.challenge, data.signature))
-    memberships = sorted(hall.list_person_memberships(person), key=lambda pair: not pair[0].charter.chooses)
+    memberships = hall.list_person_memberships(person)
     return [_build_membership(hall, council, membership) for council, membership in memberships]
 
 
@@ -311,7 +311,9 @@ def _build_membership(hall: Hall, council: Council, membership: Membership) -> O
         if entry.until is None
     ]
     name = PeopleNames(hall.service, council).person(membership).name
-    return OwnMembership(format_operation_id(council.id), format_operation_id(membership), name, devices)
+    return OwnMembership(
+        format_operation_id(council.id), format_operation_id(membership), name, devices, council.charter.chooses
+    )
 
 
 @post("/phones", status_code=200)

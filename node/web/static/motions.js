@@ -101,9 +101,10 @@ export async function back({ device, say }, { groups }) {
 
 const findMemberships = async (person) => call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
 
-// Revoke a lost phone in every council that lists it, and that has confirmed this phone.
+// Revoke a lost phone in every council that lists it, and that has confirmed this phone. Groups come first, because
+// a phone that has removed itself from the council can no longer sign in them.
 async function revokeEverywhere(device, person, lost) {
-  for (const { council, membership, devices } of await findMemberships(person)) {
+  for (const { council, membership, devices } of (await findMemberships(person)).sort((a, b) => b.is_group - a.is_group)) {
     if (![lost, personText(device.publicKey)].every((key) => devices.some((one) => one.device === key))) continue;
     const [councilId, membershipId, lostKey] = [parseOperation(council), parseOperation(membership), parsePerson(lost)];
     await sayAs(device, council, "device.revoke", { membership: membershipId, device: lostKey, grant: await ending(person, councilId, membershipId, lostKey) });

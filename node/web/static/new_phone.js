@@ -43,7 +43,7 @@ async function addPhone(formData) {
   const memberships = await call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
   const lost = findLostDevices(memberships, formData);
   await askFigures(form);
-  const getDevice = (isRevoked) => (pin ? sharedDevice(pin, memberships.at(-1).name, hex(person.publicKey), { ended: isRevoked }) : ownDevice(isRevoked));
+  const getDevice = (isRevoked) => (pin ? sharedDevice(pin, memberships[0].name, hex(person.publicKey), { ended: isRevoked }) : ownDevice(isRevoked));
   let device = memberships.length && (await getDevice(false));
   for (let index = 0; index < memberships.length; index++) {
     const { council, membership, devices } = memberships[index];
