@@ -390,7 +390,7 @@ class _ThreadBuilder:
 
     def _list_people(self) -> list[str]:
         """Return the names of the current members in the Loomio export, without bots and deactivated users."""
-        names: dict[str, None] = {}
+        names: dict[str, str] = {}  # By user, since two people can have the same name.
         for membership in self._records.get("memberships", ()):
             user = self._users.get(get_text(membership, "user_id"), {})
             is_excluded = (
@@ -401,8 +401,8 @@ class _ThreadBuilder:
             )
             name = shorten_title(get_text(user, "name") or get_text(membership, "user_name"))
             if name and not is_excluded:
-                names[name] = None
-        return list(names)
+                names[get_text(membership, "user_id") or name] = name
+        return list(names.values())
 
 
 def _format_time(text: str) -> str:

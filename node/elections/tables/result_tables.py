@@ -102,11 +102,11 @@ def _parse_numbers(cells: list[str]) -> list[Fraction]:
 
 def _are_shares(counts: list[Fraction], shares: list[Fraction]) -> bool:
     """Return whether `shares` are the rounded shares of `counts` in their sum, in per cent or as parts of 1."""
-    total = sum(counts)
+    total = sum(counts, Fraction())
     if not total or counts == shares or any(count.denominator != 1 for count in counts):
         return False
     scale = 100 if all(0 <= share < 1 for share in shares) else 1
-    return abs(sum(shares) * scale - 100) < 5 and all(
+    return 95 < sum(shares, Fraction()) * scale < 105 and all(
         abs(count * 100 - share * scale * total) < total for count, share in zip(counts, shares, strict=True)
     )
 

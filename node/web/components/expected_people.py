@@ -87,3 +87,8 @@ def list_missing_people(visit: Visit, sent: list[SentInvitation]) -> list[Missin
         if normalized_name(person.name) not in arrived:
             missing.append(MissingPerson(person.name, entry.state == "open"))
     return sorted(missing, key=lambda person: person.name.casefold())
+
+
+def count_places(visit: Visit) -> int:
+    """Return how many people can still join under the charter, at least 1."""
+    return max(1, visit.council.charter.size.max - len(visit.council.head.members))

@@ -2,38 +2,25 @@
 
 from typing import Final, NamedTuple
 
-import msgspec
-import trio
-from litestar import Response, get, post
-from litestar.params import FromPath, JSONBody, RawBody
+from litestar import Response, get
+from litestar.params import FromPath
 from litestar.response import Redirect
 from markupsafe import Markup
 
-from node.api.messages.file_errors import describe_file_error
 from node.api.queries.invitations import SentInvitation, list_sent_invitations
-from node.archives.people import read_names
 from node.councils.minimum_size import MAX_MEMBERS
-from node.errors import Refused
-from node.i18n.languages import gettext_noop
-from node.name_matching import normalized_name
 from node.web.admin.first_council import get_expected_members
 from node.web.admin.join_council import format_invitation
 from node.web.auth.invitation_codes import InvitationCode, parse_digits
-from node.web.components.expected_people import list_known_people, list_missing_people, load_invited_people
+from node.web.components.expected_people import count_places, list_missing_people, load_invited_people
 from node.web.components.own_invitations import format_invitation_address, is_for_chat, list_own_codes
 from node.web.components.qr_codes import render_qr_code
-from node.web.rendering import get_reader, render_page
+from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
-from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 
 _MAX_SHOWN: Final = 10
 _DAY: Final = 86_400
-_MAX_LIST_BYTES: Final = 4_000_000
-_MAX_NAMES_BYTES: Final = 1 << 16
-_FILE_ERRORS: Final = {
-    "people.none": gettext_noop("There are no names in this file. Write one name on each line instead.")
-}
 
 
 class _PrintedInvitation(NamedTuple):
@@ -73,7 +60,7 @@ def show_invitations(visit: VisitDependency) -> Response[str]:
         for invitation in sent
     ]
     missing = list_missing_people(visit, sent)
-    places = _count_places(visit)
+    places = count_places(visit)
     renewals = [
         _build_sheet(visit, digits, code)
         for digits, code in codes.values()
@@ -94,11 +81,6 @@ def show_invitations(visit: VisitDependency) -> Response[str]:
         most=min(MAX_MEMBERS, places),
         outside=visit.hall.public_address.secure,
     )
-
-
-def _count_places(visit: Visit) -> int:
-    """Return how many people can still join under the charter, at least 1."""
-    return max(1, visit.council.charter.size.max - len(visit.council.head.members))
 
 
 def _count_expected_members(visit: Visit, invitations: list[SentInvitation]) -> int:
@@ -132,60 +114,6 @@ def _find_own_code(
     return code.whom, digits if invitation.state == "open" and invitation.by.membership == format_operation_id(
         visit.me
     ) else None
-
-
-class NameList(msgspec.Struct, frozen=True):
-    """The names that a member typed, one on each line."""
-
-    text: str
-
-
-class PeopleToInvite(msgspec.Struct, frozen=True):
-    """A list of people to invite, split by whether they still need an invitation.
-
-    names: those who need one.
-    others: those who are members, or already have a valid invitation.
-    """
-
-    names: list[str]
-    others: list[str]
-
-
-@get("/c/{council:str}/letters/list", sync_to_thread=False)
-def show_list_form(visit: VisitDependency) -> Response[str]:
-    """Show the form for inviting many people at once from a list of names."""
-    return render_page(visit, "invite_list.html", "us", most=_count_places(visit))
-
-
-@post("/c/{council:str}/letters/names", status_code=200, request_max_body_size=_MAX_LIST_BYTES)
-async def read_name_file(visit: VisitDependency, body: RawBody) -> Response[NameList] | Response[dict[str, str]]:
-    """Extract people's names from an uploaded file, to fill in the form that invites everyone on a list."""
-    with visit.hall.upload_slots.reserve(visit.me):
-        try:
-            return Response(NameList("\n".join(await trio.to_thread.run_sync(read_names, body))))
-        except Malformed as error:
-            message = describe_file_error(error, get_reader(visit).language, _FILE_ERRORS)
-            return Response({"rule": error.rule, "message": message}, status_code=400)
-
-
-@post("/c/{council:str}/letters/list", status_code=200, request_max_body_size=_MAX_NAMES_BYTES, sync_to_thread=False)
-def plan_invitations(visit: VisitDependency, data: JSONBody[NameList]) -> PeopleToInvite:
-    """Split a typed list of names into people to invite, and those who are members or invited already.
-
-    Raise `Refused` if there is no one to invite, or if there are more than can still join.
-    """
-    try:
-        names = read_names(data.text.encode())
-    except Malformed as error:
-        raise Refused("invite-none", "There are no names on the list.") from error
-    sent = list_sent_invitations(visit.service, visit.council, visit.hall.local.clock())
-    known = list_known_people(visit, sent)
-    wanted = [name for name in names if normalized_name(name) not in known]
-    if not wanted:
-        raise Refused("invite-known", "Everyone on the list is a member, or has an invitation.")
-    if len(wanted) > _count_places(visit):
-        raise Refused("invite-many", "There are more people on the list than can join.")
-    return PeopleToInvite(wanted, [name for name in names if name not in wanted])
 
 
 @get("/c/{council:str}/letters/mine", sync_to_thread=False)
@@ -234,4 +162,4 @@ def _build_sheet(visit: Visit, digits: str, code: InvitationCode) -> _PrintedInv
     )
 
 
-ROUTES = [plan_invitations, read_name_file, show_invitation, show_invitations, show_list_form, show_own_invitations]
+ROUTES = [show_invitation, show_invitations, show_own_invitations]

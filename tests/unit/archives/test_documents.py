@@ -9,11 +9,9 @@ import pytest
 
 from node.archives.document_dates import find_day
 from node.archives.pdf_text import split_aligned
-from node.archives.people import read_names
 from node.archives.reader import read_source
 from node.archives.source import Source
 from protocol.errors import Malformed
-from tests.loomio_exports import write_export
 from tests.office_documents import build_pdf
 from tests.table_tests import for_each_row
 from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
@@ -193,29 +191,3 @@ def test_decision_is_named_after_its_content(text: str) -> None:
 )
 def test_date_of_minutes_is_found_in_the_file_name_or_first_lines(name: str, text: str, day: str | None) -> None:
     assert find_day(name, text) == day
-
-
-@for_each_row(
-    "data, names",
-    [
-        [b"Ana Lima\n\nBen\nana lima\n", ["Ana Lima", "Ben"]],
-        [b"1. Ana Lima <ana@example.org>\n2. Ben\n", ["Ana Lima", "Ben"]],
-        ["Mitglieder 2026\nNachname;Vorname;Tel\nLima;Ana;1\nÖst;Ben;2\n".encode("cp1252"), ["Ana Lima", "Ben Öst"]],
-        [b"Flat,Name,Email\n1,Ana,a@b.c\n2,Ben,b@b.c\n", ["Ana", "Ben"]],
-        [b"Name,Shares\nAna,1\nBen,2\nTotal,3\n", ["Ana", "Ben"]],
-        [b"a@b.c,Ana,12\nb@b.c,Ben,13\n", ["Ana", "Ben"]],
-        [
-            b"BEGIN:VCARD\nN:Lima;Ana\nFN;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:Ana=20L=C3=ADma\nEND:VCARD\n",
-            ["Ana Líma"],
-        ],
-    ],
-)
-def test_names_are_read_from_lists_of_members(data: bytes, names: list[str]) -> None:
-    assert read_names(data) == names
-
-
-def test_names_are_read_from_spreadsheets_and_exports() -> None:
-    assert read_names(build_xlsx(xlsx_sheet([["First name", "Last name"], ["Ana", "Lima"]]))) == ["Ana Lima"]
-    assert len(read_names(write_export(1, odd=False))) == 20
-    with pytest.raises(Malformed):
-        read_names(b"1;2\n3;4")

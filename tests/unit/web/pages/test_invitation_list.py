@@ -33,9 +33,7 @@ def list_missing_names(page: str) -> list[str]:
 async def test_the_list_shows_who_has_not_joined_yet(tmp_path: Path) -> None:
     world = World(named=True)
     async with open_pages(tmp_path / "home", world) as hall:
-        _, plan = await hall.press(
-            ADA, "/letters/list", {"text": "ada\nUma Lind\n\n- Vic <vic@example.org>\nUma  Lind"}
-        )
+        _, plan = await hall.press(ADA, "/letters/list", {"text": "ada\nUma Lind\n\n- Vic <vic@example.org>"})
         assert plan == {"names": ["Uma Lind", "Vic"], "others": ["ada"]}
         uma, _ = [await invite_person(hall, name) for name in plan["names"]]
         assert list_missing_names(await hall.page(ADA, "/letters")) == ["Uma Lind", "Vic"]
@@ -58,11 +56,16 @@ async def test_empty_overlong_and_unreadable_lists_are_refused(tmp_path: Path) -
         for text, rule in (
             ("", "invite-none"),
             ("12", "invite-none"),
+            ("Uma Lind\nVic\numa  lind", "invite-twice"),
+            ("Uma, Vic, Wen", "invite-table"),
+            ("Uma\n0171 555", "invite-table"),
             ("\n".join(f"Person {chr(65 + index)}" for index in range(26)), "invite-many"),
         ):
             status, error = await hall.press(ADA, "/letters/list", {"text": text})
             assert (status, error["rule"]) == (400, rule)
         status, read = await hall.press(ADA, "/letters/names", b"Name;Flat\nUma;1\n")
-        assert (status, read) == (200, {"text": "Uma"})
+        assert (status, read["text"], read["tables"][0]["headings"]) == (200, "Uma", ["Name", "Flat"])
+        _, plan = await hall.press(ADA, "/letters/list", {"text": "Roe, Vic, Jr.", "checked": ["Roe, Vic, Jr."]})
+        assert plan["names"] == ["Roe, Vic, Jr."]
         status, error = await hall.press(ADA, "/letters/names", b"\x89PNG\r\n\x1a\n\0\0")
         assert status == 400
