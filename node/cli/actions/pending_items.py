@@ -12,7 +12,7 @@ from node.api.messages import status
 from node.api.messages.json_data import is_same_effect
 from node.api.messages.missing_voters import list_missing_voters
 from node.api.messages.reader_context import Reader
-from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer
+from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer, VoterAnswer
 from node.api.schemas.maintenance import Finding
 from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
@@ -169,7 +169,7 @@ def _list_assent_findings(
         _list_request_findings(line, seats, motions, items, council_option), f"moot admit{council_option}"
     )
     yield from _limit_findings(
-        _list_motion_findings(line, motions, items, council_option), f"moot motion list{council_option}"
+        _list_motion_findings(client, line, motions, items, council_option), f"moot motion list{council_option}"
     )
     yield from _limit_findings(_list_missing_delegates(client, line, seats, items, council_option), "moot mandate show")
     yield from _limit_findings(
@@ -260,7 +260,7 @@ def _remove_duplicates(motions: list[MotionAnswer]) -> list[MotionAnswer]:
 
 
 def _list_motion_findings(
-    line: CouncilLine, motions: list[MotionAnswer], items: _PendingItems, council_option: str
+    client: Client, line: CouncilLine, motions: list[MotionAnswer], items: _PendingItems, council_option: str
 ) -> Iterator[Finding]:
     names_by_id = {turn.id: names for turn, names in items if turn.kind in ("motion", "keys", "proposal", "changed")}
     concerned = {turn.id: names for turn, names in items if turn.kind == "mine"}
@@ -281,12 +281,20 @@ def _list_motion_findings(
         names = names_by_id.get(_get_subject_id(motion))
         if not names or motion.kind == "admit" or "ballot" in motion.effect:
             continue  # requests and endorsements have findings of their own
+        if motion.kind == "adopt" and not _is_about_text(client, motion):
+            continue  # these members are only asked about the text
         yield Finding(
             check="motions",
             state="note",
             message=f"{clean_text(line.name)}: {names} can agree to {clean_text(motion.words)} ({motion.yes} of {motion.needed} have).",
             advice=f"To agree: moot assent {short_id(motion.motion)}{council_option}",
         )
+
+
+def _is_about_text(client: Client, motion: MotionAnswer) -> bool:
+    """Return whether a motion adopts the text of its proposal, and not an alternative or an earlier text."""
+    path = f"/v1/councils/{motion.council}/proposals/{_get_subject_id(motion)}"
+    return motion.motion in client.get(path, ProposalAnswer, newest=0).get_text().motions
 
 
 def can_vote(vote: VoterAnswer) -> bool:

@@ -143,7 +143,7 @@ def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalV
             print_lines(format_version_changes(answer, text, version))
         if card is not None:
             print_lines(
-                f"  {len(card.agree)} of us {'agrees' if len(card.agree) == 1 else 'agree'}; {card.needed} {'is' if card.needed == 1 else 'are'} needed."
+                f"  {pluralize(len(card.agree), 'member agrees', 'members agree')}; {card.needed} {'is' if card.needed == 1 else 'are'} needed."
             )
         elif version.agree:
             print_lines(

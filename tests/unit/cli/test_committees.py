@@ -138,5 +138,5 @@ def test_a_committees_text_cannot_control_a_readers_terminal(hall: Hall, tmp_pat
     proof = str(tmp_path / "bells.cbor")
     hall.look("certificate", "get", ballot, "-o", proof)
     for shown in (hall.look("ballot", "show", ballot).out, hall.home.moot("certificate", "verify", proof).out):
-        assert "Ring and 2J clear." in shown
+        assert "Ring and 2J clear." in shown.replace("[U+0007]", "").replace("[U+009B]", "")
         assert shown.replace("\n", "").isprintable()

@@ -94,6 +94,7 @@ def test_a_script_signs_nothing_that_arrived_after_show(group: Group) -> None:
     signed = group.run("eve", "assent", "Buy paint")
     assert f"hugo's text, version {second[:15]}\n    We spend 2000 euros on paint.\n" in signed.err
     assert group.count("Buy paint") == [0, 1]
+    assert "version 2 of 'Buy paint'" not in group.home.moot("doctor").out, "no one is asked about one member's text"
     assert group.follow("eve", signed.err, "moot assent").code == 0, "the rival is offered"
     assert group.count("Buy paint") == [1, 1]
     assert "number of a version can change" in group.run("eve", "assent", "Buy paint", "--version", "2").err
@@ -107,6 +108,13 @@ def test_a_script_does_not_fall_back_to_a_text_before_an_erasure(group: Group) -
     refused = group.run("eve", "assent", "Sand")
     assert (refused.code, group.count("Sand")) == (1, [0, 0])
     assert "A version was deleted" in refused.err
+
+
+def test_erasing_only_a_note_warns_that_the_version_ends(group: Group) -> None:
+    first = group.propose("Soil", "Ten bags.")
+    second = group.amend("ana", "Soil", "One bag.", "--note", "Eve wastes it.")
+    assert "can no longer be adopted" in group.run("ana", "erase", second, "--attachment", "1").err
+    assert group.read("Soil")["current"]["version"] == first
 
 
 def test_scripts_without_show_sign_the_latest_version(group: Group) -> None:
