@@ -49,8 +49,7 @@ def decide(phones: Phones) -> None:
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     others[0].goto(URL)
     open_pending_item(others[0])
-    others[0].get_by_role("radio", name="Yes, I agree").check()
-    others[0].get_by_role("button", name="Send").first.click()
+    others[0].get_by_role("button", name="Yes, I agree").click()
     expect(ana.get_by_text("We decided this")).to_be_visible()
 
 

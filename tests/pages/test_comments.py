@@ -11,11 +11,10 @@ def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Running
     phone = phones.of(BEN)
     phone.get_by_role("link", name="Topics").click()
     phone.get_by_role("link", name="Heat the hall").click()
-    phone.get_by_role("radio", name="Yes, I agree").check()
-    phone.get_by_role("button", name="Send").first.click()
+    phone.get_by_role("button", name="Yes, I agree").click()
     expect(phone.get_by_text("You agree. It is decided once")).to_be_visible()
     phone.get_by_role("button", name="Withdraw my agreement").click()
-    expect(phone.get_by_role("heading", name="Do you agree with this text?")).to_be_visible()
+    expect(phone.get_by_role("heading", name="Do you agree with the text by Ada?")).to_be_visible()
 
 
 @pytest.mark.long

@@ -138,8 +138,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     ben, _ = phones
     ben.goto(evening.url)
     open_pending_item(ben)
-    ben.get_by_role("radio", name="Yes, I agree").check()
-    ben.get_by_role("button", name="Send").first.click()
+    ben.get_by_role("button", name="Yes, I agree").click()
     expect(ana.get_by_text("We decided this")).to_be_visible()
 
 

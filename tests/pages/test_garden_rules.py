@@ -129,7 +129,7 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
 
         press.step = "comment on a paragraph"
         open_paragraph(press, phone["Bo"], FEE, "Comment")
-        phone["Bo"].get_by_label("Your comment on this paragraph").fill("Does that include water?")
+        phone["Bo"].get_by_label("What do you want to say about it?").fill("Does that include water?")
         press(button(phone["Bo"].get_by_role("dialog"), "Send"))
         expect(cleo.get_by_role("link", name="3 suggestions · 1 comment")).to_be_visible()
 

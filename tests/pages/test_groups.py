@@ -57,8 +57,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         expect(card).to_contain_text("In Garden.")
         assert find_barriers(ada) == []
         card.get_by_role("link", name="Read and answer").click()
-        ada.get_by_role("radio", name="Yes, I agree").check()
-        ada.get_by_role("button", name="Send").first.click()
+        ada.get_by_role("button", name="Yes, I agree").click()
         wait_until_idle(ada)
         ada.goto(f"{garden}/decided")
         expect(ada.get_by_role("link", name="Water the beans").first).to_be_visible()

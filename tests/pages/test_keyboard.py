@@ -78,7 +78,6 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     ada.wait_for_function(_IS_FOCUS_VISIBLE)
     ada.reload()
     wait_until_interactive(ada)
-    tab_to(ada, "Yes, I agree").press("Space")
-    tab_to(ada, "Send").press("Enter")
+    tab_to(ada, "Yes, I agree").press("Enter")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
     ada.wait_for_function("() => document.activeElement !== document.body")

@@ -125,8 +125,8 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Running
     ben = phones.of(BEN, fresh=True, hasty=False)
     ben.clock.install()
     ben.goto(address)
-    ben.get_by_text("Does this strongly affect you?").click()
-    button = ben.get_by_role("button", name="This strongly affects me")
+    ben.get_by_label("Your comment").fill("It creaks.")
+    button = ben.get_by_role("button", name="Send")
     expect(button).to_be_enabled()
     ben.clock.pause_at(ben.evaluate("Date.now() + 60_000") / 1000)
     touched = {"on": parse_operation_id(version), "touched": True, "text": 0}
@@ -142,7 +142,7 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Running
     expect(button).to_be_disabled()
     ben.clock.run_for(1)
     button.click()
-    expect(ben.get_by_role("button", name="It no longer does")).to_be_visible()
+    expect(ben.locator("#talk")).to_contain_text("It creaks.")
 
 
 def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: RunningHall) -> None:

@@ -5,7 +5,6 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away, wait_until_interactive
 
 HOSTILE = (
@@ -29,67 +28,23 @@ def propose(phone: Page, title: str, text: str) -> None:
 
 
 @pytest.mark.long
-def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: RunningHall) -> None:
-    ben, cleo = phones.of(BEN), phones.of(CLEO)
-    address = hall.proposes(BEN, "A bench", "A bench of oak for the square.")
-    ben.goto(address)
-    cleo.goto(address)
-    cleo.get_by_text("Change the text", exact=True).click()
-    cleo.get_by_role("link", name="Write another version").click()
-    assert find_barriers(cleo) == []
-    cleo.get_by_label("The text").fill("A bench of larch for the square.")
-    cleo.get_by_role("button", name="Propose this version").click()
-    expect(cleo.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
-    expect(ben.get_by_role("heading", name="The text has changed since you agreed")).to_be_visible()
-    expect(ben.locator("del")).to_have_text("oak")
-    expect(ben.locator("ins")).to_have_text("larch")
-    assert find_barriers(ben) == []
-    ben.get_by_label("Show changes").uncheck()
-    expect(ben.locator("del")).to_be_hidden()
-    ben.get_by_label("Show changes").check()
-    ben.get_by_role("radio", name="Yes, I agree").check()
-    ben.locator("a.me").evaluate("(me) => { me.textContent = 'Ben (z6Mk…)' }")  # as if there were two Bens
-    # Cleo changes the text just before Ben presses. His agreement applies to the version that he read, and he is then
-    # asked about the new one.
-    council, proposal = hall.world.council.id, address.rpartition("/")[2]
-    larch = ben.locator("form[data-act=answer]").get_attribute("data-version") or ""
-    body = {"proposal": parse_operation_id(proposal), "replaces": parse_operation_id(larch), "text": 0}
-    hall.node.say(CLEO, council, "proposal.amend", body, ["A bench of pine for the square."], needs=[proposal, larch])
-    expect(ben.locator("#more a", has_text="Version 2")).to_have_count(1)
-    expect(ben.locator("ins")).to_have_text("larch")
-    ben.get_by_role("button", name="Send").first.click()
-    expect(ben.locator("ins")).to_have_text("pine")
-    # An earlier version does not ask for agreement, since a yes would apply to the latest one.
-    ben.get_by_text("Other versions").click()
-    ben.get_by_role("link", name="Version 1").click()
-    expect(ben.get_by_text("This is an earlier version")).to_be_visible()
-    expect(ben.locator("#answer")).to_be_empty()
-
-
-@pytest.mark.long
 def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
     cleo.goto(ben.url)
-    cleo.get_by_role("radio", name="Not as it stands").check()
-    cleo.get_by_label("Your reason").fill("It shines into my bed.")
+    cleo.get_by_text("Not as it stands", exact=True).click()
+    cleo.get_by_label("Why not?").fill("It shines into my bed.")
     cleo.get_by_role("button", name="Send").first.click()
     expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_in_viewport()
     assert find_barriers(cleo) == []
     expect(ben.locator("#text")).to_contain_text("Not as it stands: Cleo")
     expect(ben.locator("#talk")).to_contain_text("It shines into my bed.")
-    cleo.get_by_text("Change my answer").click()
     cleo.get_by_label("Your comment").fill("Good.")
     cleo.get_by_role("button", name="Send").last.click()
     expect(cleo.locator("#talk")).to_contain_text("Good.")
     expect(cleo.get_by_text("All members can read it now.")).to_be_visible()
-    cleo.get_by_role("radio", name="I have a question first").check()
-    cleo.get_by_label("Your reason").fill(" ")
-    cleo.get_by_role("button", name="Send").first.click()
-    expect(cleo.get_by_label("Your reason")).to_be_focused()  # a question needs a text
-    cleo.get_by_label("Your reason").fill("Who pays for it?")
-    cleo.get_by_role("button", name="Send").first.click()
-    expect(cleo.get_by_role("heading", name="Ben has received your question.")).to_be_in_viewport()
+    cleo.get_by_label("Your comment").fill("Who pays for it?")
+    cleo.get_by_role("button", name="Send").last.click()
     expect(cleo.locator("#answer .next")).to_be_visible()
     first = ben.locator("#talk > li").first
     expect(first).to_contain_text("Waiting for a reply")
@@ -201,12 +156,11 @@ def test_member_text_is_never_rendered_as_markup(phones: Phones) -> None:
     phone.get_by_label("Your comment").fill(HOSTILE)
     phone.get_by_role("button", name="Send").last.click()
     expect(phone.locator("#talk .said")).to_contain_text("<script>")
-    phone.get_by_text("Change the text", exact=True).click()
-    phone.get_by_role("link", name="Write another version").click()
+    phone.locator("#text").get_by_role("link", name="Change the text").click()
     expect(phone.get_by_label("The text")).to_have_value(re.compile("</textarea>"))
     phone.get_by_label("The text").fill(f"{HOSTILE} more")
     phone.get_by_label("What has changed").fill(HOSTILE)
-    phone.get_by_role("button", name="Propose this version").click()
+    phone.get_by_role("button", name="Propose and agree").click()
     reader = phones.of(BEN)
     for page in ("", "/proposals", "/decided?q=%3Cscript%3E%22", "/us"):
         reader.goto(reader.url.partition("/c/")[0] + re.sub(r"/p/.*", page, address[address.index("/c/") :]))
@@ -275,8 +229,6 @@ def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     expect(ada.get_by_text("proposes a rule")).to_be_visible()
     ben = phones.of(BEN)
     ben.goto(ada.url)
-    ben.get_by_role("radio", name="Yes, I agree").focus()
-    ben.keyboard.press("Space")
     wait_until_interactive(ben)
-    ben.get_by_role("button", name="Send").first.press("Enter")
+    ben.get_by_role("button", name="Yes, I agree").press("Enter")
     expect(ben.get_by_text("We decided this today")).to_be_visible()

@@ -90,9 +90,8 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
             expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
             assert find_barriers(phone) == []
             follow_links(phone, "Look at the rota")
-            phone.get_by_role("radio", name="Yes, I agree").check()
-            phone.get_by_role("form", name="Do you agree with this text?").get_by_role("button").click()
-            expect(phone.get_by_role("radio", name="Yes, I agree")).to_have_count(0)
+            phone.get_by_role("button", name="Yes, I agree").click()
+            expect(phone.get_by_role("heading", name="You agree")).to_be_visible()
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
         ted = open_small_phone(farm, TED)

@@ -224,8 +224,7 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
         lea = hill.of(LEA)
         open_pending_item(lea, "A mower for all")
-        lea.get_by_role("radio", name="Yes, I agree").check()
-        press_button(lea, "Send")
+        lea.get_by_role("button", name="Yes, I agree").click()
         # No person has to ask the communes: the counting computer does so.
         for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
             for who in people:

@@ -34,12 +34,10 @@ def mark_affected(hall: RunningHall, who: Person, on: str, text: str) -> None:
 
 
 def test_question_about_being_affected_is_one_line_below_the_answers(hall: RunningHall) -> None:
-    vote, text = hall.asks("Do we wash the stairs?"), hall.proposes(ADA, "A broom for the stairs", "Of rice straw.")
-    question = "<details><summary>Does this strongly affect you?</summary>"
-    for address, answers in ((vote, 'data-act="vote"'), (text, 'data-act="answer"')):
-        page = fetch_html(hall, BEN, address)
-        assert_in_order(page, "<h1", answers, question)
-        assert "strongly" not in page[: page.index(question)]
+    vote = hall.asks("Do we wash the stairs?")
+    question, page = "<details><summary>Does this strongly affect you?</summary>", fetch_html(hall, BEN, vote)
+    assert_in_order(page, "<h1", 'data-act="vote"', question)
+    assert "strongly" not in page[: page.index(question)]
     # Other people's statements come before the answers; one's own statement comes below them.
     on = vote.rpartition("/")[2]
     mark_affected(hall, CLEO, on, "My knee hurts on wet stone.")

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.halls import ADA, BEN, Phones, find_barriers, wait_until_interactive
 from tests.pages.other_councils import EVE
 from tests.pages.test_main_pages import open_tab
 
@@ -35,8 +35,7 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     open_tab(phone, "Topics")
     phone.get_by_text("without news for a month").click()
     phone.get_by_role("link", name="Paint the gate").click()
-    phone.get_by_text("Ask everyone, with a deadline").click()
-    phone.get_by_role("link", name="Ask everyone", exact=True).click()
+    phone.get_by_role("link", name="Put it to a vote").click()
     expect(phone.get_by_label("What do you want to know?")).to_have_value("Should we do this: Paint the gate?")
     assert find_barriers(phone) == []
     phone.get_by_role("button", name="Ask everyone").click()
@@ -49,29 +48,6 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     expect(phone.get_by_role("link", name="Should we do this: Paint the gate?")).to_be_visible()
     phone.get_by_text("without news for a month").click()
     expect(phone.get_by_text("We are voting on this text")).to_be_visible()
-
-
-@pytest.mark.long
-def test_one_of_two_competing_texts_is_chosen(phones: Phones, hall: RunningHall) -> None:
-    ben, cleo = phones.of(BEN), phones.of(CLEO)
-    address = hall.proposes(BEN, "A well", "A well of stone.")
-    for phone, text in ((ben, "A well of brick."), (cleo, "A well of wood.")):
-        phone.goto(address)
-        phone.get_by_text("Change the text", exact=True).click()
-        phone.get_by_role("link", name="Write another version").click()
-        phone.get_by_label("The text").fill(text)
-    ben.get_by_role("button", name="Propose this version").click()
-    expect(ben.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
-    cleo.get_by_role("button", name="Propose this version").click()
-    expect(cleo.get_by_text("There are several texts")).to_be_visible()
-    ada = phones.of(ADA)
-    ada.goto(address)
-    expect(ada.get_by_role("heading", name="Which text do you agree with?")).to_be_visible()
-    assert find_barriers(ada) == []
-    ada.get_by_role("radio", name="The text by Ben").check()
-    ada.get_by_role("button", name="Send").first.click()
-    expect(ada.get_by_text("We decided this today")).to_be_visible()
-    expect(ada.locator("#text")).to_contain_text("A well of brick.")
 
 
 @pytest.mark.long

@@ -51,8 +51,8 @@ def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hal
     phone.get_by_role("button", name="Propose something to do").click()
     phone.wait_for_url("**/p/**")
     before = phone.url
-    phone.get_by_text("Withdraw my proposal").click()
-    phone.get_by_role("button", name="Withdraw it").click()
+    phone.locator("#rarely > summary").click()
+    phone.get_by_role("button", name="Withdraw my proposal").click()
     again = phone.get_by_role("link", name="Propose the same again")
     expect(again).to_be_visible()
     assert find_barriers(phone) == []

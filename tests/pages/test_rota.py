@@ -37,8 +37,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     ben.goto(f"{hall.path}/rota")
     expect(ben.get_by_text("no other rota would be fairer")).to_be_visible()
     ben.get_by_role("link", name="Take a look").click()
-    ben.get_by_role("radio", name="Yes, I agree").check()
-    ben.get_by_role("form", name="Do you agree with this text?").get_by_role("button").click()
+    ben.get_by_role("button", name="Yes, I agree").click()
     ada.goto(f"{hall.path}/rota")
     expect(ada.get_by_role("heading", name=re.compile("Your (next turn is on|turn today)"))).to_be_visible()
     assert find_barriers(ada) == []

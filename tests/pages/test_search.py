@@ -72,16 +72,15 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Running
     assert answer.headers["content-disposition"].endswith("filename*=UTF-8''Gr%C3%B6%C3%9Fe.txt")
 
     # A new version of the text keeps its files, unless the author removes some.
-    ada.get_by_text("Change the text", exact=True).click()
-    ada.get_by_role("link", name="Write another version").click()
-    ada.get_by_role("button", name="Propose this version").click()
+    ada.locator("#text").get_by_role("link", name="Change the text").click()
+    ada.get_by_role("button", name="Propose and agree").click()
     expect(ada.get_by_text("This would not change anything.")).to_be_visible()
     ada.get_by_label("Größe.txt").uncheck()
     ada.get_by_label("The text").fill("As in the picture, with frogs.")
     assert find_barriers(ada) == []
     # The session expires while she edits.
     ada.evaluate("import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))")
-    ada.get_by_role("button", name="Propose this version").click()
+    ada.get_by_role("button", name="Propose and agree").click()
     expect(ada.get_by_role("heading", name="A pond")).to_be_visible()
     expect(image).to_have_js_property("naturalWidth", 1600)
     expect(ada.locator(".files")).to_contain_text("the pond.jpg")

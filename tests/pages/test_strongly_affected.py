@@ -26,19 +26,21 @@ def mark_strongly_affected(phone: Page, words: str) -> None:
 def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Phones, hall: RunningHall) -> None:
     ada, cleo = phones.of(ADA), phones.of(CLEO)
     ada.goto(hall.proposes(ADA, "Bins by the door", "They go to the door."))
-    expect(ada.get_by_text(QUESTION)).to_be_visible()
-    expect(ada.get_by_label(HOW)).to_be_hidden()
     cleo.goto(ada.url)
-    mark_strongly_affected(cleo, f"Below my window. Behind the shed is fine. {HOSTILE}")
+    cleo.get_by_label("Your comment").fill(f"Below my window. Behind the shed is fine. {HOSTILE}")
+    cleo.get_by_label("Strongly affects me").check()
+    cleo.get_by_role("button", name="Send").click()
+    expect(cleo.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
     expect(ada.get_by_role("heading", name="This strongly affects Cleo.")).to_be_visible()
     expect(ada.locator("#touched .said")).to_contain_text("Behind the shed is fine. <script>")
     assert find_barriers(ada) == find_barriers(cleo) == []
     ada.locator("#touched").get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
-    ada.get_by_role("button", name="Propose this version").click()
+    ada.get_by_role("button", name="Propose and agree").click()
+    cleo.get_by_role("link", name="See what changed").click()
     expect(cleo.get_by_text("The text has changed. Does it still strongly affect you?")).to_be_visible()
     cleo.get_by_role("button", name="It no longer does").click()
-    expect(cleo.get_by_text(QUESTION)).to_be_visible()
+    expect(cleo.get_by_role("button", name="It no longer does")).to_have_count(0)
     expect(ada.get_by_role("heading", name="This strongly affects")).to_have_count(0)
 
 

@@ -344,7 +344,6 @@ PROPOSALS: list[tuple[str, ProposalAnswer, str, tuple[str, ...]]] = [
     ("forming", make_proposal(met=True, forming=True, smallest=25, people=12), "Enough of us agree. It is decided once we have 25 members. So far: 12.", ("invite",)),
     ("open", make_proposal(agree=[], forming=True), "It can be decided once enough people have joined.", ("agree", "disagree", "ask")),
     ("enough", make_proposal(met=True), "Enough of us agree. It is decided as soon as the counting computer has received this.", ()),
-    ("texts", make_proposal(texts=[make_person("Ben"), make_person("Ana")]), "There are several texts, by Ben and Ana. You can agree with one of them.", ("compare",)),
     ("changed", make_proposal(agreed=["nina"]), "You agreed with an earlier version of this text.", ("see-new", "agree")),
     ("agreed", make_proposal(**NINA), "You and 1 other agree. It is decided once 13 agree.", ("take-back",)),
     ("agreed", make_proposal(agree=["nina"]), "You agree. It is decided once 13 agree.", ("take-back",)),

@@ -1,0 +1,282 @@
+"""Which version the pages call the text, and what stands beside it, when members try to bend that."""
+
+import re
+from collections.abc import AsyncIterator
+from html import unescape
+from pathlib import Path
+
+import pytest
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.proposal_status import ProposalStatuses
+from node.api.queries.proposals import build_proposal_answer
+from node.pending.inbox import list_inbox_items
+from protocol.council.charter import NEWEST_RULES
+from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
+from tests.page_client import PageClient, open_pages
+from tests.pages.halls import admit_member
+from tests.small_councils import Person, World, small_charter
+from tests.step_counter import count_instructions
+from tests.vectors.council_histories import PunctualWitness, open_ballot
+
+pytestmark = pytest.mark.trio
+
+PEOPLE = CLEO, HUGO, ANA, BEN, DAN, EVA, FINN, INES, JO = [
+    Person(name) for name in ("Cleo", "Hugo", "Ana", "Ben", "Dan", "Eva", "Finn", "Ines", "Jo")
+]
+FIRST = "The fee is 30 euros.\n\nDogs stay outside."
+
+
+class Garden:
+    """Nine members, of whom five decide. Cleo has proposed `FIRST`."""
+
+    def __init__(self, world: World, pages: PageClient) -> None:
+        self.world, self.pages = world, pages
+        self.first = world.proposal(CLEO, "Rules", FIRST)
+        self.path = f"/p/{format_operation_id(self.first)}"
+
+    def amend(self, who: Person, text: str, base: bytes | None = None, title: str = "Rules", **more) -> bytes:
+        body = {"proposal": self.first, "replaces": base or self.first, "text": 0, "note": 1, "title": 2}
+        return self.world.say(who, "proposal.amend", body, (body["replaces"],), texts=(text, "A note.", title), **more)
+
+    def agree(self, version: bytes, *people: Person, replaces: bytes | None = None) -> bytes:
+        effect = {"kind": "adopt", "proposal": self.first, "version": version, "replaces": replaces}
+        motion = self.world.move(people[0], effect, (version,))
+        for person in people[1:]:
+            self.world.assent(person, motion)
+        self.world.epoch(self.world.clock)
+        return motion
+
+    def suggest(self, who: Person, text: str, on: bytes | None = None) -> bytes:
+        return self.world.say(
+            who, "proposal.suggest", {"on": on or self.first, "text": 0}, (on or self.first,), texts=(text,)
+        )
+
+    def comment(self, who: Person, on: bytes, text: str) -> bytes:
+        return self.world.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(text,))
+
+    def erase(self, who: Person, operation: bytes, index: int) -> None:
+        self.world.say(who, "talk.erase", {"operation": operation, "attachments": [index]}, (operation,))
+
+    async def html(self, who: Person | None, path: str = "") -> str:
+        await self.pages.hears()
+        status, page = await self.pages.asks(who, self.path + path)
+        assert status == 200
+        return page
+
+    async def read(self, who: Person | None, part: str, path: str = "") -> str:
+        """Return the visible words of the page from the element with the id `part` to the next live part."""
+        start = (await self.html(who, path)).partition(f' id="{part}"')[2].partition(">")[2]
+        return " ".join(unescape(re.sub(r"<[^>]*>", "", re.split(r"<[^>]* data-live", start)[0])).split())
+
+    async def signs(self, who: Person, path: str = "") -> list[str]:
+        """Return the ids of the versions that the page's button would sign."""
+        return " ".join(re.findall(r'data-act="agree" data-what="([^"]*)"', await self.html(who, path))).split()
+
+    async def asked(self, who: Person) -> list[tuple[str, str]]:
+        await self.pages.hears()
+        service = self.pages.node.service
+        items = list_inbox_items(service, service.councils[self.world.council.id], membership(self.world, who))
+        return [(item.kind, item.section) for item in items]
+
+    async def answer(self):
+        await self.pages.hears()
+        council = self.pages.node.service.councils[self.world.council.id]
+        return build_proposal_answer(self.pages.node.service, council, council.talk.proposals[self.first])
+
+
+def of(version: bytes) -> str:
+    return f"?text={format_operation_id(version)}"
+
+
+@pytest.fixture
+async def garden(tmp_path: Path) -> AsyncIterator[Garden]:
+    charter = small_charter(rules=[NEWEST_RULES], visibility="public", durations={"discussion": 0, "notice": 0})
+    world = World(CLEO, charter, named=True)
+    for number, person in enumerate(PEOPLE[1:], 1):
+        admit_member(world, person, PEOPLE[:number])
+    async with open_pages(tmp_path / "home", world) as pages:
+        yield Garden(world, pages)
+
+
+async def test_a_rewrite_is_a_card_and_the_text_keeps_its_supporters(garden: Garden) -> None:
+    garden.agree(garden.first, CLEO, ANA, BEN, DAN)
+    rival = garden.amend(HUGO, FIRST.replace("30", "400"), title="Better rules")
+    motion = garden.agree(rival, HUGO)
+    assert "Cleo proposes Rules 4 of 9 agree." in await garden.read(EVA, "head")
+    assert "400" not in await garden.read(EVA, "text") + await garden.html(None)
+    card = await garden.read(EVA, "rivals")
+    assert "Hugo proposes a different text Title:RulesBetter rulesThe fee is 30400 euros." in card
+    assert await garden.signs(EVA) == [format_operation_id(garden.first)]
+    assert await garden.signs(EVA, of(rival)) == [format_operation_id(rival)]
+    assert await garden.asked(ANA) == [("new-alternative", "news")]
+    garden.world.assent(FINN, motion)
+    assert await garden.asked(ANA) == [("alternative", "waiting")]
+    answer = await garden.answer()
+    assert (answer.title, len(answer.standing.agree), answer.current.why) == ("Rules", 4, "proposed")
+    assert [one.version for one in answer.versions if one.latest] == [one.version for one in answer.alternatives]
+
+
+async def test_a_decided_text_stays_and_a_defeated_alternative_goes(garden: Garden) -> None:
+    garden.agree(garden.amend(HUGO, "The fee is 60 euros."), HUGO, JO)
+    garden.agree(garden.first, CLEO, ANA, BEN, DAN, EVA)
+    assert await garden.read(JO, "rivals") == ""
+    assert await garden.asked(INES) == []
+    change = garden.amend(CLEO, "We buy a tank from a cousin.")
+    guest = await garden.html(None)
+    assert "We decided this" in guest
+    assert "The fee is 30 euros." in guest
+    assert "cousin" not in guest + await garden.read(JO, "text")
+    assert "Cleo proposes a change" in await garden.read(JO, "rivals")
+    assert "We decided this" not in await garden.read(JO, "head", of(change))
+    garden.agree(change, HUGO, ANA, BEN, DAN, EVA, replaces=garden.first)
+    assert "cousin" in await garden.html(None)
+    assert "This is not the text that we decided." in await garden.read(JO, "head", of(garden.first))
+    assert await garden.signs(JO, of(garden.first)) == []
+
+
+async def test_the_proposer_cannot_hide_a_supported_alternative(garden: Garden) -> None:
+    rival = garden.amend(HUGO, "The fee is 60 euros.")
+    garden.agree(rival, HUGO, ANA, BEN, DAN)
+    garden.amend(CLEO, FIRST, base=rival)
+    assert "4 of us agree. It is decided once 5 agree." in await garden.read(JO, "rivals")
+
+
+async def test_a_vote_on_another_version_is_only_a_line_above_the_text(garden: Garden) -> None:
+    rival = garden.amend(HUGO, "The fee is 3000 euros.", deps=(garden.first,))
+    effect = {"kind": "adopt", "proposal": garden.first, "version": rival}
+    tellers = [TellerTasks(garden.world.council, garden.world.teller.seed, PunctualWitness())]
+    open_ballot(garden.world, tellers, {"rule": "majority-simple/1"}, (rival,), effect=effect)
+    assert "We are voting on the text by Hugo" in await garden.read(JO, "notices")
+    assert "We are voting" not in await garden.read(JO, "head")
+    assert await garden.signs(JO) == [format_operation_id(garden.first)]
+    assert ("proposal", "waiting") in await garden.asked(JO)
+
+
+async def test_equal_versions_share_a_card_and_one_agreement(garden: Garden) -> None:
+    copies = [garden.amend(who, "The fee is 20 euros.") for who in (HUGO, EVA)]
+    garden.agree(copies[0], HUGO, ANA, BEN)
+    garden.agree(copies[1], EVA, FINN)
+    garden.amend(JO, "The fee is 20 euros.", title="Other rules")
+    assert (await garden.read(INES, "rivals")).count("proposes a different text") == 2
+    assert await garden.signs(INES, of(copies[0])) == list(map(format_operation_id, copies))
+    assert "so that your yes counts for both" in await garden.read(FINN, "answer", of(copies[1]))
+
+
+async def test_erasing_only_the_note_takes_the_version_back(garden: Garden) -> None:
+    second = garden.amend(CLEO, "The fee is 20 euros.")
+    garden.agree(second, HUGO, ANA, BEN, DAN)
+    garden.erase(CLEO, second, 1)
+    assert await garden.read(JO, "notices") == "A text by Cleo was deleted. 4 of us had agreed to it."
+    assert await garden.signs(JO) == [format_operation_id(garden.first)]
+    assert await garden.signs(JO, of(second)) == []
+
+
+async def test_an_agreement_stays_with_its_version_and_every_change_is_listed(garden: Garden) -> None:
+    garden.agree(garden.first, ANA, BEN)
+    second = garden.amend(CLEO, FIRST.replace("Dogs", "  Dogs").replace("30", "3\u20670"), title="Laws")
+    changes = await garden.read(ANA, "answer")
+    assert "3 things changed since you agreed" in changes
+    assert "[U+2067]" in changes
+    assert f'data-instead="{format_operation_id(garden.first)}"' in await garden.html(ANA)
+    assert "2 of us still agree to an earlier text." in await garden.read(JO, "rivals")
+    assert await garden.signs(JO, of(garden.first)) == [format_operation_id(garden.first)]
+    assert await garden.asked(ANA) == [("changed", "waiting")]
+    garden.amend(CLEO, "From the laptop.", deps=(garden.first,))
+    assert (await garden.answer()).current.version == format_operation_id(second)
+    assert "You also wrote this on another device" in await garden.read(CLEO, "rivals")
+
+
+async def test_an_open_page_keeps_the_version_that_it_shows(garden: Garden) -> None:
+    garden.agree(garden.first, CLEO)
+    garden.amend(CLEO, "The fee is 3000 euros.")
+    garden.pages.adds["reads"] = format_operation_id(garden.first)
+    assert "another text since you opened this page" in await garden.read(JO, "head")
+    assert await garden.signs(JO) == [format_operation_id(garden.first)]
+    # The id of the proposal is also that of its first version.
+    _, plan = await garden.pages.press(JO, f"/agree/{format_operation_id(garden.first)}", {})
+    assert plan["version"] == format_operation_id(garden.first)
+
+
+async def test_a_suggestion_asks_the_proposer_until_she_answers_or_changes_the_text(garden: Garden) -> None:
+    garden.agree(garden.first, CLEO)
+    dogs = garden.suggest(DAN, FIRST.replace("stay outside", "are welcome"))
+    assert await garden.asked(CLEO) == [("suggestion", "waiting")]
+    garden.comment(CLEO, dogs, "Not with the hens.")
+    assert await garden.asked(CLEO) == []
+    assert "Cleo answered: Not with the hens." in await garden.read(JO, "suggestions")
+    garden.suggest(EVA, FIRST.replace("30", "20"))
+    garden.amend(CLEO, FIRST.replace("30", "20") + "\n\nThe last one locks up.")
+    assert await garden.asked(CLEO) == []
+    cards = await garden.read(JO, "suggestions")
+    assert cards.startswith("1 suggestion Dan suggests")
+    assert cards.endswith("Eva suggestsIn the text now")
+
+
+async def test_a_suggestion_shows_nothing_of_an_erased_text(garden: Garden) -> None:
+    second = garden.amend(CLEO, "The key is under the pot.")
+    copy = format_operation_id(garden.suggest(DAN, "The key is under the pot. Or the mat.", on=second))
+    assert "Or the mat." in await garden.html(JO)
+    garden.erase(CLEO, second, 0)
+    for path in ("", f"/s/{copy}", f"/change?take={copy}", of(second)):
+        assert not re.search("under the pot|the mat", await garden.html(JO, path))
+    assert [(one.text, one.erased) for one in (await garden.answer()).suggestions] == [(None, True)]
+
+
+async def test_a_comment_follows_its_paragraph_and_a_false_quotation_does_not(garden: Garden) -> None:
+    garden.comment(BEN, garden.first, "> Dogs stay outside.\n\nCats too?")
+    garden.comment(HUGO, garden.first, "> Hens stay inside.\n\nI objected to this early on.")
+    garden.amend(CLEO, "Dogs stay outside.\n\nHens stay inside.\n\nThe fee is 30 euros.")
+    assert (await garden.read(JO, "text")).startswith("Dogs stay outside. 1 comment Hens stay inside. The fee")
+    assert "Cats too?" in await garden.html(JO, "/at/1")
+    assert "objected" not in await garden.html(JO, "/at/3")
+    assert (await garden.pages.asks(JO, f"{garden.path}/at/2"))[0] >= 400
+
+
+async def test_a_conflict_is_asked_and_an_answer_never_applies_to_other_wordings(garden: Garden) -> None:
+    take = "&".join(
+        f"take={format_operation_id(garden.suggest(who, FIRST.replace('30', fee)))}"
+        for who, fee in ((DAN, "35"), (EVA, "130"))
+    )
+    asking = await garden.html(CLEO, f"/change?{take}")
+    assert 'data-act="amend"' not in asking
+    (key,) = set(re.findall(r'name="(q\w+)"', asking))
+    assert f">\n{FIRST.replace('30', '130')}</textarea>" in await garden.html(CLEO, f"/change?{take}&{key}=theirs")
+    garden.amend(CLEO, FIRST.replace("30", "31"))
+    assert 'data-act="amend"' not in await garden.html(CLEO, f"/change?{take}&{key}=theirs")
+
+
+async def test_withdrawing_names_the_alternatives_that_it_stops(garden: Garden) -> None:
+    rival = garden.amend(HUGO, "The fee is 60 euros.")
+    assert "This also stops the texts by Hugo." in await garden.html(CLEO)
+    garden.world.say(CLEO, "proposal.withdraw", {"proposal": garden.first}, (garden.first,))
+    assert await garden.signs(JO, of(rival)) == []
+    assert "Cleo withdrew this" in await garden.read(JO, "head", of(rival))
+
+
+async def test_a_flood_by_one_member_is_one_row_and_buries_no_one(garden: Garden) -> None:
+    garden.agree(garden.first, CLEO)
+    garden.agree(garden.amend(ANA, "The fee is 25 euros."), ANA)
+    garden.suggest(BEN, FIRST.replace("outside", "at home"))
+
+    async def flood(numbers: range) -> int:
+        for number in numbers:
+            garden.suggest(HUGO, f"{FIRST} {number}")
+            garden.amend(HUGO, f"{FIRST} {number}", deps=(garden.first,))
+        await garden.pages.hears()
+        service = garden.pages.node.service
+        council = service.councils[garden.world.council.id]
+        statuses = ProposalStatuses(service, council, PeopleNames(service, council))
+        with count_instructions() as work:
+            statuses.arrange(council.talk.proposals[garden.first])
+        return work.steps
+
+    few, many = await flood(range(40)), await flood(range(40, 160))
+    assert many < 5 * few
+    assert len(await garden.asked(CLEO)) == 1
+    for part, name in (("rivals", "Ana proposes"), ("suggestions", "Ben suggests")):
+        cards = await garden.read(JO, part)
+        assert name in cards.partition("And ")[0]
+        assert cards.endswith("Show more")
