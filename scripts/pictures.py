@@ -33,6 +33,8 @@ class _Picture:
     words: its caption.
     desk: whether to take it in a wide window.
     dark: whether to use dark colours.
+    steps: the selectors of what to press on the page first.
+    shows: the selector of what to scroll to.
     """
 
     name: str
@@ -40,8 +42,11 @@ class _Picture:
     words: str
     desk: bool = False
     dark: bool = False
+    steps: tuple[str, ...] = ()
+    shows: str = ""
 
 
+_CHOOSE: Final = (".card:has-text('Dan suggests') .use", ".card:has-text('Lena suggests') .use")
 _PICTURES: Final = (
     _Picture("now", "", "**Now**, the first page: which day it is, who does what, and what is waiting for you."),
     _Picture("proposals", "/proposals", "**Topics**: all that is open. Each dot is a person, and yellow is you."),
@@ -50,8 +55,22 @@ _PICTURES: Final = (
         "/decided",
         "**Decided**: the latest decisions, our rules, what is still to do, and who looks after what.",
     ),
-    _Picture("vote", "Who looks after our money?", "**A vote**: press your first choice, then your second."),
+    _Picture("text", "House rules", "**A proposal** has one text. Press a paragraph to comment on it or to change it."),
+    _Picture(
+        "suggestions",
+        "House rules",
+        "**Suggestions**: the proposer chooses which ones to use.",
+        steps=_CHOOSE,
+        shows="#suggested",
+    ),
+    _Picture("merge", "House rules", "**The new text**, to read before signing it.", steps=(*_CHOOSE, "#take button")),
     _Picture("proposal", "A bench in the square", "**A proposal** whose text was changed after you agreed to it."),
+    _Picture(
+        "vote",
+        "/proposals",
+        "**A vote**: press your first choice, then your second.",
+        steps=("text=Who looks after our money?", "text=Change my vote"),
+    ),
     _Picture("night", "", "**Now** in dark mode.", dark=True),
     _Picture("result", "When do we eat together?", "**A result**: the outcome in one sentence, then the count."),
     _Picture("new", "/new", "**Ask everyone**: enter a question, the answers and the last day to vote."),
@@ -63,7 +82,7 @@ _PICTURES: Final = (
         desk=True,
     ),
 )
-_README: Final = ("now", "proposal", "vote")
+_README: Final = ("text", "suggestions", "vote")
 """The screenshots that the README shows side by side."""
 
 
@@ -119,6 +138,12 @@ def _take(page: Page, home: str, picture: _Picture) -> None:
         else:
             page.get_by_role("link", name=picture.address).first.click()
     page.wait_for_load_state("networkidle" if not picture.address else "load")
+    for selector in picture.steps:
+        page.locator(selector).first.click()
+        page.locator("form[aria-busy=true]").wait_for(state="detached")
+        page.wait_for_load_state()
+    if picture.shows:
+        page.locator(picture.shows).evaluate("(one) => one.scrollIntoView({ behavior: 'instant' })")
     path = _FOLDER / f"{picture.name}.png"
     page.screenshot(path=path)
     _save_reduced(Image.open(path), path)

@@ -10,6 +10,7 @@ from typing import Any, Final
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.hall import HallAnswer
 from node.demo.hours import record_demo_hours
+from node.demo.house_rules import propose_house_rules
 from node.demo.narration import Narrator
 from node.demo.people import HOUR_MS, BrowserSignIn, Neighbour, OperationBatch, found_council
 from node.demo.village import DemoNetwork, Home
@@ -75,7 +76,7 @@ class MillStreet:
         self._add_ballots(batch)
         self._add_discussions(batch)
         narrator.say(
-            "They vote on who looks after the money, and discuss a bench. There is a meeting this evening, and Hana has asked to join."
+            "They vote on who looks after the money, and suggest changes to Nina's house rules. There is a meeting this evening, and Hana has asked to join."
         )
         self.village.wait_until(
             self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).state == "certified"
@@ -274,7 +275,8 @@ class MillStreet:
             effect=Elect("treasurer", [*(memberships[name] for name in names[:4]), None]).data(),
         )
         orders = [[[0], [1]], [[3]], [[1], [2], [0]], [[0], [2]], [[0], [3], [1]]]
-        voters = [name for name in _FOUNDERS if name != "Nina"][:17]
+        # Nina has voted, so that the house rules are the first thing that waits for the visitor.
+        voters = ["Nina", *[name for name in _FOUNDERS if name != "Nina"][:17]]
         for index, name in enumerate(voters):
             order = orders[index % 5]
             rest = sorted(set(range(5)) - {option for tier in order for option in tier})
@@ -326,6 +328,12 @@ class MillStreet:
         )
         names = ("Ana", "Ben", "Eva", "Finn", "Ines", "Mei", "Omar", "Priya", "Tom")
         self._sign_motion(batch, Move(Adopt(bench, larch)).data(), [bench, larch], names, hours_ago=40)
+        arms = _LARCH.replace("a back to lean on", "a back and armrests")
+        body = {"on": larch, "text": 0, "note": 1}
+        batch.sign_operation(
+            people["Rosa"], "proposal.suggest", body, arms, "I need them to get up.", needs=[larch], ago=30
+        )
+        propose_house_rules(batch, people)
         swing = batch.sign_operation(
             people["Lena"], "proposal.open", {"title": 0, "text": 1}, "A swing in the yard",
             "There is a strong branch on the walnut tree. I have the rope, and I would look after it.", ago=45,

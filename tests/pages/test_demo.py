@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, expect
 
 from node.demo.mill_street import get_next_evening
 from tests.child_processes import run_child
-from tests.pages.halls import PATIENCE, Phones
+from tests.pages.halls import PATIENCE, Phones, open_pending_item
 from tests.table_tests import for_each_row
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -43,8 +43,10 @@ def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, brows
                 phone.goto(url)
                 expect(phone.get_by_role("heading", level=1)).to_have_text("Welcome.")
                 phone.get_by_role("button", name="Yes, it’s me").click()
-                expect(phone.get_by_role("heading", name="Who looks after our money?")).to_be_visible()
+                expect(phone.locator("#turns .turn[open]")).to_contain_text("House rules")
                 expect(phone.locator("#turns .turn[data-item]")).to_have_count(4)
+            open_pending_item(phone)
+            expect(phone.get_by_role("heading", name="4 suggestions")).to_be_visible()
         demonstration.send_signal(signal.SIGTERM)
         assert demonstration.wait() == 0
     assert not (tmp_path / "own").exists()
