@@ -19,7 +19,6 @@ ACTION_LABELS: Final = {
     "ask-councils": gettext_noop("Ask the communes"),
     "change-vote": gettext_noop("Change my vote"),
     "change-text": gettext_noop("Change the text"),
-    "compare": gettext_noop("Compare them"),
     "disagree": gettext_noop("Not as it stands"),
     "invite": gettext_noop("Invite someone"),
     "keep-folded": gettext_noop("Keep it hidden"),

@@ -255,8 +255,8 @@ async def test_supporters_of_the_text_in_force_are_informed_of_a_change(hall: Co
     await hall.settle()
     assert (list_inbox_kinds(hall, ADA), list_inbox_kinds(hall, BEN), list_inbox_kinds(hall, CLEO)) == (
         [],
-        ["changed"],
-        ["proposal"],
+        ["new-alternative"],
+        ["new-alternative"],
     )
     hall.world.say(BEN, "comment.write", {"on": version, "text": 0}, (version,), texts=("✗ One is enough.",))
     await hall.settle()
