@@ -321,6 +321,10 @@ def _format_plain(value: Any, _: int, language: Language) -> str:
     return str(value) or language.gettext("everyone")
 
 
+def _format_megabytes(value: Any, _: int, language: Language) -> str:
+    return language.number(value >> 20)
+
+
 def _format_reason(value: Any, _: int, __: Language) -> str:
     return str(value or "–")
 
@@ -354,6 +358,7 @@ _FIELD_TEXTS: Final[dict[tuple[str, ...], tuple[str, FieldFormatter]]] = {
     ("size", "min"): (gettext_noop("Members needed to decide anything: %(after)s. Before: %(before)s."), _format_plain),
     ("size", "max"): (gettext_noop("Maximum number of members: %(after)s. Before: %(before)s."), _format_plain),
     ("size", "reason"): (gettext_noop("Why this many members: “%(after)s”. Before: “%(before)s”."), _format_reason),
+    ("limits", "storage"): (gettext_noop("Space for each member’s files, in MB: %(after)s. Before: %(before)s."), _format_megabytes),
     ("visibility",): (gettext_noop("Who can read what we write and decide: %(after)s. Before: %(before)s."), _format_readers),
     ("name",): (gettext_noop("Our name: “%(after)s”. Before: “%(before)s”."), _format_plain),
     ("purpose",): (gettext_noop("Our purpose: %(after)s Before: %(before)s"), _format_plain),
