@@ -42,7 +42,7 @@ def test_a_text_that_changes_while_someone_reads_is_not_signed(phones: Phones, h
     ada.goto(address)
     amend(hall, BEN, address, "We spend 2000 euros on paint.")
     expect(ada.get_by_text("You are reading a text that has been replaced.")).to_be_visible()
-    expect(ada.locator("#text ins")).to_have_text("20")
+    expect(ada.locator("#text .said")).to_have_text("We spend 20 euros on paint.", use_inner_text=True)
     assert find_barriers(ada) == []
     press(ada, "Yes, I agree")
     expect(ada.get_by_text("We decided this today")).to_be_visible()

@@ -37,7 +37,7 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
     ada.locator("#touched").get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
     ada.get_by_role("button", name="Propose and agree").click()
-    cleo.get_by_role("link", name="See what changed").click()
+    cleo.get_by_role("link", name="Read the new text").click()
     expect(cleo.get_by_text("The text has changed. Does it still strongly affect you?")).to_be_visible()
     cleo.get_by_role("button", name="It no longer does").click()
     expect(cleo.get_by_role("button", name="It no longer does")).to_have_count(0)

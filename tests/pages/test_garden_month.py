@@ -1,0 +1,81 @@
+"""A hosted group's first proposal, which one member rewrites before and after it is decided."""
+
+import re
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from tests.hosts import DOMAIN, HostHome
+from tests.pages.halls import Phones, wait_until_idle, wait_until_interactive
+from tests.pages.test_first_evening import ask_to_join, create_phone, share_link, start_group
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = pytest.mark.long
+
+FIRST = "The fee stays at 40 euros."
+
+
+def press(page: Page, button: str) -> None:
+    wait_until_interactive(page)
+    page.get_by_role("button", name=button, exact=True).first.click()
+    wait_until_idle(page)
+
+
+def rewrite(page: Page, proposal: str, text: str) -> None:
+    page.goto(proposal)
+    page.get_by_role("link", name="Change the text").click()
+    page.get_by_label("The text").fill(text)
+    press(page, "Propose and agree")
+    expect(page.get_by_role("heading", name="You agree.")).to_be_visible()
+
+
+def open_to_guests(ana: Page, ben: Page, home: str) -> None:
+    ana.goto(f"{home}/rules")
+    ana.locator("summary", has_text="Propose different rules").click()
+    ana.get_by_label("Who can read what we write").select_option(index=1)
+    press(ana, "See what would change")
+    press(ana, "Ask the others")
+    expect(ana.get_by_text("Ana is asking us to agree")).to_be_visible()
+    ben.goto(ana.url)
+    press(ben, "Yes")
+    expect(ben.get_by_text("Our rules were changed.").first).to_be_visible()
+
+
+def test_a_rewrite_never_takes_the_place_of_the_text(
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
+    host = HostHome(tmp_path / "host")
+    with host.running(warm_moot):
+        (start,) = re.findall(r"/start/\w+", host.moot("gate", "link").out)
+        with Phones(browser, f"https://{DOMAIN}:{host.port}{start}") as phones:
+            ana = start_group(phones, "Garden")
+            with share_link(ana, "Send the link") as (link,):
+                ben, cleo = (ask_to_join(phones, link, name) for name in ("Ben", "Cleo"))
+            expect(ana.get_by_role("heading", name="Cleo want to join.")).to_be_visible()
+            press(ana, "Let them in")
+            for page in (ana, ben, cleo):
+                expect(page.get_by_role("heading", name="3 of us are here.")).to_be_visible()
+            home = ana.url
+            ana.goto(f"{home}/new?what=proposal")
+            ana.get_by_label("What should happen?").fill("Plot fee")
+            ana.get_by_label("Why, and how?").fill(FIRST)
+            press(ana, "Propose a rule")
+            expect(ana.get_by_role("heading", name="Plot fee")).to_be_visible()
+            proposal = ana.url
+
+            rewrite(cleo, proposal, "The fee rises to 400 euros.")
+            ben.goto(proposal)
+            expect(ben.locator("#head")).to_contain_text("Ana proposes a rule")
+            expect(ben.locator("#text .said")).to_have_text(FIRST)
+            expect(ben.locator("#rivals")).to_contain_text("Cleo proposes a different text")
+            press(ben, "Yes, I agree")
+            expect(ben.get_by_text("We decided this")).to_be_visible()
+
+            open_to_guests(ana, ben, home)
+            rewrite(cleo, proposal, "The fee rises to 4000 euros.")
+            guest = create_phone(phones)
+            guest.goto(proposal)
+            expect(guest.get_by_text("We decided this")).to_be_visible()
+            expect(guest.locator("main .said")).to_have_text(FIRST)
+            assert "rises" not in guest.content()
