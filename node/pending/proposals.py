@@ -31,6 +31,8 @@ _PROPOSES_COPY: Final = gettext_noop(
 )
 _MIN_SUPPORT: Final = 2
 """The number of members who have to agree to an alternative before the others are asked, and not only told."""
+_MAX_ASKED: Final = 3
+"""The most alternatives of a proposal about which members are asked, one after the other."""
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -184,7 +186,7 @@ def _build_item(
     requests += [_ask_about_copy(one) for one in wordings if one.split]
     requests += [
         _ask_about_alternative(snapshot, statuses, proposal, one)
-        for one in statuses.list_open_alternatives(proposal)[:1]
+        for one in statuses.list_open_alternatives(proposal)[:_MAX_ASKED]
     ]
     return item._replace(
         requests=tuple(requests),

@@ -101,7 +101,7 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
         papers=papers,
         answers=ANSWER_LABELS,
         yeses=[
-            _build_paper_assent(visit, item)
+            _build_paper_assent(visit, item, member)
             for item in list_inbox_items(
                 visit.service, visit.council, member, reader.now - _RECENT_MS, zone=reader.language.zone
             )
@@ -118,7 +118,7 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
     )
 
 
-def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
+def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _PaperAssent:
     council, id = visit.council, parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
@@ -126,7 +126,12 @@ def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
     statuses, words = ProposalStatuses(visit.service, council, visit.names), item.title or ""
     asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
     if item.kind == "alternative":
-        asked = statuses.list_open_alternatives(proposal)[0].version
+        named = [
+            one
+            for one in statuses.list_open_alternatives(proposal)
+            if visit.names.person(one.version.author) == item.who
+        ]
+        asked = min(named, key=lambda one: member in one.yes).version
         words = f"{proposal_title(visit.service, council, proposal, asked) or ''} ({describe_pending(visit, item, get_reader(visit)).words})"
     in_force = "" if adopted is None else format_operation_id(adopted.version)
     text = attachment_text(visit.service, council, asked.id, asked.body.text)
